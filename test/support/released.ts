@@ -1,5 +1,5 @@
-// The first release, beside which every later version must work. It is built from the history of the repository, once,
-// with the packages that are installed here. So it needs no network.
+// Builds a released commit from the repository's history, for compatibility tests. The build uses the installed
+// packages, so it needs no network, and it is cached under build/.
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
@@ -9,71 +9,82 @@ import { promisify } from 'node:util';
 import type { Ledgerline } from '@ledgerline/client';
 import { build } from 'esbuild';
 
-const COMMIT = '5da6cc2';
+/** The released commits, oldest first. */
+export const RELEASES = ['5da6cc2', '3da0ee5'] as const;
+export type Release = (typeof RELEASES)[number];
+
 const BUILD = join(process.cwd(), 'build');
-const OUT = join(BUILD, `released-${COMMIT}`);
 const run = promisify(execFile);
 
 export interface Released {
-  /** Its `ledgerline` command. */
+  /** The release's `ledgerline` command. */
   readonly main: string;
-  /** Its client, which has fewer methods than that of today. */
+  /** The release's client. It has fewer methods than this type declares. */
   readonly Ledgerline: typeof Ledgerline;
-  /** The explained configuration of a node that came with it. */
+  /** The sample node configuration of the release. */
   readonly nodeYaml: string;
+  /** Holds client.js, the release's files in source/ and, from 3da0ee5 on, memory.js, postgres.js and sqlite.js. */
+  readonly directory: string;
 }
 
-/** `undefined`: the history of this checkout does not have it. */
-export async function releasedVersion(): Promise<Released | undefined> {
-  if (!existsSync(OUT) && !(await maybeBuild())) return undefined;
-  const client = (await import(pathToFileURL(join(OUT, 'client.js')).href)) as Pick<Released, 'Ledgerline'>;
-  return { main: join(OUT, 'ledgerline.js'), Ledgerline: client.Ledgerline, nodeYaml: join(OUT, 'node.yaml') };
+/** Returns `undefined` if the commit is not in this checkout's history, as in a shallow clone. */
+export async function releasedVersion(commit: Release = '5da6cc2'): Promise<Released | undefined> {
+  const directory = join(BUILD, `release-${commit}`);
+  if (!existsSync(directory) && !(await maybeBuild(commit, directory))) return undefined;
+  const client = (await import(pathToFileURL(join(directory, 'client.js')).href)) as Pick<Released, 'Ledgerline'>;
+  const nodeYaml = join(directory, 'source', 'deploy', 'node.yaml');
+  return { main: join(directory, 'ledgerline.js'), Ledgerline: client.Ledgerline, nodeYaml, directory };
 }
 
-async function maybeBuild(): Promise<boolean> {
+async function maybeBuild(commit: Release, directory: string): Promise<boolean> {
   try {
-    await run('git', ['cat-file', '-e', `${COMMIT}^{tree}`]);
+    await run('git', ['cat-file', '-e', `${commit}^{tree}`]);
   } catch {
     return false;
   }
   await mkdir(BUILD, { recursive: true });
-  const work = await mkdtemp(join(BUILD, 'released-'));
+  const work = await mkdtemp(join(BUILD, 'release-'));
   try {
-    await checkOut(join(work, 'source'), join(work, 'index'));
-    await bundle(join(work, 'source'), join(work, 'out'));
-    await rename(join(work, 'source', 'deploy', 'node.yaml'), join(work, 'out', 'node.yaml'));
-    await rename(join(work, 'out'), OUT);
+    await checkOut(commit, work);
+    await bundle(work);
+    await rename(work, directory);
+  } catch (error) {
+    // A concurrent test file may have finished the same build first.
+    if (!existsSync(directory)) throw error;
   } finally {
     await rm(work, { recursive: true, force: true });
   }
   return true;
 }
 
-/** Writes the files of the commit, with an index of its own: that of the repository stays as it is. */
-async function checkOut(folder: string, index: string): Promise<void> {
-  const env = { ...process.env, GIT_INDEX_FILE: index };
-  await run('git', ['read-tree', COMMIT], { env });
-  await run('git', ['checkout-index', '--all', `--prefix=${folder}/`], { env });
+/** Writes the commit's files to source/. A separate index file leaves the repository's index unchanged. */
+async function checkOut(commit: Release, work: string): Promise<void> {
+  const env = { ...process.env, GIT_INDEX_FILE: join(work, 'index') };
+  await run('git', ['read-tree', commit], { env });
+  await run('git', ['checkout-index', '--all', `--prefix=${join(work, 'source')}/`], { env });
 }
 
-/** As its own build did, but from the TypeScript files. Its dependencies are those of today but for `level`. */
-async function bundle(source: string, outdir: string): Promise<void> {
-  const level = join(source, 'level.js');
+/** Bundles like the release's own build, but directly from the TypeScript files. */
+async function bundle(work: string): Promise<void> {
+  const source = join(work, 'source');
+  const sdk = join(source, 'client-sdk', 'src');
+  const level = join(work, 'level.js');
   await writeFile(level, "export { ClassicLevel as Level } from 'classic-level';\n");
+  const stores = ['memory', 'postgres', 'sqlite'].map((name) => [name, join(sdk, 'stores', `${name}.ts`)] as const);
   await build({
-    entryPoints: { ledgerline: join(source, 'cmd', 'main.ts'), client: join(source, 'client-sdk', 'src', 'index.ts') },
-    outdir,
+    entryPoints: {
+      ledgerline: join(source, 'cmd', 'main.ts'),
+      client: join(sdk, 'index.ts'),
+      ...Object.fromEntries(stores.filter(([, path]) => existsSync(path))),
+    },
+    outdir: work,
     bundle: true,
     splitting: true,
     format: 'esm',
     platform: 'node',
     target: 'node20',
-    external: ['classic-level'],
-    alias: {
-      '@ledgerline/client': join(source, 'client-sdk', 'src', 'index.ts'),
-      '@ledgerline/client/internal': join(source, 'client-sdk', 'src', 'internal.ts'),
-      level,
-    },
+    external: ['classic-level', 'pg', 'better-sqlite3'],
+    alias: { '@ledgerline/client': join(sdk, 'index.ts'), '@ledgerline/client/internal': join(sdk, 'internal.ts'), level },
     banner: { js: "import { createRequire as requireFrom } from 'node:module';\nconst require = requireFrom(import.meta.url);" },
     logLevel: 'error',
   });
