@@ -19,8 +19,8 @@ function copy(path) {
 
 for (const path of ['build/bin', 'package.json', 'LICENSE']) copy(path);
 
-// The packages that the lock file does not mark as needed for development only: what the command loads beside its
-// bundle, and what the SDK needs.
+// All runtime dependencies, in the versions of the lock file. The command loads only `level` from them; the others are
+// in its bundle. Image scanners identify packages by their package.json files.
 const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8'));
 for (const [path, entry] of Object.entries(packages)) {
   if (!path.startsWith('node_modules/') || entry.dev || entry.devOptional || entry.link || !existsSync(path)) continue;

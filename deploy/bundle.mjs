@@ -1,6 +1,6 @@
-// Bundles the compiled `ledgerline` command and `ledgerline/journal` into few files, build/bin: a process that loads 600
-// modules one by one needs half a second for that alone. With them the package needs only what has a native binary.
-// Plain JavaScript, run after tsc, in the root of the repository.
+// Bundles the compiled `ledgerline` command and `ledgerline/journal` into build/bin, because loading 600 modules one by
+// one adds half a second to every start. Every bundled package must also be a declared runtime dependency, so that
+// scanners see it. Plain JavaScript, run after tsc from the repository root.
 import { chmodSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
@@ -16,8 +16,8 @@ const { metafile } = await build({
   format: 'esm',
   platform: 'node',
   target: 'node20',
-  // It finds its native binary beside itself.
-  external: ['classic-level'],
+  // LevelDB's native addon is loaded from its own package.
+  external: ['level'],
   // Packages in CommonJS ask for Node's own modules.
   banner: { js: "import { createRequire as requireFrom } from 'node:module';\nconst require = requireFrom(import.meta.url);" },
   legalComments: 'none',

@@ -2,7 +2,7 @@
 // kill -9 releases.
 import { randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
-import { ClassicLevel } from 'classic-level';
+import { Level } from 'level';
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import { nodeDisk } from '../disk/node-disk.ts';
 import { hasCode } from '../format/errors.ts';
@@ -48,7 +48,7 @@ interface Lock {
 
 /** An empty Level for the sake of its kernel lock. */
 async function takeLock(path: string): Promise<Lock> {
-  const store = new ClassicLevel(path);
+  const store = new Level(path);
   try {
     for (const directory of [path.slice(0, path.lastIndexOf('/')), path]) await makeDirectory(directory);
     await store.open();

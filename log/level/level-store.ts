@@ -3,7 +3,7 @@
 
 import { mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ClassicLevel } from 'classic-level';
+import { Level } from 'level';
 import { NoSpaceError } from '../../consensus/ports/errors.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { checksum } from '../format/crc.ts';
@@ -20,7 +20,7 @@ export const PARTITION_BYTES = 2;
 export const VERSION_KEY_PARTITION = 0;
 const CRC_BYTES = 4;
 
-type Opened = ClassicLevel<Uint8Array, Uint8Array>;
+type Opened = Level<Uint8Array, Uint8Array>;
 /** The store as it was when it was taken. Whoever takes it closes it. */
 export type StoreSnapshot = ReturnType<Opened['snapshot']>;
 
@@ -85,7 +85,7 @@ export class LevelStore {
   static async #openOnce(place: StorePlace): Promise<LevelStore> {
     await prepare(place);
     // Begins to open by itself with the next turn.
-    const level: Opened = new ClassicLevel<Uint8Array, Uint8Array>(place.path, { keyEncoding: 'view', valueEncoding: 'view' });
+    const level: Opened = new Level<Uint8Array, Uint8Array>(place.path, { keyEncoding: 'view', valueEncoding: 'view' });
     try {
       await level.open();
     } catch (error) {

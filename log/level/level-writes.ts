@@ -1,7 +1,7 @@
 // Writes to a Level: one synced batch after the other, each of everything that waited for the one before. After a write
 // that failed for want of space Level itself goes on, and loses all later writes when it is opened again. So no other
 // write may be under way beside a write.
-import type { ClassicLevel } from 'classic-level';
+import type { Level } from 'level';
 import { isLevelFull, roomToOpen } from './level-room.ts';
 
 export type StoreOperation = { type: 'put'; key: Uint8Array; value: Uint8Array } | { type: 'del'; key: Uint8Array };
@@ -19,7 +19,7 @@ interface Batch {
 }
 
 export class LevelWrites {
-  readonly #level: ClassicLevel<Uint8Array, Uint8Array>;
+  readonly #level: Level<Uint8Array, Uint8Array>;
   readonly #path: string;
   /** Waits for the writes before it, and takes more. */
   #next: Batch | undefined;
@@ -28,7 +28,7 @@ export class LevelWrites {
   /** While Level is closed, only to be opened again. */
   reopening: Promise<void> | undefined;
 
-  constructor(level: ClassicLevel<Uint8Array, Uint8Array>, path: string) {
+  constructor(level: Level<Uint8Array, Uint8Array>, path: string) {
     this.#level = level;
     this.#path = path;
   }

@@ -2,7 +2,7 @@
 // packages, so it needs no network, and it is cached under build/.
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
@@ -68,8 +68,6 @@ async function checkOut(commit: Release, work: string): Promise<void> {
 async function bundle(work: string): Promise<void> {
   const source = join(work, 'source');
   const sdk = join(source, 'client-sdk', 'src');
-  const level = join(work, 'level.js');
-  await writeFile(level, "export { ClassicLevel as Level } from 'classic-level';\n");
   const stores = ['memory', 'postgres', 'sqlite'].map((name) => [name, join(sdk, 'stores', `${name}.ts`)] as const);
   await build({
     entryPoints: {
@@ -83,8 +81,8 @@ async function bundle(work: string): Promise<void> {
     format: 'esm',
     platform: 'node',
     target: 'node20',
-    external: ['classic-level', 'pg', 'better-sqlite3'],
-    alias: { '@ledgerline/client': join(sdk, 'index.ts'), '@ledgerline/client/internal': join(sdk, 'internal.ts'), level },
+    external: ['level', 'classic-level', 'pg', 'better-sqlite3'],
+    alias: { '@ledgerline/client': join(sdk, 'index.ts'), '@ledgerline/client/internal': join(sdk, 'internal.ts') },
     banner: { js: "import { createRequire as requireFrom } from 'node:module';\nconst require = requireFrom(import.meta.url);" },
     logLevel: 'error',
   });

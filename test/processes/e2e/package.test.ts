@@ -15,6 +15,7 @@ import { Page } from '../../support/page.ts';
 import { Endings, firstLine, temporaryDirectory } from '../../support/processes.ts';
 
 const ROOT = process.cwd();
+const MANIFEST = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { dependencies: object };
 const IS_LONG = process.env.LEDGERLINE_PACKAGES === 'clone';
 /** For npm and a registry far away; who waits longer has none. */
 const INSTALL_MS = 300_000;
@@ -316,7 +317,7 @@ test('the packed server and the packed client, each in a folder of its own, work
 test('the packages hold their licence, nothing that only developers need, and ask for nothing that is not published', (context) => {
   if (trouble !== undefined) return context.skip(`no registry: ${trouble}`);
   const packages = [
-    { path: 'global/lib/node_modules/ledgerline', needs: ['classic-level'] },
+    { path: 'global/lib/node_modules/ledgerline', needs: Object.keys(MANIFEST.dependencies).sort() },
     { path: 'service/node_modules/@ledgerline/client', needs: ['@grpc/grpc-js', 'protobufjs'] },
   ];
   for (const { path, needs } of packages) {
@@ -332,9 +333,13 @@ test('the packages hold their licence, nothing that only developers need, and as
   }
 });
 
-test('the server installs from a git URL', { skip: IS_LONG ? false : 'make packages runs it' }, async (context) => {
+test('the server installs from a git URL without a C compiler', { skip: IS_LONG ? false : 'make packages runs it' }, async (context) => {
+  const compiler = join(scratch, 'compiler');
+  writeFileSync(compiler, '#!/bin/sh\ntouch "$0.called"\nexit 1\n', { mode: 0o755 });
+  Object.assign(NPM_ENVIRONMENT, { CC: compiler, CXX: compiler });
   const directory = await installed('from-git', `git+file://${clone}`);
   if (trouble !== undefined) return context.skip(`no registry: ${trouble}`);
+  assert.equal(existsSync(`${compiler}.called`), false, 'the compiler was not called');
   const { stdout } = await execute('npx', ['--no-install', 'ledgerline', '--version'], { cwd: directory, timeout: 60_000 });
   assert.match(stdout, /^\d+\.\d+\.\d+$/m);
   await checkJournal(directory);

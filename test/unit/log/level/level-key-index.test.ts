@@ -5,7 +5,7 @@ import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { ClassicLevel } from 'classic-level';
+import { Level } from 'level';
 import type { NamedKey } from '../../../../consensus/ports/key-index.ts';
 import { defined } from '../../../../consensus/vocabulary/assert.ts';
 import { openLevelKeyIndex } from '../../../../log/level/level-key-index.ts';
@@ -21,8 +21,8 @@ describe('the key index in Level', () => {
   after(() => rm(directory, { recursive: true }));
 
   /** Changes the stored bytes without telling the index. */
-  async function tamper(path: string, change: (store: ClassicLevel<Uint8Array, Uint8Array>) => Promise<void>): Promise<void> {
-    const store = new ClassicLevel<Uint8Array, Uint8Array>(path, { keyEncoding: 'view', valueEncoding: 'view' });
+  async function tamper(path: string, change: (store: Level<Uint8Array, Uint8Array>) => Promise<void>): Promise<void> {
+    const store = new Level<Uint8Array, Uint8Array>(path, { keyEncoding: 'view', valueEncoding: 'view' });
     await store.open();
     await change(store);
     await store.close();
@@ -49,7 +49,7 @@ describe('the key index in Level', () => {
       [Buffer.from([0, 1]), 20],
     ] as const) {
       for (let at = 0; at < length; at++) {
-        const flip = async (store: ClassicLevel<Uint8Array, Uint8Array>): Promise<void> => {
+        const flip = async (store: Level<Uint8Array, Uint8Array>): Promise<void> => {
           const value = Uint8Array.from((await store.get(key)) ?? []);
           assert.equal(value.length, length);
           value[at] = (value[at] ?? 0) ^ 0x20;

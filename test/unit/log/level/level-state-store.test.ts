@@ -6,14 +6,14 @@ import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { ClassicLevel } from 'classic-level';
+import { Level } from 'level';
 import { statePairsOf } from '../../../../consensus/ports/snapshot-records.ts';
 import type { StatePair, StateStore } from '../../../../consensus/ports/state-store.ts';
 import { openLevelStateStore } from '../../../../log/level/level-state-store.ts';
 import { bytesOf, pairOf } from '../../../conformance/state-store-suite.ts';
 import { rejectsWith } from '../../../support/log-fixture.ts';
 
-type Raw = ClassicLevel<Uint8Array, Uint8Array>;
+type Raw = Level<Uint8Array, Uint8Array>;
 const PAIR_A = Uint8Array.of(0, 1, 1, 97);
 const PROGRESS = Uint8Array.of(0, 1);
 
@@ -36,7 +36,7 @@ describe('the state store in Level', () => {
   after(() => rm(directory, { recursive: true }));
 
   async function tamper(path: string, change: (raw: Raw) => Promise<void>): Promise<void> {
-    const raw: Raw = new ClassicLevel<Uint8Array, Uint8Array>(path, { keyEncoding: 'view', valueEncoding: 'view' });
+    const raw: Raw = new Level<Uint8Array, Uint8Array>(path, { keyEncoding: 'view', valueEncoding: 'view' });
     await raw.open();
     await change(raw);
     await raw.close();

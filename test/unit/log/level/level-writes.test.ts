@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import type { ClassicLevel } from 'classic-level';
+import type { Level } from 'level';
 import { LevelWrites, type StoreOperation } from '../../../../log/level/level-writes.ts';
 
 /**
@@ -57,7 +57,7 @@ test('nothing is written beside a write, and nothing after one without space bef
   const path = await mkdtemp(join(tmpdir(), 'ledgerline-level-'));
   context.after(() => rm(path, { recursive: true }));
   const level = new FullOnce();
-  const writes = new LevelWrites(level as unknown as ClassicLevel<Uint8Array, Uint8Array>, path);
+  const writes = new LevelWrites(level as unknown as Level<Uint8Array, Uint8Array>, path);
   const first = writes.write([put(1)]);
   await turn();
   const others = [writes.write([put(2, 1024 * 1024)]), writes.write([put(3)]), writes.write([{ type: 'del', key: Uint8Array.of(3) }])];
@@ -73,7 +73,7 @@ test('where the space is gone again before the store is open, it is opened once 
   context.after(() => rm(path, { recursive: true }));
   const level = new FullOnce();
   level.opensWithoutSpace = 2;
-  const writes = new LevelWrites(level as unknown as ClassicLevel<Uint8Array, Uint8Array>, path);
+  const writes = new LevelWrites(level as unknown as Level<Uint8Array, Uint8Array>, path);
   const written = writes.write([put(1)]);
   await turn();
   level.fail();
@@ -85,7 +85,7 @@ test('a store that is closed waits for space no longer, and writes nothing after
   const path = await mkdtemp(join(tmpdir(), 'ledgerline-level-'));
   context.after(() => rm(path, { recursive: true }));
   const level = new FullOnce();
-  const writes = new LevelWrites(level as unknown as ClassicLevel<Uint8Array, Uint8Array>, path);
+  const writes = new LevelWrites(level as unknown as Level<Uint8Array, Uint8Array>, path);
   const failures = [writes.write([put(1, 1024 * 1024)]), writes.write([put(2)])].map((written) => assert.rejects(written, /No space left/));
   await turn();
   const closed = writes.close();
