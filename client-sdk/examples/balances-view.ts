@@ -20,7 +20,7 @@ console.log(await balances.read((db) => [...db].filter(([, cents]) => cents > 20
 
 const { value } = await ledger.transact({ type: 'withdraw.v1', key: 'atm-17', view: balances }, (decision, db) => {
   const alice = db.get('alice') ?? 0n;
-  if (alice < 50n) return 'declined';
+  if (alice < 50n) decision.refuse('declined');
   decision.lock('alice').put('alice', `${alice - 50n}`);
   return 'paid';
 });

@@ -8,7 +8,7 @@ import { memoryLedger } from '@ledgerline/client/testing';
 async function pay(ledger: Ledgerline, invoice: string, cents: bigint): Promise<string> {
   const { value } = await ledger.transact({ type: 'pay.v1', key: invoice }, async (decision) => {
     const balance = BigInt((await decision.text('alice')) ?? 0);
-    if (balance < cents) return 'declined';
+    if (balance < cents) decision.refuse('declined');
     decision.put('alice', `${balance - cents}`);
     return 'paid';
   });

@@ -1,5 +1,4 @@
-// What the README shows first: a payment that is made once, and only if the balances that it rests on are still as they
-// were read.
+// The README's first example: an idempotent payment that commits only if the balances it read are unchanged.
 import { Ledgerline } from '@ledgerline/client';
 
 const ledger = await Ledgerline.connect(process.env.LEDGERLINE_URL ?? 'ledgerline://127.0.0.1:7401,127.0.0.1:7402');
@@ -11,9 +10,10 @@ await ledger.submit({
 
 const { value, receipt } = await ledger.transact({ type: 'transfer.v1', key: 'invoice-4711' }, async (decision) => {
   const alice = BigInt((await decision.text('alice')) ?? 0);
-  const bob = BigInt((await decision.text('bob')) ?? 0);
-  if (alice < 100n) return 'declined';
-  decision.put('alice', `${alice - 100n}`).put('bob', `${bob + 100n}`);
+  if (alice < 100n) decision.refuse('declined');
+  decision.put('alice', `${alice - 100n}`);
+  const bob = BigInt((await decision.text('bob')) ?? 0); // read after the debit: payer and payee may be one account
+  decision.put('bob', `${bob + 100n}`);
   return 'paid';
 });
 console.log(`${value} at offset ${receipt?.offset}`);

@@ -34,11 +34,14 @@ export interface DecisionWrites<Payload = unknown> {
   delete(key: string | Uint8Array): this;
   /** Adds a record for the readers of the log. */
   log(record: string | Uint8Array): this;
-  /**
-   * What readers of this type get. Its schema is given to `connect`. It counts as written: a decision that refuses must
-   * not have called it.
-   */
+  /** Sets the payload, which must match the schema given to `connect` for this type. It counts as a write. */
   payload(value: Payload): this;
+  /**
+   * Discards every write, record and payload of this run, and ends the function by throwing. `transact` resolves with
+   * `value`; with a `key`, that is the stored answer. The first refusal is final, even if the function catches the
+   * exception. TypeScript does not infer the result type from `value`: declare the function's return type to cover it.
+   */
+  refuse(value?: unknown): never;
 }
 
 /** What a decision reads and writes. All that it reads was true at one moment. */

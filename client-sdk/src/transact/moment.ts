@@ -1,6 +1,6 @@
-// What one run of a decision reads and writes. A decision reads when it likes, so its reads come at different times:
-// each reads again what was read before. If that has changed, the run is worth nothing, and another one begins.
-// Nothing is taken after the end of the run, since it would be lost.
+// The reads, writes and refusal of one run of a transaction function. Its reads happen at different times, so each one
+// also fetches the keys read earlier. If one of them has changed, the run is abandoned and transact.ts starts another.
+// Writes after the end of a run throw, because they would be lost.
 import type { DeltaInput, Lock } from '../api/api.ts';
 import type { StateValues } from '../api/api-storage.ts';
 import type { Decision, RowsDecision } from '../api/api-transact.ts';
@@ -8,7 +8,7 @@ import { invalid } from '../api/errors.ts';
 import { latin1 } from '../codec/wire.ts';
 import { checkDeltas, stateKey } from '../input/transaction-input.ts';
 
-/** The values of these keys, all after one offset, and not older than what was acknowledged before the call. */
+/** The values of these keys, all at one offset, from a linearizable read. */
 export type ReadState = (keys: readonly Uint8Array[]) => Promise<StateValues>;
 
 interface Known {
@@ -16,54 +16,82 @@ interface Known {
   readonly value: Uint8Array | undefined;
 }
 
-/** Ends a run whose reads no longer belong together. Nobody but `transact` sees it, unless `decide` catches it. */
+/** Aborts a run whose reads are no longer one consistent snapshot. */
 class MomentPassed extends Error {
   override readonly name = 'MomentPassed';
+}
+
+/** Unwinds the function after `refuse`. The refusal is recorded first, so catching this does not undo it. */
+class DecisionRefused extends Error {
+  override readonly name = 'DecisionRefused';
+
+  constructor() {
+    super('`decision.refuse()` ended the transaction function');
+  }
 }
 
 interface MomentCalls {
   readonly read: ReadState;
   readonly payloadText: (payload: unknown) => string;
-  /** The decision is on rows of a view, as they were after this offset. */
+  /** Set if the function reads a view: the offset that its rows reflect. */
   readonly rowsAt?: number | undefined;
 }
 
 export class Moment implements Decision, RowsDecision {
   readonly attempt: number;
-  // No methods: so `decide` may take them apart, `({ text, put }) => …`.
+  // Properties instead of methods, so that `decide` can destructure them: `({ text, put }) => …`.
   readonly get = (key: string | Uint8Array): Promise<Uint8Array | undefined> => this.#noted(this.#get(key).then(copied));
   readonly text = (key: string | Uint8Array): Promise<string | undefined> => this.#noted(this.#get(key).then(textOf));
   readonly put = (key: string | Uint8Array, value: string | Uint8Array): this => this.#add({ put: copied(key), value: copied(value) });
   readonly delete = (key: string | Uint8Array): this => this.#add({ delete: copied(key) });
   readonly log = (record: string | Uint8Array): this => this.#add({ record: copied(record) });
   readonly payload = (value: unknown): this => {
+    if (this.#isRefused) return this;
     this.#checkOpen();
     this.#payload = this.#payloadText(value);
     return this;
   };
   readonly lock = (name: string | Uint8Array): this => {
+    if (this.#isRefused) return this;
     this.#checkOpen();
     const bytes = copied(stateKey(name));
     this.#named.set(latin1(bytes), bytes);
     return this;
   };
-  /** What the rows follow from, as the decision says. */
+  readonly refuse = (value?: unknown): never => {
+    if (!this.#isRefused) {
+      this.#checkOpen();
+      this.#refusal = { value };
+      this.#deltas.length = 0;
+      this.#written.clear();
+      this.#payload = undefined;
+      this.#onRefused();
+    }
+    throw new DecisionRefused();
+  };
+  #refusal: { readonly value: unknown } | undefined;
+  #onRefused = (): void => {};
+  /** Resolves at the first call of `refuse`. */
+  readonly refused = new Promise<void>((resolve) => {
+    this.#onRefused = resolve;
+  });
+  /** The names passed to `lock`. */
   readonly #named = new Map<string, Uint8Array>();
-  /** The offset after which the rows were true; `undefined`: it reads the state. */
+  /** The offset that the view's rows reflect, or `undefined` if the function reads the state. */
   readonly #rowsAt: number | undefined;
   readonly #read: ReadState;
   readonly #payloadText: (payload: unknown) => string;
   #payload: string | undefined;
   readonly #known = new Map<string, Known>();
   readonly #wanted = new Map<string, Uint8Array>();
-  /** What this run has written, by key; `undefined`: deleted. */
+  /** What this run has written, by key. A deleted key maps to `undefined`. */
   readonly #written = new Map<string, Uint8Array | undefined>();
   readonly #deltas: DeltaInput[] = [];
-  /** The read that will take all that is wanted when it begins. */
+  /** The queued request, which fetches every key in `#wanted` when it starts. */
   #next: Promise<void> | undefined;
   #last: Promise<void> = Promise.resolve();
   #offset: number | undefined;
-  /** Reads that `decide` has not been answered yet. */
+  /** The number of pending `get` and `text` calls. */
   #unanswered = 0;
   #failure: unknown;
   #isOver = false;
@@ -75,7 +103,13 @@ export class Moment implements Decision, RowsDecision {
     this.#payloadText = calls.payloadText;
   }
 
+  get #isRefused(): boolean {
+    return this.#refusal !== undefined;
+  }
+
   #add(delta: DeltaInput): this {
+    // Concurrent branches may still write after a refusal. Nothing awaits them any more, so they must not throw.
+    if (this.#isRefused) return this;
     this.#checkOpen();
     const [checked] = checkDeltas([delta]);
     if (checked?.kind === 'put') this.#written.set(latin1(checked.key), checked.value);
@@ -88,7 +122,7 @@ export class Moment implements Decision, RowsDecision {
     if (this.#isOver) throw invalid('the decision is over, and takes no more reads and writes: `await` all that belongs to it');
   }
 
-  /** A failure counts, also if nobody waits for this read: then it must not end the process. */
+  /** Records a failed read, and marks it as handled, even if the function does not await it. */
   #noted<T>(read: Promise<T>): Promise<T> {
     this.#unanswered++;
     const done = (): void => {
@@ -96,14 +130,16 @@ export class Moment implements Decision, RowsDecision {
     };
     read.then(done, (error: unknown) => {
       done();
-      this.#failure ??= error;
+      // A refusal cannot depend on a read that fails after it.
+      if (!this.#isRefused) this.#failure ??= error;
     });
     return read;
   }
 
   async #get(key: string | Uint8Array): Promise<Uint8Array | undefined> {
+    if (this.#isRefused) throw new DecisionRefused();
     this.#checkOpen();
-    // The state may be of another moment than the rows.
+    // The state may be at a different offset than the rows.
     if (this.#rowsAt !== undefined)
       throw invalid('a decision on a view reads its rows, not the state: query what `decide` is handed second');
     const bytes = copied(stateKey(key));
@@ -116,7 +152,7 @@ export class Moment implements Decision, RowsDecision {
     return this.#known.get(id)?.value;
   }
 
-  /** Reads that are asked for in one turn travel together. */
+  /** Batches the reads of one microtask into one request. */
   #readWanted(): Promise<void> {
     if (this.#next === undefined) {
       this.#last = this.#last.then(() => this.#readAll());
@@ -137,33 +173,43 @@ export class Moment implements Decision, RowsDecision {
     this.#offset = offset;
   }
 
-  /** Takes nothing more, and waits for the reads that are under way. */
+  /** Waits for the pending reads, and for the promise callbacks that depend on them. */
+  async drain(): Promise<void> {
+    await this.#last.catch(() => {});
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+
+  /** Rejects further reads and writes, and waits for the pending reads. */
   async end(): Promise<void> {
     this.#isOver = true;
     await this.#last.catch(() => {});
   }
 
-  /** `decide` reads, and has not been answered yet. */
+  /** The argument of the first call of `refuse`, if there was one. */
+  get refusal(): { readonly value: unknown } | undefined {
+    return this.#refusal;
+  }
+
   get isReading(): boolean {
     return this.#unanswered > 0;
   }
 
-  /** What was read does not belong together. */
+  /** A key changed between two reads of this run. */
   get hasPassed(): boolean {
     return this.#failure instanceof MomentPassed;
   }
 
-  /** Why a read failed, the first that did. */
+  /** The error of the first read that failed. */
   get failure(): unknown {
     return this.#failure;
   }
 
-  /** The offset after which all that was read was true; `undefined`: nothing was read. */
+  /** The offset of the snapshot that was read, or `undefined` if nothing was read. */
   get seen(): number | undefined {
     return this.#rowsAt ?? this.#offset;
   }
 
-  /** It writes, and rests on rows of which nobody knows what they follow from. */
+  /** The function wrote based on a view's rows, but locked nothing that protects them. */
   get lacksLock(): boolean {
     return this.#rowsAt !== undefined && this.deltas.length > 0 && this.#named.size === 0;
   }
@@ -176,7 +222,7 @@ export class Moment implements Decision, RowsDecision {
     return this.#payload !== undefined;
   }
 
-  /** What was read is checked. A key that is written unread may have any value before: that is only recorded. */
+  /** Keys that were read are checked for conflicts. A blind write cannot conflict, so it takes an append lock. */
   get locks(): readonly Lock[] {
     if (this.#rowsAt !== undefined) return this.#locksOfRows;
     const read = [...this.#known.entries()].map(([id, { key }]): Lock => ({ mode: this.#written.has(id) ? 'write' : 'read', name: key }));
@@ -185,8 +231,8 @@ export class Moment implements Decision, RowsDecision {
   }
 
   /**
-   * Rows may change by any transaction that takes a lock, also if it puts no key. So this one takes all of them: then
-   * of two that have read the same rows one comes first, and the other reads again.
+   * A transaction can change rows without putting a key, so a writer takes a write lock on every name. Of two writers
+   * that read the same rows, the second then conflicts and runs again.
    */
   get #locksOfRows(): readonly Lock[] {
     const mode = this.deltas.length === 0 ? 'read' : 'write';
@@ -194,7 +240,7 @@ export class Moment implements Decision, RowsDecision {
   }
 }
 
-/** Programs use their buffers again, and change the values that they were given. */
+/** Callers may reuse their buffers and modify the values that they receive. */
 function copied<T>(value: T): T | Buffer {
   return value instanceof Uint8Array ? Buffer.from(value) : value;
 }

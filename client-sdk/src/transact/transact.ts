@@ -169,18 +169,16 @@ export class Transact<T> {
     this.#checkTime();
     let decided: Decided<T>;
     try {
-      const value = await Promise.race([this.#decide(moment, db), this.#over()]);
+      const value = await Promise.race([this.#decide(moment, db), moment.refused, this.#over()]);
       this.#checkTime();
-      // `decide` may have begun something that it did not wait for. After this turn that has ended, or it reads.
-      let isReading = moment.isReading;
-      await new Promise((resolve) => setImmediate(resolve));
-      isReading ||= moment.isReading;
-      if (isReading) throw invalid('`decide` returned while it was still reading: `await` every read, and every function that reads');
+      if (moment.refusal === undefined) await checkAwaited(moment, value);
       decided = { kind: 'done', value: (value as unknown) === moment ? (undefined as T) : (value as T) };
     } catch (error) {
       decided = { kind: 'failed', error };
     }
     await moment.end();
+    // A refusal overrides whatever the function returned or threw afterwards.
+    if (moment.refusal !== undefined) decided = { kind: 'done', value: moment.refusal.value as T };
     // An error that comes of reads which do not belong together says nothing.
     if (moment.hasPassed) return { kind: 'passed' };
     if (moment.failure === undefined) return decided;
@@ -253,4 +251,20 @@ export class Transact<T> {
     };
     return { value: first.value as T, receipt };
   }
+}
+
+/** Throws INVALID if the function returned `value` while work that it started could still write. */
+async function checkAwaited(moment: Moment, value: unknown): Promise<void> {
+  // After one event-loop iteration, work that was not awaited has finished or is waiting for a read.
+  const wasReading = moment.isReading;
+  await new Promise((resolve) => setImmediate(resolve));
+  if (!wasReading && !moment.isReading) return;
+  // An early answer, as from a rejected `Promise.all`, is valid if the abandoned branches write nothing either.
+  if (value !== undefined && moment.deltas.length === 0) {
+    await moment.drain();
+    if (!moment.isReading && moment.deltas.length === 0) return;
+  }
+  throw invalid(
+    '`decide` returned while it was still reading: `await` every read and every function that reads, or end early with `decision.refuse(value)`',
+  );
 }
