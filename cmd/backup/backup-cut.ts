@@ -108,7 +108,7 @@ function notInBackup(
     return new CommandError(`${where} ends with offset ${cut.lastOffset}`, { ...options, hint });
   }
   const { offset, time } = shown(cut.begin);
-  const hint = `restore an older backup, or up to offset ${offset} or a later one`;
+  const hint = `restore an earlier generation (BACKUP/data-NNNN) or an older backup, or up to offset ${offset} or a later one`;
   return new CommandError(`${where} begins with the state after offset ${offset}, of ${time}: what was before is not in it`, {
     ...options,
     hint,

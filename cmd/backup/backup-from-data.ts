@@ -22,8 +22,7 @@ import { pathOf } from '../shared/paths.ts';
 import { maybeProgress } from '../shared/progress.ts';
 import { Renderer } from '../shared/render.ts';
 import { withTemporaryDirectory } from '../shared/temporary-directory.ts';
-import { manifestJson, manifestText } from './backup-open.ts';
-import { type BackupSaveArguments, fillBackup, type Watched } from './backup-save.ts';
+import { type BackupSaveArguments, saveAndReport, type Watched } from './backup-save.ts';
 
 const HINT_IN_USE =
   'nothing was saved; stop the node first. Where the system cannot tell, name a copy of the directory without the file key-index/LOCK';
@@ -81,11 +80,7 @@ async function saveFrom(
     await checkAllFree();
     return source.settle(partition);
   };
-  const { manifest, added } = await fillBackup(path, { ...source, settle }, watched);
-  render.document({ directory: path, added, ...manifestJson(manifest) }, () => {
-    return `${manifestText(manifest)}\n${added} transactions saved to ${path}`;
-  });
-  return EXIT.ok;
+  return saveAndReport(path, { cluster: { ...source, settle }, verb: 'saved' }, watched);
 }
 
 async function survey(directories: readonly KeptDirectory[], watched: Watched): Promise<Survey> {

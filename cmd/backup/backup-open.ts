@@ -3,7 +3,8 @@
 
 import { stat } from 'node:fs/promises';
 import type { KeyIndex } from '../../consensus/ports/key-index.ts';
-import { type BackedUpPartition, type BackupManifest, historyDigest, readManifest } from '../../log/backup/manifest.ts';
+import { findBackup } from '../../log/backup/generations.ts';
+import { type BackedUpPartition, type BackupManifest, historyDigest } from '../../log/backup/manifest.ts';
 import type { BackupSource } from '../../log/backup/reading.ts';
 import { toHex } from '../../log/format/bytes.ts';
 import { LogError } from '../../log/format/errors.ts';
@@ -19,12 +20,11 @@ import { bytesAmount } from '../shared/units.ts';
 /** The note when a command is interrupted and leaves nothing half done. */
 export const GOES_ON = 'interrupted: the same command goes on from here';
 
-/** Reads the manifest. Locks nothing. Throws if the manifest is missing or damaged. */
+/** Opens a backup, or one generation of it. Locks nothing. Throws if the manifest is missing or damaged. */
 export async function openBackup(directory: string): Promise<BackupSource> {
   const path = pathOf(directory);
-  const disk = readOnlyDisk();
-  const manifest = await asCommandError(() => readManifest(disk, path));
-  if (manifest !== undefined) return { disk, path, manifest };
+  const found = await asCommandError(() => findBackup(readOnlyDisk(), path));
+  if (found !== undefined) return found;
   const isThere = await stat(path).then(
     () => true,
     () => false,

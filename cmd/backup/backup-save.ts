@@ -2,12 +2,14 @@
 // adds what is new. After an interruption it continues.
 
 import { randomBytes } from 'node:crypto';
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { BackupManifest } from '../../log/backup/manifest.ts';
+import { gapsBetween } from '../../log/backup/generations.ts';
+import { type BackupManifest, readManifest } from '../../log/backup/manifest.ts';
 import { type ClusterSource, type SaveEvent, saveBackup } from '../../log/backup/saving.ts';
 import { nodeDisk } from '../../log/disk/node-disk.ts';
+import { readOnlyDisk } from '../../log/inspect/read-only-disk.ts';
 import type { ClientFlags } from '../shared/client-settings.ts';
 import { type ClientContext, type Context, withClient } from '../shared/context.ts';
 import { CommandError, describeError, EXIT, type ExitCode } from '../shared/exit.ts';
@@ -15,6 +17,7 @@ import { asCommandError } from '../shared/log-errors.ts';
 import { pathOf } from '../shared/paths.ts';
 import { maybeProgress, type Progress } from '../shared/progress.ts';
 import { shellLine } from '../shared/shell.ts';
+import { generationsOf, historyGap } from './backup-generations.ts';
 import { GOES_ON, lockDirectory, manifestJson, manifestText } from './backup-open.ts';
 import { clusterSource } from './backup-source.ts';
 
@@ -41,15 +44,30 @@ export async function runBackupSave(args: BackupSaveArguments, context: Context)
 
 async function save(path: string, options: { readonly client: ClientContext; readonly takeSnapshots: boolean }): Promise<ExitCode> {
   const { client } = options;
-  const { manifest, added } = await fillBackup(path, clusterSource(client, options), client);
-  client.render.document({ directory: path, added, ...manifestJson(manifest) }, () => {
-    return `${manifestText(manifest)}\n${added} transactions added to ${path}`;
-  });
+  return saveAndReport(path, { cluster: clusterSource(client, options), verb: 'added' }, client);
+}
+
+/** Saves everything that the source has and prints the result. Throws `HISTORY_GAP` if this save left a gap. */
+export async function saveAndReport(
+  path: string,
+  { cluster, verb }: { readonly cluster: ClusterSource; readonly verb: 'added' | 'saved' },
+  watched: Watched,
+): Promise<ExitCode> {
+  const disk = readOnlyDisk();
+  const previous = await readManifest(disk, path);
+  const { manifest, added } = await fillBackup(path, cluster, watched);
+  const { earlier, json, lines } = await generationsOf({ disk, path, manifest });
+  watched.render.document({ directory: path, added, ...manifestJson(manifest), ...json }, () =>
+    [manifestText(manifest), ...lines, `${added} transactions ${verb} to ${path}`].join('\n'),
+  );
+  // Older gaps were reported by the save that completed the generation after them.
+  const gaps = gapsBetween([...earlier.filter(({ data }) => data >= (previous?.data ?? '')), manifest]);
+  if (gaps.length > 0) throw historyGap(gaps);
   return EXIT.ok;
 }
 
-/** Saves all that the source has, and shows how far it is. `added`: transactions that were not in the backup before. */
-export async function fillBackup(
+/** Saves with a progress bar. `added` counts the transactions that this call wrote. */
+async function fillBackup(
   path: string,
   cluster: ClusterSource,
   watched: Watched,
@@ -71,7 +89,6 @@ export async function fillBackup(
         const lock = await lockDirectory(dataPath);
         return () => lock.close();
       },
-      removeDirectory: (dataPath) => rm(dataPath, { recursive: true }),
       pause: () => delay(PAUSE_MS, undefined, { signal: watched.signal }),
       onEvent: (event) => watch.take(event),
     });
@@ -129,13 +146,12 @@ class SaveWatch {
           `partition ${event.partition}: the log has no longer what came before offset ${event.offset + 1}: the backup begins with a snapshot there`,
         );
         break;
-      case 'starts-over':
-        this.added = 0;
+      case 'new-generation':
         this.#done = 0;
-        render.note(
-          `partition ${event.partition}: the cluster has compacted what follows entry ${event.lastIndex}, the last in this backup: ` +
-            'everything is saved again, and the old files are removed after that',
-        );
+        render.note(`the cluster has compacted entries that the backup lacks: ${event.kept} is kept, and a new generation begins`);
+        break;
+      case 'unreadable-generation':
+        render.note(`the earlier generation ${event.kept} is kept, but it is damaged and cannot be restored: ${event.why}`);
         break;
       case 'states-differ':
         render.note(

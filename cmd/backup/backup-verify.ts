@@ -12,6 +12,7 @@ import type { Context } from '../shared/context.ts';
 import { CommandError, EXIT, type ExitCode } from '../shared/exit.ts';
 import { maybeProgress } from '../shared/progress.ts';
 import { Renderer } from '../shared/render.ts';
+import { generationsOf } from './backup-generations.ts';
 import { bytesOf, manifestJson, manifestText, openBackup } from './backup-open.ts';
 import { askRestored, type LivePartition, type Scratch, withScratch } from './backup-scratch.ts';
 import { StateFold } from './backup-state.ts';
@@ -49,20 +50,22 @@ interface Verdict {
 export async function runBackupVerify(args: BackupVerifyArguments, context: Context): Promise<ExitCode> {
   const render = new Renderer(outputFormat(args.output, context.env), context.streams);
   const source = await openBackup(args.dir);
-  const findings = await checkFiles(source, { context, render });
+  const { earlier, json, lines: generations } = await generationsOf(source);
+  const findings: BackupFinding[] = [];
+  for (const manifest of [...earlier, source.manifest]) findings.push(...(await checkFiles({ ...source, manifest }, { context, render })));
   if (findings.length > 0) {
-    render.document({ sound: false, findings, ...manifestJson(source.manifest) }, () => findings.map(findingText).join('\n'));
+    render.document({ sound: false, findings, ...manifestJson(source.manifest), ...json }, () => findings.map(findingText).join('\n'));
     return EXIT.damage;
   }
   const { manifest } = source;
   const verdicts = await withScratch({ parent: args.scratch, manifest }, (scratch) => tryOut(source, { scratch, context, render }));
   const isSound = verdicts.every(({ history, state }) => ![history, state.cluster, state.restored].includes('different'));
-  render.document({ sound: isSound, findings: [], verdicts, ...manifestJson(manifest) }, () => {
+  render.document({ sound: isSound, findings: [], verdicts, ...manifestJson(manifest), ...json }, () => {
     const lines = verdicts.map(({ partition, history, state }) => {
       return `partition ${partition}: history ${history}, state at a snapshot of the cluster ${state.cluster}, state of a restored node ${state.restored}`;
     });
     const end = isSound ? `sound: ${historyDigest(manifest)}` : 'NOT SOUND: what is restored from this backup is not what was saved';
-    return `${manifestText(manifest)}\n${lines.join('\n')}\n${end}`;
+    return [manifestText(manifest), ...generations, ...lines, end].join('\n');
   });
   return isSound ? EXIT.ok : EXIT.damage;
 }

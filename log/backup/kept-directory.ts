@@ -12,8 +12,9 @@ import { hasCode, LogError, unknownVersion } from '../format/errors.ts';
 import { clusterIdOf, GENESIS_FILE, readGenesis } from '../identity/genesis-file.ts';
 import { IDENTITY_FILE, type Identity, loadIdentity } from '../identity/identity-file.ts';
 import { overlayDisk } from '../inspect/overlay-disk.ts';
+import { findBackup } from './generations.ts';
 import { KeptLog } from './kept-log.ts';
-import { type BackupManifest, readManifest } from './manifest.ts';
+import type { BackupManifest } from './manifest.ts';
 import { BACKUP_NODE } from './saving.ts';
 
 /** What one directory has of a partition. */
@@ -27,7 +28,7 @@ export interface KeptPartition {
 /** Whose directory it is. */
 type Origin =
   | { readonly kind: 'node'; readonly identity: Identity; readonly genesis: Genesis }
-  | { readonly kind: 'backup'; readonly manifest: BackupManifest };
+  | { readonly kind: 'backup'; readonly manifest: BackupManifest; readonly dataPath: string };
 
 export class KeptDirectory {
   /** As an operator named it. */
@@ -42,7 +43,7 @@ export class KeptDirectory {
 
   private constructor(path: string, origin: Origin, directory: DataDirectory) {
     this.path = path;
-    this.dataPath = origin.kind === 'backup' ? `${path}/${origin.manifest.data}` : path;
+    this.dataPath = origin.kind === 'backup' ? origin.dataPath : path;
     this.origin = origin;
     this.#directory = directory;
     const { cluster, limits, partitions } =
@@ -59,12 +60,13 @@ export class KeptDirectory {
    */
   static async open(disk: Disk, path: string): Promise<KeptDirectory> {
     const newIncarnation = (): string => '0'.repeat(32);
-    const manifest = await readManifest(disk, path);
-    if (manifest !== undefined) {
+    const backup = await findBackup(disk, path);
+    if (backup !== undefined) {
+      const { manifest } = backup;
       const purpose = { kind: 'backup', cluster: manifest.cluster } as const;
-      const data = `${path}/${manifest.data}`;
+      const data = `${backup.path}/${manifest.data}`;
       const directory = await openDataDirectory({ disk: overlayDisk(disk), path: data, nodeId: BACKUP_NODE, newIncarnation, purpose });
-      return new KeptDirectory(path, { kind: 'backup', manifest }, directory);
+      return new KeptDirectory(path, { kind: 'backup', manifest, dataPath: data }, directory);
     }
     const names = await namesIn(disk, path);
     if (!names.includes(IDENTITY_FILE) || !names.includes(GENESIS_FILE)) throw notOfANode(path);

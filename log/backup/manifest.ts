@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import type { Disk } from '../../consensus/ports/disk.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { ClusterLimits, LogBase } from '../../consensus/vocabulary/types.ts';
-import { readSmallFile, TEMPORARY_SUFFIX, writeSmallFile } from '../disk/small-file.ts';
+import { readSmallFile, removeIfThere, TEMPORARY_SUFFIX, writeSmallFile } from '../disk/small-file.ts';
 import { fromHex, toHex } from '../format/bytes.ts';
 import { hasCode, LogError, unknownVersion } from '../format/errors.ts';
 
@@ -94,21 +94,17 @@ export function historyDigest(manifest: BackupManifest): string {
   return sha256(JSON.stringify(history));
 }
 
-/** Durable when it resolves; takes the place of the one before. */
-export async function writeManifest(disk: Disk, directory: string, manifest: BackupManifest): Promise<void> {
-  try {
-    await disk.remove(`${directory}/${MANIFEST_FILE}${TEMPORARY_SUFFIX}`);
-  } catch (error) {
-    if (!hasCode(error, 'ENOENT')) throw error;
-  }
+/** Replaces the file atomically. Durable when it resolves. */
+export async function writeManifest(disk: Disk, directory: string, manifest: BackupManifest, name = MANIFEST_FILE): Promise<void> {
+  await removeIfThere(disk, `${directory}/${name}${TEMPORARY_SUFFIX}`);
   const body = manifestJson(manifest);
   const text = JSON.stringify({ ...body, checksum: sha256(JSON.stringify(body)) }, undefined, 2);
-  await writeSmallFile(disk, { directory, name: MANIFEST_FILE }, Buffer.from(`${text}\n`, 'utf8'));
+  await writeSmallFile(disk, { directory, name }, Buffer.from(`${text}\n`, 'utf8'));
 }
 
 /** `undefined` if there is none. Throws `CORRUPT`, `VERSION`. */
-export async function readManifest(disk: Disk, directory: string): Promise<BackupManifest | undefined> {
-  const file = `${directory}/${MANIFEST_FILE}`;
+export async function readManifest(disk: Disk, directory: string, name = MANIFEST_FILE): Promise<BackupManifest | undefined> {
+  const file = `${directory}/${name}`;
   let text: string;
   try {
     text = Buffer.from(await readSmallFile(disk, file, BYTES_MAX)).toString('utf8');

@@ -1,6 +1,6 @@
-// Fills a backup from a running cluster, or continues one. Entries go one by one into the log of a data directory that
-// belongs to no node. So a crash leaves a sound log, and the next save goes on after its end. The manifest is written
-// last; until then the one before stays valid. See RECOVERY.md ("Backups").
+// Fills a backup from a running cluster, or continues one. Entries are appended to the log of a data directory that
+// belongs to no node, so a crash leaves a valid log and the next save resumes at its end. The manifest is written last;
+// until then the previous one stays valid. A save never deletes history. See RECOVERY.md ("Backups").
 
 import type { Disk } from '../../consensus/ports/disk.ts';
 import type { PartitionStorage } from '../../consensus/ports/partition-storage.ts';
@@ -8,12 +8,13 @@ import type { SnapshotStore } from '../../consensus/ports/snapshot-store.ts';
 import { BACKUP_IDLE_ROUNDS_MAX } from '../../consensus/vocabulary/limits.ts';
 import type { ClusterLimits, Entry, LogBase, NodeId, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import { type DataDirectory, openDataDirectory } from '../data-directory.ts';
-import { TEMPORARY_SUFFIX } from '../disk/small-file.ts';
+import { removeIfThere } from '../disk/small-file.ts';
 import { equalBytes } from '../format/bytes.ts';
 import { hasCode, LogError } from '../format/errors.ts';
 import { endOf, isSameEnd } from '../format/log-end.ts';
 import { EntryAppender, lastOf, MisfitError } from './appender.ts';
-import { filesOf } from './describing.ts';
+import { type Described, filesOf } from './describing.ts';
+import { dataName, earlierManifestName, generationOf, prepareGenerations } from './generations.ts';
 import {
   type BackedUpPartition,
   type BackupManifest,
@@ -27,7 +28,8 @@ import { backupDamaged } from './reading.ts';
 
 /** The node that a backup pretends to be. */
 export const BACKUP_NODE = 'backup' as NodeId;
-const DATA_NAME = /^data-([0-9]{4})$/;
+/** Generations that one save may start. Each stores a snapshot, so an unbounded retry could fill the disk. */
+const NEW_GENERATIONS_MAX = 3;
 
 /** The entries that were asked for are not in the cluster any more. */
 export class CompactedError extends Error {
@@ -66,11 +68,10 @@ export type SaveEvent =
   | { readonly kind: 'added'; readonly partition: number; readonly transactions: number }
   /** Everything before the snapshot is gone from the cluster: the backup begins with it. */
   | { readonly kind: 'begins-with-snapshot'; readonly partition: number; readonly index: number; readonly offset: number }
-  /**
-   * The cluster has compacted what the backup lacks: all of it is saved anew, beside what is there, which goes when
-   * that is complete.
-   */
-  | { readonly kind: 'starts-over'; readonly partition: number; readonly lastIndex: number }
+  /** The cluster has compacted entries that the backup lacks. The generation in `kept` is closed; the next begins. */
+  | { readonly kind: 'new-generation'; readonly kept: string }
+  /** An earlier generation has no manifest and is too damaged to get one. Its files stay. */
+  | { readonly kind: 'unreadable-generation'; readonly kept: string; readonly why: string }
   | { readonly kind: 'states-differ'; readonly partition: number; readonly index: number };
 
 export interface SaveOptions {
@@ -83,8 +84,6 @@ export interface SaveOptions {
   readonly now: () => number;
   /** Locks a data directory against other processes until the call that it resolves with. Throws `LOCKED`. */
   readonly lock: (dataPath: string) => Promise<() => Promise<void>>;
-  /** Removes a data directory with all that is in it. */
-  readonly removeDirectory: (dataPath: string) => Promise<void>;
   /** Waits a moment for the cluster. Rejects when the save is to end. */
   readonly pause: () => Promise<void>;
   readonly onEvent: (event: SaveEvent) => void;
@@ -92,112 +91,129 @@ export interface SaveOptions {
   readonly firstSegmentBytes?: number;
 }
 
-class StartOver extends Error {}
-
 /**
  * Saves everything that was acknowledged before the call, and returns the manifest. Throws `WRONG_CLUSTER`, `CORRUPT`
  * and what disk and source throw.
  */
 export async function saveBackup(options: SaveOptions): Promise<BackupManifest> {
-  const { disk, path, source, removeDirectory } = options;
-  // What is acknowledged from now on may be missing.
+  const { disk, path, source, onEvent } = options;
+  // Transactions acknowledged from now on may be missing.
   const savedAt = options.now();
-  const generations = await generationsIn(disk, path);
+  const generations = await prepareGenerations(disk, path);
   const previous = await readManifest(disk, path);
   if (previous !== undefined && previous.cluster !== source.cluster) throw otherCluster(path, previous.cluster, source.cluster);
   if (source.settle === undefined && previous?.partitions.some(({ fromData }) => fromData !== undefined)) throw fromDirectories(path);
   const numbers = Array.from({ length: source.partitions }, (_, at) => at + 1);
   const goals = await Promise.all(numbers.map((partition) => source.goal(partition)));
-  let partitions: readonly BackedUpPartition[] | undefined;
-  let generation = generations.at(-1) ?? 1;
-  while (partitions === undefined) {
-    try {
-      partitions = await fill(options, { data: dataName(generation), previous, goals });
-    } catch (error) {
-      if (!(error instanceof StartOver)) throw error;
-      generations.push(generation);
-      generation++;
+  const newest = Math.max(1, ...generations, previous === undefined ? 1 : generationOf(previous.data));
+  for (const generation of generations) if (generation < newest) await adoptGeneration(options, { data: dataName(generation), previous });
+  for (let generation = newest; generation <= newest + NEW_GENERATIONS_MAX; generation++) {
+    const data = dataName(generation);
+    const { manifest, isComplete } = await fill(options, { data, previous, goals });
+    if (isComplete) {
+      const complete = { ...manifest, savedAt };
+      await writeManifest(disk, path, complete);
+      // An interrupted save may have closed this generation while the only node with the missing entries was down.
+      await removeIfThere(disk, `${path}/${earlierManifestName(data)}`);
+      return complete;
     }
+    // This must be durable before the next data directory exists: see `earlierManifestName`.
+    await writeManifest(disk, path, manifest, earlierManifestName(data));
+    onEvent({ kind: 'new-generation', kept: data });
   }
-  const { cluster, limits } = source;
-  const manifest: BackupManifest = { savedAt, cluster, limits, data: dataName(generation), partitions };
-  await writeManifest(disk, path, manifest);
-  for (const older of new Set(generations)) if (older !== generation) await removeDirectory(`${path}/${dataName(older)}`);
-  return manifest;
+  throw new LogError('UNFINISHED', {
+    what: 'the cluster compacts its log faster than the backup can read it',
+    next: 'Everything that was saved is kept. Raise storage.retention, then save again.',
+    place: { file: path },
+  });
 }
 
-function dataName(generation: number): string {
-  return `data-${String(generation).padStart(4, '0')}`;
-}
-
-/** Numbers of the data directories in a backup, ascending. Throws `FOREIGN_FILE`. */
-async function generationsIn(disk: Disk, path: string): Promise<number[]> {
-  let names: string[];
+/** Writes the manifest of an earlier generation that an interrupted save of a released version left without one. */
+async function adoptGeneration(options: SaveOptions, { data, previous }: Omit<Filling, 'goals'>): Promise<void> {
+  const { disk, path, onEvent } = options;
+  const name = earlierManifestName(data);
+  if ((await disk.list(path)).includes(name)) return;
+  let manifest = previous?.data === data ? previous : undefined;
   try {
-    names = await disk.list(path);
+    ({ manifest } = await fill(options, { data, previous, goals: [] }));
   } catch (error) {
-    if (!hasCode(error, 'ENOENT')) throw error;
-    await disk.makeDirectory(path);
-    names = [];
+    if (!(error instanceof LogError) || error.code !== 'CORRUPT') throw error;
+    if (manifest === undefined) onEvent({ kind: 'unreadable-generation', kept: data, why: error.what });
   }
-  const generations: number[] = [];
-  for (const name of names) {
-    const match = DATA_NAME.exec(name);
-    if (match !== null) generations.push(Number(match[1]));
-    else if (name !== MANIFEST_FILE && name !== MANIFEST_FILE + TEMPORARY_SUFFIX && name !== 'lost+found')
-      throw foreignInBackup(`${path}/${name}`);
-  }
-  return generations.sort((left, right) => left - right);
-}
-
-function foreignInBackup(file: string): LogError {
-  const next = 'Nothing was changed. Save into a directory that is absent or empty, or into one that ledgerline backup save has filled.';
-  return new LogError('FOREIGN_FILE', { what: 'this file is not part of the backup', next, place: { file } });
+  if (manifest !== undefined) await writeManifest(disk, path, manifest, name);
 }
 
 interface Filling {
   /** Name of the data directory. */
   readonly data: string;
   readonly previous: BackupManifest | undefined;
-  /** By partition - 1. */
+  /** By partition - 1. A partition without a goal is only described. */
   readonly goals: readonly SaveGoal[];
 }
 
-async function fill(options: SaveOptions, { data, previous, goals }: Filling): Promise<BackedUpPartition[]> {
-  const { disk, source, path } = options;
+interface Filled {
+  /** Describes everything in the data directory, including what interrupted saves appended. */
+  readonly manifest: BackupManifest;
+  /** Every partition reached its goal. */
+  readonly isComplete: boolean;
+}
+
+/** A partition that cannot be continued does not stop the others: the next generation may start too late for them. */
+async function fill(options: SaveOptions, { data, previous, goals }: Filling): Promise<Filled> {
+  const { source, path } = options;
   const dataPath = `${path}/${data}`;
+  const before = previous?.data === data ? previous : undefined;
   const release = await options.lock(dataPath);
   let directory: DataDirectory | undefined;
   try {
     const purpose = { kind: 'backup', cluster: source.cluster } as const;
     directory = await openDataDirectory({ ...options, path: dataPath, nodeId: BACKUP_NODE, purpose });
     const partitions: BackedUpPartition[] = [];
-    for (const [at, goal] of goals.entries()) {
-      const partition = at + 1;
+    const endTimes: number[] = [];
+    for (let partition = 1; partition <= source.partitions; partition++) {
       const storage = await directory.openPartition(partition);
       const isMended = await mend(source, { partition, storage });
       const snapshots = await directory.openSnapshots(partition);
-      await savePartition(options, { partition, goal, storage, snapshots });
-      const last = await lastOf(storage);
-      const settled = await source.settle?.(partition);
-      if (settled !== undefined && !isSameEnd(endOf(last), endOf(settled.last))) throw otherEnd(path, last.index);
-      const known = previous?.data === data && !isMended ? (previous.partitions[at]?.files ?? []) : [];
-      const files = await filesOf(disk, { dataPath, partition, base: storage.base, lastIndex: last.index, known });
-      const state = await stateMark(options, { partition, storage });
-      partitions.push({
-        partition,
-        base: storage.base,
-        last,
-        files,
-        state,
-        ...(settled === undefined ? {} : { fromData: settled.fromData }),
-      });
+      const [goal, saved] = [goals[partition - 1], before?.partitions[partition - 1]];
+      const isAsSaved = saved !== undefined && !isMended && storage.lastIndex >= saved.last.index;
+      const isReached =
+        goal !== undefined && (await savePartition(options, { partition, goal, storage, snapshots, isNew: saved === undefined }));
+      if (!isReached) endTimes.push(await endTimeOf(storage, snapshots));
+      partitions.push(await describe(options, { dataPath, partition, storage, isReached, known: isAsSaved ? saved.files : [] }));
     }
-    return partitions;
+    const { cluster, limits } = source;
+    const time = before?.isEndTime === undefined ? {} : { isEndTime: true as const };
+    const isComplete = endTimes.length === 0;
+    const manifest = { savedAt: before?.savedAt ?? Math.min(...endTimes), ...(isComplete ? {} : time), cluster, limits, data, partitions };
+    return { manifest, isComplete };
   } finally {
     await directory?.close();
     await release();
   }
+}
+
+/** The time of the last entry. Everything that was committed before it is in this log. */
+async function endTimeOf(storage: PartitionStorage, snapshots: SnapshotStore): Promise<number> {
+  const { base, lastIndex } = storage;
+  const [entry] = lastIndex > base.index ? await storage.read({ from: lastIndex, to: lastIndex, bytesMax: 1 }) : snapshots.list();
+  return entry?.timestamp ?? 0;
+}
+
+async function describe(
+  options: SaveOptions,
+  found: Pick<Saving, 'partition' | 'storage'> & Pick<Described, 'dataPath' | 'known'> & { readonly isReached: boolean },
+): Promise<BackedUpPartition> {
+  const { disk, source, path } = options;
+  const { dataPath, partition, storage, known, isReached } = found;
+  const { base } = storage;
+  const last = await lastOf(storage);
+  const settled = await source.settle?.(partition);
+  if (isReached && settled !== undefined && !isSameEnd(endOf(last), endOf(settled.last))) throw otherEnd(path, last.index);
+  const files = await filesOf(disk, { dataPath, partition, base, lastIndex: last.index, known });
+  const described = { partition, base, last, files, state: await stateMark(options, { partition, storage }) };
+  if (settled === undefined) return described;
+  // An interrupted save from other data directories may have taken entries that were never committed.
+  return { ...described, fromData: isReached ? settled.fromData : { provenOffset: base.nextOffset - 1, missing: 'perhaps' } };
 }
 
 /**
@@ -242,9 +258,12 @@ interface Saving {
   readonly goal: SaveGoal;
   readonly storage: PartitionStorage;
   readonly snapshots: SnapshotStore;
+  /** No manifest describes this log yet, so it may start with a snapshot if it is empty. */
+  readonly isNew: boolean;
 }
 
-async function savePartition(options: SaveOptions, saving: Saving): Promise<void> {
+/** Returns `false` if the cluster has compacted the entries that would continue this log. */
+async function savePartition(options: SaveOptions, saving: Saving): Promise<boolean> {
   const { pause, onEvent } = options;
   const { partition, goal, storage } = saving;
   onEvent({ kind: 'found', partition, transactions: (await lastOf(storage)).nextOffset - 1 });
@@ -254,14 +273,11 @@ async function savePartition(options: SaveOptions, saving: Saving): Promise<void
       await takeEntries(options, saving);
     } catch (error) {
       if (!(error instanceof CompactedError)) throw error;
-      if (storage.lastIndex > 0) {
-        onEvent({ kind: 'starts-over', partition, lastIndex: storage.lastIndex });
-        throw new StartOver();
-      }
+      if (storage.lastIndex > 0 || !saving.isNew) return false;
       await beginWithSnapshot(options, saving);
     }
     const { nextOffset } = await lastOf(storage);
-    if (nextOffset > goal.offset && storage.lastIndex >= goal.index) return;
+    if (nextOffset > goal.offset && storage.lastIndex >= goal.index) return true;
     if (storage.lastIndex > before) idleRounds = 0;
     if (idleRounds > BACKUP_IDLE_ROUNDS_MAX) {
       throw new Error(

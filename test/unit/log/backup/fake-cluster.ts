@@ -131,7 +131,6 @@ export function save(
     newIncarnation: () => '0123456789abcdef0123456789abcdef',
     now: () => source.now ?? 1_700_000_000_000,
     lock: async () => async () => undefined,
-    removeDirectory: async (path) => disk.plant(path, undefined),
     pause: async () => undefined,
     onEvent: (event) => events.push(event),
     ...SIZES,

@@ -136,7 +136,7 @@ describe('where the cluster has compacted', () => {
     assert.equal(manifest.partitions[0]?.last.index, 3);
   });
 
-  test('a backup that lacks what is gone starts over beside what it has, which goes at the end', async () => {
+  test('a backup that lacks what is gone starts a new generation beside what it has, and keeps that', async () => {
     const disk = new MemoryDisk();
     const cluster = new FakeCluster();
     cluster.commit([10, 20]);
@@ -152,7 +152,8 @@ describe('where the cluster has compacted', () => {
     const manifest = await save(disk, cluster);
     assert.deepEqual([first.data, manifest.data], ['data-0001', 'data-0002']);
     assertSameEntries(await entriesIn(disk, manifest), cluster.log().slice(4));
-    assert.deepEqual((await disk.list(BACKUP)).sort(), ['data-0002', 'manifest.json']);
+    assert.deepEqual((await disk.list(BACKUP)).sort(), ['data-0001', 'data-0002', 'manifest-0001.json', 'manifest.json']);
+    assertSameEntries(await entriesIn(disk, first), entries);
   });
 
   test('without a snapshot anywhere it says so', async () => {

@@ -1,0 +1,56 @@
+// A real node compacts its log past the end of a backup. The save keeps the earlier generation and reports the gap, and
+// the released versions can neither misread nor delete what it wrote.
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { Ledgerline } from '@ledgerline/client';
+import { commandHere, commandsOf, MAIN, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
+import { RELEASES, releasedVersion } from '../../support/released.ts';
+
+test('a save after compaction keeps the earlier generation and exits 1 once', { timeout: 240_000 }, async (context) => {
+  const cluster = await startCluster(context, { nodes: 1, storage: { retention: 'snapshot' } });
+  const commands = commandsOf(cluster);
+  const directory = await temporaryDirectory(context);
+  const releases = (await Promise.all(RELEASES.map((commit) => releasedVersion(commit)))).flatMap((found) => found?.main ?? []);
+  const run = (main: string, ...args: string[]) => spawnSync(process.execPath, [main, ...args], { encoding: 'utf8' });
+  let restores = 0;
+  const restoredOffset = async (main: string, backup: string): Promise<number> => {
+    const config = join(directory, `${++restores}.yaml`);
+    await writeFile(config, (await readFile(cluster.configFile('n1'), 'utf8')).replace('data: data', `data: data-${restores}`));
+    const { status, stdout, stderr } = run(main, 'restore', backup, '--config', config, '-o', 'json');
+    assert.equal(status, 0, stderr);
+    return JSON.parse(stdout).partitions[0].lastOffset;
+  };
+
+  await using ledger = await Ledgerline.connect(cluster.url);
+  await ledger.submit({ type: 'pay.v1', key: 'first', data: 'the first payment' });
+  const backups = [MAIN, ...releases].map((main, at) => ({ main, backup: join(directory, `backup-${at}`) }));
+  for (const { main, backup } of backups) assert.equal(run(main, 'backup', 'save', backup, '--url', cluster.url).status, 0);
+  // The first segment holds 1 MiB, and a node keeps two snapshots.
+  for (let round = 0; round < 2; round++) {
+    for (let count = 0; count < 3; count++) await ledger.submit({ type: 'pay.v1', data: 'x'.repeat(600_000) });
+    await commands.json('snapshot', 'now');
+  }
+  await until('the log is compacted', async () => (await commands.run('get', '2')).err.includes('COMPACTED'));
+
+  for (const { main, backup } of backups) {
+    const saved = await commands.run('backup', 'save', backup, '-o', 'json');
+    assert.equal(saved.code, 1, saved.err);
+    assert.match(saved.err, /HISTORY_GAP/);
+    assert.deepEqual(JSON.parse(saved.out).gaps, [{ partition: 1, fromOffset: 2, toOffset: 7 }]);
+    assert.equal((await commands.run('backup', 'save', backup)).code, 0);
+    assert.equal(await restoredOffset(main, backup), 7);
+    if (main !== MAIN) assert.match(run(main, 'backup', 'save', backup, '--url', cluster.url).stderr, /FOREIGN_FILE/);
+    assert.equal(await restoredOffset(MAIN, join(backup, 'data-0001')), 1);
+  }
+
+  const earlier = join(directory, 'backup-0', 'data-0001');
+  assert.equal((await commandHere(['backup', 'save', join(directory, 'copy'), '--from-data', earlier])).code, 0);
+  assert.equal((await commands.run('backup', 'save', earlier)).code, 2, 'a generation is not a backup to save into');
+  const segment = (await readdir(join(earlier, 'partition-0001'))).find((name) => name.endsWith('.segment')) ?? assert.fail();
+  await writeFile(join(earlier, 'partition-0001', segment), '');
+  const verified = await commandHere(['backup', 'verify', join(directory, 'backup-0')]);
+  assert.deepEqual([verified.code, /data-0001/.test(verified.out)], [6, true]);
+});
