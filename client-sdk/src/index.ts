@@ -8,6 +8,7 @@ export type {
   Delta,
   DeltaInput,
   ErrorCode,
+  KeyCommit,
   KeyInput,
   Lock,
   LockMode,

@@ -37,12 +37,12 @@ import { LogConsumer } from './derive/consume/consumer.ts';
 import { viewPlanOf } from './derive/view/plan.ts';
 import { LedgerView } from './derive/view/view.ts';
 import { checkOptionalText, checkOptions, checkSubmitOptions, checkTracer, checkTransactionRecord } from './input/arguments.ts';
-import { isOfEarlierCall, keyOfFailed, type PlacedKey, placedKey, submittedKey } from './input/keys.ts';
+import { isOfEarlierCall, keyOfFailed, type PlacedKey, submittedKey } from './input/keys.ts';
 import { partitionOf } from './input/route.ts';
 import { checkInput, checkOffset, checkPartition, KnownTypes } from './input/transaction-input.ts';
 import { Payloads } from './payload/payloads.ts';
-import { currentLookup } from './read/current-lookup.ts';
 import { endOfLog } from './read/end-of-log.ts';
+import { KeyCalls } from './read/key-calls.ts';
 import { KeyFates } from './read/key-fates.ts';
 import { changeMembers, clusterMembers } from './read/members.ts';
 import { checkTime, offsetAt } from './read/offset-at.ts';
@@ -71,6 +71,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   readonly #keys = new KeyGenerator();
   readonly #types = new KnownTypes();
   readonly #fates: KeyFates;
+  readonly #keyCalls: KeyCalls;
   readonly #submitters = new Map<number, Submitter>();
   /** Aborted first of all when the client closes, or only finishes what is under way. */
   readonly #ending = new AbortController();
@@ -79,6 +80,8 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   private constructor(context: ClientContext) {
     this.#context = context;
     this.#fates = new KeyFates(context, (scope, range) => this.#read(scope, range));
+    const unsettledKeys = (partition: number) => this.#submitters.get(partition)?.unsettledKeys;
+    this.#keyCalls = new KeyCalls(context, { fates: this.#fates, unsettledKeys, checkOpen: () => this.#checkOpen() });
   }
 
   /**
@@ -197,7 +200,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
       payloads: this.#context.payloads,
       state: (stateOptions) => this.state(stateOptions),
       get: (offset, readOptions) => this.get(offset, readOptions),
-      lookup: (key, callOptions) => this.#callAbout(key, callOptions, (scope, wire) => currentLookup(this.#context.cluster, scope, wire)),
+      lookup: (key, callOptions) => this.#keyCalls.linearizableLookup(key, callOptions),
       unsettledKeys: submitter.unsettledKeys,
     };
     return submitter.during(() => withScope(this.#context, plan, (scope) => new Transact(calls, plan, decide, scope).run()));
@@ -376,23 +379,19 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   }
 
   /**
-   * Whether a transaction is committed under a key. A text is a named key. `not-yet` promises nothing: the transaction
-   * may be on its way. The key or the options must name the partition, unless the cluster has only one.
+   * Returns whether a transaction is committed under a key. A string is a named key. `not-yet` is no guarantee: the
+   * transaction may be in flight. If neither the key nor the options name a partition, all partitions are searched.
    */
-  async lookup(key: string | KeyInput, options: PartitionOptions = {}): Promise<LookupAnswer> {
-    return this.#callAbout(key, options, (scope, wire) => this.#fates.lookup(scope, wire));
+  lookup(key: string | KeyInput, options: PartitionOptions = {}): Promise<LookupAnswer> {
+    return this.#keyCalls.lookup(key, options);
   }
 
   /**
-   * Settles a key for ever, in its partition, which is chosen as for `lookup`. Either its transaction is committed, or
-   * the key is void and nothing can ever commit under it there.
+   * Resolves an in-doubt transaction for good: either it is committed, or its key is made void and nothing can commit
+   * under it. If neither the key nor the options name a partition, this applies to all partitions.
    */
-  async resolve(key: string | KeyInput, options: PartitionOptions = {}): Promise<ResolveAnswer> {
-    return this.#callAbout(key, options, async (scope, wire) => {
-      const answer = await this.#fates.resolve(scope, wire);
-      this.#submitters.get(scope.partition)?.unsettledKeys.note(scope.key, 'committed');
-      return answer;
-    });
+  resolve(key: string | KeyInput, options: PartitionOptions = {}): Promise<ResolveAnswer> {
+    return this.#keyCalls.resolve(key, options);
   }
 
   /** Leaders, terms, committed offsets, and how far each node is, with a digest to compare their histories by. */
@@ -464,22 +463,6 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     this.#checkOpen();
     const partition = checkPartition(checkOptions(options).partition, this.partitions);
     return withScope(this.#context, { ...options, partition }, call);
-  }
-
-  /** A call about a key, to the partition that knows it. */
-  async #callAbout<T>(
-    given: string | KeyInput,
-    options: PartitionOptions,
-    call: (scope: CallScope, wire: PlacedKey['wire']) => Promise<T>,
-  ): Promise<T> {
-    const own = placedKey(given, checkOptions(options).partition, this.partitions);
-    const { wire, partition, handle } = own;
-    try {
-      this.#checkOpen();
-      return await withScope(this.#context, { ...options, partition, key: handle }, (scope) => call(scope, wire));
-    } catch (error) {
-      throw LedgerlineError.is(error) && this.#isUnsettled(own) ? asUnknown(error, handle) : error;
-    }
   }
 
   /** A range of the log, within the time of a call. */

@@ -7,7 +7,7 @@ import { type CommandHost, checkSingle, NODE, PARTITION, SHARED } from '../share
 const KEY_PARTITION = {
   type: 'string',
   requiresArg: true,
-  describe: 'Partition that the key was submitted to: no other knows it (needed if there are several)',
+  describe: 'Partition that the key was submitted to (default: all partitions)',
 } as const;
 /** Flags of import alone that have one value. */
 const IMPORT = {

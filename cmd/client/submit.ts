@@ -57,7 +57,7 @@ export function nameKey(error: unknown, { url, config }: ClientFlags): unknown {
   if (typed === undefined) return error;
   // The command must reach the same cluster when it is pasted. Flags are not in the environment, so they are repeated.
   const cluster = [...(url === undefined ? [] : ['--url', url]), ...(config === undefined ? [] : ['--config', config])];
-  const flags = ['--partition', String(error.key.partition ?? 1), ...cluster];
+  const flags = [...(error.key.partition === undefined ? [] : ['--partition', String(error.key.partition)]), ...cluster];
   const command = shellLine([
     'ledgerline',
     'resolve',

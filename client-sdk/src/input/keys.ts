@@ -26,6 +26,13 @@ export function placedKey(key: string | KeyInput, partition: number | undefined,
   return { wire, partition: chosen, handle };
 }
 
+/** Returns the key as a handle if neither it nor the options name a partition. Throws INVALID. */
+export function maybeBareKey(key: string | KeyInput, partition: number | undefined): KeyInput | undefined {
+  if (partition !== undefined || (typeof key !== 'string' && checkHandle(key).partition !== undefined)) return undefined;
+  const { partition: _, ...bare } = placedKey(key, 1, 1).handle;
+  return bare;
+}
+
 /** Whether the key comes from a receipt or an error. Then an earlier call may have written something under it. */
 export function isOfEarlierCall(key: string | Uint8Array | KeyInput | undefined): key is KeyInput {
   return typeof key === 'object' && key !== null && !(key instanceof Uint8Array);

@@ -177,8 +177,13 @@ test('lookup and resolve tell committed from not-yet and void', async () => {
   assert.equal(looked.void, true);
 });
 
-test('a key alone is refused where several partitions could know it', async () => {
-  for (const name of ['lookup', 'resolve']) assert.match(await refused(2, name, 'pay-1'), /2 partitions.*\n.*--partition N/);
+test('lookup and resolve without --partition cover every partition', async () => {
+  const { offset } = (await commands.json('submit', '--key', 'in-second', '--partition', '2', 'x')) as { offset: number };
+  const found = { key: 'in-second', partition: 2, state: 'committed', offset };
+  assert.deepEqual(await commands.json('lookup', 'in-second'), { ...found, void: false });
+  assert.deepEqual(await commands.json('resolve', 'in-second'), found);
+  assert.deepEqual(await commands.json('resolve', 'in-none'), { key: 'in-none', partition: 1, state: 'void', offset: null });
+  for (const partition of ['1', '2']) assert.match(await refused(5, 'submit', '--key', 'in-none', '--partition', partition, 'x'), /VOID/);
 });
 
 test('a generated key is printed and can be looked up', async () => {

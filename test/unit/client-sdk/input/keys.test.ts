@@ -82,12 +82,11 @@ describe('keys in a cluster of three partitions', () => {
     assert.deepEqual(await ledger.resolve(key), { kind: 'committed', offset });
   });
 
-  test('a key without a partition is refused before anything is sent, and the message names the way out', async () => {
-    for (const key of ['invoice-7', { named: 'invoice-7' }, { generated: Buffer.alloc(16) }]) {
-      for (const error of [await failureOf(ledger.resolve(key)), await failureOf(ledger.lookup(key))]) {
-        assert.deepEqual([error.code, error.outcome, error.attempts], ['INVALID', 'none', 0]);
-        assert.match(error.message, /3 partitions.*`key` of the receipt, error or transaction.*`partition`/);
-      }
+  test('a submit under a key handle without a partition is refused before anything is sent', async () => {
+    for (const key of [{ named: 'invoice-7' }, { generated: Buffer.alloc(16) }]) {
+      const error = await failureOf(ledger.submit({ ...PAYMENT, key }));
+      assert.deepEqual([error.code, error.attempts], ['INVALID', 0]);
+      assert.match(error.message, /3 partitions.*`key` of the receipt, error or transaction.*`partition`/);
     }
     assert.equal(cluster.log.transactions.length, 0);
   });

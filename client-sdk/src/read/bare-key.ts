@@ -1,0 +1,104 @@
+// `lookup` and `resolve` for a bare key, one that names no partition, in a cluster with several partitions. The calls
+// to a single partition are in key-calls.ts.
+import type { KeyInput, LookupAnswer, ResolveAnswer } from '../api/api.ts';
+import { invalid, LedgerlineError } from '../api/errors.ts';
+
+const UNRESOLVED = 'the transaction may be in the log of any partition: call `resolve(error.key)` until it returns';
+
+/** The calls for one key, all within the deadline of the caller. */
+export interface BareKeyCalls {
+  readonly key: KeyInput;
+  readonly partitions: number;
+  lookup(partition: number): Promise<LookupAnswer>;
+  resolve(partition: number): Promise<ResolveAnswer>;
+  /** A generated key contains an offset that was committed in its partition, which rules out any shorter log. */
+  mayBelongTo(partition: number): Promise<boolean>;
+}
+
+interface Commit {
+  readonly partition: number;
+  readonly offset: number;
+}
+
+/**
+ * A commit in partition 1 wins without a call to the others. Otherwise the only commit elsewhere wins, and several are
+ * INVALID. A void counts only in partition 1: `resolveEverywhere` writes that one last, so an interrupted `resolve`
+ * never looks complete.
+ */
+export async function lookupEverywhere(calls: BareKeyCalls): Promise<LookupAnswer> {
+  try {
+    return await findEverywhere(calls);
+  } catch (error) {
+    throw withBareKey(error, calls.key);
+  }
+}
+
+async function findEverywhere(calls: BareKeyCalls): Promise<LookupAnswer> {
+  const first = await calls.lookup(1);
+  if (first.kind === 'committed' && !first.isVoid) return first;
+  const commit = await commitAfterFirst(calls, async (partition) => {
+    const answer = await calls.lookup(partition);
+    return answer.kind === 'committed' && !answer.isVoid ? answer.offset : undefined;
+  });
+  return commit === undefined ? first : { kind: 'committed', isVoid: false, ...commit };
+}
+
+/** Returns `void` only after every partition has confirmed it. Writes nothing if the key is already committed. */
+export async function resolveEverywhere(calls: BareKeyCalls): Promise<ResolveAnswer> {
+  try {
+    const found = await findEverywhere(calls);
+    if (found.kind === 'committed' && !found.isVoid) {
+      const { isVoid: _, ...answer } = found;
+      return answer;
+    }
+    return await voidEverywhere(calls);
+  } catch (error) {
+    // A partition that did not respond may hold the transaction, so no failure may report that nothing was written.
+    throw withBareKey(error, calls.key, 'unknown');
+  }
+}
+
+async function voidEverywhere(calls: BareKeyCalls): Promise<ResolveAnswer> {
+  let voids = 0;
+  const committedAt = async (partition: number): Promise<number | undefined> => {
+    if (!(await calls.mayBelongTo(partition))) return undefined;
+    const answer = await calls.resolve(partition);
+    if (answer.kind === 'committed') return answer.offset;
+    voids++;
+    return undefined;
+  };
+  const commit = await commitAfterFirst(calls, committedAt);
+  if (commit !== undefined) return { kind: 'committed', ...commit };
+  const offset = await committedAt(1);
+  if (offset !== undefined) return { kind: 'committed', offset };
+  if (voids === 0) throw invalid('the key was generated for a longer log than any partition has: check that it belongs to this cluster');
+  return { kind: 'void' };
+}
+
+/** Queries partitions 2 and up concurrently. Returns `undefined` only if all of them responded without a commit. */
+async function commitAfterFirst(
+  { key, partitions }: BareKeyCalls,
+  committedAt: (partition: number) => Promise<number | undefined>,
+): Promise<Commit | undefined> {
+  const others = Array.from({ length: partitions - 1 }, (_, index) => index + 2);
+  const results = await Promise.allSettled(others.map(async (partition) => ({ partition, offset: await committedAt(partition) })));
+  const commits = results
+    .flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []))
+    .filter((found): found is Commit => found.offset !== undefined);
+  if (commits.length > 1) {
+    const locations = commits.map(({ partition, offset }) => `partition ${partition} at offset ${offset}`).join(', ');
+    const hint = 'name the partition to look in. Do not submit the transaction again under another key';
+    throw new LedgerlineError('INVALID', `the key is committed in several partitions: ${locations}`, { key, hint });
+  }
+  const failure = results.find((result) => result.status === 'rejected');
+  if (commits.length === 0 && failure !== undefined) throw failure.reason;
+  return commits[0];
+}
+
+/** The error carries the bare key, so that `resolve(error.key)` covers every partition again. */
+function withBareKey(error: unknown, key: KeyInput, outcome?: 'unknown'): unknown {
+  if (!LedgerlineError.is(error) || error.code === 'INVALID') return error;
+  const { code, message, attempts, offset, hint, cause } = error;
+  const details = { outcome: outcome ?? error.outcome, key, attempts, offset, hint, unknownHint: UNRESOLVED, cause };
+  return new LedgerlineError(code, message, details);
+}

@@ -1,0 +1,91 @@
+// The public `lookup` and `resolve`: checks the key, chooses its partition or all of them, and keeps the outcome of an
+// error `unknown` while an earlier call under the key is in doubt. The requests are in key-fates.ts.
+import type { KeyInput, LookupAnswer, PartitionOptions, ResolveAnswer } from '../api/api.ts';
+import { asUnknown, LedgerlineError } from '../api/errors.ts';
+import { type CallScope, type ClientContext, checkDeadline, withScope } from '../cluster/call-scope.ts';
+import { birthOf } from '../codec/generated-key.ts';
+import type { WireKey } from '../codec/messages.ts';
+import { checkOptions } from '../input/arguments.ts';
+import { maybeBareKey, placedKey } from '../input/keys.ts';
+import type { UnsettledKeys } from '../submit/unsettled-keys.ts';
+import { type BareKeyCalls, lookupEverywhere, resolveEverywhere } from './bare-key.ts';
+import { currentLookup } from './current-lookup.ts';
+import { endOfLog } from './end-of-log.ts';
+import type { KeyFates } from './key-fates.ts';
+
+export interface KeyCallParts {
+  readonly fates: KeyFates;
+  /** `undefined` if the client has submitted nothing to the partition. */
+  unsettledKeys(partition: number): UnsettledKeys | undefined;
+  /** Throws CLOSED. */
+  checkOpen(): void;
+}
+
+export class KeyCalls {
+  readonly #context: ClientContext;
+  readonly #parts: KeyCallParts;
+
+  constructor(context: ClientContext, parts: KeyCallParts) {
+    this.#context = context;
+    this.#parts = parts;
+  }
+
+  async lookup(key: string | KeyInput, options: PartitionOptions): Promise<LookupAnswer> {
+    const bare = this.#maybeBare(key, options);
+    if (bare !== undefined) return lookupEverywhere(bare);
+    return this.#inPartition(key, options, (scope, wire) => this.#parts.fates.lookup(scope, wire));
+  }
+
+  async resolve(key: string | KeyInput, options: PartitionOptions): Promise<ResolveAnswer> {
+    const bare = this.#maybeBare(key, options);
+    if (bare !== undefined) return resolveEverywhere(bare);
+    return this.#inPartition(key, options, async (scope, wire) => {
+      const answer = await this.#parts.fates.resolve(scope, wire);
+      this.#parts.unsettledKeys(scope.partition)?.note(scope.key, 'committed');
+      return answer;
+    });
+  }
+
+  /** Looks up a named key in one partition. The result reflects everything acknowledged before the call. */
+  linearizableLookup(key: KeyInput, options: PartitionOptions): Promise<LookupAnswer> {
+    return this.#inPartition(key, options, (scope, wire) => currentLookup(this.#context.cluster, scope, wire));
+  }
+
+  #maybeBare(given: string | KeyInput, options: PartitionOptions): BareKeyCalls | undefined {
+    const { partitions } = this.#context.cluster;
+    const { partition: asked, signal, deadlineMs } = checkOptions(options);
+    const key = partitions === 1 ? undefined : maybeBareKey(given, asked);
+    if (key === undefined) return undefined;
+    const end = performance.now() + checkDeadline(deadlineMs ?? this.#context.defaultDeadlineMs);
+    const to = (partition: number): PartitionOptions => ({
+      partition,
+      signal,
+      deadlineMs: Math.max(1, Math.ceil(end - performance.now())),
+    });
+    return {
+      key,
+      partitions,
+      // A generated key may have expired, and then only the plain lookup searches the log for it.
+      lookup: (partition) => ('named' in key ? this.linearizableLookup(key, to(partition)) : this.lookup(key, to(partition))),
+      resolve: (partition) => this.resolve(key, to(partition)),
+      mayBelongTo: async (partition) =>
+        'named' in key ||
+        (birthOf(key.generated) ?? 0) <= (await this.#inPartition(key, to(partition), (scope) => endOfLog(this.#context.cluster, scope))),
+    };
+  }
+
+  async #inPartition<T>(
+    given: string | KeyInput,
+    options: PartitionOptions,
+    call: (scope: CallScope, wire: WireKey) => Promise<T>,
+  ): Promise<T> {
+    const { wire, partition, handle } = placedKey(given, checkOptions(options).partition, this.#context.cluster.partitions);
+    try {
+      this.#parts.checkOpen();
+      return await withScope(this.#context, { ...options, partition, key: handle }, (scope) => call(scope, wire));
+    } catch (error) {
+      const isInDoubt = this.#parts.unsettledKeys(partition)?.has(handle) === true;
+      throw LedgerlineError.is(error) && isInDoubt ? asUnknown(error, handle) : error;
+    }
+  }
+}
