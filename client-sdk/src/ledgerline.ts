@@ -231,6 +231,8 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   }
 
   /** Pays between accounts of any partitions, each payment once, also if a process dies meanwhile. Throws INVALID. */
+  transfers(options: TransfersOptions): Transfers;
+  transfers<Extra extends object>(options: TransfersOptions<Extra>): Transfers<Extra>;
   transfers(options: TransfersOptions): Transfers {
     this.#checkOpen();
     return new LedgerTransfers(this, options, { deadlineMs: this.#context.defaultDeadlineMs });

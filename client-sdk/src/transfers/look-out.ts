@@ -4,6 +4,7 @@ import type { Payment, TransfersOptions } from '../api/api-transfers.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { sleep } from '../cluster/backoff.ts';
 import type { Ledgerline } from '../ledgerline.ts';
+import { decodeJson } from '../payload/json.ts';
 
 /** Between two looks, milliseconds. */
 const LOOK_MS = 1_000;
@@ -12,8 +13,10 @@ const TOGETHER_MAX = 32;
 
 export interface LookOutOptions {
   readonly ledger: Pick<Ledgerline, 'state' | 'partitions'>;
-  /** Of the keys in the state that are payments under way. */
-  readonly prefix: string;
+  /** The range of state keys that holds the records of pending payments. */
+  readonly range: { readonly from: string; readonly to: string };
+  /** Whether a key in that range is such a record. */
+  readonly isRecord: (key: string) => boolean;
   /** This instance is at work on the payment with this key. */
   readonly isOwn: (key: string) => boolean;
   /** May be called for a payment that somebody else carries out at the same time. */
@@ -57,16 +60,17 @@ export class LookOut {
   }
 
   async #look(partition: number): Promise<void> {
-    const { ledger, prefix, isOwn } = this.#options;
+    const { ledger, isRecord, isOwn } = this.#options;
     const before = this.#seen.get(partition);
     const now = new Set<string>();
-    const range = ledger.state({ partition }).range({ prefix, signal: this.#closing.signal });
+    const range = ledger.state({ partition }).range({ ...this.#options.range, signal: this.#closing.signal });
     for await (const { entries } of range.pages()) {
       const old: { readonly id: string; readonly payment: Payment }[] = [];
       for (const { key, value } of entries) {
         const id = Buffer.from(key).toString();
+        if (!isRecord(id)) continue;
         now.add(id);
-        if (before?.has(id) && !isOwn(id)) old.push({ id, payment: JSON.parse(Buffer.from(value).toString()) as Payment });
+        if (before?.has(id) && !isOwn(id)) old.push({ id, payment: decodeJson(Buffer.from(value).toString()) as Payment });
       }
       for (let at = 0; at < old.length && !this.#closing.signal.aborted; at += TOGETHER_MAX)
         await Promise.all(old.slice(at, at + TOGETHER_MAX).map(({ id, payment }) => this.#carryOut(id, payment)));

@@ -1,7 +1,6 @@
-// Payments between accounts of different partitions. Nothing is atomic between partitions, so a payment takes three
-// decisions: the debit, which leaves a record in the state; the credit, or the refusal for ever of its key; and the end
-// of the record, with which a refused payment is given back. Each can be repeated by anybody. So any instance that
-// finds the record carries out what a crash has left.
+// Payments between accounts of different partitions, as a saga of three transactions: the debit, which stores a record
+// of the pending payment; the credit, or a void of its key; and the removal of the record, which refunds a payment that
+// was not credited. Every step is idempotent, so any instance that finds the record can complete the payment.
 import type { CallOptions, KeyInput, SubmitReceipt } from '../api/api.ts';
 import type { Decision, Transacted, TransactOptions } from '../api/api-transact.ts';
 import type { Payment, PaymentResult, Transfers, TransfersOptions } from '../api/api-transfers.ts';
@@ -9,9 +8,16 @@ import { invalid, LedgerlineError } from '../api/errors.ts';
 import { transactionId } from '../derive/transaction-id.ts';
 import { checkRecord, shown } from '../input/arguments.ts';
 import type { Ledgerline } from '../ledgerline.ts';
+import { encodeJson } from '../payload/json.ts';
 import { LookOut } from './look-out.ts';
+import { checkPayment, isRouted, optionalFieldsOf, requiredFieldsOf } from './payment.ts';
 
 const NAME = /^[a-z0-9_]{1,40}$/;
+/**
+ * The stored result of a debit whose request covers every field of the payment. Version 0.1 stored `debited`, and
+ * hashed only the required fields. It treats any result except `declined` as a debit.
+ */
+const DEBITED = 'debited.v2';
 
 /** What transfers need of their client. */
 export interface TransferLedger extends Pick<Ledgerline, 'resolve' | 'lookup' | 'state' | 'partitionOf' | 'partitions'> {
@@ -32,13 +38,21 @@ function isRefused(error: unknown): boolean {
 /** What is left of the time of a call, for each part of it. */
 type Limits = () => CallOptions;
 
+interface Debit {
+  /** The payment as it was debited. */
+  readonly payment: Payment;
+  readonly receipt: SubmitReceipt;
+}
+
 export class LedgerTransfers implements Transfers {
   readonly #ledger: TransferLedger;
   readonly #options: TransfersOptions;
   readonly #deadlineMs: number;
   readonly #lookOut: LookOut;
-  /** Keys of the state that begin so are payments under way, which only these functions may carry out. */
-  readonly #underWay: string;
+  /** The state keys of pending payments start with this. */
+  readonly #prefix: string;
+  /** Omitted fields that a warning has already reported. */
+  readonly #omittedFields = new Set<string>();
   /** Records of the payments that this instance is making. Nobody need look after them. */
   readonly #own = new Set<string>();
 
@@ -51,18 +65,20 @@ export class LedgerTransfers implements Transfers {
       if (typeof post !== 'function') throw invalid(`${field}: expected a function, found ${shown(post)}`);
     this.#ledger = ledger;
     this.#options = { name, debit, credit, onStuck };
-    this.#underWay = name === undefined ? 'ledgerline/transfer/' : `ledgerline/transfer-${name}/`;
+    this.#prefix = name === undefined ? 'ledgerline/transfer' : `ledgerline/transfer-${name}`;
     this.#deadlineMs = times.deadlineMs;
     const carryOut = async (payment: Payment): Promise<void> => {
       await this.#carryOut(payment, this.#limits({}));
     };
     const isOwn = (record: string): boolean => this.#own.has(record);
-    this.#lookOut = new LookOut({ ledger, prefix: this.#underWay, isOwn, carryOut, onStuck, lookMs: times.lookMs });
+    // In byte order, `.` and `/` directly precede `0`, so one range holds both kinds of record and no other name's.
+    const range = { from: `${this.#prefix}.routed/`, to: `${this.#prefix}0` };
+    const isRecord = (key: string): boolean => key.startsWith(range.from) || key.startsWith(`${this.#prefix}/`);
+    this.#lookOut = new LookOut({ ledger, range, isRecord, isOwn, carryOut, onStuck, lookMs: times.lookMs });
   }
 
   async pay(payment: Payment, options: CallOptions = {}): Promise<PaymentResult> {
-    const { key, from, to, amount } = checkPayment(payment);
-    const asked = { key, from, to, amount };
+    const asked = checkPayment(payment, (field, reason) => this.#warnOmitted(field, reason));
     const limits = this.#limits(options);
     const record = this.#recordOf(asked);
     this.#own.add(record);
@@ -70,7 +86,7 @@ export class LedgerTransfers implements Transfers {
       const debited = await this.#maybeDebit(asked, limits);
       if (debited === undefined) return 'declined';
       // If that fails, the money is gone from the sender. The look-out carries it out, or tells what is wrong.
-      return await this.#goOn(asked, debited, limits).catch(() => 'under way' as const);
+      return await this.#goOn(debited, limits).catch(() => 'under way' as const);
     } finally {
       this.#own.delete(record);
     }
@@ -89,26 +105,57 @@ export class LedgerTransfers implements Transfers {
     return () => ({ deadlineMs: Math.max(1, Math.ceil(end - performance.now())), signal });
   }
 
-  async #goOn(payment: Payment, debited: SubmitReceipt, limits: Limits): Promise<'paid' | 'returned'> {
-    const isReturned = debited.duplicate && (await this.#ledger.lookup(this.#returnKeyOf(payment), limits())).kind === 'committed';
+  #warnOmitted(field: string, reason: string): void {
+    if (this.#omittedFields.has(field)) return;
+    this.#omittedFields.add(field);
+    process.emitWarning(`pay: the field \`${field}\` is not stored, and \`debit\` and \`credit\` do not receive it: ${reason}`, {
+      type: 'LedgerlineWarning',
+    });
+  }
+
+  async #goOn({ payment, receipt }: Debit, limits: Limits): Promise<'paid' | 'returned'> {
+    const isReturned = receipt.duplicate && (await this.#ledger.lookup(this.#returnKeyOf(payment), limits())).kind === 'committed';
     return isReturned ? 'returned' : this.#carryOut(payment, limits);
   }
 
-  /** Takes the money off the sender, and records that it is under way. `undefined`: the sender has too little. */
-  async #maybeDebit(payment: Payment, limits: Limits): Promise<SubmitReceipt | undefined> {
-    const { key, from } = payment;
-    const transaction = { type: 'transfer.debit', route: from, key, request: this.#requestOf(payment) };
-    const debited = this.#ledger.transact({ ...transaction, ...limits() }, async (decision) => {
-      await accepted(this.#options.debit(decision, { ...payment, account: from, isReturn: false }));
-      decision.put(this.#recordOf(payment), JSON.stringify(payment));
-      return 'debited';
-    });
-    const { value, receipt } = await debited.catch((error: unknown) => {
-      if (!isRefused(error)) throw error;
-      return this.#ledger.transact({ ...transaction, ...limits() }, () => 'declined');
+  /** Returns `undefined` if the debit is declined. */
+  async #maybeDebit(asked: Payment, limits: Limits): Promise<Debit | undefined> {
+    let payment = asked;
+    const { value, receipt } = await this.#debit(payment, limits).catch(async (error: unknown) => {
+      if (!LedgerlineError.is(error) || error.code !== 'KEY_REUSED' || optionalFieldsOf(asked) === undefined) throw error;
+      // Version 0.1 may have made this payment. It debited without the optional fields, so the credit omits them too.
+      payment = requiredFieldsOf(asked);
+      const first = await this.#decline(payment, limits);
+      if (first.value === DEBITED) throw error;
+      return first;
     });
     if (receipt?.durable === false) await this.#checkCommitted(receipt.key, limits);
-    return value === 'declined' ? undefined : receipt;
+    return value === 'declined' || receipt === undefined ? undefined : { payment, receipt };
+  }
+
+  /** Debits the sender and stores the record of the pending payment, or stores that the debit is declined. */
+  async #debit(payment: Payment, limits: Limits): Promise<Transacted<string>> {
+    try {
+      return await this.#ledger.transact({ ...this.#debitOptions(payment), ...limits() }, async (decision) => {
+        await accepted(this.#options.debit(decision, { ...structuredClone(payment), account: payment.from, isReturn: false }));
+        decision.put(this.#recordOf(payment), encodeJson(payment));
+        return DEBITED;
+      });
+    } catch (error) {
+      if (!isRefused(error)) throw error;
+      return this.#decline(payment, limits);
+    }
+  }
+
+  /** Stores `declined` under the payment's key, or returns the result that is already stored there. */
+  #decline(payment: Payment, limits: Limits): Promise<Transacted<string>> {
+    return this.#ledger.transact({ ...this.#debitOptions(payment), ...limits() }, () => 'declined');
+  }
+
+  #debitOptions(payment: Payment): TransactOptions {
+    // The optional fields are nested, so that one called `name` stays part of the request.
+    const request = { ...this.#requestOf(requiredFieldsOf(payment)), optional: optionalFieldsOf(payment) };
+    return { type: 'transfer.debit', partition: this.#senderPartition(payment), key: payment.key, request };
   }
 
   /**
@@ -127,17 +174,17 @@ export class LedgerTransfers implements Transfers {
   /** After the debit. May run several times, also at once. */
   async #carryOut(payment: Payment, limits: Limits): Promise<'paid' | 'returned'> {
     const record = this.#recordOf(payment);
-    const { from } = payment;
+    const partition = this.#senderPartition(payment);
     if (await this.#maybeCredit(payment, limits)) {
-      await this.#ledger.transact({ type: 'transfer.end', route: from, ...limits() }, async (decision) => {
+      await this.#ledger.transact({ type: 'transfer.end', partition, ...limits() }, async (decision) => {
         if ((await decision.get(record)) !== undefined) decision.delete(record);
       });
       return 'paid';
     }
     // Its key shows for ever that this was done, also after a restore in which the receiver forgot the refusal.
     const { named: key } = this.#returnKeyOf(payment);
-    await this.#ledger.transact({ type: 'transfer.return', route: from, key, ...limits() }, async (decision) => {
-      await accepted(this.#options.credit(decision, { ...payment, account: from, isReturn: true }));
+    await this.#ledger.transact({ type: 'transfer.return', partition, key, ...limits() }, async (decision) => {
+      await accepted(this.#options.credit(decision, { ...structuredClone(payment), account: payment.from, isReturn: true }));
       decision.delete(record);
     });
     return 'returned';
@@ -145,12 +192,12 @@ export class LedgerTransfers implements Transfers {
 
   /** False: the receiver has not got the money, and never will under this key. */
   async #maybeCredit(payment: Payment, limits: Limits): Promise<boolean> {
-    const { to } = payment;
-    const key = { named: `credit-${this.#idOf(payment)}`, partition: this.#ledger.partitionOf(to) };
+    const { to, toRoute = to } = payment;
+    const key = { named: `credit-${this.#idOf(payment)}`, partition: this.#ledger.partitionOf(toRoute) };
     const transaction = { type: 'transfer.credit', partition: key.partition, key: key.named, request: this.#requestOf(payment) };
     try {
       const { receipt } = await this.#ledger.transact({ ...transaction, ...limits() }, (decision) =>
-        accepted(this.#options.credit(decision, { ...payment, account: to, isReturn: false })),
+        accepted(this.#options.credit(decision, { ...structuredClone(payment), account: to, isReturn: false })),
       );
       if (receipt?.durable === true) return true;
     } catch (error) {
@@ -169,15 +216,20 @@ export class LedgerTransfers implements Transfers {
   }
 
   #returnKeyOf(payment: Payment): { readonly named: string; readonly partition: number } {
-    return { named: `return-${this.#idOf(payment)}`, partition: this.#ledger.partitionOf(payment.from) };
+    return { named: `return-${this.#idOf(payment)}`, partition: this.#senderPartition(payment) };
   }
 
-  #idOf({ key, from }: Payment): string {
-    return transactionId({ named: key, partition: this.#ledger.partitionOf(from) });
+  #senderPartition({ from, fromRoute = from }: Payment): number {
+    return this.#ledger.partitionOf(fromRoute);
   }
 
+  #idOf(payment: Payment): string {
+    return transactionId({ named: payment.key, partition: this.#senderPartition(payment) });
+  }
+
+  /** A routed payment has its own prefix: version 0.1 would ignore the routes and credit another partition. */
   #recordOf(payment: Payment): string {
-    return `${this.#underWay}${this.#idOf(payment)}`;
+    return `${this.#prefix}${isRouted(payment) ? '.routed' : ''}/${this.#idOf(payment)}`;
   }
 }
 
@@ -186,12 +238,4 @@ async function accepted(answer: boolean | Promise<boolean>): Promise<void> {
   const isAccepted: unknown = await answer;
   if (typeof isAccepted !== 'boolean') throw invalid(`\`debit\` and \`credit\` return true or false, not ${shown(isAccepted)}`);
   if (!isAccepted) throw new Refused('the account does not take part');
-}
-
-function checkPayment(payment: Payment): Payment {
-  for (const field of ['key', 'from', 'to', 'amount'] as const) {
-    const value: unknown = checkRecord(payment, 'the payment')[field];
-    if (typeof value !== 'string' || value === '') throw invalid(`${field}: expected a text, found ${shown(value)}`);
-  }
-  return payment;
 }

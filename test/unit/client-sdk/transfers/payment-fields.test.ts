@@ -1,0 +1,129 @@
+// Extra fields and routes of payments, against a real node, and beside the released client that ignores them.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { type TestContext, test } from 'node:test';
+import type { Ledgerline, Post, TransfersOptions } from '@ledgerline/client';
+import { memoryLedger } from '@ledgerline/client/testing';
+import { LedgerTransfers } from '#client-sdk/dist/transfers/transfers.js';
+import { until } from '../../../support/processes.ts';
+import { releasedVersion } from '../../../support/released.ts';
+import { failureOf } from '../../../support/sdk-world.ts';
+
+interface Extra {
+  readonly currency?: string;
+  readonly [field: string]: unknown;
+}
+
+const PAYOUT = { key: 'payout-1', from: 'alice', to: 'carol', amount: '100' };
+
+const post =
+  (sign: bigint): Post<Extra> =>
+  async (decision, { account, amount, currency = 'EUR' }) => {
+    const key = `${account}/${currency}`;
+    decision.put(key, `${BigInt((await decision.text(key)) ?? 0) + sign * BigInt(amount)}`);
+    return account !== 'closed';
+  };
+const POSTS = { debit: post(-1n), credit: post(1n) };
+const FAILING = { ...POSTS, credit: () => Promise.reject(new Error('the instance stops before the credit')), onStuck: () => undefined };
+
+async function open(context: TestContext) {
+  const testing = await memoryLedger({ partitions: 3 });
+  context.after(() => testing.close());
+  return testing;
+}
+
+/** Every state key as `partition:key`. */
+async function stateOf(ledger: Ledgerline): Promise<Record<string, string>> {
+  const state: Record<string, string> = {};
+  for (const partition of [1, 2, 3])
+    for await (const { key, value } of ledger.state({ partition }).range())
+      state[`${partition}:${Buffer.from(key)}`] = `${Buffer.from(value)}`;
+  return state;
+}
+
+function paid(ledger: Ledgerline, currency: string, routes = { from: 'alice', to: 'carol' }): Record<string, string> {
+  return {
+    [`${ledger.partitionOf(routes.from)}:alice/${currency}`]: '-100',
+    [`${ledger.partitionOf(routes.to)}:carol/${currency}`]: '100',
+  };
+}
+
+/** Starts an instance that scans often, and waits until no payment is pending. */
+async function recover(ledger: Ledgerline, options: TransfersOptions<Extra>): Promise<void> {
+  await using _ = new LedgerTransfers(ledger, options as TransfersOptions, { deadlineMs: 10_000, lookMs: 5 });
+  await until('no payment is pending', async () => !Object.keys(await stateOf(ledger)).some((key) => key.includes('ledgerline/')));
+}
+
+test('extra fields reach debit and credit, and are part of the request', async (context) => {
+  const { ledger } = await open(context);
+  await using transfers = ledger.transfers<Extra>({ ...POSTS, name: 'payouts' });
+  const payout = { ...PAYOUT, currency: 'USD', name: 'March' };
+  assert.equal(await transfers.pay(payout), 'paid');
+  assert.equal(await transfers.pay({ ...payout, unset: undefined }), 'paid');
+  for (const other of [{ ...payout, currency: 'GBP' }, { ...payout, name: 'April' }, PAYOUT])
+    assert.equal((await failureOf(transfers.pay(other))).code, 'KEY_REUSED');
+  assert.deepEqual(await stateOf(ledger), paid(ledger, 'USD'));
+});
+
+test('a retry that adds a field to a payment without any is another request', async (context) => {
+  const { ledger } = await open(context);
+  await using transfers = ledger.transfers<Extra>(POSTS);
+  assert.equal(await transfers.pay(PAYOUT), 'paid');
+  assert.equal((await failureOf(transfers.pay({ ...PAYOUT, currency: 'USD' }))).code, 'KEY_REUSED');
+});
+
+test('a refund has the extra fields and the route of its debit', async (context) => {
+  const { ledger } = await open(context);
+  await using transfers = ledger.transfers<Extra>(POSTS);
+  assert.equal(await transfers.pay({ ...PAYOUT, to: 'closed', fromRoute: 'eu', currency: 'USD' }), 'returned');
+  assert.deepEqual(await stateOf(ledger), { [`${ledger.partitionOf('eu')}:alice/USD`]: '0' });
+});
+
+test('another instance completes a pending payment with its fields and routes', async (context) => {
+  const { ledger } = await open(context);
+  const elsewhere = (account: string): string =>
+    ['eu', 'us', 'asia', 'africa'].find((route) => ledger.partitionOf(route) !== ledger.partitionOf(account)) ?? assert.fail();
+  const routes = { from: elsewhere('alice'), to: elsewhere('carol') };
+  const payout = { ...PAYOUT, currency: 'USD', fee: 2n ** 70n, fromRoute: routes.from, toRoute: routes.to };
+  const first = ledger.transfers<Extra>(FAILING);
+  assert.equal(await first.pay(payout), 'under way');
+  await first.close();
+  assert.ok(!Object.keys(await stateOf(ledger)).some((key) => key.includes('ledgerline/transfer/')), 'a 0.1 instance cannot see it');
+
+  const credited: unknown[] = [];
+  await recover(ledger, { ...POSTS, credit: (decision, posting) => credited.push(posting) > 0 && POSTS.credit(decision, posting) });
+  assert.deepEqual(credited.at(-1), { ...payout, account: 'carol', isReturn: false });
+  assert.deepEqual(await stateOf(ledger), paid(ledger, 'USD', routes));
+});
+
+test('a field that cannot be stored is omitted with a warning', async (context) => {
+  const { ledger } = await open(context);
+  await using transfers = ledger.transfers<Extra>(POSTS);
+  const warning = once(process, 'warning');
+  assert.equal(await transfers.pay({ ...PAYOUT, createdAt: new Date(0) }), 'paid');
+  assert.match(String(await warning), /the field `createdAt` is not stored/);
+  assert.equal(await transfers.pay({ ...PAYOUT, createdAt: new Date(1) }), 'paid');
+  assert.match((await failureOf(transfers.pay({ ...PAYOUT, toRoute: '' }))).message, /^toRoute: expected/);
+});
+
+test('payments of the released client match their retries, and complete without the fields it dropped', async (context) => {
+  const released = await releasedVersion('3da0ee5');
+  if (released === undefined) return context.skip('the history of this checkout lacks the release');
+  const { ledger, url } = await open(context);
+  await using old = await released.Ledgerline.connect(url);
+  const payout = { ...PAYOUT, currency: 'USD' };
+  const declined = { ...payout, key: 'payout-2', from: 'closed' };
+  const first = old.transfers<Extra>(FAILING);
+  assert.deepEqual([await first.pay(payout), await first.pay(declined)], ['under way', 'declined']);
+  await first.close();
+
+  await using transfers = ledger.transfers<Extra>(POSTS);
+  assert.deepEqual([await transfers.pay(payout), await transfers.pay(payout), await transfers.pay(declined)], ['paid', 'paid', 'declined']);
+  assert.equal((await failureOf(transfers.pay({ ...payout, amount: '101' }))).code, 'KEY_REUSED');
+  assert.deepEqual(await stateOf(ledger), paid(ledger, 'EUR'));
+
+  const plain = { ...PAYOUT, key: 'payout-3' };
+  await using again = old.transfers<Extra>(POSTS);
+  assert.deepEqual([await transfers.pay(plain), await again.pay(plain)], ['paid', 'paid']);
+  assert.equal((await stateOf(ledger))[`${ledger.partitionOf('carol')}:carol/EUR`], '200');
+});
