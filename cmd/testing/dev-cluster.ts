@@ -1,6 +1,6 @@
 // `startDevCluster`: the options, the process that runs the nodes, and the client that comes with them.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Ledgerline, LedgerlineError } from '@ledgerline/client';
+import { Ledgerline, LedgerlineError, type PayloadTypes } from '@ledgerline/client';
 import type * as api from '@ledgerline/client/testing';
 import { MEMBERS_MAX, PARTITIONS_MAX } from '../../consensus/vocabulary/limits.ts';
 import { DevProcess } from './dev-process.ts';
@@ -11,12 +11,14 @@ const LOOK_MS = 50;
 /** On a busy machine a node starts well within this time. */
 const RESTART_MS = 60_000;
 
-export const startDevCluster: typeof api.startDevCluster = async (options = {}) => {
+export const startDevCluster: typeof api.startDevCluster = async <Types extends PayloadTypes>(
+  options: api.DevClusterOptions<Types> = {},
+) => {
   const nodes = checkWhole(options.nodes ?? 3, { what: 'nodes', min: 1, max: MEMBERS_MAX });
   const partitions = checkWhole(options.partitions ?? 1, { what: 'partitions', min: 1, max: PARTITIONS_MAX });
   const [process, described] = await DevProcess.start({ nodes, partitions });
   try {
-    const ledger = await Ledgerline.connect(described.url, { name: 'testing' });
+    const ledger = await Ledgerline.connect(described.url, { name: 'testing', types: options.types });
     return new RunningDevCluster({ url: described.url, nodes: described.nodes.map(({ id }) => id), process, ledger });
   } catch (error) {
     await process.close();
@@ -24,13 +26,13 @@ export const startDevCluster: typeof api.startDevCluster = async (options = {}) 
   }
 };
 
-class RunningDevCluster implements api.DevCluster {
+class RunningDevCluster<Types extends PayloadTypes> implements api.DevCluster<Types> {
   readonly url: string;
   readonly nodes: readonly string[];
-  readonly ledger: Ledgerline;
+  readonly ledger: Ledgerline<Types>;
   readonly #process: DevProcess;
 
-  constructor(parts: Pick<api.DevCluster, 'url' | 'nodes' | 'ledger'> & { readonly process: DevProcess }) {
+  constructor(parts: Pick<api.DevCluster<Types>, 'url' | 'nodes' | 'ledger'> & { readonly process: DevProcess }) {
     this.url = parts.url;
     this.nodes = parts.nodes;
     this.ledger = parts.ledger;

@@ -1,5 +1,5 @@
 // `memoryLedger`: the options, the node behind the faults, and the client that comes with them.
-import { Ledgerline, LedgerlineError } from '@ledgerline/client';
+import { Ledgerline, LedgerlineError, type PayloadTypes } from '@ledgerline/client';
 import type * as api from '@ledgerline/client/testing';
 import { PARTITIONS_MAX } from '../../consensus/vocabulary/limits.ts';
 import { Delays } from './delays.ts';
@@ -11,34 +11,34 @@ import { checkWhole } from './options.ts';
 const DELAY_MS_MAX = 1_000;
 const SEED_MAX = 2 ** 32 - 1;
 
-export const memoryLedger: typeof api.memoryLedger = async (options = {}) => {
+export const memoryLedger: typeof api.memoryLedger = async <Types extends PayloadTypes>(options: api.MemoryLedgerOptions<Types> = {}) => {
   const partitions = checkWhole(options.partitions ?? 1, { what: 'partitions', min: 1, max: PARTITIONS_MAX });
   const seed = checkWhole(options.seed ?? 1, { what: 'seed', min: 0, max: SEED_MAX });
   const faults = new Faults(new Delays({ seed, ...checkDelay(options.delayMs ?? [0, 0]) }));
   const node = await openMemoryNode({ partitions, seed, seenAs: (real) => faults.seenAs(real) });
   const url = `ledgerline://${node.address}`;
   try {
-    return new RunningMemoryLedger({ url, node, faults, ledger: await Ledgerline.connect(url, { name: 'testing' }) });
+    return new RunningMemoryLedger({ url, node, faults, ledger: await Ledgerline.connect(url, { name: 'testing', types: options.types }) });
   } catch (error) {
     await node.close();
     throw error;
   }
 };
 
-interface Parts {
+interface Parts<Types extends PayloadTypes> {
   readonly url: string;
   readonly node: MemoryNode;
   readonly faults: Faults;
-  readonly ledger: Ledgerline;
+  readonly ledger: Ledgerline<Types>;
 }
 
-class RunningMemoryLedger implements api.MemoryLedger {
+class RunningMemoryLedger<Types extends PayloadTypes> implements api.MemoryLedger<Types> {
   readonly url: string;
-  readonly ledger: Ledgerline;
+  readonly ledger: Ledgerline<Types>;
   readonly #node: MemoryNode;
   readonly #faults: Faults;
 
-  constructor({ url, node, faults, ledger }: Parts) {
+  constructor({ url, node, faults, ledger }: Parts<Types>) {
     this.url = url;
     this.ledger = ledger;
     this.#node = node;
@@ -53,7 +53,7 @@ class RunningMemoryLedger implements api.MemoryLedger {
     return this.#faults.loseAnswers(during);
   }
 
-  beforeNextCommit(rival: (ledger: Ledgerline) => Promise<unknown>): Promise<void> {
+  beforeNextCommit(rival: (ledger: Ledgerline<Types>) => Promise<unknown>): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#faults.addRival(async () => {
         try {

@@ -81,6 +81,8 @@ export async function openMemoryNode({ partitions, seed, seenAs, tracing }: Memo
     freeBytes: async () => Number.MAX_SAFE_INTEGER,
     storage: STORAGE,
     timers: new HeadStartTimers(),
+    // Tests advance a fake `Date`, and expect the next transaction to have the new time.
+    clockSettleMs: 0,
     chainDigest,
     seed,
     invariants: 'cheap',

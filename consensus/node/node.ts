@@ -122,7 +122,8 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
         this.#memory.look();
       },
     });
-    this.#clocks = new Clocks({ timers, others: () => this.#others(), onJump: (byMs) => observe({ kind: 'clock-jumped', byMs }) });
+    const onJump = (byMs: number): void => observe({ kind: 'clock-jumped', byMs });
+    this.#clocks = new Clocks({ timers, others: () => this.#others(), onJump, settleMs: options.clockSettleMs });
     this.#clockWatch = new ClockWatch(options, this.#clocks, () => this.#led());
     const replicas = () => this.#partitions.flatMap(({ replica }) => replica ?? []);
     this.#outageWatch = new OutageWatch({ id, timers, observe, replicas, isConnected: options.isConnected });

@@ -1,9 +1,12 @@
 // The public types of `@ledgerline/client/testing`, for tests of services. The code is in cmd/testing, and is bundled
 // beside this: it runs the real node, which the client does not depend on.
+import type { NoTypes, PayloadTypes } from '../api/api-payload.ts';
 import type { Ledgerline } from '../ledgerline.ts';
 
 /** How `memoryLedger` is to be. */
-export interface MemoryLedgerOptions {
+export interface MemoryLedgerOptions<Types extends PayloadTypes = NoTypes> {
+  /** Payload schemas of `ledger`, as for `Ledgerline.connect`. */
+  readonly types?: Types | undefined;
   /** 1 to 64; 1 by default. */
   readonly partitions?: number | undefined;
   /** An integer that chooses everything random, such as the delays; 1 by default. */
@@ -16,11 +19,11 @@ export interface MemoryLedgerOptions {
 }
 
 /** A whole ledger in the memory of this process. */
-export interface MemoryLedger extends AsyncDisposable {
+export interface MemoryLedger<Types extends PayloadTypes = NoTypes> extends AsyncDisposable {
   /** Any number of clients may connect here, from this process or another one on this machine. */
   readonly url: string;
   /** A client that is connected. It closes with this. */
-  readonly ledger: Ledgerline;
+  readonly ledger: Ledgerline<Types>;
   /**
    * The next transaction commits, and its answer is lost. The client submits it again under the same key, as it does
    * when a leader dies, and gets the offset of the first time.
@@ -36,7 +39,7 @@ export interface MemoryLedger extends AsyncDisposable {
    * `ledger` or by any other client. Resolves after that, or rejects with what `rival` throws. Called twice, the second
    * rival comes before the next transaction after the first one, such as the second attempt of a `transact`.
    */
-  beforeNextCommit(rival: (ledger: Ledgerline) => Promise<unknown>): Promise<void>;
+  beforeNextCommit(rival: (ledger: Ledgerline<Types>) => Promise<unknown>): Promise<void>;
   /** Ends the ledger and everything in it. Idempotent. */
   close(): Promise<void>;
 }
@@ -45,10 +48,14 @@ export interface MemoryLedger extends AsyncDisposable {
  * Starts a ledger that decides as a cluster does, within some tens of milliseconds. It is one real node that keeps
  * everything in memory. Rejects with `INVALID` if an option is wrong.
  */
-export declare function memoryLedger(options?: MemoryLedgerOptions): Promise<MemoryLedger>;
+export declare function memoryLedger<const Types extends PayloadTypes = NoTypes>(
+  options?: MemoryLedgerOptions<Types>,
+): Promise<MemoryLedger<Types>>;
 
 /** How `startDevCluster` is to be. */
-export interface DevClusterOptions {
+export interface DevClusterOptions<Types extends PayloadTypes = NoTypes> {
+  /** Payload schemas of `ledger`, as for `Ledgerline.connect`. */
+  readonly types?: Types | undefined;
   /** 1 to 7; 3 by default. */
   readonly nodes?: number | undefined;
   /** 1 to 64; 1 by default. */
@@ -56,10 +63,10 @@ export interface DevClusterOptions {
 }
 
 /** A cluster of real processes on this machine. */
-export interface DevCluster extends AsyncDisposable {
+export interface DevCluster<Types extends PayloadTypes = NoTypes> extends AsyncDisposable {
   readonly url: string;
   /** A client that is connected. It closes with this. */
-  readonly ledger: Ledgerline;
+  readonly ledger: Ledgerline<Types>;
   /** The ids of the nodes. `ledger.status()` says which of them leads. */
   readonly nodes: readonly string[];
   /** Ends the process of a node as a crash does. Resolves when it is gone. */
@@ -75,4 +82,6 @@ export interface DevCluster extends AsyncDisposable {
  * too. Resolves when every partition has a leader, within some seconds. Rejects with `INVALID` if that package or an
  * option is missing or wrong, and with `UNREACHABLE` if the cluster does not start.
  */
-export declare function startDevCluster(options?: DevClusterOptions): Promise<DevCluster>;
+export declare function startDevCluster<const Types extends PayloadTypes = NoTypes>(
+  options?: DevClusterOptions<Types>,
+): Promise<DevCluster<Types>>;

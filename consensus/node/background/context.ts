@@ -47,6 +47,8 @@ export interface NodeContext {
   readonly observe: (event: NodeEvent) => void;
   /** Absent: nobody wants to know. */
   readonly entrySteps?: EntrySteps | undefined;
+  /** How long a step of the wall clock must last before entries get the new time. Default: `CLOCK_SETTLE_MS`. */
+  readonly clockSettleMs?: number | undefined;
   /** Nothing may be promised any more: a failed write, a broken assertion, divergence. The process must end. */
   readonly fatal: (error: unknown) => void;
 }

@@ -23,6 +23,8 @@ export interface ClocksOptions {
   readonly others: () => readonly NodeId[];
   /** This machine's clock was set by so much, or the machine slept. */
   readonly onJump: (byMs: number) => void;
+  /** How long a clock step must last before it is accepted. Default: `CLOCK_SETTLE_MS`. */
+  readonly settleMs?: number | undefined;
 }
 
 /** Another node's clock, or that of most nodes. */
@@ -70,7 +72,7 @@ export class Clocks implements EntryTime {
 
   constructor(options: ClocksOptions) {
     this.#options = options;
-    this.#own = new OwnClock(options.timers, (byMs) => this.#handleJump(byMs));
+    this.#own = new OwnClock(options.timers, (byMs) => this.#handleJump(byMs), options.settleMs);
     this.#cancel = options.timers.every(CLOCK_LOOK_MS, () => this.#look());
   }
 

@@ -8,13 +8,15 @@ import { isNear } from './agreed-time.ts';
 export class OwnClock {
   readonly #timers: Pick<Timers, 'wallClock' | 'monotonic'>;
   readonly #onJump: (byMs: number) => void;
+  readonly #settleMs: number;
   /** What monotonic time lacks to be milliseconds since 1970. */
   #offset: number;
   /** What the clock says it lacks, and since when, while that is not believed. */
   #jump: { readonly offset: number; readonly since: number } | undefined;
 
   /** `onJump`: the clock was set by so much, or the machine slept for so long. */
-  constructor(timers: Pick<Timers, 'wallClock' | 'monotonic'>, onJump: (byMs: number) => void) {
+  constructor(timers: Pick<Timers, 'wallClock' | 'monotonic'>, onJump: (byMs: number) => void, settleMs = CLOCK_SETTLE_MS) {
+    this.#settleMs = settleMs;
     this.#timers = timers;
     this.#onJump = onJump;
     this.#offset = timers.wallClock() - timers.monotonic();
@@ -35,7 +37,8 @@ export class OwnClock {
       const before = this.#jump?.offset ?? this.#offset;
       this.#jump = { offset, since: monotonic };
       this.#onJump(offset - before);
-    } else if (monotonic - this.#jump.since >= CLOCK_SETTLE_MS) {
+    }
+    if (this.#jump !== undefined && monotonic - this.#jump.since >= this.#settleMs) {
       this.#offset = offset;
       this.#jump = undefined;
     }
