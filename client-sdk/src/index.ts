@@ -26,16 +26,23 @@ export type {
 } from './api/api.ts';
 export type { ClockDifference, ClockStatus, TimeAhead } from './api/api-clocks.ts';
 export type {
+  BuildProgress,
   ConsumeOptions,
   Consumer,
   FollowOptions,
   FollowState,
+  FollowStatus,
   Handling,
+  OrderKey,
+  PartitionLag,
+  RebuildOptions,
   SetAside,
+  Stall,
   StateChange,
   View,
   ViewOptions,
   ViewReadOptions,
+  ViewStatus,
 } from './api/api-derive.ts';
 export type { LedgerlineEvents } from './api/api-events.ts';
 export type {

@@ -36,9 +36,13 @@ export class StoppedError extends Error {
 /** Of what a function threw, so much is recorded. */
 const RECORDED_CHARACTERS_MAX = 1_000;
 
-/** What was thrown, in words. */
+/** The message of any thrown value. Never throws, even if the value cannot be converted to a string. */
 export function messageOf(thrown: unknown): string {
-  return thrown instanceof Error ? thrown.message : String(thrown);
+  try {
+    return String(thrown instanceof Error ? thrown.message : thrown);
+  } catch {
+    return 'a value that cannot be converted to a string';
+  }
 }
 
 /** The same, short enough for a record. */

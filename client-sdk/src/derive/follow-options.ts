@@ -1,4 +1,4 @@
-// Checks what views and consumers have in common: name, store, partitions and the like. Everything here throws INVALID.
+// Validates the options common to views and consumers. Every check throws INVALID.
 import type { CommittedTransaction } from '../api/api.ts';
 import type { ConsumeOptions, FollowOptions } from '../api/api-derive.ts';
 import { invalid } from '../api/errors.ts';
@@ -8,8 +8,14 @@ import { ANSWER_TYPE } from '../transact/first-answer.ts';
 
 const NAME = /^[a-z0-9_]{1,40}$/;
 const TAKEOVER_MS = 5_000;
-/** Shorter, and a pause of the garbage collector looks like a death. */
+/** With a shorter lease, a garbage collection pause looks like a crash. */
 const TAKEOVER_MS_MIN = 100;
+const SLOW_MS = 10_000;
+/** The longest delay that `setTimeout` accepts. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
+
+/** The hint when a call on a view or consumer times out in the store. */
+export const STORE_HINT = 'check that the database is reachable, that its pool has free connections, and that no lock blocks its tables';
 
 /** Options with their defaults. */
 export interface Followed {
@@ -19,27 +25,42 @@ export interface Followed {
   /** In their order, each once. */
   readonly types: readonly string[] | undefined;
   readonly takeoverMs: number;
-  /** What the function of the service throws at is recorded, and does not stop the others. */
+  readonly slowMs: number;
+  /** A transaction that fails becomes a dead letter instead of stopping the work. */
   readonly setsAside: boolean;
 }
 
 /** `partitions`: how many the cluster has. */
 export function checkFollowOptions<Db>(options: FollowOptions<Db> & Pick<ConsumeOptions, 'onFailure'>, partitions: number): Followed {
-  const { name, store, types, takeoverMs = TAKEOVER_MS, onState, onFailure = 'stop' } = checkRecord(options, 'the options');
+  const {
+    name,
+    store,
+    types,
+    takeoverMs = TAKEOVER_MS,
+    slowMs = SLOW_MS,
+    onState,
+    onFailure = 'stop',
+  } = checkRecord(options, 'the options');
   if (typeof name !== 'string' || !NAME.test(name)) throw invalid(`name: expected 1 to 40 characters of [a-z0-9_], found ${shown(name)}`);
   if (typeof store?.write !== 'function') throw invalid(`store: expected a store, such as \`memoryStore()\`, found ${shown(store)}`);
   if (typeof takeoverMs !== 'number' || !(takeoverMs >= TAKEOVER_MS_MIN))
     throw invalid(`takeoverMs: expected a number of at least ${TAKEOVER_MS_MIN}, found ${shown(takeoverMs)}`);
+  checkDuration(slowMs, 'slowMs');
   if (onState !== undefined && typeof onState !== 'function') throw invalid('onState: expected a function');
   if (onFailure !== 'stop' && onFailure !== 'set aside')
     throw invalid(`onFailure: expected 'stop' or 'set aside', found ${shown(onFailure)}`);
   const setsAside = onFailure === 'set aside';
-  return { name, partitions: followed(options.partitions, partitions), types: checkTypes(types), takeoverMs, setsAside };
+  return { name, partitions: followed(options.partitions, partitions), types: checkTypes(types), takeoverMs, slowMs, setsAside };
+}
+
+export function checkDuration(ms: number, what: string): void {
+  if (typeof ms !== 'number' || !(ms >= 1 && ms <= TIMER_MS_MAX))
+    throw invalid(`${what}: expected milliseconds from 1 to ${TIMER_MS_MAX}, found ${shown(ms)}`);
 }
 
 /**
- * Whether a transaction is for a reader of these types; `undefined`: all. What only settles a key is for nobody. What
- * only keeps the answer to a request is for those who ask for its type.
+ * Whether to deliver a transaction that passed the filter `types`. Tombstones are never delivered, and the stored
+ * answer of a declined request only if `types` names it.
  */
 export function isFor(types: object | undefined, { isVoid, type }: CommittedTransaction): boolean {
   return !isVoid && (types !== undefined || type !== ANSWER_TYPE);

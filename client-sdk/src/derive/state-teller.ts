@@ -1,15 +1,18 @@
-// Tells the service how a view or a consumer is: each state once, and each failure that passes.
-import type { FollowState } from '../api/api-derive.ts';
-import { messageOf } from '../api/stopped-error.ts';
+// Reports the state of a view or consumer to `onState`: each change once, and each failure that is retried.
+import type { FollowState, Stall } from '../api/api-derive.ts';
+import { notify } from './notify.ts';
 
 export class StateTeller {
-  readonly #who: string;
+  readonly #listenerName: string;
   readonly #onState: ((state: FollowState) => void) | undefined;
+  /** The state without regard to a stall. */
+  #state: FollowState | undefined;
+  #stall: Stall | undefined;
   #last: FollowState | undefined;
 
   /** `who`: such as `the view balances`. */
   constructor(who: string, onState: ((state: FollowState) => void) | undefined) {
-    this.#who = who;
+    this.#listenerName = `${who}: \`onState\``;
     this.#onState = onState;
   }
 
@@ -17,18 +20,25 @@ export class StateTeller {
     return this.#last;
   }
 
-  /**
-   * Answers whether it is news. Never throws: nothing must stand still because somebody could not be told how it is.
-   */
+  /** Returns whether the state was reported. Never throws. */
   tell(state: FollowState): boolean {
-    const isNews = state.kind !== this.#last?.kind || state.kind === 'retrying';
-    this.#last = state;
-    if (!isNews) return false;
-    try {
-      this.#onState?.(state);
-    } catch (error) {
-      process.emitWarning(`${this.#who}: \`onState\` threw: ${messageOf(error)}`);
-    }
-    return true;
+    const isNewFailure = state.kind === 'retrying' && state !== this.#state;
+    this.#state = state;
+    const isWorking = state.kind === 'live' || state.kind === 'catching-up';
+    const next: FollowState = isWorking && this.#stall !== undefined ? { kind: 'catching-up', stall: this.#stall } : state;
+    const isNews = isNewFailure || next.kind !== this.#last?.kind || stallOf(next) !== stallOf(this.#last);
+    this.#last = next;
+    if (isNews) notify(this.#listenerName, this.#onState, next);
+    return isNews;
   }
+
+  /** A stalled instance is never `live`. `undefined` ends the stall. */
+  setStall(stall: Stall | undefined): void {
+    this.#stall = stall;
+    if (this.#state !== undefined) this.tell(this.#state);
+  }
+}
+
+function stallOf(state: FollowState | undefined): Stall | undefined {
+  return state?.kind === 'catching-up' ? state.stall : undefined;
 }

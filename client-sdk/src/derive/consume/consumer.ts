@@ -1,68 +1,88 @@
-// A consumer: one of its instances has the turn, and handles all partitions beside each other until it is closed, loses
-// the turn, or cannot go on. Here are its public calls, and where each partition begins.
-import type { ConsumeOptions, Consumer, FollowState, SetAside } from '../../api/api-derive.ts';
-import { invalid, LedgerlineError } from '../../api/errors.ts';
+// A consumer: the instance that holds the lease consumes all partitions concurrently, until it is closed, loses the
+// lease or stops. This file has the public calls, and decides where each partition starts.
+import { setMaxListeners } from 'node:events';
+import type { CallOptions } from '../../api/api.ts';
+import type { ConsumeOptions, Consumer, FollowState, FollowStatus, SetAside } from '../../api/api-derive.ts';
+import { LedgerlineError } from '../../api/errors.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
-import { shown } from '../../input/arguments.ts';
+import { checkDeadline } from '../../cluster/call-scope.ts';
+import { checkOptions, shown } from '../../input/arguments.ts';
 import { checkOffset, checkPartition } from '../../input/transaction-input.ts';
 import type { Ledgerline } from '../../ledgerline.ts';
-import { checkFollowOptions, type Followed } from '../follow-options.ts';
+import { STORE_HINT } from '../follow-options.ts';
+import { measureLag } from '../lag.ts';
+import { StallWatch } from '../stall-watch.ts';
 import { StateTeller } from '../state-teller.ts';
 import { transactionId } from '../transaction-id.ts';
 import { inTurn } from '../turn.ts';
+import { type Attempt, attemptOf } from './callbacks.ts';
 import { PartitionConsumer, pauseMs, setAside } from './partition-consumer.ts';
-import { ConsumerPlaces, type Handled } from './places.ts';
+import { PlaceMoved } from './place-keeper.ts';
+import { type Checkpoint, ConsumerPlaces, type Handled, offsetOf } from './places.ts';
+import { type ConsumerPlan, consumerPlanOf } from './plan.ts';
 
-const ATTEMPTS = 10;
+/** The default deadline of `status`. */
+const STATUS_MS = 10_000;
 
 /** What a consumer needs of its client. */
 export type ConsumedLedger = Pick<Ledgerline, 'tail' | 'get' | 'committedOffset' | 'partitions'>;
 
 export class LogConsumer implements Consumer {
   readonly #ledger: ConsumedLedger;
-  readonly #options: ConsumeOptions;
-  readonly #followed: Followed;
-  readonly #attempts: number;
+  readonly #plan: ConsumerPlan;
   readonly #places: ConsumerPlaces;
+  readonly #attempt: Attempt;
   readonly #pauseMs: (failures: number) => number;
   readonly #closing = new AbortController();
   /** Aborted when the consumer closes, or its client is about to. */
   readonly #signal: AbortSignal;
   readonly #ended: Promise<void>;
-  /** Of each partition, as it was last told. */
+  /** The latest state of each partition. */
   readonly #states = new Map<number, FollowState>();
   readonly #teller: StateTeller;
   #isWatched: boolean;
 
   /**
-   * Throws INVALID. `ending` is aborted before the client refuses anything: then no handler fails because of that.
-   * `pause`: before the next attempt, after so many failures.
+   * Throws INVALID. `ending` is aborted before the client starts to refuse calls, so that those refusals do not count
+   * as failed attempts. `pause`: the backoff after a number of failures.
    */
   constructor(
     ledger: ConsumedLedger,
     options: ConsumeOptions,
     { ending, pause = pauseMs }: { readonly ending: AbortSignal; readonly pause?: (failures: number) => number },
   ) {
-    this.#followed = checkFollowOptions(options, ledger.partitions);
-    const { handle, from, attempts = ATTEMPTS, onState, store } = options;
-    if (typeof handle !== 'function') throw invalid('handle: expected a function that is handed each transaction');
-    if (!['beginning', 'now', undefined].includes(from)) throw invalid(`from: expected 'beginning' or 'now', found ${shown(from)}`);
+    const plan = consumerPlanOf(options, ledger.partitions);
+    const { who, slowMs, onState } = plan;
     this.#ledger = ledger;
-    this.#options = { ...options };
-    this.#attempts = checkOffset(attempts, { min: 1, what: 'attempts' });
-    this.#places = new ConsumerPlaces(store, this.#followed.name);
+    this.#plan = plan;
+    this.#places = new ConsumerPlaces(plan.store, plan.name);
     this.#pauseMs = pause;
     this.#isWatched = onState !== undefined;
-    this.#teller = new StateTeller(`the consumer ${this.#followed.name}`, onState);
+    this.#teller = new StateTeller(who, onState);
+    this.#attempt = attemptOf(plan, new StallWatch({ who, slowMs, onStall: (stall) => this.#teller.setStall(stall) }));
     this.#signal = AbortSignal.any([this.#closing.signal, ending]);
     this.#ended = this.#run();
-    // Whoever looks at `ended` gets the error.
+    // The error reaches the service through `ended`, `onState` or a warning.
     this.#ended.catch(() => {});
   }
 
   get ended(): Promise<void> {
     this.#isWatched = true;
     return this.#ended;
+  }
+
+  async status(options: CallOptions = {}): Promise<FollowStatus> {
+    const { deadlineMs = STATUS_MS, signal } = checkOptions(options);
+    const endsAt = performance.now() + checkDeadline(deadlineMs);
+    const read = async (partition: number) => [partition, offsetOf((await this.#places.read(partition)) ?? '0')] as const;
+    const waiting = new AbortController();
+    const over = sleep(deadlineMs, signal === undefined ? waiting.signal : AbortSignal.any([signal, waiting.signal]));
+    const checkpoints = await Promise.race([Promise.all(this.#plan.partitions.map(read)), over]).finally(() => waiting.abort());
+    if (signal?.aborted) throw new LedgerlineError('ABORTED', 'the call was aborted by its signal', { cause: signal.reason });
+    if (checkpoints === undefined)
+      throw new LedgerlineError('DEADLINE', `${this.#plan.who}: the store did not respond for ${deadlineMs} ms`, { hint: STORE_HINT });
+    const remaining = { deadlineMs: Math.max(1, Math.ceil(endsAt - performance.now())), signal };
+    return { ...(await measureLag(this.#ledger, new Map(checkpoints), remaining)), state: this.#teller.last };
   }
 
   async setAside(): Promise<readonly SetAside[]> {
@@ -78,7 +98,7 @@ export class LogConsumer implements Consumer {
         const idempotencyKey = transactionId(transaction.key);
         if ((one.idempotencyKey ?? idempotencyKey) !== idempotencyKey)
           throw new Error('the cluster was restored, and has another transaction there');
-        await this.#options.handle(transaction, { attempt: 0, idempotencyKey, signal: this.#signal });
+        await this.#attempt(transaction, { attempt: 0, idempotencyKey, signal: this.#signal });
         await this.#places.forget(one);
       } catch (cause) {
         left.push(setAside(one, cause));
@@ -102,23 +122,25 @@ export class LogConsumer implements Consumer {
   }
 
   async #run(): Promise<void> {
-    const { takeoverMs } = this.#followed;
+    const { store, takeoverMs } = this.#plan;
     const onWait = (): void => void this.#teller.tell({ kind: 'waiting' });
-    const turn = { store: this.#options.store, name: this.#places.turn, takeoverMs, onWait };
+    const turn = { store, name: this.#places.turn, takeoverMs, onWait };
     try {
       await inTurn(turn, (signal) => this.#work(signal), this.#signal);
     } catch (error) {
-      // Whoever closes the client closes what runs on it.
+      // Closing the client closes its consumers.
       if (LedgerlineError.is(error) && error.code === 'CLOSED') return;
       this.#onStop(error instanceof Error ? error : new Error(shown(error), { cause: error }));
       throw error;
     }
   }
 
-  /** Handles all partitions until the signal is aborted. If one cannot go on, the others finish what they handle. */
+  /** Consumes all partitions until the signal is aborted. If one stops, the others finish their running handlers. */
   async #work(signal: AbortSignal): Promise<void> {
     const failing = new AbortController();
     const either = AbortSignal.any([signal, failing.signal]);
+    // Every partition listens to it.
+    setMaxListeners(0, either);
     let failure: { readonly error: unknown } | undefined;
     this.#states.clear();
     const follow = async (partition: number): Promise<void> => {
@@ -129,32 +151,37 @@ export class LogConsumer implements Consumer {
         failing.abort();
       }
     };
-    await Promise.all(this.#followed.partitions.map(follow));
+    await Promise.all(this.#plan.partitions.map(follow));
     if (failure !== undefined) throw failure.error;
   }
 
+  /** Starts again from the stored checkpoint whenever another instance or `moveTo` has changed it. */
   async #consume(partition: number, signal: AbortSignal): Promise<void> {
-    const { handle, store } = this.#options;
-    const { name, types, setsAside } = this.#followed;
     const onState = (state: FollowState): void => this.#note(partition, state);
-    const stored = (until: AbortSignal): Promise<Handled | undefined> => this.#stored(partition, until);
-    const shared = { ledger: this.#ledger, name, partition, types, places: this.#places, stored, store, handle, setsAside, onState };
-    onState({ kind: 'catching-up' });
-    try {
-      await new PartitionConsumer({ ...shared, attempts: this.#attempts, pauseMs: this.#pauseMs }).run(signal);
-    } catch (error) {
-      throw this.#withNextStep(error, partition);
+    const shared = { ledger: this.#ledger, plan: this.#plan, places: this.#places, attempt: this.#attempt, pauseMs: this.#pauseMs };
+    while (!signal.aborted) {
+      try {
+        onState({ kind: 'catching-up' });
+        const stored = await this.#stored(partition, signal);
+        if (stored === undefined) return;
+        // Reading the checkpoint may have needed retries.
+        onState({ kind: 'catching-up' });
+        await new PartitionConsumer({ ...shared, partition, stored, onState, signal }).run();
+      } catch (error) {
+        if (!(error instanceof PlaceMoved)) throw this.#withNextStep(error, partition);
+      }
     }
   }
 
-  /** The place of a partition; that of a new name is stored first. `undefined`: the signal was aborted before. */
-  async #stored(partition: number, signal: AbortSignal): Promise<Handled | undefined> {
+  /** The checkpoint of a partition; a new consumer stores its first one. `undefined` if the signal was aborted. */
+  async #stored(partition: number, signal: AbortSignal): Promise<Checkpoint | undefined> {
     for (let failures = 1; !signal.aborted; failures++) {
       try {
-        return (await this.#places.read(partition)) ?? (await this.#places.begin(partition, await this.#first(partition, signal)));
+        const stored = await this.#places.resume(partition);
+        return stored ?? { place: await this.#places.begin(partition, await this.#first(partition, signal)), ahead: undefined };
       } catch (cause) {
         if (signal.aborted) break;
-        if (!(LedgerlineError.is(cause) ? cause.retryable : this.#options.store.isTransient(cause))) throw cause;
+        if (!(LedgerlineError.is(cause) ? cause.retryable : this.#plan.store.isTransient(cause))) throw cause;
         this.#note(partition, { kind: 'retrying', cause });
         await sleep(backoffMs(failures), signal);
       }
@@ -162,9 +189,9 @@ export class LogConsumer implements Consumer {
     return undefined;
   }
 
-  /** Where a new name begins. */
+  /** The first checkpoint of a new consumer. */
   async #first(partition: number, signal: AbortSignal): Promise<Handled> {
-    const offset = this.#options.from === 'now' ? await this.#ledger.committedOffset({ partition, signal }) : 0;
+    const offset = this.#plan.from === 'now' ? await this.#ledger.committedOffset({ partition, signal }) : 0;
     if (offset === 0) return '0';
     const last = await this.#ledger.get(offset, { partition, signal }).catch((error: unknown) => {
       if (LedgerlineError.is(error) && error.code === 'COMPACTED') return undefined;
@@ -181,19 +208,20 @@ export class LogConsumer implements Consumer {
       code === 'COMPACTED'
         ? `the log begins at offset ${offset}: find out from the state or a backup what was missed, ${move}`
         : `the cluster was restored from a backup, or is a new one: find out which of its transactions were handled, ${move}`;
-    const where = `the consumer ${this.#followed.name} cannot go on in partition ${partition}`;
+    const where = `${this.#plan.who} cannot go on in partition ${partition}`;
     return new LedgerlineError(code, `${where}: ${message}`, { offset, snapshot, hint, cause: error });
   }
 
+  /** The consumer's state is the worst of its partitions. */
   #note(partition: number, state: FollowState): void {
     this.#states.set(partition, state);
-    const states = [...this.#states.values()];
+    const states = [state, ...this.#states.values()];
     this.#teller.tell(states.find(({ kind }) => kind === 'retrying') ?? states.find(({ kind }) => kind === 'catching-up') ?? state);
   }
 
   #onStop(error: Error): void {
     this.#teller.tell({ kind: 'stopped', error });
-    // Nobody would notice: what the consumer does outside of the log is no longer done.
+    // Without a listener, the side effects would stop unnoticed.
     const hint: unknown = Reflect.get(error, 'hint');
     if (!this.#isWatched) process.emitWarning(typeof hint === 'string' ? `${error.message}. ${hint}` : error.message, error.name);
   }

@@ -1,59 +1,70 @@
-// Stores how far one partition is handled, while the handler goes on. What was handled during one write is stored
-// together by the next: a slow handler has each of its transactions stored, a fast one a few at a time.
+// Stores the checkpoint of one partition while the handler continues. Everything handled during one write is stored by
+// the next, so a slow handler gets a write per transaction and a fast one gets batches.
 import type { SetAside } from '../../api/api-derive.ts';
 import type { Store } from '../../api/api-store.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
-import type { ConsumerPlaces, Handled } from './places.ts';
+import { Bell } from '../view/bell.ts';
+import type { Ahead, Checkpoint, ConsumerPlaces, Handled } from './places.ts';
 
-/** So many transactions may be handled and not stored. A crash repeats them. */
+/** Handlers wait once this many transactions are handled but not stored. A crash redelivers them. */
 const UNSTORED_MAX = 100;
-/** A place after which nothing was wanted is stored within so many milliseconds. */
+/** A checkpoint that only skips filtered transactions is stored within this time. */
 const PASSED_MS = 10_000;
 
-/** The place is no longer where this instance left it: another one had the turn, or somebody moved the consumer. */
+/** The stored checkpoint is not this instance's: another instance held the lease, or `moveTo` was called. */
 export class PlaceMoved extends Error {}
 
 export interface PlaceKeeperOptions {
   readonly places: ConsumerPlaces;
   readonly isTransient: Store<unknown>['isTransient'];
   readonly partition: number;
-  /** What the store has. */
-  readonly stored: Handled;
-  /** After its end nothing is tried twice: the next instance waits. */
+  readonly stored: Checkpoint;
+  /** What is handled after the checkpoint. It must not include a transaction before `handled` is called for it. */
+  readonly ahead: () => Ahead | undefined;
+  /** Once it is aborted, failed writes are not retried, because the next instance is waiting. */
   readonly signal: AbortSignal;
-  /** The store fails for now, or the next call rejects: nothing more should be handled before `end`. */
-  readonly onTrouble: (cause: unknown) => void;
+  /** A write failed and will be retried. */
+  readonly onRetry: (cause: unknown) => void;
+  /** The retry succeeded. */
+  readonly onRecovered: () => void;
+  /** Nothing more can be stored. Every further call fails with this error. */
+  readonly onFailure: (error: unknown) => void;
 }
 
 export class PlaceKeeper {
   readonly #options: PlaceKeeperOptions;
-  #stored: Handled;
+  /** Rings after each write, and after a failure. */
+  readonly #written = new Bell();
+  #stored: Checkpoint;
   #reached: Handled;
-  #unstored = 0;
+  #handledCount = 0;
+  #storedCount = 0;
   #aside: SetAside[] = [];
   #isWriting = false;
-  /** The last write, also after its end. */
-  #writing = Promise.resolve();
-  #failure: unknown;
+  #failure: { readonly error: unknown } | undefined;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(options: PlaceKeeperOptions) {
     this.#options = options;
     this.#stored = options.stored;
-    this.#reached = options.stored;
+    this.#reached = options.stored.place;
   }
 
-  /** Waits if too much is not stored yet. Rejects with PlaceMoved, or with what the store failed with for good. */
+  /**
+   * One more transaction is handled, and the checkpoint is now `place`. Waits until a dead letter is stored, and while
+   * too much is unstored. Rejects with PlaceMoved, or with a permanent failure of the store.
+   */
   async handled(place: Handled, aside?: SetAside): Promise<void> {
     this.#reached = place;
-    this.#unstored++;
+    const count = ++this.#handledCount;
     if (aside !== undefined) this.#aside.push(aside);
     this.#store();
-    if (this.#unstored >= UNSTORED_MAX) await this.#writing;
+    const needed = aside === undefined ? count - UNSTORED_MAX + 1 : count;
+    while (this.#storedCount < needed && this.#failure === undefined) await this.#written.next();
     this.#check();
   }
 
-  /** The consumer wants nothing more up to here. */
+  /** The checkpoint is now `place`, because the transactions up to there are filtered out. */
   passed(place: Handled): void {
     this.#check();
     if (place === this.#reached) return;
@@ -68,49 +79,54 @@ export class PlaceKeeper {
   async end(): Promise<void> {
     clearTimeout(this.#timer);
     this.#store();
-    await this.#writing;
+    while (this.#isWriting) await this.#written.next();
     this.#check();
   }
 
   #check(): void {
-    if (this.#failure !== undefined) throw this.#failure;
+    if (this.#failure !== undefined) throw this.#failure.error;
   }
 
   #store(): void {
     if (this.#isWriting || this.#failure !== undefined) return;
     this.#isWriting = true;
-    this.#writing = this.#write();
+    // Callers wait through `#written`.
+    void this.#write();
   }
 
-  /** Until all is stored. Never rejects. */
+  /** Writes until everything is stored. Never rejects. */
   async #write(): Promise<void> {
     try {
-      while (this.#reached !== this.#stored) await this.#move();
+      while (this.#reached !== this.#stored.place || this.#storedCount < this.#handledCount) await this.#move();
     } catch (error) {
-      this.#failure = error;
-      this.#options.onTrouble(error);
+      this.#failure = { error };
+      this.#options.onFailure(error);
     } finally {
       this.#isWriting = false;
+      this.#written.ring();
     }
   }
 
   async #move(): Promise<void> {
-    const { places, partition, signal, isTransient, onTrouble } = this.#options;
-    const move = { from: this.#stored, to: this.#reached, aside: this.#aside };
-    const count = this.#unstored;
+    const { places, partition, ahead, signal, isTransient, onRetry, onRecovered } = this.#options;
+    const move = { from: this.#stored, to: { place: this.#reached, ahead: ahead() }, aside: this.#aside };
+    const count = this.#handledCount;
     this.#aside = [];
     let isMoved: boolean | undefined;
-    for (let failures = 1; isMoved === undefined; failures++) {
+    let failures = 0;
+    while (isMoved === undefined) {
       try {
         isMoved = await places.move(partition, move);
       } catch (error) {
         if (signal.aborted || !isTransient(error)) throw error;
-        onTrouble(error);
-        await sleep(backoffMs(failures), signal);
+        onRetry(error);
+        await sleep(backoffMs(++failures), signal);
       }
     }
-    if (!isMoved) throw new PlaceMoved('another instance went on from there');
+    if (!isMoved) throw new PlaceMoved('another instance has moved the checkpoint');
+    if (failures > 0) onRecovered();
     this.#stored = move.to;
-    this.#unstored -= count;
+    this.#storedCount = count;
+    this.#written.ring();
   }
 }

@@ -10,6 +10,7 @@ import { backoffMs, sleep } from '../../cluster/backoff.ts';
 import { otherHistory, parsePlace } from '../../input/place.ts';
 import type { Ledgerline } from '../../ledgerline.ts';
 import { isFor } from '../follow-options.ts';
+import { writerAfter } from './coverage.ts';
 import { bytesOf, LogFeed, type LogItem, type LogPlace } from './log-feed.ts';
 import type { ViewPlan } from './plan.ts';
 import {
@@ -241,7 +242,8 @@ export class Build<Db> {
     const { progress, text } = await plan.store.write(space, async (db, records) => {
       await this.#checkCurrent(records);
       const changed = await change(db, records);
-      const next: Progress = { cluster: ledger.cluster, partitions: { ...this.#progress?.partitions, ...changed } };
+      const writer = writerAfter(this.#progress, plan.types);
+      const next: Progress = { cluster: ledger.cluster, partitions: { ...this.#progress?.partitions, ...changed }, writer };
       const written = encode(next);
       await setProgress(records, written);
       return { progress: next, text: written };

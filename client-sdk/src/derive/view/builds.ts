@@ -1,10 +1,11 @@
-// Which build of a view serves, and which one is being made: a record that all instances share. Every read looks at it,
-// so that a new build serves everywhere in the moment in which the record changes.
+// The shared record that names the serving build of a view and the running one. Every read consults it, so all
+// instances switch to a new build as soon as the record changes.
 import type { Records, Store } from '../../api/api-store.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
 import { HOME } from '../turn.ts';
+import { coverageOf } from './coverage.ts';
 import type { ViewPlan } from './plan.ts';
-import { type BuildMoment, decode, encode, momentOf, type ViewRecord } from './records.ts';
+import { type BuildMoment, type Coverage, decode, encode, momentOf, type ViewRecord } from './records.ts';
 
 export class Builds<Db> {
   readonly #store: Store<Db>;
@@ -12,6 +13,8 @@ export class Builds<Db> {
   readonly #key: string;
   readonly #first: ViewRecord;
   #hasHome = false;
+  /** From the latest read of the record. It bridges one change by a release that does not store the coverage. */
+  #observed: Coverage | undefined;
 
   constructor({ store, name, types }: Pick<ViewPlan<Db>, 'store' | 'name' | 'types'>) {
     this.#store = store;
@@ -28,20 +31,24 @@ export class Builds<Db> {
   async record(): Promise<ViewRecord | undefined> {
     this.#hasHome ||= await this.#exists(HOME);
     if (!this.#hasHome) return undefined;
-    return this.#store.read(HOME, async (_, records) => decode<ViewRecord>(await records.get(this.#key)));
+    const record = await this.#store.read(HOME, async (_, records) => decode<ViewRecord>(await records.get(this.#key)));
+    if (record !== undefined) this.#observed = coverageOf(record, this.#observed) ?? this.#observed;
+    return record;
   }
 
   /**
-   * Changes the record, and answers what it is then. If the store fails for now, it tries again: so `change` must bear
-   * that it was made already.
+   * Updates the record and returns the new value. Transient failures are retried, so `change` may be called with its
+   * own result.
    */
   async change(change: (record: ViewRecord) => ViewRecord, signal: AbortSignal): Promise<ViewRecord> {
     for (let failures = 1; ; failures++) {
       try {
         return await this.#store.write(HOME, async (_, records) => {
-          const found = decode<ViewRecord>(await records.get(this.#key));
-          const next = change(found ?? this.#first);
-          if (next !== found) await records.set(this.#key, encode(next));
+          const stored = await records.get(this.#key);
+          const found = decode<ViewRecord>(stored) ?? this.#first;
+          const changed = change(found);
+          const next = { ...changed, coverage: coverageOf(changed, coverageOf(found, this.#observed)) };
+          if (encode(next) !== stored) await records.set(this.#key, encode(next));
           return next;
         });
       } catch (error) {
@@ -51,28 +58,38 @@ export class Builds<Db> {
     }
   }
 
-  /** Reads one moment of the build that serves; `undefined` if none does yet, or its tables are gone. */
-  async read<T>(run: (db: Db, records: Records) => Promise<T>): Promise<T | undefined> {
+  /**
+   * Reads one snapshot of the serving build; `undefined` if there is none yet, or its tables are gone. `coverage` was
+   * read before the snapshot was taken, and holds for it only if `isCurrent` confirms it afterwards.
+   */
+  async read<T>(run: (db: Db, records: Records, coverage: Coverage) => Promise<T>): Promise<T | undefined> {
     let failures = 0;
     for (;;) {
-      const serving = (await this.record())?.serving;
-      if (serving === undefined) return undefined;
+      const record = await this.record();
+      if (record?.serving === undefined) return undefined;
+      const { serving, last } = record;
+      const coverage = coverageOf(record, this.#observed) ?? { build: serving, last, types: [] };
       const space = this.spaceOf(serving);
       let isOpen = false;
       try {
         return await this.#store.read(space, (db, records) => {
           isOpen = true;
-          return run(db, records);
+          return run(db, records, coverage);
         });
       } catch (error) {
         if (isOpen) throw error;
-        // Another build may serve since this reader looked, and this one be gone.
+        // The build may have been replaced and dropped since the record was read.
         if ((await this.record())?.serving !== serving) continue;
         if (!(await this.#exists(space))) return undefined;
-        // It may have been made anew since.
+        // The space may have been recreated since.
         if (++failures > 1) throw error;
       }
     }
+  }
+
+  /** Whether no lease holder with other types has started since `coverage` was read. */
+  async isCurrent(coverage: Coverage): Promise<boolean> {
+    return (await this.record())?.last === coverage.last;
   }
 
   /** How far a build is; empty if it does not exist, or no longer. */
@@ -82,7 +99,7 @@ export class Builds<Db> {
       try {
         return await this.#store.read(space, (_, records) => momentOf(records, who));
       } catch (error) {
-        // A build that neither serves nor will is removed, again if somebody late writes to it.
+        // An obsolete build is dropped, and dropped again if a stale lease holder recreates it.
         const record = await this.record();
         if (build !== record?.serving && build !== record?.building) break;
         if (++failures > 1) throw error;

@@ -1,4 +1,4 @@
-// What a view is asked for: its options, checked and copied.
+// The options of a view, validated and copied.
 import type { FollowState, ViewOptions } from '../../api/api-derive.ts';
 import { invalid } from '../../api/errors.ts';
 import { shown } from '../../input/arguments.ts';
@@ -11,20 +11,20 @@ export interface ViewPlan<Db> extends Pick<ViewOptions<Db>, 'name' | 'store' | '
   /** `undefined`: all. */
   readonly types: readonly string[] | undefined;
   readonly takeoverMs: number;
+  readonly slowMs: number;
   readonly setsAside: boolean;
-  /** `undefined`: nobody watches how it is. */
   readonly onState: ((state: FollowState) => void) | undefined;
 }
 
 /** Throws INVALID. */
 export function viewPlanOf<Db>(options: ViewOptions<Db>, partitionsOfCluster: number): ViewPlan<Db> {
-  const { name, partitions, types, takeoverMs, setsAside } = checkFollowOptions(options, partitionsOfCluster);
+  const { name, partitions, types, takeoverMs, slowMs, setsAside } = checkFollowOptions(options, partitionsOfCluster);
   const { store, clear, apply, applyState, onState } = options;
   checkFunction(clear, 'clear');
   checkFunction(apply, 'apply');
   if (applyState !== undefined) checkFunction(applyState, 'applyState');
   return {
-    ...{ name, store, clear, apply, applyState, partitions, types, takeoverMs, setsAside, onState },
+    ...{ name, store, clear, apply, applyState, partitions, types, takeoverMs, slowMs, setsAside, onState },
     who: `the view ${name}`,
   };
 }

@@ -1,14 +1,14 @@
-// What a view writes down, as JSON. Instances of several versions of this package share it: `v` says how it is written.
+// The records of a view, as JSON. Instances of several releases share them; `v` is the format version.
 //
 // In the space `ledgerline`:
-//   view/NAME         which build serves, which one is being built, and the last number that a build had
-// In the space NAME_N of build N, beside the tables:
-//   progress          how far each partition is in these tables, and on which cluster that was true
-//   failure           why nobody gets on from exactly that progress
-//   aside/P/OFFSET    a transaction of partition P that was set aside
+//   view/NAME         the serving build, the running build, and the highest build number so far
+// In the space NAME_N of build N, next to the tables:
+//   progress          the checkpoint of each partition, and the cluster that it refers to
+//   failure           why the build cannot continue from exactly that checkpoint
+//   aside/P/OFFSET    a dead letter of partition P
 //
-// A write to a build first reads `progress`, which locks it. If another instance was there, nothing is written. So the
-// tables are changed by one transaction after the other, whoever believes to have the turn.
+// Every write to a build first reads `progress`, which locks it, and writes nothing if another instance has changed it.
+// This fences a stale lease holder.
 import type { CommittedTransaction, ErrorCode } from '../../api/api.ts';
 import type { SetAside } from '../../api/api-derive.ts';
 import type { Records } from '../../api/api-store.ts';
@@ -22,13 +22,25 @@ const ASIDE = 'aside/';
 /** So that the texts of offsets are in their order. */
 const OFFSET_DIGITS = 16;
 
+/** Transaction types in ascending order; `undefined`: all. */
+export type Types = readonly string[] | undefined;
+
+/** Every instance that wrote to `build` while the record's `last` was at most this one applied at least `types`. */
+export interface Coverage {
+  readonly build: number;
+  readonly last: number;
+  readonly types?: Types;
+}
+
 export interface ViewRecord {
   readonly serving?: number | undefined;
   readonly building?: number | undefined;
   /** Numbers are never used again: an instance that was stopped for long may still write to its build. */
   readonly last: number;
   /** Which transactions the newest build is made of; `undefined`: all. */
-  readonly types?: readonly string[] | undefined;
+  readonly types?: Types;
+  /** Of the serving build; see coverage.ts. */
+  readonly coverage?: Coverage | undefined;
 }
 
 export type PartitionProgress =
@@ -43,6 +55,8 @@ export interface Progress {
   /** Id of the cluster whose log this follows. A restored cluster has another id, and perhaps another history. */
   readonly cluster: string;
   readonly partitions: Readonly<Record<number, PartitionProgress>>;
+  /** Everything after these offsets (default 0) was applied with exactly these types; see coverage.ts. */
+  readonly writer?: { readonly types?: Types; readonly after: Readonly<Record<number, number>> } | undefined;
 }
 
 /** The offset that the tables must have of each of these partitions. */

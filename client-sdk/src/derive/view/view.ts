@@ -1,75 +1,82 @@
-// A view as the service has it: reads that wait until the tables are new enough, and rebuilds. worker.ts keeps the
-// tables up to date, here or in another instance: a read finds out from the records how far they are.
+// The public side of a view: reads that wait for the tables, rebuilds and status. worker.ts updates the tables, in this
+// instance or in another, so calls learn their progress from the stored records.
 import type { CallOptions } from '../../api/api.ts';
-import type { SetAside, View, ViewReadOptions } from '../../api/api-derive.ts';
+import type { BuildProgress, RebuildOptions, SetAside, View, ViewReadOptions, ViewStatus } from '../../api/api-derive.ts';
 import type { Records } from '../../api/api-store.ts';
 import { invalid, LedgerlineError } from '../../api/errors.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
-import { type CallScope, type ClientContext, withScope } from '../../cluster/call-scope.ts';
-import { checkOptions, shown } from '../../input/arguments.ts';
+import { type ClientContext, withScope } from '../../cluster/call-scope.ts';
+import { checkOptions, checkRecord, shown } from '../../input/arguments.ts';
 import { isOfCluster, parsePlace } from '../../input/place.ts';
 import { type DecisionRows, type HasRows, ROWS } from '../../transact/rows.ts';
+import { measureLag } from '../lag.ts';
+import { notify } from '../notify.ts';
+import { StallWatch } from '../stall-watch.ts';
+import { StateTeller } from '../state-teller.ts';
 import { Bell } from './bell.ts';
 import { checkHolds, type ViewLedger } from './build.ts';
 import { Builds } from './builds.ts';
 import { committedIn, SharedQuestion } from './committed.ts';
+import { describeMissing, type Missing } from './missing-types.ts';
 import type { ViewPlan } from './plan.ts';
-import {
-  type BuildMoment,
-  countAside,
-  decode,
-  hasAll,
-  listAside,
-  momentOf,
-  offsetIn,
-  type Progress,
-  progressText,
-  type Wanted,
-} from './records.ts';
+import { countAside, listAside, offsetIn, type Progress, type ViewRecord, type Wanted } from './records.ts';
+import { type Query, type Serving, ServingTables } from './serving-tables.ts';
+import { type Phase, type Shortfall, ViewCall } from './view-call.ts';
 import { anew, ViewWorker } from './worker.ts';
 
-/** While somebody waits, one look at the records so often shows what other instances have applied. */
-const LOOK_MS = 25;
-/** The cluster is asked again after so long: then a read that ends knows what was wrong. */
+/** While calls wait, one shared poll of the records at this interval shows what other instances have applied. */
+const POLL_MS = 25;
+/** The deadline of one request to the cluster. It is short so that a read that times out knows the cause. */
 const ASK_MS = 1_000;
-/** A rebuild takes as long as it takes, unless the caller says otherwise. */
+/** The shortest interval between two progress reports of a rebuild. */
+const REPORT_MS = 250;
+/** A rebuild has no deadline by default. */
 const REBUILD_MS = 2 ** 31 - 1;
-const LATE_HINT = 'try again, or raise `deadlineMs`: the first build of a view, or a long log, takes its time. `onState` says how it goes';
-
-type Query<Db, T> = (db: Db, progress: Progress, records: Records) => T | Promise<T>;
-type Answer<T> = { readonly value: T } | BuildMoment;
+const BEHIND_HINT = 'try again, or raise `deadlineMs`. `view.status()` shows the lag, and `onState` of the lease holder shows the cause';
+const BUILDING_HINT = 'the build continues: `view.status()` shows its progress. Try again, or raise `deadlineMs`';
+const TYPES_HINT = 'finish the deployment: once an instance with these `types` holds the lease, it rebuilds the view';
 
 export class LedgerView<Db> implements View<Db>, HasRows {
   readonly #plan: ViewPlan<Db>;
   readonly #ledger: ViewLedger;
   readonly #context: ClientContext;
   readonly #builds: Builds<Db>;
+  readonly #tables: ServingTables<Db>;
+  readonly #teller: StateTeller;
+  readonly #stalls: StallWatch;
   readonly #worker: ViewWorker<Db>;
   readonly #progress = new Bell();
   readonly #closing = new AbortController();
   readonly #worked: Promise<void>;
   readonly #everything: SharedQuestion;
-  /** The look at the records that all who wait share. */
-  #look: Promise<BuildMoment> | undefined;
+  /** The poll that all waiting calls share. */
+  #poll: Promise<Serving> | undefined;
 
   constructor(plan: ViewPlan<Db>, ledger: ViewLedger, context: ClientContext) {
+    const { who, slowMs, partitions } = plan;
+    const { signal } = this.#closing;
+    const builds = new Builds(plan);
+    const teller = new StateTeller(who, plan.onState);
     this.#plan = plan;
     this.#ledger = ledger;
     this.#context = context;
-    this.#builds = new Builds(plan);
-    this.#worker = new ViewWorker({ plan, ledger, builds: this.#builds, progress: this.#progress });
-    this.#everything = new SharedQuestion(() => committedIn(ledger, plan.partitions, { signal: this.#closing.signal, deadlineMs: ASK_MS }));
+    this.#builds = builds;
+    this.#tables = new ServingTables({ plan, ledger, builds, signal });
+    this.#teller = teller;
+    this.#stalls = new StallWatch({ who, slowMs, onStall: (stall) => teller.setStall(stall) });
+    this.#worker = new ViewWorker({ plan: watched(plan, this.#stalls), ledger, builds, progress: this.#progress, teller });
+    this.#everything = new SharedQuestion(() => committedIn(ledger, partitions, { signal, deadlineMs: ASK_MS }));
     context.closing.add(this);
-    this.#worked = this.#worker.run(this.#closing.signal);
+    this.#worked = this.#worker.run(signal);
   }
 
   async read<T>(query: (db: Db) => T | Promise<T>, options: ViewReadOptions = {}): Promise<T> {
     if (typeof query !== 'function') throw invalid(`read: expected a function, found ${shown(query)}`);
     const { after = 'everything' } = checkOptions(options);
-    return this.#call(options, async (scope) => this.#readAt(await this.#wanted(after, scope), (db) => query(db), scope));
+    return this.#call(options, async (call) => this.#readAt(await this.#wanted(after, call), (db) => query(db), call));
   }
 
-  /** For decisions, see transact. */
+  /** For `transact({ view })`. */
   get [ROWS](): DecisionRows<unknown> {
     return {
       read: (at, decide, options) => this.#decide(at, decide, options),
@@ -85,33 +92,98 @@ export class LedgerView<Db> implements View<Db>, HasRows {
     this.#checkFollows(partition);
     const { setsAside, who } = this.#plan;
     if (setsAside) throw invalid(`${who} sets transactions aside, so its rows may be wrong: no decision can rest on them`);
-    return this.#call(options, async (scope) => {
-      const committed = () => committedIn(this.#ledger, [partition], { signal: scope.signal, deadlineMs: ASK_MS });
-      const wanted = offset === undefined ? await this.#patiently(committed, scope) : new Map([[partition, offset]]);
-      const query: Query<Db, T> = async (db, progress, records) => {
-        // Other instances may have other options, and so may earlier starts of this one.
+    return this.#call(options, async (call) => {
+      const committed = () => committedIn(this.#ledger, [partition], { signal: call.scope.signal, deadlineMs: ASK_MS });
+      const wanted = offset === undefined ? await this.#retry(call, 'cluster', committed) : new Map([[partition, offset]]);
+      const query = async (db: Db, progress: Progress, records: Records): Promise<T> => {
+        // Other instances, and earlier runs of this one, may have had another `onFailure`.
         if ((await countAside(records)) > 0)
           throw invalid(`${who} has set transactions aside, so its rows may be wrong: no decision can rest on them before \`rebuild()\``);
         return decide(db, offsetIn(progress, partition));
       };
-      return this.#readAt(wanted, query, scope);
+      return this.#readAt(wanted, query, call);
     });
   }
 
-  async rebuild(options: CallOptions = {}): Promise<void> {
-    const { deadlineMs = REBUILD_MS } = checkOptions(options);
-    await this.#call({ ...options, deadlineMs }, async (scope) => {
-      const { last: number } = await this.#builds.change(anew, scope.signal);
-      this.#worker.look();
-      for (;;) {
-        const record = await this.#patiently(() => this.#builds.record(), scope);
-        if ((record?.serving ?? 0) >= number) return;
-        const building = record?.building ?? number;
-        const { failure } = await this.#patiently(() => this.#builds.momentOf(building, this.#plan.who), scope);
-        if (failure !== undefined) throw failure;
-        await this.#patiently(() => this.#nextMoment(), scope);
-      }
+  async rebuild(options: RebuildOptions = {}): Promise<void> {
+    const { restart = false, onProgress, ...callOptions } = checkRecord(options, 'the options');
+    const { deadlineMs = REBUILD_MS } = checkOptions(callOptions);
+    if (typeof restart !== 'boolean') throw invalid(`restart: expected true or false, found ${shown(restart)}`);
+    if (onProgress !== undefined && typeof onProgress !== 'function') throw invalid('onProgress: expected a function');
+    await this.#call({ ...callOptions, deadlineMs }, async (call) => {
+      const build = await this.#startOrJoin({ restart }, call);
+      await this.#untilServing(build, call, (progress) => notify(`${this.#plan.who}: \`onProgress\``, onProgress, progress));
     });
+  }
+
+  /** Returns the number of the build to wait for. A build that has failed is replaced. */
+  async #startOrJoin({ restart }: { readonly restart: boolean }, call: ViewCall): Promise<number> {
+    const running = (await this.#retry(call, 'store', () => this.#builds.record()))?.building;
+    const failure = running === undefined ? undefined : await this.#retry(call, 'store', () => this.#tables.failureOf(running));
+    const discarded = restart || failure !== undefined ? running : undefined;
+    let isStarted = false;
+    const start = (record: ViewRecord): ViewRecord => {
+      if (record.building !== undefined && record.building !== discarded) return record;
+      isStarted = true;
+      return anew(record);
+    };
+    const { last } = await this.#builds.change(start, call.scope.signal);
+    if (isStarted) this.#worker.look();
+    return last;
+  }
+
+  /** Waits until build `first`, or a later one that replaced it, serves with this instance's types. */
+  async #untilServing(first: number, call: ViewCall, report: (progress: BuildProgress) => void): Promise<void> {
+    const { who } = this.#plan;
+    let reported: BuildProgress | undefined;
+    for (let reportAt = 0; ; ) {
+      const record = await this.#retry(call, 'store', () => this.#builds.record());
+      const isServing = (record?.serving ?? 0) >= first;
+      const missing = isServing ? await this.#missing(await this.#retry(call, 'store', () => this.#tables.state()), call) : undefined;
+      if (missing !== undefined && record?.building === undefined) {
+        const message = `${who} was rebuilt by another instance: the tables ${describeMissing(missing)}`;
+        throw new LedgerlineError('VERSION_SKEW', message, { hint: TYPES_HINT });
+      }
+      const isDone = isServing && missing === undefined;
+      const build = (isDone ? record?.serving : record?.building) ?? first;
+      const { progress, failure } = await this.#retry(call, isDone ? 'store' : 'tables', () => this.#builds.momentOf(build, who));
+      const applied = this.#sumOf(progress);
+      if (isDone) return report({ build, applied, total: applied });
+      if (failure !== undefined) throw failure;
+      if (performance.now() >= reportAt) {
+        const total = Math.max(applied, sum(await this.#retry(call, 'cluster', () => this.#everything.answer())));
+        if (build !== reported?.build || applied !== reported.applied) report({ build, applied, total });
+        reported = { build, applied, total };
+        reportAt = performance.now() + REPORT_MS;
+        const hint = 'the build continues: call `rebuild()` again to wait for it, unless `view.status()` shows that it has finished';
+        call.shortfall = { message: `is still being rebuilt: ${applied} of ${total} offsets are applied`, hint };
+      }
+      await this.#retry(call, 'tables', () => this.#nextPoll());
+    }
+  }
+
+  async status(options: CallOptions = {}): Promise<ViewStatus> {
+    return this.#call(checkOptions(options), async (call) => {
+      const { who } = this.#plan;
+      const build = (await this.#retry(call, 'store', () => this.#builds.record()))?.building;
+      const next = build === undefined ? undefined : await this.#retry(call, 'store', () => this.#builds.momentOf(build, who));
+      const serving = await this.#retry(call, 'store', () => this.#tables.state());
+      const limits = { signal: call.scope.signal, deadlineMs: ASK_MS };
+      const lag = await this.#retry(call, 'cluster', () => measureLag(this.#ledger, this.#offsetsOf(serving.progress), limits));
+      const total = lag.partitions.reduce((all, { committed }) => all + committed, 0);
+      const building = build === undefined ? undefined : { build, applied: this.#sumOf(next?.progress), total };
+      return { ...lag, building, lacksTypes: (await this.#missing(serving, call)) !== undefined, state: this.#teller.last };
+    });
+  }
+
+  /** The offsets of a build in this cluster's log. */
+  #offsetsOf(progress: Progress | undefined): Wanted {
+    const offsetOf = (partition: number) => (progress?.cluster === this.#ledger.cluster ? Math.max(0, offsetIn(progress, partition)) : 0);
+    return new Map(this.#plan.partitions.map((partition) => [partition, offsetOf(partition)]));
+  }
+
+  #sumOf(progress: Progress | undefined): number {
+    return sum(this.#offsetsOf(progress));
   }
 
   async setAside(): Promise<readonly SetAside[]> {
@@ -121,7 +193,7 @@ export class LedgerView<Db> implements View<Db>, HasRows {
 
   async close(): Promise<void> {
     this.onClose();
-    // If the database is silent, another instance takes over after this time anyway.
+    // If the database does not respond, the lease expires after this time anyway.
     const waiting = new AbortController();
     await Promise.race([this.#worked, sleep(this.#plan.takeoverMs, waiting.signal)]);
     waiting.abort();
@@ -131,7 +203,7 @@ export class LedgerView<Db> implements View<Db>, HasRows {
     return this.close();
   }
 
-  /** The client closes, and the view with it. */
+  /** Called when the client closes. */
   onClose(): void {
     this.#closing.abort();
     this.#progress.ring();
@@ -142,35 +214,29 @@ export class LedgerView<Db> implements View<Db>, HasRows {
     if (this.#closing.signal.aborted) throw new LedgerlineError('CLOSED', `${this.#plan.who} was closed`);
   }
 
-  /** Ends at the deadline, also if the database is silent. */
-  async #call<T>(options: CallOptions, call: (scope: CallScope) => Promise<T>): Promise<T> {
+  /** Rejects at the deadline, even if the database does not respond. */
+  async #call<T>(options: CallOptions, run: (call: ViewCall) => Promise<T>): Promise<T> {
     this.#checkOpen();
     return withScope(this.#context, { ...options, partition: 0 }, async (scope) => {
+      const { who, partitions } = this.#plan;
+      const worker = () => ({ trouble: this.#worker.trouble, running: this.#stalls.oldest });
+      const call = new ViewCall(scope, { who, partitions, cluster: this.#context.cluster, worker });
       const over = new Promise<never>((_, reject) => {
-        const end = (): void => reject(this.#lateError(scope));
-        if (scope.isOver) end();
-        else scope.signal.addEventListener('abort', end, { once: true });
+        scope.signal.addEventListener('abort', () => reject(call.failure()), { once: true });
       });
-      return Promise.race([call(scope), over]);
+      return Promise.race([run(call), over]);
     });
   }
 
-  #lateError(scope: CallScope): LedgerlineError {
-    const error = scope.failure();
-    if (error.code === 'ABORTED' || error.code === 'CLOSED') return error;
-    if (LedgerlineError.is(scope.lastFailure)) return scope.lastFailure;
-    const cause = scope.lastFailure ?? this.#worker.trouble;
-    return new LedgerlineError('DEADLINE', `${this.#plan.who} was not new enough in time`, { hint: LATE_HINT, cause });
-  }
-
-  /** What the tables must have. Rejects with OTHER_HISTORY if the log does not hold the place. */
-  async #wanted(after: string, scope: CallScope): Promise<Wanted> {
+  /** The offsets that the tables must include. Rejects with OTHER_HISTORY if the log does not contain the place. */
+  async #wanted(after: string, call: ViewCall): Promise<Wanted> {
     if (after === 'anything') return new Map();
-    if (after === 'everything') return this.#patiently(() => this.#everything.answer(), scope);
+    if (after === 'everything') return this.#retry(call, 'cluster', () => this.#everything.answer());
     const place = parsePlace(after);
     const { partition, offset } = place;
     this.#checkFollows(partition);
-    if (!isOfCluster(place, this.#ledger.cluster)) await checkHolds(this.#ledger, { offset, place: after }, scope.signal);
+    if (!isOfCluster(place, this.#ledger.cluster))
+      await this.#retry(call, 'cluster', () => checkHolds(this.#ledger, { offset, place: after }, call.scope.signal));
     return new Map([[partition, offset]]);
   }
 
@@ -178,71 +244,88 @@ export class LedgerView<Db> implements View<Db>, HasRows {
     if (!this.#plan.partitions.includes(partition)) throw invalid(`${this.#plan.who} does not follow partition ${partition}`);
   }
 
-  /** Waits until the tables have what is wanted. Both `query` and the progress are of that one moment. */
-  async #readAt<T>(wanted: Wanted, query: Query<Db, T>, scope: CallScope): Promise<T> {
+  /** Waits until the tables include what is wanted, then runs `query` on that snapshot. */
+  async #readAt<T>(wanted: Wanted, query: Query<Db, T>, call: ViewCall): Promise<T> {
     for (;;) {
-      const answer = await this.#patiently(() => this.#ask(query, wanted), scope);
+      const answer = await this.#retry(call, 'store', () => this.#tables.maybeQuery(query, wanted, call));
       if ('value' in answer) return answer.value;
-      await this.#untilNewEnough(answer, wanted, scope);
+      await this.#untilReadable(answer, wanted, call);
     }
   }
 
-  /** What the query answers, or how far the tables are. Both are of one moment. */
-  async #ask<T>(query: Query<Db, T>, wanted: Wanted): Promise<Answer<T>> {
-    const answer = await this.#builds.read(async (db, records): Promise<Answer<T>> => {
-      const progress = decode<Progress>(await progressText(records));
-      if (progress !== undefined && this.#isEnough(progress, wanted)) return { value: await query(db, progress, records) };
-      return momentOf(records, this.#plan.who);
-    });
-    return answer ?? this.#momentBeforeFirst();
-  }
-
-  #isEnough(progress: Progress | undefined, wanted: Wanted): boolean {
-    return progress !== undefined && hasAll(progress, this.#ledger.cluster, wanted);
-  }
-
-  /** No build serves yet. If the first one failed, readers need not wait. */
-  async #momentBeforeFirst(): Promise<BuildMoment> {
-    const building = (await this.#builds.record())?.building;
-    const failure = building === undefined ? undefined : (await this.#builds.momentOf(building, this.#plan.who)).failure;
-    return { progress: undefined, failure };
-  }
-
-  async #untilNewEnough(first: BuildMoment, wanted: Wanted, scope: CallScope): Promise<void> {
-    for (let moment = first; !this.#isEnough(moment.progress, wanted); ) {
-      const failure = moment.failure ?? this.#worker.unrecorded;
+  async #untilReadable(first: Serving, wanted: Wanted, call: ViewCall): Promise<void> {
+    for (let serving = first; ; serving = await this.#retry(call, 'tables', () => this.#nextPoll())) {
+      const missing = wanted.size === 0 ? undefined : await this.#missing(serving, call);
+      if (missing === undefined && this.#tables.includes(serving.progress, wanted)) return;
+      call.shortfall = this.#shortfallOf(serving.progress, wanted, missing);
+      // Only a new build can add a skipped transaction.
+      const next = missing === undefined ? undefined : await this.#retry(call, 'tables', () => this.#tables.failureOfNext());
+      // An instance that has just started may be about to retry that build.
+      if (next !== undefined && this.#teller.last !== undefined) throw next;
+      const failure = serving.failure ?? this.#worker.unrecorded;
       if (failure !== undefined && !this.#worker.isTrying) throw failure;
-      moment = await this.#patiently(() => this.#nextMoment(), scope);
     }
   }
 
-  /** Tries again while the cluster or the database fails for now. Rejects when the call is over, or the view closed. */
-  async #patiently<T>(call: () => Promise<T>, scope: CallScope): Promise<T> {
+  #missing(serving: Serving, call: ViewCall): Promise<Missing | undefined> {
+    return this.#retry(call, 'search', () => this.#tables.findMissing(serving));
+  }
+
+  #shortfallOf(progress: Progress | undefined, wanted: Wanted, missing: Missing | undefined): Shortfall {
+    if (missing !== undefined) return { message: `cannot be read yet: its tables ${describeMissing(missing)}`, hint: TYPES_HINT };
+    if (progress === undefined) return { message: 'has not finished its first build', hint: BUILDING_HINT };
+    const offsets = this.#offsetsOf(progress);
+    const behind = [...wanted].find(([partition, offset]) => (offsets.get(partition) ?? 0) < offset);
+    const detail =
+      behind === undefined || progress.cluster !== this.#ledger.cluster
+        ? 'its tables were built from the log of another cluster'
+        : `partition ${behind[0]} is applied up to offset ${offsets.get(behind[0])}, and offset ${behind[1]} is needed`;
+    return { message: `was not new enough in time: ${detail}`, hint: BEHIND_HINT };
+  }
+
+  /** Retries transient failures of the cluster and the store. Rejects when the call is over or the view is closed. */
+  async #retry<T>(call: ViewCall, phase: Phase, run: () => Promise<T>): Promise<T> {
+    const { scope } = call;
     for (let failures = 1; ; failures++) {
       scope.check();
       this.#checkOpen();
+      call.enter(phase);
       try {
-        const result = await call();
+        const result = await run();
         scope.lastFailure = undefined;
         return result;
       } catch (error) {
         if (LedgerlineError.is(error) ? !error.retryable : !this.#plan.store.isTransient(error)) throw error;
         scope.lastFailure = error;
+        if (phase === 'tables') call.enter('store');
         await sleep(backoffMs(failures), scope.signal);
       }
     }
   }
 
-  /** How far the tables are after the next change, or after a little while. */
-  #nextMoment(): Promise<BuildMoment> {
-    this.#look ??= this.#lookSoon().finally(() => {
-      this.#look = undefined;
-    });
-    return this.#look;
+  /** The state of the tables after this instance's next write, or after `POLL_MS`. */
+  #nextPoll(): Promise<Serving> {
+    this.#poll ??= this.#progress
+      .nextWithin(POLL_MS)
+      .then(() => this.#tables.state())
+      .finally(() => {
+        this.#poll = undefined;
+      });
+    return this.#poll;
   }
+}
 
-  async #lookSoon(): Promise<BuildMoment> {
-    await this.#progress.nextWithin(LOOK_MS);
-    return (await this.#builds.read((_, records) => momentOf(records, this.#plan.who))) ?? this.#momentBeforeFirst();
-  }
+/** The same plan, with the service's functions watched for stalls. */
+function watched<Db>(plan: ViewPlan<Db>, stalls: StallWatch): ViewPlan<Db> {
+  const { clear, apply, applyState } = plan;
+  return {
+    ...plan,
+    clear: (db) => stalls.watch('clear', undefined, () => clear(db)),
+    apply: (transaction, db) => stalls.watch('apply', transaction, () => apply(transaction, db)),
+    applyState: applyState && ((changes, db) => stalls.watch('applyState', undefined, () => applyState(changes, db))),
+  };
+}
+
+function sum(offsets: Wanted): number {
+  return [...offsets.values()].reduce((all, offset) => all + offset, 0);
 }

@@ -10,7 +10,7 @@
 //                                 or that was made of other types
 import type { FollowState } from '../../api/api-derive.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
-import { StateTeller } from '../state-teller.ts';
+import type { StateTeller } from '../state-teller.ts';
 import { inTurn } from '../turn.ts';
 import type { Bell } from './bell.ts';
 import { Build, type ViewLedger } from './build.ts';
@@ -28,6 +28,7 @@ export interface WorkerOptions<Db> {
   readonly builds: Builds<Db>;
   /** Rings when tables have changed. */
   readonly progress: Bell;
+  readonly teller: StateTeller;
 }
 
 export class ViewWorker<Db> {
@@ -42,7 +43,7 @@ export class ViewWorker<Db> {
 
   constructor(options: WorkerOptions<Db>) {
     this.#options = options;
-    this.#teller = new StateTeller(options.plan.who, options.plan.onState);
+    this.#teller = options.teller;
   }
 
   /** Why this instance has stopped, if it could not write that down for all. */

@@ -41,7 +41,8 @@ async function world() {
   const store = new SlowStore();
   const places = new ConsumerPlaces(store, 'webhooks');
   await places.begin(1, '0');
-  const common = { places, partition: 1, isTransient: () => false, onTrouble: () => {}, signal: new AbortController().signal };
+  const listeners = { onRetry: () => {}, onRecovered: () => {}, onFailure: () => {} };
+  const common = { ...listeners, places, partition: 1, isTransient: () => false, signal: new AbortController().signal };
   const stored = async (): Promise<string | undefined> => {
     store.isSlow = false;
     const place = await places.read(1);
@@ -49,7 +50,7 @@ async function world() {
     return place;
   };
   store.isSlow = true;
-  return { store, stored, keeper: new PlaceKeeper({ ...common, stored: '0' }) };
+  return { store, stored, keeper: new PlaceKeeper({ ...common, stored: { place: '0', ahead: undefined }, ahead: () => undefined }) };
 }
 
 test('what is handled during one write is stored together by the next', async () => {

@@ -1,0 +1,25 @@
+// Compares the stored checkpoints of a view or consumer with the end of the log.
+import type { CallOptions } from '../api/api.ts';
+import type { FollowStatus, PartitionLag } from '../api/api-derive.ts';
+import { LedgerlineError } from '../api/errors.ts';
+import type { Ledgerline } from '../ledgerline.ts';
+
+/** `checkpoints`: the offset of each partition. */
+export async function measureLag(
+  ledger: Pick<Ledgerline, 'committedOffset' | 'get'>,
+  checkpoints: ReadonlyMap<number, number>,
+  options: CallOptions,
+): Promise<Omit<FollowStatus, 'state'>> {
+  const measure = async ([partition, checkpoint]: readonly [number, number]): Promise<PartitionLag> => {
+    const committed = await ledger.committedOffset({ partition, ...options });
+    if (committed <= checkpoint) return { partition, checkpoint, committed, lag: 0, lagMs: 0 };
+    const next = await ledger.get(checkpoint + 1, { partition, ...options }).catch((error: unknown) => {
+      if (LedgerlineError.is(error) && error.code === 'COMPACTED') return undefined;
+      throw error;
+    });
+    const lagMs = next === undefined ? undefined : Math.max(0, Date.now() - next.timestamp);
+    return { partition, checkpoint, committed, lag: committed - checkpoint, lagMs };
+  };
+  const partitions = await Promise.all([...checkpoints].map(measure));
+  return { lag: partitions.reduce((sum, { lag }) => sum + lag, 0), partitions };
+}

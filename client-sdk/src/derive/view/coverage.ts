@@ -1,0 +1,55 @@
+// Tracks which transaction types a build contains. The lease holder applies only its own `types`, so during a rolling
+// deploy a build can lack transactions that a reader needs. missing-types.ts then checks the log for such transactions.
+//
+// Two records give the answer, and both stay correct next to instances of releases that do not write them:
+//
+// - `Progress.writer` names the types of the latest writer and the offsets after which it has written. An earlier
+//   release drops the field with each write, so it never describes that release's writes.
+// - The view record covers everything before that. In every release, a lease holder whose types differ from the
+//   record's first increments `last` and stores its own. So the serving build contains the intersection of the types
+//   that the record has had since that build's number. `ViewRecord.coverage` keeps that intersection. An earlier
+//   release preserves the field, but does not update it.
+import { ANSWER_TYPE } from '../../transact/first-answer.ts';
+import { type Coverage, offsetIn, type Progress, type Types, type ViewRecord, type Wanted } from './records.ts';
+
+/** Without `types`, a view gets everything but the stored answers of declined requests. */
+export function includesType(types: Types, type: string): boolean {
+  return types === undefined ? type !== ANSWER_TYPE : types.includes(type);
+}
+
+export function includesTypes(types: Types, needed: Types): boolean {
+  return needed === undefined ? types === undefined : needed.every((type) => includesType(types, type));
+}
+
+function intersection(one: Types, other: Types): Types {
+  return one === undefined ? other?.filter((type) => includesType(one, type)) : one.filter((type) => includesType(other, type));
+}
+
+/**
+ * The types that the serving build is known to contain; `undefined` if there is no such build or nothing is known.
+ * `observed`: the result for an earlier version of the record.
+ */
+export function coverageOf(record: ViewRecord, observed: Coverage | undefined): Coverage | undefined {
+  const { serving: build, last, types } = record;
+  if (build === undefined) return undefined;
+  if (build === last) return { build, last, types };
+  // After two increments, the types of the first are unknown.
+  const known = [record.coverage, observed].find((one) => one?.build === build && (one.last === last || one.last === last - 1));
+  return known === undefined ? undefined : { build, last, types: intersection(known.types, types) };
+}
+
+/** The `writer` to store with the write that follows `previous`. */
+export function writerAfter(previous: Progress | undefined, types: Types): Progress['writer'] {
+  if (previous === undefined) return { types, after: {} };
+  if (previous.writer !== undefined && JSON.stringify(previous.writer.types) === JSON.stringify(types)) return previous.writer;
+  const offsets = Object.keys(previous.partitions).map((partition) => [partition, offsetIn(previous, Number(partition))] as const);
+  return { types, after: Object.fromEntries(offsets) };
+}
+
+/** For each partition, the offset up to which a writer without the reader's types may have applied the log. */
+export function uncertainOffsets(progress: Progress, reader: { readonly types: Types; readonly partitions: readonly number[] }): Wanted {
+  const { writer } = progress;
+  const after = writer !== undefined && includesTypes(writer.types, reader.types) ? writer.after : undefined;
+  const offsetOf = (partition: number): number => (after === undefined ? offsetIn(progress, partition) : (after[partition] ?? 0));
+  return new Map(reader.partitions.map((partition) => [partition, offsetOf(partition)] as const).filter(([, offset]) => offset > 0));
+}

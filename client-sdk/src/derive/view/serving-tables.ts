@@ -1,0 +1,124 @@
+// Runs a query on the serving build, if its snapshot has the wanted offsets and lacks no transaction of the reader's
+// types. Waiting and retrying are left to view.ts.
+import type { Records } from '../../api/api-store.ts';
+import type { ViewLedger } from './build.ts';
+import type { Builds } from './builds.ts';
+import { uncertainOffsets } from './coverage.ts';
+import { type Missing, MissingTypes } from './missing-types.ts';
+import type { ViewPlan } from './plan.ts';
+import { type BuildMoment, type Coverage, decode, hasAll, momentOf, type Progress, progressText, type Wanted } from './records.ts';
+import type { ViewCall } from './view-call.ts';
+
+/** A longer search of the log continues outside the snapshot, so that it does not hold a database connection. */
+const SEARCH_IN_SNAPSHOT_MS = 250;
+
+export type Query<Db, T> = (db: Db, progress: Progress, records: Records) => T | Promise<T>;
+
+/** The state of the serving build. Before the first build serves, it has only that build's failure. */
+export interface Serving extends BuildMoment {
+  readonly coverage?: Coverage | undefined;
+}
+
+export interface ServingTablesOptions<Db> {
+  readonly plan: ViewPlan<Db>;
+  readonly ledger: ViewLedger;
+  readonly builds: Builds<Db>;
+  /** Aborted when the view closes. */
+  readonly signal: AbortSignal;
+}
+
+export class ServingTables<Db> {
+  readonly #options: ServingTablesOptions<Db>;
+  readonly #missing: MissingTypes;
+  /** The build and the uncertain offsets for which the record was last confirmed. */
+  #confirmed: string | undefined;
+
+  constructor(options: ServingTablesOptions<Db>) {
+    this.#options = options;
+    this.#missing = new MissingTypes(options.ledger, options.plan.types, options.signal);
+  }
+
+  async state(): Promise<Serving> {
+    const { builds } = this.#options;
+    return (await builds.read((_, records, coverage) => this.#stateIn(records, coverage))) ?? this.#stateBeforeFirst();
+  }
+
+  async #stateIn(records: Records, coverage: Coverage): Promise<Serving> {
+    return { ...(await momentOf(records, this.#options.plan.who)), coverage };
+  }
+
+  async #stateBeforeFirst(): Promise<Serving> {
+    return { progress: undefined, failure: await this.failureOfNext() };
+  }
+
+  /** Why the running build cannot continue, if it has failed. */
+  async failureOfNext(): Promise<Error | undefined> {
+    const building = (await this.#options.builds.record())?.building;
+    return building === undefined ? undefined : this.failureOf(building);
+  }
+
+  async failureOf(build: number): Promise<Error | undefined> {
+    const { builds, plan } = this.#options;
+    return (await builds.momentOf(build, plan.who)).failure;
+  }
+
+  includes(progress: Progress | undefined, wanted: Wanted): progress is Progress {
+    return progress !== undefined && hasAll(progress, this.#options.ledger.cluster, wanted);
+  }
+
+  /** A transaction of the reader's types that the build may have skipped. */
+  async findMissing({ progress, coverage }: Pick<Serving, 'progress' | 'coverage'>): Promise<Missing | undefined> {
+    const { ledger, plan } = this.#options;
+    if (coverage === undefined || progress?.cluster !== ledger.cluster) return undefined;
+    return this.#missing.find(coverage.types, uncertainOffsets(progress, plan));
+  }
+
+  /** Returns the query's result, or the state of the tables if they do not qualify. An empty `wanted` accepts any. */
+  async maybeQuery<T>(query: Query<Db, T>, wanted: Wanted, call: ViewCall): Promise<{ readonly value: T } | Serving> {
+    const { builds, plan } = this.#options;
+    let confirmation: Promise<boolean> | undefined;
+    const reading = builds.read(async (db, records, coverage) => {
+      const progress = decode<Progress>(await progressText(records));
+      if (!this.includes(progress, wanted)) return this.#stateIn(records, coverage);
+      const uncertain = wanted.size === 0 ? wanted : uncertainOffsets(progress, plan);
+      if (uncertain.size > 0) {
+        call.enter('search');
+        const isComplete = await this.#isCompleteSoon(progress, coverage);
+        call.enter('store');
+        if (!isComplete) return this.#stateIn(records, coverage);
+        // Awaited only after the snapshot is released: it needs a second connection, and the pool may have none.
+        confirmation = this.#confirm(coverage, uncertain);
+        confirmation.catch(() => undefined);
+      }
+      call.scope.check();
+      call.enter('query');
+      const value = await query(db, progress, records);
+      call.enter('store');
+      return { value };
+    });
+    // Neither a result nor an exception counts if it may come from incomplete rows.
+    await reading.catch(() => undefined);
+    if (confirmation !== undefined && !(await confirmation)) return this.state();
+    return (await reading) ?? this.#stateBeforeFirst();
+  }
+
+  async #isCompleteSoon(progress: Progress, coverage: Coverage): Promise<boolean> {
+    let timer: NodeJS.Timeout | undefined;
+    const late = new Promise<'late'>((resolve) => {
+      timer = setTimeout(resolve, SEARCH_IN_SNAPSHOT_MS, 'late');
+    });
+    try {
+      return (await Promise.race([this.findMissing({ progress, coverage }), late])) === undefined;
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  /** An instance with other types may have taken the lease and written between the record's read and the snapshot. */
+  async #confirm(coverage: Coverage, uncertain: Wanted): Promise<boolean> {
+    const key = JSON.stringify([coverage, [...uncertain]]);
+    if (key !== this.#confirmed && !(await this.#options.builds.isCurrent(coverage))) return false;
+    this.#confirmed = key;
+    return true;
+  }
+}

@@ -1,0 +1,104 @@
+// One call on a view, and its error when the deadline passes. A call waits in turn for the cluster, the store, the
+// tables and the query. The error names the phase that used the most time, which need not be the last one.
+import type { Stall } from '../../api/api-derive.ts';
+import { LedgerlineError } from '../../api/errors.ts';
+import { messageOf } from '../../api/stopped-error.ts';
+import type { CallScope } from '../../cluster/call-scope.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { STORE_HINT } from '../follow-options.ts';
+import { describeCall } from '../stall-watch.ts';
+
+/** A poll of the records normally takes less. The excess counts as waiting for the store. */
+const POLL_MS_MAX = 250;
+const AGAIN = 'try again, or raise `deadlineMs`';
+
+/** `tables`: polling until the lease holder has applied enough. `search`: see missing-types.ts. */
+export type Phase = 'cluster' | 'store' | 'tables' | 'search' | 'query';
+
+/** What the tables lack. `message` follows the name of the view. */
+export interface Shortfall {
+  readonly message: string;
+  readonly hint: string;
+}
+
+export interface ViewCallOptions {
+  readonly who: string;
+  readonly partitions: readonly number[];
+  readonly cluster: Pick<Cluster, 'trouble'>;
+  /** The failure that this instance's worker is retrying, and the function of the service that it is waiting for. */
+  readonly worker: () => { readonly trouble: unknown; readonly running: Stall | undefined };
+}
+
+export class ViewCall {
+  readonly scope: CallScope;
+  /** Set before the phase `tables` is entered. */
+  shortfall: Shortfall = { message: 'was not new enough in time', hint: AGAIN };
+  readonly #options: ViewCallOptions;
+  readonly #spentMs: Record<Phase, number> = { cluster: 0, store: 0, tables: 0, search: 0, query: 0 };
+  #phase: Phase = 'store';
+  #enteredAt = performance.now();
+
+  constructor(scope: CallScope, options: ViewCallOptions) {
+    this.scope = scope;
+    this.#options = options;
+  }
+
+  enter(phase: Phase): void {
+    const now = performance.now();
+    const ms = now - this.#enteredAt;
+    const excessMs = this.#phase === 'tables' ? Math.max(0, ms - POLL_MS_MAX) : 0;
+    this.#spentMs[this.#phase] += ms - excessMs;
+    this.#spentMs.store += excessMs;
+    this.#phase = phase;
+    this.#enteredAt = now;
+  }
+
+  /** The error of a call that is over. */
+  failure(): LedgerlineError {
+    const error = this.scope.failure();
+    if (error.code === 'ABORTED' || error.code === 'CLOSED') return error;
+    const { lastFailure } = this.scope;
+    if (LedgerlineError.is(lastFailure)) return lastFailure;
+    this.enter(this.#phase);
+    const [phase, spentMs] = (Object.entries(this.#spentMs) as [Phase, number][]).reduce((most, one) => (one[1] > most[1] ? one : most));
+    const ms = Math.round(spentMs);
+    const { who } = this.#options;
+    const failed = lastFailure === undefined ? undefined : `kept failing for ${ms} ms: ${messageOf(lastFailure)}`;
+    const late = (message: string, hint: string) => new LedgerlineError('DEADLINE', `${who}: ${message}`, { hint, cause: lastFailure });
+    if (phase === 'store') return late(`the store ${failed ?? `did not respond for ${ms} ms`}`, STORE_HINT);
+    if (phase === 'query')
+      return late(
+        `the query ${failed ?? `ran for ${ms} ms, and the deadline passed`}`,
+        failed === undefined ? 'make the function passed to `read` or `transact` faster, or raise `deadlineMs`' : 'see `cause`',
+      );
+    const cluster = this.#clusterFailure(ms);
+    // Committed transactions can be read without a leader, so only the phase `cluster` depends on a quorum.
+    if (phase === 'cluster' || (cluster.code !== 'DEADLINE' && cluster.code !== 'NO_QUORUM')) return cluster;
+    if (phase === 'tables') return this.#tablesFailure();
+    return late(`the tables may have been built with other \`types\`, and searching the log for missing transactions took ${ms} ms`, AGAIN);
+  }
+
+  #clusterFailure(ms: number): LedgerlineError {
+    const { who, cluster, partitions } = this.#options;
+    const troubles = partitions.map((partition) => cluster.trouble(partition, ms));
+    const trouble = troubles.find(({ code }) => code !== 'DEADLINE');
+    if (trouble !== undefined) return new LedgerlineError(trouble.code, `${who}: ${trouble.message}`, { hint: trouble.hint });
+    return new LedgerlineError('DEADLINE', `${who}: the cluster did not respond for ${ms} ms`, { hint: AGAIN });
+  }
+
+  #tablesFailure(): LedgerlineError {
+    const { trouble, running } = this.#options.worker();
+    const { message, hint } = this.shortfall;
+    const runningMs = running === undefined ? 0 : Date.now() - running.since;
+    const late = (why: string, next: string) =>
+      new LedgerlineError('DEADLINE', `${this.#options.who} ${message}${why}`, { hint: next, cause: trouble });
+    if (running !== undefined && runningMs > this.#spentMs.tables / 2)
+      return late(
+        `; ${describeCall(running)} has been running for ${runningMs} ms`,
+        `check \`${running.callback}\` for slow queries and locks`,
+      );
+    if (trouble !== undefined)
+      return late(`; applying fails with: ${messageOf(trouble)}`, 'fix the failure in `cause`: the view then continues by itself');
+    return late('', hint);
+  }
+}
