@@ -22,8 +22,6 @@ import {
   type WireEntry,
 } from '@ledgerline/client/internal';
 
-const PIECE_BYTES = 8;
-
 /** What a fake node must say about itself. */
 interface FakeHost {
   readonly id: string;
@@ -42,6 +40,7 @@ export class FakeStorage {
   /** Newest first. */
   snapshots: SnapshotDescription[] = [];
   file = Buffer.from('the bytes of a snapshot, in a few pieces');
+  pieceBytes = 8;
   verdicts: SnapshotVerdict[] = [];
   /** Messages of each stream after which it breaks. */
   cut: number | undefined;
@@ -95,8 +94,8 @@ export class FakeStorage {
     const { index, position } = decodeFetchSnapshotRequest(call.request);
     const snapshot = this.snapshots.find((info) => info.index === index);
     const pieces: Buffer[] = [];
-    for (let at = position; at < this.file.length; at += PIECE_BYTES) {
-      const data = this.file.subarray(at, at + PIECE_BYTES);
+    for (let at = position; at < this.file.length; at += this.pieceBytes) {
+      const data = this.file.subarray(at, at + this.pieceBytes);
       pieces.push(encodeSnapshotChunk({ hello: undefined, snapshot: undefined, position: at, data }));
     }
     const greeting = encodeSnapshotChunk({ hello: this.#host.hello, snapshot, position, data: Buffer.alloc(0) });

@@ -79,7 +79,7 @@ export class CallScope implements Timed, Abortable {
   readonly #deadlineMs: number;
   readonly #userSignal: AbortSignal | undefined;
   readonly #controller = new AbortController();
-  readonly #startedAt = performance.now();
+  #startedAt = performance.now();
   #end: { readonly code: 'DEADLINE' | 'ABORTED' | 'CLOSED'; readonly cause: unknown } | undefined;
 
   constructor(context: ClientContext, options: CallOptions, about: CallSubject) {
@@ -109,6 +109,14 @@ export class CallScope implements Timed, Abortable {
 
   get remainingMs(): number {
     return Math.max(1, this.#deadlineMs - (performance.now() - this.#startedAt));
+  }
+
+  /** Restarts the deadline of a call that is not over, for calls that time out on lack of progress. */
+  renew(): void {
+    if (this.isOver) return;
+    this.#startedAt = performance.now();
+    this.#context.ticker.remove(this);
+    this.#context.ticker.add(this, this.#deadlineMs);
   }
 
   onTime(): void {

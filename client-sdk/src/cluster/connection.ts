@@ -23,6 +23,7 @@ import {
 } from '../codec/hello.ts';
 import { ledgerService } from '../codec/service-definition.ts';
 import { Channels, type Place } from './channels.ts';
+import { DownloadChannel } from './download-channel.ts';
 import { holdOneMessage } from './hold-one-message.ts';
 import { ANY_NODE } from './tls.ts';
 
@@ -135,8 +136,14 @@ export type UnaryMethod =
   | 'changeMembers'
   | 'listSnapshots'
   | 'verifySnapshots';
-/** Streams that answer one request. */
-export type ReadingMethod = 'tail' | 'fetchSnapshot' | 'readEntries';
+/** Streams that answer one request and then end. */
+export type DownloadMethod = 'fetchSnapshot' | 'readEntries';
+
+export interface Download {
+  readonly stream: ClientReadableStream<Buffer>;
+  /** Grows with every byte that arrives, also within a message. */
+  bytesReceived(): number;
+}
 
 export class NodeConnection {
   readonly address: string;
@@ -149,10 +156,15 @@ export class NodeConnection {
   readonly #calls: Channels;
   /** Long streams have connections of their own. However many there are, no submit waits for them. */
   readonly #readings: Channels;
+  readonly #credentials: ChannelCredentials | undefined;
+  /** The connection of the last finished download, kept for the next one. */
+  #idleDownloadChannel: DownloadChannel | undefined;
+  #isClosed = false;
 
   /** Without credentials there is no TLS. */
   constructor(address: string, credentials?: ChannelCredentials) {
     this.address = address;
+    this.#credentials = credentials;
     this.#calls = new Channels(address, CHANNEL_OPTIONS, undefined, credentials);
     this.#readings = new Channels(address, CHANNEL_OPTIONS, undefined, credentials);
   }
@@ -195,13 +207,34 @@ export class NodeConnection {
     return leaving(place, place.client.makeBidiStreamRequest(path, requestSerialize, heardBy(place)));
   }
 
-  openReading(method: ReadingMethod, request: Buffer): ClientReadableStream<Buffer> {
+  openReading(method: 'tail', request: Buffer): ClientReadableStream<Buffer> {
     const { path, requestSerialize } = ledgerService[method];
     const place = this.#readings.take();
     return leaving(place, place.client.makeServerStreamRequest(path, requestSerialize, heardBy(place), request));
   }
 
+  /** Uses a connection exclusively. `windowBytes` replaces the default flow-control window. Throws after `close`. */
+  openDownload(method: DownloadMethod, request: Buffer, windowBytes = FLOW_CONTROL_WINDOW_BYTES): Download {
+    if (this.#isClosed) throw new Error('the connection was closed');
+    const isReusable = windowBytes === FLOW_CONTROL_WINDOW_BYTES;
+    const idle = isReusable ? this.#idleDownloadChannel : undefined;
+    if (idle !== undefined) this.#idleDownloadChannel = undefined;
+    const options = { ...CHANNEL_OPTIONS, 'grpc.keepalive_time_ms': -1, 'grpc-node.flow_control_window': windowBytes };
+    const channel = idle ?? new DownloadChannel(this.address, options, this.#credentials);
+    const { path, requestSerialize } = ledgerService[method];
+    const stream = channel.client.makeServerStreamRequest(path, requestSerialize, (bytes: Buffer) => bytes, request);
+    stream.once('status', ({ code }: StatusObject) => {
+      if (code === status.OK && isReusable && !this.#isClosed && this.#idleDownloadChannel === undefined)
+        this.#idleDownloadChannel = channel;
+      else channel.client.close();
+    });
+    holdOneMessage(stream);
+    return { stream, bytesReceived: () => channel.bytesReceived };
+  }
+
   close(): void {
+    this.#isClosed = true;
+    this.#idleDownloadChannel?.client.close();
     this.#calls.close();
     this.#readings.close();
   }

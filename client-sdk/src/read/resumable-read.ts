@@ -1,22 +1,24 @@
-// Streams that answer one request and then end: the bytes of a snapshot, or a range of entries. After a failure the
-// read continues where it was, if necessary on another node. It gives up when nothing has come for the time of a call.
-import type { ClientReadableStream } from '@grpc/grpc-js';
+// Downloads: the bytes of a snapshot, or a range of entries. After a failure a download resumes at its position, on
+// another node if necessary. It times out on lack of progress, never on total time.
 import type { CallOptions } from '../api/api.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { CallScope, type ClientContext } from '../cluster/call-scope.ts';
-import { type NodeConnection, type ReadingMethod, TransportError, transportError } from '../cluster/connection.ts';
+import { type Download, type DownloadMethod, type NodeConnection, TransportError, transportError } from '../cluster/connection.ts';
 import { NodeChoice } from '../cluster/node-choice.ts';
-import type { ServerHello } from '../codec/hello.ts';
+import { FLOW_CONTROL_WINDOW_BYTES, type ServerHello } from '../codec/hello.ts';
 
-/**
- * If a stream has no message for so long, its node is paused or cut off. Heartbeats come four times a second, also
- * between pieces of 256 KiB.
- */
+/** Milliseconds without progress after which the node counts as unreachable. It sends four heartbeats a second. */
 const SILENCE_MS = 5_000;
+/** Milliseconds between checks for the bytes of an incomplete message. */
+const PROGRESS_CHECK_MS = 100;
+/** Bytes since the last message that indicate a large one in transit. Heartbeats and pings are far smaller. */
+const PARTIAL_MESSAGE_BYTES = 1024;
+/** The initial flow-control window of HTTP/2. */
+const WINDOW_BYTES_MIN = 64 * 1024;
 
 /** What is read, and how far. */
 export interface Reading<T> {
-  readonly method: ReadingMethod;
+  readonly method: DownloadMethod;
   /** The place up to which it has read. */
   request(): Buffer;
   /** Takes a message and moves on. `item` is `undefined` for a heartbeat. Throws WireError or LedgerlineError. */
@@ -32,11 +34,12 @@ export interface ReadingOptions extends CallOptions {
   readonly node: string | undefined;
 }
 
-/** The items of a reading, in order. Rejects with LedgerlineError. `deadlineMs` is the longest time without an item. */
+/** The items of a reading, in order. Rejects with LedgerlineError. `deadlineMs` is the longest time without progress. */
 export async function* readAll<T>(context: ClientContext, reading: Reading<T>, options: ReadingOptions): AsyncGenerator<T, void> {
   const choice = new NodeChoice(context.cluster, options.node);
   let scope = new CallScope(context, options, options);
   let holder: NodeConnection | undefined;
+  let windowBytes: number | undefined;
   try {
     for (let failures = 0; !reading.isComplete(); failures++) {
       if (failures > 0) await scope.backoff(failures);
@@ -45,7 +48,7 @@ export async function* readAll<T>(context: ClientContext, reading: Reading<T>, o
       holder = undefined;
       if (connection === undefined) continue;
       scope.attempts++;
-      const stream = new MessageStream(connection, reading);
+      const stream = new MessageStream(connection.openDownload(reading.method, reading.request(), windowBytes));
       try {
         for (let bytes = await stream.next(scope); bytes !== undefined; bytes = await stream.next(scope)) {
           const item = take(bytes, { context, connection, reading, node: options.node });
@@ -62,6 +65,7 @@ export async function* readAll<T>(context: ClientContext, reading: Reading<T>, o
         if (terminal?.code === 'COMPACTED' && options.node === undefined) holder = await reading.findHolder?.();
         if (terminal !== undefined && holder === undefined) throw terminal;
         scope.lastFailure = cause;
+        windowBytes = stream.windowForRetry() ?? windowBytes;
         if (holder === undefined) context.cluster.noteFailure(connection, cause);
       } finally {
         stream.close();
@@ -99,31 +103,55 @@ function terminalError(cause: unknown): LedgerlineError | undefined {
 
 /** The messages of one stream, pulled. */
 class MessageStream {
-  readonly #stream: ClientReadableStream<Buffer>;
+  readonly #download: Download;
   readonly #iterator: AsyncIterator<Buffer>;
+  readonly #openedAt = performance.now();
+  readonly #bytesAtOpen: number;
 
-  constructor(connection: NodeConnection, reading: { readonly method: ReadingMethod; request(): Buffer }) {
-    this.#stream = connection.openReading(reading.method, reading.request());
+  constructor(download: Download) {
+    this.#download = download;
+    this.#bytesAtOpen = download.bytesReceived();
     // A cancelled stream fails once more, after its listeners are gone.
-    this.#stream.on('error', () => undefined);
-    this.#iterator = this.#stream[Symbol.asyncIterator]();
+    download.stream.on('error', () => undefined);
+    this.#iterator = download.stream[Symbol.asyncIterator]();
   }
 
-  /** `undefined` at the end. Rejects when the node falls silent or the call is over. */
+  /** `undefined` at the end. Rejects when the node falls silent or the call is over. Progress renews the deadline. */
   async next(scope: CallScope): Promise<Buffer | undefined> {
-    const cancel = (): void => this.#stream.cancel();
-    const timer = setTimeout(cancel, SILENCE_MS);
+    const cancel = (): void => this.close();
+    const silence = setTimeout(cancel, SILENCE_MS);
+    const bytesBefore = this.#download.bytesReceived();
+    let bytesSeen = bytesBefore + PARTIAL_MESSAGE_BYTES;
+    const check = setInterval(() => {
+      const bytes = this.#download.bytesReceived();
+      if (bytes <= bytesSeen) return;
+      bytesSeen = bytes;
+      silence.refresh();
+      scope.renew();
+    }, PROGRESS_CHECK_MS);
     scope.signal.addEventListener('abort', cancel);
     try {
       const { value, done } = await this.#iterator.next();
       return done ? undefined : value;
     } finally {
-      clearTimeout(timer);
+      clearTimeout(silence);
+      clearInterval(check);
       scope.signal.removeEventListener('abort', cancel);
     }
   }
 
+  /**
+   * A window of one second of this stream's data, if it ran long enough to measure. Nodes of earlier versions close a
+   * connection whose ping queues behind data for 4 s, and a smaller window prevents that.
+   */
+  windowForRetry(): number | undefined {
+    const elapsedMs = performance.now() - this.#openedAt;
+    const bytes = this.#download.bytesReceived() - this.#bytesAtOpen;
+    if (elapsedMs < 2 * SILENCE_MS || bytes < WINDOW_BYTES_MIN) return undefined;
+    return Math.min(FLOW_CONTROL_WINDOW_BYTES, Math.max(WINDOW_BYTES_MIN, Math.round((1000 * bytes) / elapsedMs)));
+  }
+
   close(): void {
-    this.#stream.cancel();
+    this.#download.stream.cancel();
   }
 }
