@@ -3,14 +3,9 @@ import { EventEmitter } from 'node:events';
 import type { Http2Server, Http2Session } from 'node:http2';
 import type { Socket } from 'node:net';
 import { logVerbosity, Server, ServerCredentials, type ServerInterceptor, type ServerOptions, setLogVerbosity } from '@grpc/grpc-js';
-import {
-  CONNECTION_MEMORY_MIB,
-  CONNECTION_STREAMS_MAX,
-  HTTP2_WINDOW_BYTES,
-  METADATA_BYTES_MAX,
-  PEER_KEEPALIVE_MS,
-} from '../consensus/vocabulary/limits.ts';
+import { CONNECTION_MEMORY_MIB, CONNECTION_STREAMS_MAX, HTTP2_WINDOW_BYTES, METADATA_BYTES_MAX } from '../consensus/vocabulary/limits.ts';
 import { safeStatuses } from './safe-status.ts';
+import { keepAlive } from './server-keepalive.ts';
 
 /** A port that could not be opened; `message` says which and what to do. */
 export class ListenError extends Error {
@@ -40,8 +35,6 @@ export function createServer(messageBytesMax: number, parts: ServerParts = {}): 
     'grpc.max_send_message_length': messageBytesMax,
     'grpc.max_concurrent_streams': CONNECTION_STREAMS_MAX,
     'grpc-node.max_session_memory': CONNECTION_MEMORY_MIB,
-    'grpc.keepalive_time_ms': 5 * PEER_KEEPALIVE_MS,
-    'grpc.keepalive_timeout_ms': 2 * PEER_KEEPALIVE_MS,
     'grpc.enable_channelz': 0,
     interceptors: [...interceptors, safeStatuses],
   };
@@ -56,7 +49,10 @@ export function createServer(messageBytesMax: number, parts: ServerParts = {}): 
   };
   const prepare = (http2Server: Http2Server, credentials: ServerCredentials): void => {
     if (credentials instanceof PortCredentials) credentials.attachTo(http2Server, server);
-    http2Server.on('session', (session) => widenSession(session, windowBytes)).on('connection', remember);
+    http2Server
+      .on('session', (session) => widenSession(session, windowBytes))
+      .on('session', keepAlive)
+      .on('connection', remember);
     watch?.(http2Server, credentials);
   };
   eachHttp2Server(server, prepare);

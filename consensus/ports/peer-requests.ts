@@ -22,7 +22,8 @@ export interface PeerLogEnd {
 /**
  * What nodes ask each other outside Raft: to repair, to settle a claim, to install a snapshot, to read at the leader's
  * commit. Each call is answered by the other node's driver, also before its partition takes part; it rejects when the
- * peer is away, refuses or is too slow.
+ * peer is away or refuses. A transfer (`entries`, `damagedCopy`, `snapshotBytes`) times out only when it makes no
+ * progress, the other calls after a fixed time.
  */
 export interface PeerRequests {
   logEnd(node: NodeId, partition: number): Promise<PeerLogEnd>;

@@ -241,11 +241,28 @@ export const PEER_RECONNECT_MS_MIN = 50;
 export const PEER_RECONNECT_MS_MAX = 1_000;
 /** Milliseconds from dialing a peer to its answer to the hello, and from accepting a stream to its hello. */
 export const PEER_HELLO_TIMEOUT_MS = 2_000;
+/** Milliseconds between the pings on a stream to a peer. */
+export const PEER_PING_MS = 400;
 /**
- * Milliseconds between keepalive pings, and until a missing answer ends the connection: a dead link is left after about
- * 4 s.
+ * Ping intervals without a received byte after which a replacement stream is dialed (1.2 s), and after which the stream
+ * is closed without one (4 s). The first exceeds the 1 s between the keepalives of earlier versions, and leaves time
+ * for an election within 3 s.
  */
-export const PEER_KEEPALIVE_MS = 2_000;
+export const PEER_STALLED_PINGS = 3;
+export const PEER_DEAD_PINGS = 10;
+/** Milliseconds without a received byte after which a node closes an incoming pipe: its peer has disappeared. */
+export const PEER_PIPE_SILENCE_MS = 10_000;
+/** The smallest gRPC flow-control window between nodes, and the period for measuring the rate that sizes it. */
+export const PEER_WINDOW_BYTES_MIN = 64 * KiB;
+export const PEER_WINDOW_PERIOD_MS = 400;
+/**
+ * Milliseconds between a server's HTTP/2 pings, and the time allowed for the reply. That time is extended, up to the
+ * maximum, by what a slow link needs for the data that may be queued before the ping.
+ */
+export const SERVER_PING_MS = 10_000;
+export const SERVER_PING_TIMEOUT_MS = 4_000;
+export const SERVER_PING_TIMEOUT_MS_MAX = 300_000;
+export const SLOW_LINK_BYTES_PER_SECOND = 16 * KiB;
 /** Milliseconds between two reports that messages to a peer are being dropped. */
 export const PEER_DROP_REPORT_MS = 100;
 /**
@@ -491,8 +508,12 @@ export const PUT_TOGETHER_BYTES_MAX = 1024 * MiB;
  * Bytes of the place where a damaged entry lies that a node hands out: the largest entry, and what may be around it.
  */
 export const DAMAGED_COPY_BYTES_MAX = ENTRY_PAYLOAD_BYTES_MAX + 256 * KiB;
-/** Milliseconds that a request between nodes outside Raft may take. */
+/** Milliseconds that a query between nodes may take, and that a transfer may wait without receiving a byte. */
 export const PEER_REQUEST_TIMEOUT_MS = 2_000;
+/** So many of these timeouts may pass without a byte once the reply has begun: TCP backs off on a lossy link. */
+export const PEER_TRANSFER_GAP_TIMEOUTS = 3;
+/** Transfers in flight from one peer, for all partitions together. Each holds up to a frame in memory on both nodes. */
+export const PEER_TRANSFERS_MAX = 4;
 /**
  * Such requests that a node answers at once, each with up to a frame in memory; beyond them it refuses for the moment.
  */

@@ -1,82 +1,125 @@
-// Frames to a peer on a gRPC stream, with a connection of its own.
-import { Client, type ClientWritableStream, type ServiceError, status as Status } from '@grpc/grpc-js';
-import { ANY_NODE, handshakeFailure } from '@ledgerline/client/internal';
-import { HTTP2_WINDOW_BYTES, PEER_FRAME_BYTES_MAX, PEER_KEEPALIVE_MS } from '../../consensus/vocabulary/limits.ts';
-import { BoundedWriter } from '../bounded-stream.ts';
+// Sends frames to a peer on a gRPC stream with its own connection. Frames leave in slices, each followed by an HTTP/2
+// ping. The replies show progress in the middle of a large frame, whichever version the peer runs.
+import type { ClientHttp2Stream } from 'node:http2';
+import { status as Status } from '@grpc/grpc-js';
+import { handshakeFailure } from '@ledgerline/client/internal';
+import { STREAM_UNSENT_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
+import { GrpcConnection, GrpcFailure, messagePrefix } from './grpc-connection.ts';
 import type { OutgoingStream, StreamEvents, StreamTarget } from './outgoing-stream.ts';
 import { ACCEPTED_METADATA, peerService } from './peer-service.ts';
+import { TransferWindow } from './transfer-window.ts';
 
-/**
- * How grpc-js treats a connection to a peer: the lane decides when to dial again, nothing is kept for retries, and
- * pings find dead connections.
- */
-export const PEER_CHANNEL_OPTIONS = {
-  'grpc.use_local_subchannel_pool': 1,
-  'grpc.enable_retries': 0,
-  'grpc.enable_channelz': 0,
-  'grpc.enable_http_proxy': 0,
-  'grpc.service_config_disable_resolution': 1,
-  // Never idle. grpc-js measures idleness by the wall clock: once that was set back by more than 25 days, it would
-  // check every millisecond.
-  'grpc.client_idle_timeout_ms': 2 ** 31 - 1,
-  'grpc.keepalive_time_ms': PEER_KEEPALIVE_MS,
-  'grpc.keepalive_timeout_ms': PEER_KEEPALIVE_MS,
-  'grpc.max_send_message_length': PEER_FRAME_BYTES_MAX,
-  'grpc.max_receive_message_length': PEER_FRAME_BYTES_MAX,
-  'grpc-node.flow_control_window': HTTP2_WINDOW_BYTES,
-  // Only with TLS: whose certificate the node must have.
-  'grpc.ssl_target_name_override': ANY_NODE,
-} as const;
+/** Slices in one window: 4 KiB each on the slowest link, 512 KiB on the fastest. */
+const WINDOW_SLICES = 16;
 
 export class GrpcStream implements OutgoingStream {
-  readonly #client: Client;
-  readonly #call: ClientWritableStream<Buffer>;
-  readonly #writer: BoundedWriter;
+  readonly #connection: GrpcConnection;
+  readonly #events: StreamEvents;
+  readonly #window = new TransferWindow();
+  #stream: ClientHttp2Stream | undefined;
+  readonly #unsent: Buffer[] = [];
+  #unsentBytes = 0;
+  /** Written, and not yet confirmed by the reply to a ping. */
+  #inFlightBytes = 0;
+  /** The part of `#inFlightBytes` that no ping follows yet. */
+  #unpingedBytes = 0;
+  #isWriting = false;
   #isOver = false;
 
-  constructor({ lane, address, to, credentials, start }: StreamTarget, events: StreamEvents) {
-    this.#client = new Client(address, credentials, { ...PEER_CHANNEL_OPTIONS, 'grpc.ssl_target_name_override': to });
-    const { path, requestSerialize, responseDeserialize } = peerService[lane];
-    this.#call = this.#client.makeClientStreamRequest(path, requestSerialize, responseDeserialize, (error, value) => {
-      if (this.#isOver) return;
-      this.#isOver = true;
-      if (error !== null) events.lost(reasonOf(error, address));
-      else events.ended(value);
+  constructor(target: StreamTarget, events: StreamEvents) {
+    this.#events = events;
+    this.#connection = new GrpcConnection(target);
+    this.#connection.call(peerService[target.lane].path, {
+      opened: (stream) => {
+        this.#stream = stream;
+        this.write([target.start()]);
+      },
+      responded: (headers) => {
+        if (!this.#isOver && headers[ACCEPTED_METADATA] !== undefined) events.opened();
+      },
+      ended: (result) => {
+        if (this.#isOver) return;
+        this.close();
+        if (result instanceof GrpcFailure) events.lost(reasonOf(result, target.address));
+        else events.ended(result);
+      },
     });
-    this.#writer = new BoundedWriter(this.#call, () => {
-      if (!this.#isOver) events.writable();
-    });
-    this.#call.on('metadata', (metadata) => {
-      if (!this.#isOver && metadata.get(ACCEPTED_METADATA).length > 0) events.opened();
-    });
-    // The callback above gets the cause, as the status of the call.
-    this.#call.on('error', () => undefined);
-    this.#writer.write(start());
   }
 
   get isBlocked(): boolean {
-    return this.#writer.isBlocked;
+    return this.#unsentBytes >= STREAM_UNSENT_BYTES_MAX;
+  }
+
+  get progress(): number {
+    return this.#connection.progress;
   }
 
   write(frame: readonly Buffer[]): void {
-    this.#writer.write(Buffer.concat(frame));
+    const message = Buffer.concat([messagePrefix(frame.reduce((sum, piece) => sum + piece.length, 0)), ...frame]);
+    this.#unsent.push(message);
+    this.#unsentBytes += message.length;
+    this.#writeSlice();
+  }
+
+  ping(): void {
+    const bytes = this.#unpingedBytes;
+    this.#unpingedBytes = 0;
+    this.#connection.ping(() => {
+      this.#inFlightBytes -= bytes;
+      this.#window.delivered(bytes);
+      this.#writeSlice();
+    });
   }
 
   close(): void {
     this.#isOver = true;
-    this.#call.cancel();
-    this.#client.close();
+    this.#connection.close();
+  }
+
+  /** One slice at a time, because a ping overtakes data that has not reached the socket. */
+  #writeSlice(): void {
+    const stream = this.#stream;
+    const windowBytes = this.#window.bytes;
+    if (stream === undefined || this.#isOver || this.#isWriting || this.#unsentBytes === 0 || this.#inFlightBytes >= windowBytes) return;
+    const sliceBytes = Math.floor(windowBytes / WINDOW_SLICES);
+    const slice = this.#take(sliceBytes);
+    this.#isWriting = true;
+    this.#inFlightBytes += slice.length;
+    stream.write(slice, (error) => {
+      if (this.#isOver || error) return;
+      this.#isWriting = false;
+      this.#unpingedBytes += slice.length;
+      if (this.#unpingedBytes >= sliceBytes) this.ping();
+      this.#writeSlice();
+      if (!this.isBlocked) this.#events.writable();
+    });
+  }
+
+  /** Removes up to `bytesMax` bytes from the front of the unsent data. */
+  #take(bytesMax: number): Buffer {
+    const pieces: Buffer[] = [];
+    let bytes = 0;
+    for (const message of this.#unsent) {
+      const piece = message.subarray(0, bytesMax - bytes);
+      pieces.push(piece);
+      bytes += piece.length;
+      if (bytes === bytesMax) break;
+    }
+    const rest = this.#unsent.splice(0, pieces.length).at(-1)?.subarray(pieces.at(-1)?.length);
+    if (rest !== undefined && rest.length > 0) this.#unsent.unshift(rest);
+    this.#unsentBytes -= bytes;
+    return Buffer.concat(pieces);
   }
 }
 
 /** Equal causes give equal texts, so that each is logged once. */
-function reasonOf(error: ServiceError, address: string): string {
-  if (error.code === Status.UNIMPLEMENTED) return `${address} is not the peer port of a node: correct the peer addresses`;
-  if (/ECONNREFUSED/.test(error.message)) return `nothing listens on ${address}`;
-  if (/ENOTFOUND|EAI_AGAIN|Name resolution/.test(error.message)) return `${address} cannot be resolved`;
-  const untrusted = handshakeFailure(error.details);
-  if (untrusted !== undefined) return `${address} is not trusted: ${untrusted}`;
-  if (error.code === Status.PERMISSION_DENIED) return `${address} refuses this node: ${error.details}`;
-  if (error.code === Status.UNAVAILABLE) return `the connection to ${address} failed or was lost`;
-  return `${address} ended the stream: ${error.details}`;
+function reasonOf({ code, message }: GrpcFailure, address: string): string {
+  if (code === Status.UNIMPLEMENTED) return `${address} is not the peer port of a node: correct the peer addresses`;
+  if (code === Status.PERMISSION_DENIED) return `${address} refuses this node: ${message}`;
+  if (code !== Status.UNAVAILABLE) return `${address} ended the stream: ${message}`;
+  if (/ECONNREFUSED/.test(message)) return `nothing listens on ${address}`;
+  if (/ENOTFOUND|EAI_AGAIN/.test(message)) return `${address} cannot be resolved`;
+  // `handshakeFailure` expects the wording of grpc-js.
+  const untrusted = handshakeFailure(`Last error: ${message}`);
+  return untrusted === undefined ? `the connection to ${address} failed or was lost` : `${address} is not trusted: ${untrusted}`;
 }

@@ -1,12 +1,11 @@
 // One introduction to one node (`Introduce` of peer.proto): its answer, or why there is none. Used while a cluster
 // forms, and when a running cluster adds a node.
 import { type ChannelCredentials, type ChannelOptions, Client, type ServiceError, status as Status } from '@grpc/grpc-js';
-import { handshakeFailure } from '@ledgerline/client/internal';
+import { ANY_NODE, handshakeFailure } from '@ledgerline/client/internal';
 import type { FormingHello } from '../../consensus/ports/forming-protocol.ts';
-import { FORMING_INTRODUCE_MS, FORMING_TICK_MS } from '../../consensus/vocabulary/limits.ts';
+import { FORMING_INTRODUCE_MS, FORMING_TICK_MS, PEER_FRAME_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
 import { otherNode } from '../tls/node-name.ts';
-import { PEER_CHANNEL_OPTIONS } from './grpc-stream.ts';
 import {
   decodeIntroduceReply,
   encodeIntroduction,
@@ -23,7 +22,19 @@ import { ProtocolError } from './wire-numbers.ts';
  * order.
  */
 export const FORMING_CHANNEL_OPTIONS: ChannelOptions = {
-  ...PEER_CHANNEL_OPTIONS,
+  'grpc.use_local_subchannel_pool': 1,
+  'grpc.enable_retries': 0,
+  'grpc.enable_channelz': 0,
+  'grpc.enable_http_proxy': 0,
+  'grpc.service_config_disable_resolution': 1,
+  // Never idle. grpc-js measures idleness by the wall clock: once that was set back by more than 25 days, it would
+  // check every millisecond.
+  'grpc.client_idle_timeout_ms': 2 ** 31 - 1,
+  'grpc.keepalive_time_ms': 2 * FORMING_INTRODUCE_MS,
+  'grpc.keepalive_timeout_ms': 2 * FORMING_INTRODUCE_MS,
+  'grpc.max_receive_message_length': PEER_FRAME_BYTES_MAX,
+  // Only with TLS: any node may answer.
+  'grpc.ssl_target_name_override': ANY_NODE,
   'grpc.initial_reconnect_backoff_ms': FORMING_TICK_MS / 2,
   'grpc.max_reconnect_backoff_ms': FORMING_TICK_MS,
   'grpc.dns_min_time_between_resolutions_ms': FORMING_TICK_MS,

@@ -1,15 +1,10 @@
 // What a lane (peer-lane.ts) writes its frames to. There are two kinds, which carry the same frames: a pipe, and a gRPC
 // stream for nodes that have no pipes, or let this one not even say who it is.
-import type { ChannelCredentials } from '@grpc/grpc-js';
-import type { NodeId } from '../../consensus/vocabulary/types.ts';
 import type { LaneName } from '../events.ts';
+import type { PeerTarget } from './peer-socket.ts';
 
-export interface StreamTarget {
+export interface StreamTarget extends PeerTarget {
   readonly lane: LaneName;
-  /** host:port of the peer. */
-  readonly address: string;
-  readonly to: NodeId;
-  readonly credentials: ChannelCredentials;
   /** Makes the first frame, just before it is sent. */
   readonly start: () => Buffer;
 }
@@ -29,6 +24,10 @@ export interface StreamEvents {
 export interface OutgoingStream {
   /** The peer takes frames more slowly than they come. */
   readonly isBlocked: boolean;
+  /** Changes whenever bytes arrive from the peer. */
+  readonly progress: number;
+  /** Asks the peer for a reply, which shows in `progress`. */
+  ping(): void;
   /** One frame, in pieces that are never changed afterwards. */
   write(frame: readonly Buffer[]): void;
   close(): void;

@@ -1,6 +1,6 @@
-// One outgoing stream to one peer, on a connection of its own. It dials, says hello, sends frames as fast as the peer
-// takes them, and dials again after a loss, after a growing pause. What waits is limited in bytes. While the peer is
-// away nothing waits: Raft will send again what is still needed.
+// One outgoing stream to one peer, on its own connection. The lane dials, sends the hello, writes frames as fast as the
+// peer reads them, replaces a stalled stream, and reconnects with backoff. Its queue is limited in bytes. Nothing is
+// queued while the peer is unreachable: Raft resends what is still needed.
 import type { ChannelCredentials } from '@grpc/grpc-js';
 import {
   ENTRY_OVERHEAD_BYTES,
@@ -21,6 +21,7 @@ import type { OutgoingStream } from './outgoing-stream.ts';
 import { decodeStreamEnd, encodeStreamStart, newsOf, type StreamStart } from './peer-service.ts';
 import { PipeStream } from './pipe-stream.ts';
 import { FrameEncoder } from './repeated-frames.ts';
+import { StallWatch } from './stall-watch.ts';
 import { ProtocolError } from './wire-numbers.ts';
 
 export interface PeerLaneOptions {
@@ -49,15 +50,22 @@ const SMALL_MESSAGE_BYTES = 256;
  * once.
  */
 const REFUSED_ATTEMPTS = 5;
+const REPLACEMENT_TIMEOUT_MS = 4 * PEER_HELLO_TIMEOUT_MS;
+
+type StreamKind = typeof PipeStream | typeof GrpcStream;
 
 interface Connection {
+  readonly kind: StreamKind;
   readonly stream: OutgoingStream;
+  hasSentHello: boolean;
   isOpen: boolean;
   timer: NodeJS.Timeout | undefined;
 }
 
 /** What becomes of a stream that is being opened, unless the peer ends it. */
 interface Attempt {
+  /** Default: `PEER_HELLO_TIMEOUT_MS`. */
+  readonly timeoutMs?: number;
   readonly opened: (connection: Connection) => void;
   readonly failed: (reason: string, wasSilent: boolean) => void;
 }
@@ -70,6 +78,16 @@ export class PeerLane {
   #queue: PeerMessage[] = [];
   #queueBytes = 0;
   #connection: Connection | undefined;
+  /** Dialed while `#connection` is stalled. It takes over if it opens before the stalled stream resumes. */
+  #replacement: Connection | undefined;
+  readonly #watch = new StallWatch({
+    stalled: () => this.#dialReplacement(),
+    resumed: () => {
+      // After the hello it is too late: the peer will end the resumed stream.
+      if (this.#replacement?.hasSentHello === false) this.#dropReplacement();
+    },
+    dead: () => this.#handleLoss(this.#stallReason),
+  });
   #retryTimer: NodeJS.Timeout | undefined;
   #attempts = 0;
   #isClosed = false;
@@ -163,23 +181,68 @@ export class PeerLane {
    * may just have been away. `isFound`: it answered by gRPC, and gets a second chance.
    */
   #dial(isFound = false): void {
-    this.#connect(PipeStream, {
+    this.#connection = this.#connect(PipeStream, {
       opened: (connection) => this.#handleOpen(connection),
-      failed: (_, wasSilent) =>
-        this.#connect(GrpcStream, {
+      failed: (_, wasSilent) => {
+        this.#connection = this.#connect(GrpcStream, {
           opened: (connection) => {
             if (isFound || !wasSilent) this.#handleOpen(connection);
             else this.#fail(connection, () => this.#dial(true));
           },
           failed: (reason) => this.#handleLoss(reason),
-        }),
+        });
+      },
     });
   }
 
-  #connect(Stream: typeof PipeStream | typeof GrpcStream, { opened, failed }: Attempt): void {
+  get #stallReason(): string {
+    return `the connection to ${this.#options.address} stalled: the peer acknowledges nothing`;
+  }
+
+  /**
+   * The stalled stream stays open meanwhile. If the whole link is merely congested, the new connection is delayed as
+   * much, and the stream resumes without losing its data.
+   */
+  #dialReplacement(): void {
+    if (this.#connection === undefined || this.#replacement !== undefined) return;
+    const replacement: Connection = this.#connect(this.#connection.kind, {
+      // Generous, because on a congested link the peer may accept it late, and then ends the stalled stream.
+      timeoutMs: REPLACEMENT_TIMEOUT_MS,
+      opened: () => {
+        this.#switchToReplacement();
+        this.#handleOpen(replacement);
+      },
+      failed: (reason) => (this.#connection === replacement ? this.#handleLoss(reason) : this.#dropReplacement()),
+    });
+    this.#replacement = replacement;
+  }
+
+  /** Closes the stalled stream, unless that has been done. */
+  #switchToReplacement(): void {
+    const replacement = this.#replacement;
+    if (replacement === undefined) return;
+    this.#replacement = undefined;
+    this.#logLoss(this.#stallReason);
+    this.#disconnect();
+    this.#attempts++;
+    this.#connection = replacement;
+    this.#options.unreachable();
+  }
+
+  #dropReplacement(): void {
+    clearTimeout(this.#replacement?.timer);
+    this.#replacement?.stream.close();
+    this.#replacement = undefined;
+  }
+
+  #connect(Stream: StreamKind, { opened, failed, timeoutMs = PEER_HELLO_TIMEOUT_MS }: Attempt): Connection {
     const { lane, start, address, credentials, to } = this.#options;
+    const hello = (): Buffer => {
+      connection.hasSentHello = true;
+      return encodeStreamStart(start());
+    };
     const stream: OutgoingStream = new Stream(
-      { lane, address, to, credentials, start: () => encodeStreamStart(start()) },
+      { lane, address, to, credentials, start: hello },
       {
         opened: () => opened(connection),
         ended: (end) => this.#handleEnd(end),
@@ -190,12 +253,9 @@ export class PeerLane {
         writable: () => this.#flush(),
       },
     );
-    const timer = setTimeout(
-      () => this.#fail(connection, () => failed(`no answer from ${address} in ${PEER_HELLO_TIMEOUT_MS} ms`, true)),
-      PEER_HELLO_TIMEOUT_MS,
-    );
-    const connection: Connection = { stream, isOpen: false, timer };
-    this.#connection = connection;
+    const timer = setTimeout(() => this.#fail(connection, () => failed(`no answer from ${address} in ${timeoutMs} ms`, true)), timeoutMs);
+    const connection: Connection = { kind: Stream, stream, hasSentHello: false, isOpen: false, timer };
+    return connection;
   }
 
   #fail(connection: Connection, next: () => void): void {
@@ -211,6 +271,7 @@ export class PeerLane {
   #handleOpen(connection: Connection): void {
     clearTimeout(connection.timer);
     connection.isOpen = true;
+    this.#watch.start(connection.stream);
     if (this.#attempts === 0) this.#handleStable();
     else connection.timer = setTimeout(() => this.#handleStable(), PEER_STABLE_MS);
   }
@@ -232,6 +293,11 @@ export class PeerLane {
       refusal = { code: 'MALFORMED', detail: `its answer cannot be read: ${cause.message}` };
     }
     const { lane, address, to } = this.#options;
+    // The peer ends the stalled stream when it accepts the replacement, and either news may arrive first.
+    if (refusal?.code === 'REPLACED' && this.#replacement !== undefined) {
+      this.#switchToReplacement();
+      return;
+    }
     if (refusal === undefined || refusal.code === 'REPLACED' || refusal.code === 'FORMING') {
       this.#handleLoss(refusal?.detail ?? `${address} ended the stream`);
       return;
@@ -245,10 +311,14 @@ export class PeerLane {
   }
 
   #handleLoss(reason: string): void {
+    this.#logLoss(reason);
+    this.#retry();
+  }
+
+  #logLoss(reason: string): void {
     const { lane, address, to } = this.#options;
     if (this.#said !== reason) this.#log({ kind: 'peer-lost', node: to, lane, address, reason });
     this.#said = reason;
-    this.#retry();
   }
 
   #retry(): void {
@@ -261,6 +331,8 @@ export class PeerLane {
   }
 
   #disconnect(): void {
+    this.#watch.stop();
+    this.#dropReplacement();
     const connection = this.#connection;
     this.#connection = undefined;
     this.#queue = [];

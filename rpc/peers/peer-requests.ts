@@ -1,18 +1,19 @@
-// The port `PeerRequests` over gRPC: one call a question, on a connection of its own to each peer, dialed when it is
-// first needed. The answering side is peer-server.ts.
+// The port `PeerRequests` over gRPC, with one call for each request. Queries and transfers to a peer use separate
+// connections, so that a query never waits behind megabytes. peer-server.ts has the answering side.
 
-import { type ChannelCredentials, Client, type ServiceError, status as Status } from '@grpc/grpc-js';
+import { type ChannelCredentials, status as Status } from '@grpc/grpc-js';
 import type { PeerLogEnd, PeerRequests } from '../../consensus/ports/peer-requests.ts';
-import { PEER_RECONNECT_MS_MAX, PEER_RECONNECT_MS_MIN, PEER_REQUEST_TIMEOUT_MS } from '../../consensus/vocabulary/limits.ts';
+import { PEER_REQUEST_TIMEOUT_MS } from '../../consensus/vocabulary/limits.ts';
 import type { DamagedCopy, EntryBody, NodeId, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
-import { PEER_CHANNEL_OPTIONS } from './grpc-stream.ts';
+import { GrpcFailure } from './grpc-connection.ts';
 import { isSamePeer, type Peer, type PeerBook } from './peer-book.ts';
 import { type AskReply, decodeAskReply, encodeAsk, type PeerAnswer, type PeerQuestion } from './peer-requests-codec.ts';
-import { type DialingNode, helloOf, peerService } from './peer-service.ts';
+import { type DialingNode, helloOf } from './peer-service.ts';
+import { RequestChannel, type RequestKind } from './request-channel.ts';
 import { ProtocolError } from './wire-numbers.ts';
 
 /**
- * `UNREACHABLE`: no node answers there. `TIMEOUT`: no answer within `PEER_REQUEST_TIMEOUT_MS`. `REFUSED`: the peer does
+ * `UNREACHABLE`: no node answers there. `TIMEOUT`: no answer, or a transfer made no progress. `REFUSED`: the peer does
  * not talk to this node. `FAILED`: it could not answer. `MALFORMED`: its answer broke a rule. `CLOSED`: this side was
  * closed. After all but the last, another try later may succeed.
  */
@@ -38,23 +39,21 @@ export interface PeerRequestsOptions extends DialingNode {
    */
   readonly book: PeerBook;
   readonly credentials: ChannelCredentials;
-  /** Milliseconds that one question may take; `PEER_REQUEST_TIMEOUT_MS` unless told. */
+  /** Replaces `PEER_REQUEST_TIMEOUT_MS`. */
   readonly timeoutMs?: number;
 }
 
-/** A peer that came back is found as quickly as by the lanes. */
-const REQUEST_CHANNEL_OPTIONS = {
-  ...PEER_CHANNEL_OPTIONS,
-  'grpc.initial_reconnect_backoff_ms': PEER_RECONNECT_MS_MIN,
-  'grpc.max_reconnect_backoff_ms': PEER_RECONNECT_MS_MAX,
-  'grpc.dns_min_time_between_resolutions_ms': PEER_RECONNECT_MS_MAX,
-} as const;
+/** The requests whose replies can be large. */
+const TRANSFERS: ReadonlySet<PeerQuestion['kind']> = new Set(['entries', 'damaged-copy', 'snapshot-bytes']);
+
+type PeerChannels = { readonly peer: Peer } & Readonly<Record<RequestKind, RequestChannel>>;
 
 /** See the head of this file. All calls reject with `PeerRequestError`. */
 export class GrpcPeerRequests implements PeerRequests {
   readonly #options: PeerRequestsOptions;
-  readonly #clients = new Map<NodeId, { readonly peer: Peer; readonly client: Client }>();
-  readonly #cancels = new Set<() => void>();
+  readonly #channels = new Map<NodeId, PeerChannels>();
+  /** Channels to former addresses that still had calls in flight. */
+  #retired: RequestChannel[] = [];
   #isClosed = false;
 
   constructor(options: PeerRequestsOptions) {
@@ -99,8 +98,8 @@ export class GrpcPeerRequests implements PeerRequests {
   /** Ends what is under way with `CLOSED`. Idempotent. */
   close(): void {
     this.#isClosed = true;
-    for (const cancel of this.#cancels) cancel();
-    for (const node of [...this.#clients.keys()]) this.#drop(node);
+    for (const node of [...this.#channels.keys()]) this.#retire(node);
+    for (const channel of this.#retired.splice(0)) channel.close();
   }
 
   async #ask<Question extends PeerQuestion>(
@@ -120,67 +119,61 @@ export class GrpcPeerRequests implements PeerRequests {
     }
   }
 
-  #call(node: NodeId, question: PeerQuestion): Promise<Buffer> {
-    const request = encodeAsk(helloOf(this.#options, node), question);
-    return new Promise((resolve, reject) => {
-      const client = this.#clientOf(node);
-      const { path, requestSerialize, responseDeserialize } = peerService.ask;
-      const deadline = Date.now() + (this.#options.timeoutMs ?? PEER_REQUEST_TIMEOUT_MS);
-      const call = client.makeUnaryRequest(path, requestSerialize, responseDeserialize, request, { deadline }, (error, value) => {
-        this.#cancels.delete(cancel);
-        if (error === null) resolve(value ?? Buffer.alloc(0));
-        else reject(this.#failureOf(node, error, client));
-      });
-      const cancel = (): void => call.cancel();
-      this.#cancels.add(cancel);
-    });
+  async #call(node: NodeId, question: PeerQuestion): Promise<Buffer> {
+    const channels = this.#channelsOf(node);
+    const channel = channels[TRANSFERS.has(question.kind) ? 'transfer' : 'query'];
+    try {
+      return await channel.call(encodeAsk(helloOf(this.#options, node), question));
+    } catch (error) {
+      throw error instanceof GrpcFailure ? this.#failureOf(channels.peer, error) : error;
+    }
   }
 
   /** Throws `PeerRequestError`. */
-  #clientOf(node: NodeId): Client {
+  #channelsOf(node: NodeId): PeerChannels {
     if (this.#isClosed) throw new PeerRequestError('CLOSED', { node, detail: 'was asked by a node that is shutting down' });
-    const known = this.#clients.get(node);
-    if (known !== undefined) return known.client;
-    const peer = this.#options.book.peers().get(node);
+    const known = this.#channels.get(node);
+    if (known !== undefined) return known;
+    const { book, credentials, timeoutMs = PEER_REQUEST_TIMEOUT_MS } = this.#options;
+    const peer = book.peers().get(node);
     if (peer === undefined) throw new PeerRequestError('UNREACHABLE', { node, detail: 'is not another node of this cluster' });
-    const options = { ...REQUEST_CHANNEL_OPTIONS, 'grpc.ssl_target_name_override': node };
-    const client = new Client(peer.peerAddress, this.#options.credentials, options);
-    this.#clients.set(node, { peer, client });
-    return client;
+    const channelFor = (kind: RequestKind) => new RequestChannel({ address: peer.peerAddress, to: node, credentials }, { kind, timeoutMs });
+    const channels = { peer, query: channelFor('query'), transfer: channelFor('transfer') };
+    this.#channels.set(node, channels);
+    return channels;
   }
 
-  /** Leaves a connection that failed or went silent. The next question dials again. */
-  #failureOf(node: NodeId, error: ServiceError, client: Client): PeerRequestError {
+  #failureOf({ id: node, peerAddress: address }: Peer, error: GrpcFailure): PeerRequestError {
     if (this.#isClosed) return new PeerRequestError('CLOSED', { node, detail: 'was asked by a node that is shutting down' });
-    const address = this.#options.book.peers().get(node)?.peerAddress ?? 'an address that it no longer has';
-    const isLost = error.code === Status.UNAVAILABLE || error.code === Status.DEADLINE_EXCEEDED;
-    if (isLost && this.#clients.get(node)?.client === client) this.#drop(node);
     if (error.code === Status.DEADLINE_EXCEEDED) {
-      const detail = `did not answer at ${address} within ${this.#options.timeoutMs ?? PEER_REQUEST_TIMEOUT_MS} ms`;
-      return new PeerRequestError('TIMEOUT', { node, detail, cause: error });
+      return new PeerRequestError('TIMEOUT', { node, detail: `did not answer at ${address} within ${error.message}`, cause: error });
     }
     if (error.code === Status.RESOURCE_EXHAUSTED) {
-      return new PeerRequestError('MALFORMED', { node, detail: `answers more than a message may hold: ${error.details}`, cause: error });
+      return new PeerRequestError('MALFORMED', { node, detail: `answers more than a message may hold: ${error.message}`, cause: error });
     }
     if (error.code === Status.UNIMPLEMENTED) {
       const detail = `runs at ${address} a release that does not answer questions: upgrade it`;
       return new PeerRequestError('FAILED', { node, detail, cause: error });
     }
-    return new PeerRequestError('UNREACHABLE', { node, detail: `cannot be reached at ${address}: ${error.details}`, cause: error });
+    return new PeerRequestError('UNREACHABLE', { node, detail: `cannot be reached at ${address}: ${error.message}`, cause: error });
   }
 
   /** Closes connections to nodes that left the book or changed their address. */
   #follow(): void {
     const peers = this.#options.book.peers();
-    for (const [node, { peer }] of [...this.#clients]) {
+    for (const [node, { peer }] of [...this.#channels]) {
       const now = peers.get(node);
-      if (now === undefined || !isSamePeer(now, peer)) this.#drop(node);
+      if (now === undefined || !isSamePeer(now, peer)) this.#retire(node);
     }
   }
 
-  #drop(node: NodeId): void {
-    this.#clients.get(node)?.client.close();
-    this.#clients.delete(node);
+  #retire(node: NodeId): void {
+    const channels = this.#channels.get(node);
+    if (channels === undefined) return;
+    this.#channels.delete(node);
+    channels.query.retire();
+    channels.transfer.retire();
+    this.#retired = [...this.#retired, channels.query, channels.transfer].filter(({ isIdle }) => !isIdle);
   }
 }
 

@@ -27,7 +27,7 @@ export function withFrameLength(bytes: number, piece: Buffer): Buffer {
   return beginning;
 }
 
-/** An empty frame: its sender is still there. The first one of the node that was dialed accepts the hello. */
+/** An empty frame: a ping from the dialing node, or an acknowledgement. The first of those accepts the hello. */
 export const ALIVE = frameLength(0);
 
 export interface PipeReaderEvents {

@@ -2,7 +2,13 @@
 import type { Http2Server } from 'node:http2';
 import type { Socket } from 'node:net';
 import { TLSSocket, Server as TlsServer } from 'node:tls';
-import { PEER_FRAME_BYTES_MAX, PEER_HELLO_BYTES_MAX, PEER_HELLO_TIMEOUT_MS, PEER_KEEPALIVE_MS } from '../../consensus/vocabulary/limits.ts';
+import {
+  PEER_FRAME_BYTES_MAX,
+  PEER_HELLO_BYTES_MAX,
+  PEER_HELLO_TIMEOUT_MS,
+  PEER_PING_MS,
+  PEER_PIPE_SILENCE_MS,
+} from '../../consensus/vocabulary/limits.ts';
 import type { LaneName, PeerRefusal } from '../events.ts';
 import { whenHeard } from '../first-bytes.ts';
 import type { CertifiedCall } from '../tls/node-name.ts';
@@ -10,11 +16,8 @@ import type { Carrier } from './incoming-stream.ts';
 import { encodeStreamEnd } from './peer-service.ts';
 import { ALIVE, FIRST_BYTE, frameLength, PipeReader } from './pipe-format.ts';
 
-/**
- * Checks in a row in which nothing had come since the one before. The other node sends something at least every
- * `PEER_KEEPALIVE_MS`. If it has lost its power, nothing else tells.
- */
-const SILENT_CHECKS_MAX = 10;
+/** Timer intervals in `PEER_PIPE_SILENCE_MS`. Counting intervals keeps a pause of this process from closing a pipe. */
+const SILENT_CHECKS_MAX = 5;
 
 /** The frames of a pipe. */
 class PipeCarrier implements Carrier {
@@ -27,6 +30,8 @@ class PipeCarrier implements Carrier {
   #timer: NodeJS.Timeout;
   #keepalive: NodeJS.Timeout | undefined;
   #silentChecks = 0;
+  /** When the last acknowledgement was sent, on the monotonic clock. */
+  #acknowledgedAt = 0;
 
   constructor(socket: Socket, opened: (lane: LaneName, carrier: Carrier) => void) {
     this.remote = `${socket.remoteAddress}:${socket.remotePort}`;
@@ -44,6 +49,7 @@ class PipeCarrier implements Carrier {
     };
     const handleFrame = (bytes: Buffer): void => {
       if (bytes.length > 0) this.#frame(bytes);
+      else this.#acknowledgedAt = Number.NEGATIVE_INFINITY;
     };
     this.#reader = new PipeReader({ opened: handleOpened, frame: handleFrame }, PEER_HELLO_BYTES_MAX);
     socket.on('data', (bytes: Buffer) => this.read(bytes));
@@ -53,6 +59,17 @@ class PipeCarrier implements Carrier {
     this.#silentChecks = 0;
     const fault = this.#reader.read(bytes);
     if (fault !== undefined) this.#gone(fault);
+    else if (this.#keepalive !== undefined && performance.now() - this.#acknowledgedAt >= PEER_PING_MS) this.#acknowledge();
+  }
+
+  /**
+   * Sent only after bytes arrived, so that the dialing node notices a stall in either direction. Every ping gets one.
+   * Data gets one for each ping interval, because on a slow link the pings queue behind it.
+   */
+  #acknowledge(): void {
+    this.#acknowledgedAt = performance.now();
+    // A peer that does not read must not fill the memory.
+    if (this.#socket.writable && this.#socket.writableLength === 0) this.#socket.write(ALIVE);
   }
 
   getAuthContext(): ReturnType<CertifiedCall['getAuthContext']> {
@@ -67,11 +84,10 @@ class PipeCarrier implements Carrier {
 
   accept(): void {
     this.#reader.bytesMax = PEER_FRAME_BYTES_MAX;
-    this.#socket.write(ALIVE);
+    this.#acknowledge();
     this.#keepalive = setInterval(() => {
-      this.#socket.write(ALIVE);
       if (++this.#silentChecks > SILENT_CHECKS_MAX) this.#socket.destroy();
-    }, PEER_KEEPALIVE_MS / 2);
+    }, PEER_PIPE_SILENCE_MS / SILENT_CHECKS_MAX);
   }
 
   end(refusal: PeerRefusal | undefined): void {

@@ -34,7 +34,7 @@ export interface ReadingOptions extends CallOptions {
   readonly node: string | undefined;
 }
 
-/** The items of a reading, in order. Rejects with LedgerlineError. `deadlineMs` is the longest time without progress. */
+/** The items of a reading, in order. Rejects with LedgerlineError. `deadlineMs` limits the time without progress. */
 export async function* readAll<T>(context: ClientContext, reading: Reading<T>, options: ReadingOptions): AsyncGenerator<T, void> {
   const choice = new NodeChoice(context.cluster, options.node);
   let scope = new CallScope(context, options, options);

@@ -11,6 +11,7 @@ import { encodeBatch } from '../../../../consensus/vocabulary/batch.ts';
 import {
   PEER_APPEND_ENTRIES_MAX,
   PEER_REQUESTS_PENDING_MAX,
+  PEER_TRANSFERS_MAX,
   READ_BYTES_MAX,
   SNAPSHOT_FETCH_BYTES,
 } from '../../../../consensus/vocabulary/limits.ts';
@@ -21,6 +22,8 @@ import { GrpcPeerRequests, PeerRequestError, type PeerRequestErrorCode } from '.
 import { decodeAskReply, encodeAskReply } from '../../../../rpc/peers/peer-requests-codec.ts';
 import { PeerServer } from '../../../../rpc/peers/peer-server.ts';
 import { type PeerHello, peerService } from '../../../../rpc/peers/peer-service.ts';
+import { FaultyLink } from '../../../support/faulty-link.ts';
+import { until } from '../../../support/until.ts';
 
 const N1 = 'n1' as NodeId;
 const N2 = 'n2' as NodeId;
@@ -388,4 +391,48 @@ test('a leader that is not in the book yet is asked where it says it is; who is 
   assert.equal((await requests.logEnd(N2, 1)).firstIndex, 3);
   book.setMembers([]);
   await failsWith('UNREACHABLE', /n2 is not another node/, () => requests.logEnd(N2, 1));
+});
+
+test('transfers that take longer than the timeout complete while bytes arrive, and delay no query', async (t) => {
+  const bytes = 200_000;
+  const { server } = await answeringAt(t, {
+    entries: async () => [batchOf(bytes)],
+    damagedCopy: async () => ({ seed: 7, bytes: new Uint8Array(bytes) }),
+  });
+  const link = await FaultyLink.to(t, server.port);
+  link.bytesPerSecond = 2 * bytes;
+  const requests = asking(t, link.port, { timeoutMs: 1_000 });
+  const pieceOf = async (partition: number) =>
+    (await requests.snapshotBytes(N2, { partition, index: 9, position: 0, length: bytes })).length;
+  const transfers = Promise.all([
+    requests.entries(N2, { partition: 1, from: 1, to: 1, bytesMax: bytes }).then((entries) => entries.length),
+    requests.damagedCopy(N2, { partition: 1, index: 5 }).then((copy) => copy?.bytes.length),
+    ...[1, 2, 1, 2].map(pieceOf),
+  ]);
+  assert.equal(await Promise.race([transfers, requests.committedOffset(N2, 1)]), 77);
+  assert.deepEqual(await transfers, [1, bytes, bytes, bytes, bytes, bytes]);
+});
+
+test('a transfer that stops in the middle times out, and the next one uses a new connection', async (t) => {
+  const { server } = await answeringAt(t);
+  const link = await FaultyLink.to(t, server.port);
+  const requests = asking(t, link.port, { timeoutMs: 400 });
+  const piece = (length: number) => requests.snapshotBytes(N2, { partition: 1, index: 9, position: 0, length });
+  await piece(1);
+  link.bytesPerSecond = 100_000;
+  setTimeout(() => link.stall('backward'), 200);
+  await failsWith('TIMEOUT', /did not answer at/, () => piece(SNAPSHOT_FETCH_BYTES));
+  assert.equal((await piece(10)).length, 10);
+  assert.equal(link.connections, 2);
+});
+
+test('only a few transfers are in flight, and those that wait fail together with them', async (t) => {
+  let started = 0;
+  const { server } = await answeringAt(t, { snapshotBytes: () => new Promise(() => started++) });
+  const requests = asking(t, server.port, { timeoutMs: 1_000 });
+  const piece = () => requests.snapshotBytes(N2, { partition: 1, index: 9, position: 0, length: 1 });
+  const failures = Array.from({ length: 3 * PEER_TRANSFERS_MAX }, () => failsWith('TIMEOUT', /within 1000 ms/, piece));
+  await until(() => started > 0);
+  await Promise.all(failures);
+  assert.equal(started, PEER_TRANSFERS_MAX);
 });

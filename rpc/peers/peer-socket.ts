@@ -1,0 +1,52 @@
+// Dials the peer port of a node, with TLS if the credentials have it. Pipes and gRPC connections both run on it.
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import type { ChannelCredentials } from '@grpc/grpc-js';
+import { endpointOf } from '../../consensus/vocabulary/endpoint.ts';
+import type { NodeId } from '../../consensus/vocabulary/types.ts';
+
+export interface PeerTarget {
+  /** host:port of the peer. */
+  readonly address: string;
+  /** The node whose certificate the peer must present. */
+  readonly to: NodeId;
+  readonly credentials: ChannelCredentials;
+}
+
+export interface PeerSocketEvents {
+  readonly connected: (socket: Socket) => void;
+  /** May be called more than once, and after `destroy`. */
+  readonly failed: (error: unknown) => void;
+}
+
+export class PeerSocket {
+  readonly #tcp: Socket;
+  #socket: Socket | undefined;
+  #isDestroyed = false;
+
+  constructor(target: PeerTarget, events: PeerSocketEvents) {
+    this.#tcp = connect({ ...endpointOf(target.address), noDelay: true }).on('error', events.failed);
+    this.#open(target, events).catch(events.failed);
+  }
+
+  /** Grows whenever bytes arrive, including those of an incomplete TLS record. Only its changes are meaningful. */
+  get progress(): number {
+    return this.#tcp.bytesRead + (this.#socket?.bytesRead ?? 0);
+  }
+
+  destroy(): void {
+    this.#isDestroyed = true;
+    this.#tcp.destroy();
+    this.#socket?.destroy();
+  }
+
+  async #open({ address, to, credentials }: PeerTarget, { connected, failed }: PeerSocketEvents): Promise<void> {
+    await once(this.#tcp, 'connect');
+    // The credentials verify the peer's certificate exactly as they do for grpc-js.
+    const connector = credentials._createSecureConnector({ scheme: 'dns', path: address }, { 'grpc.ssl_target_name_override': to });
+    const { socket } = await connector.connect(this.#tcp);
+    this.#socket = socket.on('error', failed);
+    if (this.#isDestroyed) socket.destroy();
+    else connected(socket.setNoDelay(true));
+  }
+}

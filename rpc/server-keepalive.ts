@@ -1,0 +1,38 @@
+// Closes the HTTP/2 connections of peers and clients that have disappeared. It replaces the keepalive of grpc-js, which
+// also closes a slow connection whose ping queues behind data.
+import type { Http2Session } from 'node:http2';
+import {
+  SERVER_PING_MS,
+  SERVER_PING_TIMEOUT_MS,
+  SERVER_PING_TIMEOUT_MS_MAX,
+  SLOW_LINK_BYTES_PER_SECOND,
+} from '../consensus/vocabulary/limits.ts';
+
+/** Pings the session until it closes. Any received byte extends the time for the reply. */
+export function keepAlive(session: Http2Session): void {
+  let timer: NodeJS.Timeout | undefined;
+  /** Bytes written before the last answered ping. Later ones may still be queued on the link. */
+  let deliveredBytes = 0;
+  const after = (ms: number, run: () => void): void => {
+    clearTimeout(timer);
+    timer = setTimeout(() => {
+      if (!session.destroyed) run();
+    }, ms).unref();
+  };
+  const awaitReply = (timeoutMs: number): void => {
+    const { bytesRead } = session.socket;
+    after(timeoutMs, () => (session.socket.bytesRead === bytesRead ? session.destroy() : awaitReply(timeoutMs)));
+  };
+  const ping = (): void => {
+    const { bytesWritten } = session.socket;
+    const drainMs = (1000 * (bytesWritten - deliveredBytes)) / SLOW_LINK_BYTES_PER_SECOND;
+    awaitReply(Math.min(SERVER_PING_TIMEOUT_MS + drainMs, SERVER_PING_TIMEOUT_MS_MAX));
+    session.ping((error) => {
+      if (error !== null) return;
+      deliveredBytes = bytesWritten;
+      after(SERVER_PING_MS, ping);
+    });
+  };
+  after(SERVER_PING_MS, ping);
+  session.once('close', () => clearTimeout(timer));
+}
