@@ -3,7 +3,7 @@
 import { ledgerline } from '../../gen/client.js';
 import { type ClientHello, type ServerHello, versionField } from './hello.ts';
 import type { Outcome, WireKey, WireRefusal, WireRefusalCode } from './messages.ts';
-import { checkUint, checkUint32, WireError } from './wire.ts';
+import { checkUint, checkUint32, MessageParts, WireError } from './wire.ts';
 
 const v1 = ledgerline.client.v1;
 
@@ -108,6 +108,14 @@ export function encodeClientHello(hello: ClientHello): Uint8Array {
 
 export function encodeServerHello(hello: ServerHello): Uint8Array {
   return v1.ServerHello.encode(serverHelloFields(hello)).finish();
+}
+
+/** Bytes of an encoded hello, which normally has fewer than 300. Bounds the work of the generated decoder. */
+const HELLO_BYTES_MAX = 16 * 1024;
+
+/** Collects the field `hello` of a hand-decoded message. */
+export function helloParts(): MessageParts {
+  return new MessageParts('the hello', HELLO_BYTES_MAX);
 }
 
 export function decodeClientHello(bytes: Uint8Array): ClientHello | undefined {

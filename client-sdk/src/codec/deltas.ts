@@ -17,11 +17,11 @@ export const STATE_VALUE_BYTES_MAX = 512 * 1024;
 
 /** Field 8 of a Transaction. */
 export const DELTA_TAG = 0x42;
-const PUT_TAG = 0x0a;
-const DELETE_TAG = 0x12;
-const RECORD_TAG = 0x1a;
-const PUT_KEY_TAG = 0x0a;
-const PUT_VALUE_TAG = 0x12;
+export const PUT_TAG = 0x0a;
+export const DELETE_TAG = 0x12;
+export const RECORD_TAG = 0x1a;
+export const PUT_KEY_TAG = 0x0a;
+export const PUT_VALUE_TAG = 0x12;
 
 function putBytes(delta: WireDelta & { readonly kind: 'put' }): number {
   return bytesField(delta.key.length) + (delta.value.length === 0 ? 0 : bytesField(delta.value.length));

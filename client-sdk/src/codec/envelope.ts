@@ -1,7 +1,8 @@
-// What a node needs to admit a transaction: the canonical parse of its bytes, the limits of the cluster, and the ids
-// that the tables compare. The payload is hashed and never read. The bytes stay as they came.
+// What a node needs to admit a transaction: its canonical bytes, checked against the limits of the cluster, and the ids
+// that the tables compare. The payload is hashed, never interpreted. Bytes that are canonical already are not copied.
 import { isUtf8 } from 'node:buffer';
 import { createHash, hash } from 'node:crypto';
+import { canonicalTransaction, TooLargeError, type TransactionLimits } from './canonical.ts';
 import type { ScannedDelta } from './deltas.ts';
 import { birthOf } from './generated-key.ts';
 import type { WireKey } from './messages.ts';
@@ -54,15 +55,11 @@ export interface Envelope {
   readonly isVoid: boolean;
   /** Puts or deletes keys of the state. */
   readonly hasDeltas: boolean;
-  /** With tag and length, as it came. */
+  /** Canonical, with tag and length. */
   readonly bytes: Uint8Array;
 }
 
-export interface EnvelopeLimits {
-  /** Bytes of one encoded transaction with its tag and length. */
-  readonly transactionBytesMax: number;
-  readonly locksMax: number;
-}
+export type EnvelopeLimits = TransactionLimits;
 
 /** The one error of `parseEnvelope`: nothing was written and nothing ever will be. */
 export class EnvelopeError extends Error {
@@ -134,14 +131,35 @@ export function envelopeKey(key: WireKey): EnvelopeKey {
 }
 
 /**
- * Parses what a client submitted: one encoded transaction with its tag and length. Throws EnvelopeError, and nothing
- * else, on what is not canonical, exceeds the limits, or has a reserved type.
+ * Parses what a client submitted: one transaction with its tag and length, in any valid protobuf encoding. Throws
+ * EnvelopeError, and nothing else, if it is malformed, exceeds the limits or has a reserved type.
  */
-export function parseEnvelope(bytes: Uint8Array, limits: EnvelopeLimits): Envelope {
-  if (bytes.length > limits.transactionBytesMax) {
-    throw new EnvelopeError('TOO_LARGE', `the transaction has ${bytes.length} bytes, at most ${limits.transactionBytesMax} are allowed`);
+export function parseEnvelope(submitted: Uint8Array, limits: EnvelopeLimits): Envelope {
+  try {
+    const fields = maybeScanCanonical(submitted, limits);
+    if (fields !== undefined) return checkedEnvelope(fields, submitted);
+    const bytes = canonicalTransaction(submitted, limits);
+    return checkedEnvelope(scanTransaction(bytes, limits.locksMax), bytes);
+  } catch (cause) {
+    if (cause instanceof TooLargeError) throw new EnvelopeError('TOO_LARGE', cause.message);
+    if (cause instanceof TooManyLocksError) throw new EnvelopeError('TOO_MANY_LOCKS', cause.message);
+    if (cause instanceof WireError) throw new EnvelopeError('INVALID', cause.message);
+    throw cause;
   }
-  const fields = scan(bytes, limits.locksMax);
+}
+
+/** The fast path. `undefined` if the bytes are not a canonical transaction within the limits. */
+function maybeScanCanonical(bytes: Uint8Array, limits: EnvelopeLimits): ScannedTransaction | undefined {
+  if (bytes.length > limits.transactionBytesMax) return undefined;
+  try {
+    return scanTransaction(bytes, limits.locksMax);
+  } catch (cause) {
+    if (cause instanceof WireError) return undefined;
+    throw cause;
+  }
+}
+
+function checkedEnvelope(fields: ScannedTransaction, bytes: Uint8Array): Envelope {
   if (fields.type.startsWith(RESERVED_TYPE_PREFIX)) {
     throw new EnvelopeError('INVALID', `types that begin with ${RESERVED_TYPE_PREFIX} are reserved`);
   }
@@ -193,16 +211,6 @@ function printableKey(key: Uint8Array): string {
   return isUtf8(key) ? JSON.stringify(Buffer.from(key).toString('utf8')) : `0x${Buffer.from(key).toString('hex')}`;
 }
 
-function scan(bytes: Uint8Array, locksMax: number): ScannedTransaction {
-  try {
-    return scanTransaction(bytes, locksMax);
-  } catch (cause) {
-    if (cause instanceof TooManyLocksError) throw new EnvelopeError('TOO_MANY_LOCKS', cause.message);
-    if (cause instanceof WireError) throw new EnvelopeError('INVALID', cause.message);
-    throw cause;
-  }
-}
-
 function envelopeOf(fields: ScannedTransaction, bytes: Uint8Array): Envelope {
   const { type, keyKind, keyFrom, keyTo, seen, locks, deltas } = fields;
   return {
@@ -231,5 +239,5 @@ function envelopeLock({ mode, name }: WireLock): EnvelopeLock {
  */
 export function voidEnvelope(key: WireKey): Envelope {
   const bytes = encodeTransaction({ type: VOID_TYPE, header: 0, locks: [], key, seen: undefined, data: new Uint8Array(0) });
-  return envelopeOf(scan(bytes, 0), bytes);
+  return envelopeOf(scanTransaction(bytes, 0), bytes);
 }

@@ -8,21 +8,14 @@ import {
   encodeClientHello,
   encodeRefusal,
   encodeServerHello,
+  helloParts,
 } from './codec-parts.ts';
-import type { ClientHello, ServerHello } from './hello.ts';
-import type {
-  IdentifiedResult,
-  ResultRun,
-  SubmitRequest,
-  SubmitResponse,
-  WireEntryPlace,
-  WireResult,
-  WireTraceContext,
-} from './messages.ts';
+import type { IdentifiedResult, ResultRun, SubmitRequest, SubmitResponse, WireEntryPlace, WireTraceContext } from './messages.ts';
 import {
   bytesField,
   checkUint,
   checkUint32,
+  MessageParts,
   numberField,
   tag,
   WIRE_BYTES,
@@ -107,7 +100,7 @@ export function decodeSubmitRequest(bytes: Uint8Array, transactionsMax: number =
   const reader = new WireReader(bytes);
   const { buffer, byteOffset } = bytes;
   const transactions: Uint8Array[] = [];
-  let hello: ClientHello | undefined;
+  const hello = helloParts();
   let traces: WireTraceContext[] | undefined;
   let partition = 0;
   let firstId = 0;
@@ -119,29 +112,30 @@ export function decodeSubmitRequest(bytes: Uint8Array, transactionsMax: number =
       reader.at = reader.fieldEnd();
       // Never a `Buffer`: those take longer to make.
       transactions.push(new Uint8Array(buffer, byteOffset + start, reader.at - start));
-    } else if (fieldTag === F1_BYTES) hello = decodeClientHello(reader.view());
+    } else if (fieldTag === F1_BYTES) hello.read(reader);
     else if (fieldTag === F2_VARINT) partition = reader.uint32();
     else if (fieldTag === F3_VARINT) firstId = reader.varint();
     else if (fieldTag === F4_BYTES) {
       traces ??= [];
       if (traces.length >= transactionsMax) throw new WireError(`more than ${transactionsMax} traces in one message`);
-      traces.push(decodeTraceContext(new WireReader(reader.view())));
-    } else reader.skip(fieldTag % 8);
+      traces.push(decodeTraceContext(reader.field()));
+    } else reader.skip(fieldTag);
   }
-  const request = { hello, partition, firstId, transactions };
+  const request = { hello: hello.decode(decodeClientHello), partition, firstId, transactions };
   return traces === undefined ? request : { ...request, traces };
 }
 
 function decodeTraceContext(reader: WireReader): WireTraceContext {
   let id = 0;
-  let traceparent = '';
+  let traceparentAt: number | undefined;
   while (!reader.isAtEnd) {
     const fieldTag = reader.varint();
+    if (fieldTag === F2_BYTES) traceparentAt = reader.at;
     if (fieldTag === F1_VARINT) id = reader.varint();
-    else if (fieldTag === F2_BYTES) traceparent = reader.string();
-    else reader.skip(fieldTag % 8);
+    else reader.skip(fieldTag);
   }
-  return { id, traceparent };
+  // Only the last occurrence is converted to a string.
+  return { id, traceparent: traceparentAt === undefined ? '' : new WireReader(reader.bytes, traceparentAt, reader.end).string() };
 }
 
 /**
@@ -251,26 +245,25 @@ export function encodeSubmitResponse(response: Omit<SubmitResponse, 'results'> &
 
 export function decodeSubmitResponse(bytes: Uint8Array): SubmitResponse {
   const reader = new WireReader(bytes);
-  const results: IdentifiedResult[] = [];
+  const results: WireReader[] = [];
   const entries: WireEntryPlace[] = [];
-  let hello: ServerHello | undefined;
+  const hello = helloParts();
   let partition = 0;
   let appliedOffset = 0;
   let leader: string | undefined;
   while (!reader.isAtEnd) {
     const fieldTag = reader.varint();
-    if (fieldTag === REPEATED_TAG) {
-      const end = reader.fieldEnd();
-      results.push(decodeResult(new WireReader(bytes, reader.at, end), entries));
-      reader.at = end;
-    } else if (fieldTag === F1_BYTES) hello = decodeServerHello(reader.view());
+    if (fieldTag === REPEATED_TAG) results.push(reader.field());
+    else if (fieldTag === F1_BYTES) hello.read(reader);
     else if (fieldTag === F2_VARINT) partition = reader.uint32();
     else if (fieldTag === F3_VARINT) appliedOffset = reader.varint();
     else if (fieldTag === F4_BYTES) leader = reader.string() || undefined;
-    else if (fieldTag === F5_BYTES) entries.push(decodeEntryPlace(new WireReader(reader.view())));
-    else reader.skip(fieldTag % 8);
+    else if (fieldTag === F5_BYTES) entries.push(decodeEntryPlace(reader.field()));
+    else reader.skip(fieldTag);
   }
-  return { hello, partition, appliedOffset, leader, results };
+  // Results are decoded last, because the entries that they refer to may follow them.
+  const decoded = results.map((result) => decodeResult(result, entries));
+  return { hello: hello.decode(decodeServerHello), partition, appliedOffset, leader, results: decoded };
 }
 
 function decodeEntryPlace(reader: WireReader): WireEntryPlace {
@@ -279,31 +272,33 @@ function decodeEntryPlace(reader: WireReader): WireEntryPlace {
   while (!reader.isAtEnd) {
     const fieldTag = reader.varint();
     if (fieldTag === F1_VARINT) index = reader.varint();
-    else if (fieldTag === F2_BYTES) digest = digestOf(reader.view(), 'the digest of an entry');
-    else reader.skip(fieldTag % 8);
+    else if (fieldTag === F2_BYTES) digest = reader.view();
+    else reader.skip(fieldTag);
   }
-  if (digest === undefined) throw new WireError('the place of an entry has no digest');
-  return { index, digest };
+  return { index, digest: digestOf(digest, 'the digest of an entry') };
 }
 
-/** `entries`: those of the message. They come before its results. */
+/** `entries`: all those of the message. */
 function decodeResult(reader: WireReader, entries: readonly WireEntryPlace[]): IdentifiedResult {
   let id = 0;
   let offset = 0;
   let duplicate = false;
   let accepted = false;
   let entryNumber = 0;
-  let refusal: WireResult | undefined;
+  let refusalParts: MessageParts | undefined;
   while (!reader.isAtEnd) {
     const fieldTag = reader.varint();
     if (fieldTag === F1_VARINT) id = reader.varint();
     else if (fieldTag === F2_VARINT) offset = reader.varint();
     else if (fieldTag === F3_VARINT) duplicate = reader.boolean();
-    else if (fieldTag === F4_BYTES) refusal = decodeRefusal(reader.view());
-    else if (fieldTag === F5_VARINT) accepted = reader.boolean();
+    else if (fieldTag === F4_BYTES) {
+      refusalParts ??= new MessageParts('a refusal');
+      refusalParts.read(reader);
+    } else if (fieldTag === F5_VARINT) accepted = reader.boolean();
     else if (fieldTag === F6_VARINT) entryNumber = reader.varint();
-    else reader.skip(fieldTag % 8);
+    else reader.skip(fieldTag);
   }
+  const refusal = refusalParts?.decode(decodeRefusal);
   if (refusal !== undefined) return { id, result: refusal };
   if (offset === 0) throw new WireError('a result has neither an offset nor a refusal');
   if (accepted) return { id, result: { kind: 'accepted', offset, duplicate } };

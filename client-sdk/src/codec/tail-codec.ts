@@ -1,13 +1,13 @@
 // The codec of the tail stream, written by hand for speed, as in stream-codec.ts. Transactions stay ranges of bytes.
-import { decodeClientHello, decodeServerHello, digestOf, encodeClientHello, encodeServerHello } from './codec-parts.ts';
-import { decodeFilter, encodeFilter } from './filter.ts';
-import type { ClientHello, ServerHello } from './hello.ts';
-import type { TailBatch, TailMessage, TailRequest, WireFilter, WireSelection } from './messages.ts';
+import { decodeClientHello, decodeServerHello, digestOf, encodeClientHello, encodeServerHello, helloParts } from './codec-parts.ts';
+import { encodeFilter, FilterReader } from './filter.ts';
+import type { TailBatch, TailMessage, TailRequest, WireSelection } from './messages.ts';
 import { TRANSACTION_TAG } from './stream-codec.ts';
 import {
   bytesField,
   checkUint,
   checkUint32,
+  MessageParts,
   numberField,
   tag,
   varintBytes,
@@ -51,21 +51,27 @@ export function encodeTailRequest(request: TailRequest): Buffer {
 
 export function decodeTailRequest(bytes: Uint8Array): TailRequest {
   const reader = new WireReader(bytes);
-  let hello: ClientHello | undefined;
+  const hello = helloParts();
   let partition = 0;
   let fromOffset = 0;
   let toOffset = 0;
-  let filter: WireFilter | undefined;
+  const filter = new FilterReader();
   while (!reader.isAtEnd) {
     const fieldTag = reader.varint();
-    if (fieldTag === F1_BYTES) hello = decodeClientHello(reader.view());
+    if (fieldTag === F1_BYTES) hello.read(reader);
     else if (fieldTag === F2_VARINT) partition = reader.uint32();
     else if (fieldTag === F3_VARINT) fromOffset = reader.varint();
     else if (fieldTag === F4_VARINT) toOffset = reader.varint();
-    else if (fieldTag === F5_BYTES) filter = decodeFilter(reader.view());
-    else reader.skip(fieldTag % 8);
+    else if (fieldTag === F5_BYTES) filter.read(reader.field());
+    else reader.skip(fieldTag);
   }
-  return { hello, partition, fromOffset, toOffset: toOffset === 0 ? undefined : toOffset, filter };
+  return {
+    hello: hello.decode(decodeClientHello),
+    partition,
+    fromOffset,
+    toOffset: toOffset === 0 ? undefined : toOffset,
+    filter: filter.merged,
+  };
 }
 
 function positionsBytes(positions: readonly number[]): number {
@@ -87,7 +93,8 @@ function writeSelection(writer: WireWriter, selection: WireSelection): void {
   for (const position of positions) writer.at = writeVarint(writer.buffer, writer.at, position);
 }
 
-function decodeSelection(reader: WireReader): WireSelection {
+function decodeSelection(bytes: Uint8Array): WireSelection {
+  const reader = new WireReader(bytes);
   const positions: number[] = [];
   let fromOffset = 0;
   const add = (position: number): void => {
@@ -98,8 +105,8 @@ function decodeSelection(reader: WireReader): WireSelection {
     const fieldTag = reader.varint();
     if (fieldTag === F1_VARINT) fromOffset = reader.varint();
     else if (fieldTag === F2_VARINT) add(reader.uint32());
-    else if (fieldTag === F2_BYTES) for (const end = reader.fieldEnd(); reader.at < end; ) add(reader.uint32());
-    else reader.skip(fieldTag % 8);
+    else if (fieldTag === F2_BYTES) for (const packed = reader.field(); !packed.isAtEnd; ) add(packed.uint32());
+    else reader.skip(fieldTag);
   }
   return { fromOffset, positions };
 }
@@ -147,50 +154,65 @@ export function encodeTailMessage(message: TailMessage): Buffer {
 export function decodeTailMessage(bytes: Uint8Array): TailMessage {
   const reader = new WireReader(bytes);
   const batches: TailBatch[] = [];
-  let hello: ServerHello | undefined;
+  const hello = helloParts();
   let partition = 0;
   let appliedOffset = 0;
   let leader: string | undefined;
   while (!reader.isAtEnd) {
     const fieldTag = reader.varint();
-    if (fieldTag === REPEATED_TAG) {
-      const end = reader.fieldEnd();
-      batches.push(decodeBatch(new WireReader(bytes, reader.at, end)));
-      reader.at = end;
-    } else if (fieldTag === F1_BYTES) hello = decodeServerHello(reader.view());
+    if (fieldTag === REPEATED_TAG) batches.push(decodeBatch(reader.field()));
+    else if (fieldTag === F1_BYTES) hello.read(reader);
     else if (fieldTag === F2_VARINT) partition = reader.uint32();
     else if (fieldTag === F3_VARINT) appliedOffset = reader.varint();
     else if (fieldTag === F4_BYTES) leader = reader.string() || undefined;
-    else reader.skip(fieldTag % 8);
+    else reader.skip(fieldTag);
   }
-  return { hello, partition, appliedOffset, leader, batches };
+  return { hello: hello.decode(decodeServerHello), partition, appliedOffset, leader, batches };
 }
 
-/** Nodes write the transactions of a batch together at its end. So one view holds them all. */
+/**
+ * Moves the reader over consecutive transactions, of which the first tag was just read. A truncated one extends to the
+ * end of the batch: log-pages.ts reports it with its offset, after it has delivered the batches before it.
+ */
+function skipTransactions(reader: WireReader): void {
+  for (;;) {
+    const length = reader.varint();
+    reader.at = Math.min(reader.at + length, reader.end);
+    if (reader.isAtEnd || reader.bytes[reader.at] !== TRANSACTION_TAG) return;
+    reader.at++;
+  }
+}
+
+/** Nodes write the transactions of a batch consecutively, so one view holds them all. Otherwise they are copied. */
 function decodeBatch(reader: WireReader): TailBatch {
+  const runs: Uint8Array[] = [];
+  const selectionParts = new MessageParts('a selection');
   let firstOffset = 0;
   let index = 0;
   let term = 0;
   let timestamp = 0;
   let count = 0;
-  let digest: Uint8Array | undefined;
-  let selection: WireSelection | undefined;
-  let start = reader.at;
+  let digestBytes: Uint8Array | undefined;
   while (!reader.isAtEnd) {
+    const start = reader.at;
     const fieldTag = reader.varint();
-    if (fieldTag === TRANSACTION_TAG) break;
-    if (fieldTag === F1_VARINT) firstOffset = reader.varint();
+    if (fieldTag === TRANSACTION_TAG) {
+      skipTransactions(reader);
+      runs.push(reader.bytes.subarray(start, reader.at));
+    } else if (fieldTag === F1_VARINT) firstOffset = reader.varint();
     else if (fieldTag === F2_VARINT) index = reader.varint();
     else if (fieldTag === F3_VARINT) term = reader.varint();
     else if (fieldTag === F4_VARINT) timestamp = reader.varint();
     else if (fieldTag === F5_VARINT) count = reader.uint32();
-    else if (fieldTag === F6_BYTES) digest = digestOf(reader.view(), 'the digest of a batch');
-    else if (fieldTag === F7_BYTES) selection = decodeSelection(new WireReader(reader.view()));
-    else reader.skip(fieldTag % 8);
-    start = reader.at;
+    else if (fieldTag === F6_BYTES) digestBytes = reader.view();
+    else if (fieldTag === F7_BYTES) selectionParts.read(reader);
+    else reader.skip(fieldTag);
   }
   if (firstOffset < 1 || count < 1) throw new WireError('a batch has no first offset or no count');
-  const transactions = reader.bytes.subarray(start, reader.end);
+  const digest = digestBytes?.length ? digestOf(digestBytes, 'the digest of a batch') : undefined;
+  const selection = selectionParts.decode(decodeSelection);
+  const [first] = runs;
+  const transactions = first !== undefined && runs.length === 1 ? first : Buffer.concat(runs);
   if (transactions.length === 0 && selection === undefined) throw new WireError('a batch has no transactions');
   if (selection !== undefined && (selection.fromOffset > firstOffset || (selection.positions.at(-1) ?? 0) >= count))
     throw new WireError('a batch has the selection of another one');

@@ -1,5 +1,5 @@
-// The canonical encoding of a transaction (client.proto, `Transaction`): the only writer and the only parser. The
-// parser accepts exactly what the writer makes. envelope.ts has the limits of a cluster and the ids for its tables.
+// The canonical encoding of a transaction (docs/protocol.md): its writer, and a strict parser that accepts exactly what
+// the writer produces. canonical.ts converts other encodings; envelope.ts applies the limits of a cluster.
 import { isUtf8 } from 'node:buffer';
 import { GENERATED_KEY_BYTES, KEY_BYTES_MAX } from './codec-parts.ts';
 import { DELTA_TAG, DELTAS_MAX, deltasAt, deltasBytes, type ScannedDelta, scanDelta, type WireDelta, writeDeltas } from './deltas.ts';
@@ -55,15 +55,15 @@ export const VOID_TYPE = 'ledgerline.void';
 export const TYPE_TAG = 0x0a;
 export const HEADER_TAG = 0x10;
 export const LOCK_TAG = 0x1a;
-const GENERATED_KEY_TAG = 0x22;
-const NAMED_KEY_TAG = 0x2a;
-const SEEN_TAG = 0x30;
-const DATA_TAG = 0x3a;
-const LOCK_MODE_TAG = 0x08;
-const LOCK_NAME_TAG = 0x12;
+export const GENERATED_KEY_TAG = 0x22;
+export const NAMED_KEY_TAG = 0x2a;
+export const SEEN_TAG = 0x30;
+export const DATA_TAG = 0x3a;
+export const LOCK_MODE_TAG = 0x08;
+export const LOCK_NAME_TAG = 0x12;
 
 /** Position = number on the wire. */
-const LOCK_MODES: readonly (WireLockMode | undefined)[] = [undefined, 'write', 'read', 'append'];
+export const LOCK_MODES: readonly (WireLockMode | undefined)[] = [undefined, 'write', 'read', 'append'];
 
 /** Bytes of a lock's fields: mode (two bytes), tag, length and name. */
 function lockBytes(lock: WireLock): number {

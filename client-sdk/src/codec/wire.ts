@@ -10,9 +10,13 @@ export class WireError extends Error {
 export const WIRE_VARINT = 0;
 export const WIRE_FIXED64 = 1;
 export const WIRE_BYTES = 2;
+const WIRE_GROUP_START = 3;
+const WIRE_GROUP_END = 4;
 export const WIRE_FIXED32 = 5;
 
 const UINT32_MAX = 0xffff_ffff;
+/** Nesting depth of unknown groups: the recursion limit of the reference implementation. */
+const GROUP_DEPTH_MAX = 100;
 
 /** Bytes of `value` as a varint. `value` is a safe integer of at least 0. */
 export function varintBytes(value: number): number {
@@ -181,7 +185,10 @@ export class WireReader {
   }
 
   boolean(): boolean {
-    return this.varint() !== 0;
+    const start = this.at;
+    this.#skipVarint();
+    for (let at = start; at < this.at; at++) if (((this.bytes[at] ?? 0) & 0x7f) !== 0) return true;
+    return false;
   }
 
   /** Reads the length of a field and checks that the field is there; returns the position after it. */
@@ -192,6 +199,14 @@ export class WireReader {
   /** As `fieldEnd`, for a length that must be in its shortest form. */
   minimalFieldEnd(): number {
     return this.#endAfter(this.minimalVarint());
+  }
+
+  /** A reader of the next length-delimited field. Moves this one to the end of the field. */
+  field(): WireReader {
+    const end = this.fieldEnd();
+    const field = new WireReader(this.bytes, this.at, end);
+    this.at = end;
+    return field;
   }
 
   /** A reader of the next field, whose length must be in its shortest form. Moves this one to the end of the field. */
@@ -222,22 +237,65 @@ export class WireReader {
     return text;
   }
 
-  /** Skips a field that this version does not know. */
-  skip(wireType: number): void {
-    if (wireType === WIRE_VARINT) {
-      for (let count = 0; count < 10; count++) {
-        if (this.at >= this.end) throw new WireError('the message ends inside a number');
-        if ((this.bytes[this.at++] ?? 0) < 0x80) return;
-      }
-      throw new WireError('a number is longer than 10 bytes');
+  /** Skips the value of the field whose tag was just read. */
+  skip(fieldTag: number, depth = 0): void {
+    if (fieldTag < 8 || fieldTag > UINT32_MAX) throw new WireError(`field ${Math.floor(fieldTag / 8)} cannot exist`);
+    const wireType = fieldTag % 8;
+    if (wireType === WIRE_VARINT) this.#skipVarint();
+    else if (wireType === WIRE_BYTES) this.at = this.fieldEnd();
+    else if (wireType === WIRE_FIXED64) this.at = this.#endAfter(8);
+    else if (wireType === WIRE_FIXED32) this.at = this.#endAfter(4);
+    else if (wireType === WIRE_GROUP_START) this.#skipGroup(fieldTag - WIRE_GROUP_START + WIRE_GROUP_END, depth + 1);
+    else throw new WireError(wireType === WIRE_GROUP_END ? 'a group ends that has not started' : `wire type ${wireType} does not exist`);
+  }
+
+  #skipVarint(): void {
+    for (let count = 0; count < 10; count++) {
+      if (this.at >= this.end) throw new WireError('the message ends inside a number');
+      if ((this.bytes[this.at++] ?? 0) < 0x80) return;
     }
-    if (wireType === WIRE_BYTES) {
-      this.at = this.fieldEnd();
-      return;
-    }
-    const bytes = wireType === WIRE_FIXED64 ? 8 : wireType === WIRE_FIXED32 ? 4 : undefined;
-    if (bytes === undefined) throw new WireError(`wire type ${wireType} is not one`);
-    if (bytes > this.end - this.at) throw new WireError('a field is longer than its message');
-    this.at += bytes;
+    throw new WireError('a number is longer than 10 bytes');
+  }
+
+  #skipGroup(endTag: number, depth: number): void {
+    if (depth > GROUP_DEPTH_MAX) throw new WireError(`groups are nested more than ${GROUP_DEPTH_MAX} deep`);
+    for (let fieldTag = this.varint(); fieldTag !== endTag; fieldTag = this.varint()) this.skip(fieldTag, depth);
+  }
+}
+
+/**
+ * Collects the occurrences of a singular message field. Protobuf merges them, which is the same as parsing their
+ * concatenation.
+ */
+export class MessageParts {
+  readonly #what: string;
+  readonly #bytesMax: number;
+  #parts: Uint8Array[] | undefined;
+  #bytes = 0;
+
+  /** `what` names the field in errors. `bytesMax` limits all occurrences together. */
+  constructor(what: string, bytesMax: number = Number.POSITIVE_INFINITY) {
+    this.#what = what;
+    this.#bytesMax = bytesMax;
+  }
+
+  /** Reads one occurrence, whose tag was just read. Throws WireError. */
+  read(reader: WireReader): void {
+    const end = reader.fieldEnd();
+    this.#parts ??= [];
+    if (end === reader.at) return;
+    this.#bytes += end - reader.at;
+    if (this.#bytes > this.#bytesMax) throw new WireError(`${this.#what} has more than ${this.#bytesMax} bytes`);
+    // A field must not continue in the next occurrence.
+    for (const part = new WireReader(reader.bytes, reader.at, end); !part.isAtEnd; ) part.skip(part.varint());
+    this.#parts.push(reader.bytes.subarray(reader.at, end));
+    reader.at = end;
+  }
+
+  /** The merged message as `decode` returns it, or `undefined` if the field did not occur. */
+  decode<T>(decode: (bytes: Uint8Array) => T): T | undefined {
+    if (this.#parts === undefined) return undefined;
+    const [first] = this.#parts;
+    return decode(first !== undefined && this.#parts.length === 1 ? first : Buffer.concat(this.#parts));
   }
 }

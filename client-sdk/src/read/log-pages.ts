@@ -3,13 +3,14 @@
 import type { CommittedTransaction } from '../api/api.ts';
 import type { TailPage } from '../api/api-tail.ts';
 import { LedgerlineError } from '../api/errors.ts';
+import { canonicalTransaction } from '../codec/canonical.ts';
 import { wantedBy } from '../codec/filter.ts';
 import type { TailBatch, WireFilter } from '../codec/messages.ts';
 import { transactionEnd } from '../codec/stream-codec.ts';
 import { WireError, WireReader } from '../codec/wire.ts';
 import { PlaceWriter } from '../input/place.ts';
 import type { Payloads } from '../payload/payloads.ts';
-import { committedRange } from './committed-transaction.ts';
+import { committedRange, committedTransaction, type TransactionPlace } from './committed-transaction.ts';
 import type { TailReader } from './tail-reader.ts';
 
 /** Where a tail gets its pages from. */
@@ -115,21 +116,31 @@ export class LogPages implements PageSource {
       const start = reader.at;
       const end = transactionEnd(reader);
       const offset = batch.firstOffset + (selection === undefined ? position : (selection.positions[position] ?? 0));
-      if (offset <= this.#offset || offset > to || this.#isWanted?.(bytes.subarray(start, end)) === false) continue;
-      const place = this.#places.placeOf(offset, batch);
-      const transaction = committedRange(new WireReader(bytes, start, end), {
-        partition,
-        offset,
-        place,
-        index,
-        term,
-        timestamp,
-      });
+      if (offset <= this.#offset || offset > to) continue;
+      const where = { partition, offset, place: this.#places.placeOf(offset, batch), index, term, timestamp };
+      const transaction = this.#maybeWanted(new WireReader(bytes, start, end), where);
+      if (transaction === undefined) continue;
       payloads.attach(transaction);
       transactions.push(transaction);
     }
     const count = selection === undefined ? batch.count : selection.positions.length;
     if (position !== count) throw new WireError(`it holds ${position} transactions, not ${count}`);
     return transactions;
+  }
+
+  /** The transaction in the range of `reader`, or `undefined` if the filter rejects it. Throws WireError. */
+  #maybeWanted(reader: WireReader, where: TransactionPlace): CommittedTransaction | undefined {
+    const { bytes, at, end } = reader;
+    let canonical: Uint8Array | undefined;
+    let transaction: CommittedTransaction;
+    try {
+      transaction = committedRange(reader, where);
+    } catch (cause) {
+      if (!(cause instanceof WireError)) throw cause;
+      // Nodes send canonical bytes, but a proxy may have re-encoded the message.
+      canonical = canonicalTransaction(bytes.subarray(at, end));
+      transaction = committedTransaction(canonical, where);
+    }
+    return this.#isWanted?.(canonical ?? bytes.subarray(at, end)) === false ? undefined : transaction;
   }
 }

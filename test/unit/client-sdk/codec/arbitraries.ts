@@ -12,6 +12,7 @@ import type {
   WireRefusal,
   WireRefusalCode,
 } from '@ledgerline/client/internal';
+import { encodeTransaction } from '@ledgerline/client/internal';
 import fc from 'fast-check';
 
 const EDGES = [
@@ -76,6 +77,12 @@ export const transaction: fc.Arbitrary<Required<TransactionFields>> = record({
   data: bytes(0, 300),
   deltas: fc.array(delta, { maxLength: 4 }),
 }).map((fields) => (fields.data.length % 2 === 0 ? { ...fields, deltas: [] } : { ...fields, data: Buffer.alloc(0) }));
+
+/** An encoded transaction that a leader accepts: at most 8 locks, which cover its keys. */
+export const admissibleTransaction: fc.Arbitrary<Buffer> = transaction.map((fields) => {
+  const covering = fields.deltas.flatMap((one) => (one.kind === 'record' ? [] : [{ mode: 'write' as const, name: one.key }]));
+  return encodeTransaction({ ...fields, locks: [...fields.locks, ...covering] });
+});
 
 export const clientHello: fc.Arbitrary<ClientHello> = record({
   cluster: fc.option(fc.constant('ab'.repeat(32)), { nil: undefined }),

@@ -5,6 +5,8 @@ import { describe, test } from 'node:test';
 import * as codec from '@ledgerline/client/internal';
 import fc from 'fast-check';
 import { ledgerline } from '#client-sdk/gen/client.js';
+import { Random } from '../../../support/random.ts';
+import { reencode } from '../../../support/reencode.ts';
 import {
   bytes,
   changeMembersAnswer,
@@ -26,6 +28,17 @@ import {
 
 const v1 = ledgerline.client.v1;
 
+/** Byte arrays become text, and transactions, which the stream codecs leave encoded, are encoded canonically. */
+function comparable(message: unknown): unknown {
+  const text = JSON.stringify(message, function (this: object, name: string, value: unknown) {
+    const given: unknown = Reflect.get(this, name);
+    if (name !== 'transactions') return given instanceof Uint8Array ? Buffer.from(given).toString('hex') : value;
+    const encoded = Buffer.concat([given].flat() as Uint8Array[]);
+    return Buffer.from(v1.SubmitRequest.encode(v1.SubmitRequest.decode(encoded)).finish()).toString('hex');
+  });
+  return JSON.parse(text);
+}
+
 function roundTrip<T>(
   name: string,
   arbitrary: fc.Arbitrary<T>,
@@ -33,6 +46,15 @@ function roundTrip<T>(
 ): void {
   test(`${name} survives the way there and back`, () => {
     fc.assert(fc.property(arbitrary, (value) => assert.deepEqual(pair.decode(pair.encode(value)), value)));
+  });
+  test(`${name} means the same in every valid protobuf encoding`, () => {
+    fc.assert(
+      fc.property(arbitrary, fc.nat(), (value, seed) => {
+        const decoded = pair.decode(reencode(name, pair.encode(value), new Random(seed)));
+        assert.deepEqual(comparable(decoded), comparable(value));
+      }),
+      { numRuns: 40 },
+    );
   });
   test(`${name} from mutated bytes is a message or a WireError`, () => {
     fc.assert(

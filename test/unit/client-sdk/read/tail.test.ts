@@ -2,8 +2,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { CommittedTransaction, Ledgerline, TailOptions, TailState } from '@ledgerline/client';
-import { encodeTransaction, HEARTBEAT_MS } from '@ledgerline/client/internal';
+import { decodeSubmitRequest, encodeTransaction, HEARTBEAT_MS } from '@ledgerline/client/internal';
 import { type FakeCluster, FakeNode } from '../../../support/fake-server.ts';
+import { Random } from '../../../support/random.ts';
+import { reencode } from '../../../support/reencode.ts';
 import { eachWithCluster, failureOf } from '../../../support/sdk-world.ts';
 import { until } from '../../../support/until.ts';
 
@@ -227,6 +229,18 @@ describe('tail', () => {
       [0, 0, 1],
     );
     assert.equal((await failureOf(read({ node: 'n9', to: 4 }))).code, 'UNKNOWN_NODE');
+  });
+
+  test('transactions that a proxy has re-encoded are read and filtered as the originals', async () => {
+    write(9);
+    const expected = await read({ to: 9 });
+    const random = new Random(1);
+    const reencoded = (bytes: Uint8Array) => decodeSubmitRequest(reencode('SubmitRequest', bytes, random)).transactions;
+    for (const node of cluster.nodes.values()) {
+      node.ignoresFilters = true;
+      node.tailScript = (batch) => ({ ...batch, transactions: Buffer.concat(reencoded(batch.transactions)) });
+    }
+    assert.deepEqual(await read({ to: 9, types: ['tick'] }), expected);
   });
 
   test('a gap is an error, not silence', async () => {

@@ -1,0 +1,155 @@
+// Converts any valid protobuf encoding of a Transaction to the canonical one (docs/protocol.md). This is the slow path,
+// for bytes that the strict parser in transaction.ts has rejected. That parser validates the result.
+import { DELETE_TAG, DELTA_TAG, DELTAS_MAX, PUT_KEY_TAG, PUT_TAG, PUT_VALUE_TAG, RECORD_TAG, type WireDelta } from './deltas.ts';
+import { TRANSACTION_TAG } from './stream-codec.ts';
+import {
+  bodyBytes,
+  DATA_TAG,
+  GENERATED_KEY_TAG,
+  HEADER_TAG,
+  LOCK_MODE_TAG,
+  LOCK_MODES,
+  LOCK_NAME_TAG,
+  LOCK_TAG,
+  NAMED_KEY_TAG,
+  SEEN_TAG,
+  TooManyLocksError,
+  TYPE_TAG,
+  type WireLock,
+  type Writable,
+  writeTransaction,
+} from './transaction.ts';
+import { bytesField, WireError, WireReader } from './wire.ts';
+
+export interface TransactionLimits {
+  /** Bytes of one transaction in its canonical encoding, with its tag and length. */
+  readonly transactionBytesMax: number;
+  readonly locksMax: number;
+}
+
+const NO_LIMITS: TransactionLimits = { transactionBytesMax: Number.POSITIVE_INFINITY, locksMax: Number.POSITIVE_INFINITY };
+
+/** The canonical encoding exceeds `transactionBytesMax`. */
+export class TooLargeError extends WireError {}
+
+/**
+ * Re-encodes one transaction, given with its tag and length. Throws WireError if it is malformed or has an unknown
+ * field, and TooManyLocksError or TooLargeError before it copies anything.
+ */
+export function canonicalTransaction(bytes: Uint8Array, limits: TransactionLimits = NO_LIMITS): Buffer {
+  const reader = new WireReader(bytes);
+  if (reader.varint() !== TRANSACTION_TAG) throw new WireError('not a transaction');
+  if (reader.fieldEnd() !== reader.end) throw new WireError('the length of the transaction is not that of its bytes');
+  const fields = readFields(reader, limits.locksMax);
+  const body = bodyBytes(fields);
+  const length = bytesField(body);
+  if (length > limits.transactionBytesMax)
+    throw new TooLargeError(`the transaction has ${length} bytes, at most ${limits.transactionBytesMax} are allowed`);
+  const target = Buffer.allocUnsafe(length);
+  writeTransaction(target, 0, { fields, body });
+  return target;
+}
+
+/** The last occurrence of a bytes field. Overwritten occurrences allocate nothing. */
+class LastBytes {
+  #from = 0;
+  #to = 0;
+
+  read(reader: WireReader): void {
+    this.#to = reader.fieldEnd();
+    this.#from = reader.at;
+    reader.at = this.#to;
+  }
+
+  clear(): void {
+    this.#to = this.#from;
+  }
+
+  viewOf({ bytes }: WireReader): Uint8Array {
+    return bytes.subarray(this.#from, this.#to);
+  }
+}
+
+function readFields(reader: WireReader, locksMax: number): Writable {
+  const type = new LastBytes();
+  const key = new LastBytes();
+  const data = new LastBytes();
+  const locks: WireLock[] = [];
+  const deltas: WireDelta[] = [];
+  let header = 0;
+  let keyTag = 0;
+  let seen: number | undefined;
+  while (!reader.isAtEnd) {
+    const tag = reader.varint();
+    if (tag === TYPE_TAG) type.read(reader);
+    else if (tag === HEADER_TAG) header = reader.varint();
+    else if (tag === SEEN_TAG) seen = reader.varint();
+    else if (tag === DATA_TAG) data.read(reader);
+    else if (tag === GENERATED_KEY_TAG || tag === NAMED_KEY_TAG) {
+      keyTag = tag;
+      key.read(reader);
+    } else if (tag === LOCK_TAG) {
+      if (locks.length >= locksMax) throw new TooManyLocksError(`more than ${locksMax} locks`);
+      locks.push(readLock(reader.field()));
+    } else if (tag === DELTA_TAG) {
+      if (deltas.length >= DELTAS_MAX) throw new WireError(`more than ${DELTAS_MAX} deltas`);
+      deltas.push(readDelta(reader.field()));
+    } else throw unknownField('the transaction', tag);
+  }
+  if (keyTag === 0) throw new WireError('the key is missing');
+  const kind = keyTag === NAMED_KEY_TAG ? 'named' : 'generated';
+  return { type: type.viewOf(reader), header, locks, key: { kind, bytes: key.viewOf(reader) }, seen, data: data.viewOf(reader), deltas };
+}
+
+function readLock(reader: WireReader): WireLock {
+  const name = new LastBytes();
+  let number = 0;
+  while (!reader.isAtEnd) {
+    const tag = reader.varint();
+    if (tag === LOCK_MODE_TAG) number = reader.varint();
+    else if (tag === LOCK_NAME_TAG) name.read(reader);
+    else throw unknownField('a lock', tag);
+  }
+  const mode = LOCK_MODES[number];
+  if (mode === undefined) throw new WireError(`the mode of a lock is ${number === 0 ? 'missing' : 'unknown'}`);
+  return { mode, name: name.viewOf(reader) };
+}
+
+/** The last member of the oneof wins. Consecutive `put` fields merge; another member between them resets the put. */
+function readDelta(reader: WireReader): WireDelta {
+  const key = new LastBytes();
+  const value = new LastBytes();
+  let change = 0;
+  while (!reader.isAtEnd) {
+    const tag = reader.varint();
+    if (tag !== change) {
+      key.clear();
+      value.clear();
+    }
+    change = tag;
+    if (tag === PUT_TAG) mergePut(reader.field(), { key, value });
+    else if (tag === DELETE_TAG) key.read(reader);
+    else if (tag === RECORD_TAG) value.read(reader);
+    else throw unknownField('a delta', tag);
+  }
+  if (change === PUT_TAG) return { kind: 'put', key: key.viewOf(reader), value: value.viewOf(reader) };
+  if (change === DELETE_TAG) return { kind: 'delete', key: key.viewOf(reader) };
+  if (change === RECORD_TAG) return { kind: 'record', data: value.viewOf(reader) };
+  throw new WireError('a delta is neither a put nor a delete nor a record');
+}
+
+function mergePut(reader: WireReader, { key, value }: { readonly key: LastBytes; readonly value: LastBytes }): void {
+  while (!reader.isAtEnd) {
+    const tag = reader.varint();
+    if (tag === PUT_KEY_TAG) key.read(reader);
+    else if (tag === PUT_VALUE_TAG) value.read(reader);
+    else throw unknownField('a put', tag);
+  }
+}
+
+/** The log cannot store an unknown field, and dropping it would commit something other than what the client sent. */
+function unknownField(where: string, tag: number): WireError {
+  return new WireError(
+    `${where} has the unknown field ${Math.floor(tag / 8)} (wire type ${tag % 8}): remove it, or upgrade the nodes to the client's version`,
+  );
+}

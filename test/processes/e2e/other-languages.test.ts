@@ -1,0 +1,48 @@
+// Checks the protocol against independent implementations: Google's protobuf for Python, and the Python code of
+// docs/protocol.md.
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { decodeSubmitRequest, parseEnvelope } from '@ledgerline/client/internal';
+import fc from 'fast-check';
+import { PYTHON_REQUEST_HASH, REQUEST_VECTORS } from '../../support/protocol-page.ts';
+import { Random } from '../../support/random.ts';
+import { reencode } from '../../support/reencode.ts';
+import { admissibleTransaction } from '../../unit/client-sdk/codec/arbitraries.ts';
+
+/** Debian's, which finds Debian's packages. */
+const PYTHON = '/usr/bin/python3';
+const works = (program: string, ...args: string[]): boolean => spawnSync(program, args).status === 0;
+const NO_PYTHON = !works(PYTHON, '--version') && 'install python3';
+const NO_PROTOBUF =
+  !(works('protoc', '--version') && works(PYTHON, '-c', 'import google.protobuf')) && 'install protobuf-compiler and python3-protobuf';
+
+/** Runs `code`, then prints `expression` for each `line`. */
+function python(code: string, options: { expression: string; lines: readonly string[]; cwd?: string }): string[] {
+  const program = `${code}\nimport sys\nfor line in sys.stdin: print(${options.expression})`;
+  const input = options.lines.join('\n');
+  return execFileSync(PYTHON, ['-c', program], { input, cwd: options.cwd, encoding: 'utf8' }).trim().split('\n');
+}
+
+test("the leader reads a re-encoded transaction as Google's protobuf does", { skip: NO_PROTOBUF }, (t) => {
+  const cwd = mkdtempSync(join(tmpdir(), 'ledgerline-protobuf-'));
+  t.after(() => rmSync(cwd, { recursive: true }));
+  execFileSync('protoc', ['-I', 'client-sdk', `--python_out=${cwd}`, 'client.proto']);
+  const requests = fc.sample(admissibleTransaction, 200).map((bytes, seed) => reencode('SubmitRequest', bytes, new Random(seed)));
+  const logged = requests.map((request) => {
+    const submitted = decodeSubmitRequest(request).transactions[0] ?? assert.fail();
+    return Buffer.from(parseEnvelope(submitted, { transactionBytesMax: 10_000, locksMax: 8 }).bytes).toString('hex');
+  });
+  const expression = 'Request(transactions=Request.FromString(bytes.fromhex(line)).transactions).SerializeToString().hex()';
+  const lines = requests.map((request) => request.toString('hex'));
+  assert.deepEqual(logged, python('from client_pb2 import SubmitRequest as Request', { expression, lines, cwd }));
+});
+
+test('the Python code of docs/protocol.md computes the request hashes of its test vectors', { skip: NO_PYTHON }, () => {
+  const lines = REQUEST_VECTORS.map(({ json }) => json);
+  const expected = REQUEST_VECTORS.map(({ hash }) => hash);
+  assert.deepEqual(python(PYTHON_REQUEST_HASH, { expression: 'request_hash(json.loads(line))', lines }), expected);
+});
