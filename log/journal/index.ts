@@ -30,7 +30,8 @@ export type {
  * Opens the journal in its directories, or makes a new one. Resolves once all that was committed and not applied is
  * delivered to the applier. Rejects with a `JournalError`: `LOCKED` while another process, or this one, has it open.
  */
-export async function openJournal(options: JournalOptions): Promise<Journal> {
+export async function openJournal(given: JournalOptions): Promise<Journal> {
+  const options = copyOptions(given);
   const first = defined(options.directories[0], 'a directory');
   const lock = await takeLock(`${first}/${LOCK_DIRECTORY}`);
   try {
@@ -40,6 +41,21 @@ export async function openJournal(options: JournalOptions): Promise<Journal> {
     await lock.release();
     throw error;
   }
+}
+
+/** The journal uses its options after `openJournal` has returned, when the caller may have changed them. */
+function copyOptions(given: JournalOptions): JournalOptions {
+  const { appliedOffset, onUnclear, segmentBytes, transactionBytesMax, memoryBytesMax, unappliedBytesMax, applyConcurrency } = given;
+  const limits = { segmentBytes, transactionBytesMax, memoryBytesMax, unappliedBytesMax, applyConcurrency };
+  const { applyPolicy } = given;
+  return {
+    ...limits,
+    appliedOffset,
+    onUnclear,
+    directories: [...given.directories],
+    applyPolicy: typeof applyPolicy === 'object' ? { everyTransactions: applyPolicy.everyTransactions } : applyPolicy,
+    applier: Reflect.get(given, 'applier'),
+  } as JournalOptions;
 }
 
 interface Lock {

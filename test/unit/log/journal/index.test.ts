@@ -50,3 +50,19 @@ test('on real files: committed, applied, closed by `await using`, opened again; 
   await (await openJournal(options)).close();
   await rejectsWith(openJournal({ ...options, directories: [join(root, 'none', 'a')] }), 'IO');
 });
+
+test('the options may be changed as soon as openJournal has been called', async (context) => {
+  const root = mkdtempSync(join(tmpdir(), 'journal-'));
+  context.after(() => rmSync(root, { recursive: true, force: true }));
+  const applied: number[] = [];
+  const applier = { apply: async ({ offset }: JournalTransaction) => void applied.push(offset) };
+  const options = { directories: [join(root, 'a')], segmentBytes: 64 * 1024, applyPolicy: { everyTransactions: 1 }, applier };
+  const opening = openJournal(options);
+  options.directories[0] = join(root, 'missing', 'b');
+  options.applyPolicy.everyTransactions = 100;
+  Object.assign(options, { appliedOffset: 5, applier: undefined });
+  const journal = await opening;
+  await commit(journal, bytesOf(1, 10));
+  await journal.close();
+  assert.deepEqual(applied, [1]);
+});
