@@ -1,5 +1,6 @@
 // The client: a service opens one and uses it for everything. Here are the public methods, the checks of their
-// arguments, and what opens and closes with the client. Other files do the work of each call.
+// arguments, and what opens and closes with the client. Other files do the work of each call. It has more than 500
+// lines because the public class, with its overloads and their documentation, must be declared in one file.
 import type {
   CallOptions,
   ClusterLimits,
@@ -37,10 +38,11 @@ import { LogConsumer } from './derive/consume/consumer.ts';
 import { viewPlanOf } from './derive/view/plan.ts';
 import { LedgerView } from './derive/view/view.ts';
 import { checkOptionalText, checkOptions, checkSubmitOptions, checkTracer, checkTransactionRecord } from './input/arguments.ts';
+import { copyInput } from './input/copy-input.ts';
 import { isOfEarlierCall, keyOfFailed, type PlacedKey, submittedKey } from './input/keys.ts';
 import { partitionOf } from './input/route.ts';
 import { checkInput, checkOffset, checkPartition, KnownTypes } from './input/transaction-input.ts';
-import { Payloads } from './payload/payloads.ts';
+import { type EncodedPayload, Payloads, withPayloadText } from './payload/payloads.ts';
 import { endOfLog } from './read/end-of-log.ts';
 import { KeyCalls } from './read/key-calls.ts';
 import { KeyFates } from './read/key-fates.ts';
@@ -52,11 +54,13 @@ import { type EntriesOptions, PartitionSnapshots, readEntries } from './read/sna
 import { PartitionState } from './read/state.ts';
 import { clusterStatus } from './read/status.ts';
 import type { Tail } from './read/tail.ts';
+import type { KeySearch } from './submit/expired-key.ts';
 import { type BeginOptions, OpenTransaction } from './submit/open-transaction.ts';
+import { type RetryCheck, submitIfKeyTaken } from './submit/retries.ts';
 import { refusalError, SubmitCall, type SubmitCallOptions } from './submit/submit-call.ts';
 import { SubmitSpan } from './submit/submit-span.ts';
 import { Submitter } from './submit/submitter.ts';
-import { planOf, type TransactPlan } from './transact/plan.ts';
+import { planOf, type TransactPlan, warnOfMissingKey } from './transact/plan.ts';
 import { AGAIN, type Decide, Transact, type TransactCalls } from './transact/transact.ts';
 import { LedgerTransfers } from './transfers/transfers.ts';
 
@@ -64,6 +68,7 @@ const DEFAULT_DEADLINE_MS = 10_000;
 /** A status without a quorum is complete after this time, milliseconds. */
 const STATUS_READ_MS = 1_000;
 const NAME_BYTES_MAX = 64;
+const NO_PAYLOAD: RetryCheck = { original: undefined };
 
 /** A connection to a Ledgerline cluster. Safe to share: one instance serves a whole process. */
 export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDisposable {
@@ -72,16 +77,26 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   readonly #types = new KnownTypes();
   readonly #fates: KeyFates;
   readonly #keyCalls: KeyCalls;
+  /** What decisions and the comparison of retries use. */
+  readonly #calls: Omit<TransactCalls, 'unsettledKeys'>;
   readonly #submitters = new Map<number, Submitter>();
   /** Aborted first of all when the client closes, or only finishes what is under way. */
   readonly #ending = new AbortController();
   #isClosed = false;
+  #hasWarnedOfMissingKey = false;
 
   private constructor(context: ClientContext) {
     this.#context = context;
     this.#fates = new KeyFates(context, (scope, range) => this.#read(scope, range));
     const unsettledKeys = (partition: number) => this.#submitters.get(partition)?.unsettledKeys;
     this.#keyCalls = new KeyCalls(context, { fates: this.#fates, unsettledKeys, checkOpen: () => this.#checkOpen() });
+    this.#calls = {
+      submit: (input, options, retry) => new Promise((resolve, reject) => this.#submit(input, options, { resolve, reject, retry })),
+      payloads: context.payloads,
+      state: (options) => this.state(options),
+      get: (offset, options) => this.get(offset, options),
+      lookup: (key, options) => this.#keyCalls.linearizableLookup(key, options),
+    };
   }
 
   /**
@@ -134,7 +149,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   get limits(): ClusterLimits {
     const { limits } = this.#context.cluster;
     if (limits === undefined) throw new LedgerlineError('CLOSED', 'the client never connected');
-    return limits;
+    return { ...limits };
   }
 
   /**
@@ -149,21 +164,41 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     return new Promise((resolve, reject) => {
       try {
         this.#checkTakesMore();
-        const checked = this.#context.payloads.written(checkTransactionRecord(input as TransactionInput));
-        this.#submit(checked, options, { resolve, reject });
+        const given = checkTransactionRecord(input as TransactionInput);
+        const payload = this.#context.payloads.ofInput(given);
+        const written = payload === undefined ? given : withPayloadText(given, payload.text);
+        if (payload?.unstable === undefined) this.#submit(written, options, { resolve, reject, retry: payload ?? NO_PAYLOAD });
+        else resolve(this.#submitUnstable(copyInput(written), options, payload));
       } catch (error) {
         reject(this.#unsent(error, input));
       }
     });
   }
 
-  #submit(input: TransactionInput | RepeatInput, options: CallOptions, answer: Pick<SubmitCallOptions, 'resolve' | 'reject'>): void {
+  /** A payload that readers would parse differently is INVALID, unless this is a retry of a committed transaction. */
+  async #submitUnstable(input: TransactionInput, options: CallOptions, retry: EncodedPayload): Promise<SubmitReceipt> {
+    try {
+      const key = submittedKey(input, this.partitions)?.handle;
+      const { deadlineMs = this.#context.defaultDeadlineMs, signal } = checkOptions(options);
+      const receipt = key && (await submitIfKeyTaken(this.#calls, { input, key, retry }, { deadlineMs, signal }));
+      if (receipt === undefined) throw retry.unstable;
+      return receipt;
+    } catch (error) {
+      throw LedgerlineError.is(error) && ['KEY_REUSED', 'VOID'].includes(error.code) ? error : this.#unsent(error, input);
+    }
+  }
+
+  #submit(
+    input: TransactionInput | RepeatInput,
+    options: CallOptions,
+    answer: Pick<SubmitCallOptions, 'resolve' | 'reject' | 'retry'>,
+  ): void {
     this.#checkOpen();
     checkSubmitOptions(input, options);
     const own = submittedKey(input, this.partitions);
     const partition = own?.partition ?? checkPartition(input.partition, this.partitions);
     const submitter = this.#submitter(partition);
-    const checked = checkInput(input, own?.wire, { limits: this.limits, types: this.#types });
+    const checked = checkInput(input, own?.wire, { limits: this.#context.cluster.limits ?? this.limits, types: this.#types });
     const { tracer } = this.#context;
     const call = new SubmitCall({
       owner: submitter,
@@ -174,6 +209,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
       deadlineMs: options.deadlineMs === undefined ? this.#context.defaultDeadlineMs : checkDeadline(options.deadlineMs),
       signal: options.signal,
       span: tracer === undefined ? undefined : new SubmitSpan(tracer, { partition, type: input.type }),
+      retry: answer.retry,
       resolve: answer.resolve,
       reject: answer.reject,
     });
@@ -186,23 +222,21 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
    * it returns without writing was true after everything that was acknowledged before the call. Rejects as `submit`
    * does, and with what `decide` throws.
    */
+  transact<T, Type extends keyof Types & string, Db>(
+    options: RowsTransactOptions<Db> & { readonly type: Type },
+    decide: (decision: RowsDecision<PayloadInput<Types[Type]>>, db: Db) => T | Promise<T>,
+  ): Promise<Transacted<T>>;
+  transact<T, Db>(options: RowsTransactOptions<Db>, decide: (decision: RowsDecision, db: Db) => T | Promise<T>): Promise<Transacted<T>>;
+  // The overloads without `view` come last: the first matching `options` fixes the parameter types of `decide`.
   transact<T, Type extends keyof Types & string>(
     options: TransactOptions & { readonly type: Type },
     decide: (decision: Decision<PayloadInput<Types[Type]>>) => T | Promise<T>,
   ): Promise<Transacted<T>>;
-  transact<T, Db>(options: RowsTransactOptions<Db>, decide: (decision: RowsDecision, db: Db) => T | Promise<T>): Promise<Transacted<T>>;
   transact<T>(options: TransactOptions, decide: (decision: Decision) => T | Promise<T>): Promise<Transacted<T>>;
   async transact<T>(options: TransactOptions, decide: Decide<T>): Promise<Transacted<T>> {
     const plan = this.#planOf(options, decide);
     const submitter = this.#submitter(plan.partition);
-    const calls: TransactCalls = {
-      submit: (input, callOptions) => new Promise((resolve, reject) => this.#submit(input, callOptions, { resolve, reject })),
-      payloads: this.#context.payloads,
-      state: (stateOptions) => this.state(stateOptions),
-      get: (offset, readOptions) => this.get(offset, readOptions),
-      lookup: (key, callOptions) => this.#keyCalls.linearizableLookup(key, callOptions),
-      unsettledKeys: submitter.unsettledKeys,
-    };
+    const calls: TransactCalls = { ...this.#calls, unsettledKeys: submitter.unsettledKeys };
     return submitter.during(() => withScope(this.#context, plan, (scope) => new Transact(calls, plan, decide, scope).run()));
   }
 
@@ -211,6 +245,10 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
       this.#checkTakesMore();
       const plan = planOf(options, { partitions: this.partitions, deadlineMs: this.#context.defaultDeadlineMs });
       if (typeof decide !== 'function') throw invalid('transact: the second argument is the function that decides');
+      if (plan.request !== undefined && plan.key === undefined && !this.#hasWarnedOfMissingKey) {
+        this.#hasWarnedOfMissingKey = true;
+        warnOfMissingKey(plan.type);
+      }
       return plan;
     } catch (error) {
       throw this.#unsent(error, options, AGAIN);
@@ -455,7 +493,8 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     this.#checkOpen();
     let submitter = this.#submitters.get(partition);
     if (submitter === undefined) {
-      submitter = new Submitter({ context: this.#context, partition, keys: this.#keys, search: (options) => this.#fates.search(options) });
+      const search: KeySearch = (options) => this.#fates.search(options);
+      submitter = new Submitter({ context: this.#context, partition, keys: this.#keys, search, calls: this.#calls });
       this.#submitters.set(partition, submitter);
     }
     return submitter;

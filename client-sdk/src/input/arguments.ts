@@ -142,5 +142,6 @@ export function checkTracer(tracer: Tracer | undefined): Tracer | undefined {
 
 /** Also accepts a signal of another realm, or of a library. */
 function isSignal(signal: unknown): boolean {
-  return typeof signal === 'object' && signal !== null && 'aborted' in signal && 'addEventListener' in signal;
+  if (typeof signal !== 'object' || signal === null || !('aborted' in signal)) return false;
+  return ['addEventListener', 'removeEventListener'].every((method) => typeof Reflect.get(signal, method) === 'function');
 }

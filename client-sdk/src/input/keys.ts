@@ -6,6 +6,7 @@ import { GENERATED_KEY_BYTES } from '../codec/codec-parts.ts';
 import { birthOf } from '../codec/generated-key.ts';
 import type { WireKey } from '../codec/messages.ts';
 import { shown } from './arguments.ts';
+import { copyBytes } from './copy-input.ts';
 import { partitionOf } from './route.ts';
 import { checkPartition, namedKey } from './transaction-input.ts';
 
@@ -22,8 +23,12 @@ export function placedKey(key: string | KeyInput, partition: number | undefined,
   const given = typeof key === 'string' ? { named: key } : checkHandle(key);
   const wire = 'named' in given ? namedKey(given.named) : generatedKey(given.generated);
   const chosen = checkPartition(choosePartition(given.partition, partition, partitions), partitions);
-  const handle = 'named' in given ? { named: given.named, partition: chosen } : { generated: given.generated, partition: chosen };
-  return { wire, partition: chosen, handle };
+  return { wire, partition: chosen, handle: copyKey(given, chosen) };
+}
+
+/** A key that shares no buffer with `key`. */
+export function copyKey(key: KeyInput, partition = key.partition): KeyInput {
+  return 'named' in key ? { named: copyBytes(key.named), partition } : { generated: copyBytes(key.generated), partition };
 }
 
 /** Returns the key as a handle if neither it nor the options name a partition. Throws INVALID. */
@@ -49,7 +54,7 @@ export function submittedKey(
   if (key === undefined) return undefined;
   if (isOfEarlierCall(key)) return placedKey(key, partition, partitions);
   const chosen = checkPartition(partition, partitions);
-  return { wire: namedKey(key), partition: chosen, handle: { named: key, partition: chosen } };
+  return { wire: namedKey(key), partition: chosen, handle: { named: copyBytes(key), partition: chosen } };
 }
 
 /** The key of a call that was refused before it was sent. `undefined`: it has none, or that is what is wrong. */
@@ -78,7 +83,7 @@ function checkHandle(key: KeyInput): KeyInput {
 function generatedKey(bytes: Uint8Array): WireKey {
   if (!(bytes instanceof Uint8Array) || birthOf(bytes) === undefined)
     throw invalid(`a generated key has ${GENERATED_KEY_BYTES} bytes, as receipts and errors give it`);
-  return { kind: 'generated', bytes };
+  return { kind: 'generated', bytes: copyBytes(bytes) };
 }
 
 function choosePartition(own: number | undefined, asked: number | undefined, partitions: number): number | undefined {

@@ -15,6 +15,7 @@ import {
 } from '../codec/transaction.ts';
 import { bytesField, latin1, type MeasuredText } from '../codec/wire.ts';
 import { checkList, checkRecord, shown } from './arguments.ts';
+import { copyBytes } from './copy-input.ts';
 
 const UINT32_MAX = 0xffff_ffff;
 const NO_LOCKS: readonly WireLock[] = [];
@@ -111,7 +112,7 @@ export function checkType(type: string): string {
   return type;
 }
 
-/** The deltas of one transaction as they go over the wire. */
+/** The deltas of one transaction in wire form. Values and records still refer to the caller's buffers. */
 export function checkDeltas(deltas: readonly DeltaInput[]): WireDelta[] {
   const { length } = checkList(deltas, 'deltas');
   if (length > DELTAS_MAX) throw invalid(`the transaction has ${length} deltas, at most ${DELTAS_MAX} are allowed`);
@@ -121,7 +122,7 @@ export function checkDeltas(deltas: readonly DeltaInput[]): WireDelta[] {
     if (changes > 1) throw invalid(`a delta is one put, delete or record; found ${shown(delta)}: make a delta of each`);
     if ('put' in delta) return { kind: 'put', key: stateKey(delta.put), value: stateValue(delta.value) };
     if ('delete' in delta) return { kind: 'delete', key: stateKey(delta.delete) };
-    if ('record' in delta) return { kind: 'record', data: bytesOf(delta.record, 'a record') };
+    if ('record' in delta) return { kind: 'record', data: borrowedBytes(delta.record, 'a record') };
     throw invalid('a delta is neither a put nor a delete nor a record');
   });
 }
@@ -135,7 +136,7 @@ export function stateKey(key: string | Uint8Array): Uint8Array {
 }
 
 function stateValue(value: string | Uint8Array): Uint8Array {
-  const bytes = bytesOf(value, 'a value');
+  const bytes = borrowedBytes(value, 'a value');
   if (bytes.length > STATE_VALUE_BYTES_MAX)
     throw new LedgerlineError('TOO_LARGE', `a value has ${bytes.length} bytes, at most ${STATE_VALUE_BYTES_MAX} are allowed`);
   return bytes;
@@ -172,14 +173,22 @@ export function lockName(name: string | Uint8Array): Uint8Array {
 }
 
 function dataOf(data: string | Uint8Array | undefined): Uint8Array | MeasuredText {
-  if (typeof data !== 'string') return bytesOf(data, 'data');
+  if (typeof data !== 'string') return borrowedBytes(data, 'data');
   const length = Buffer.byteLength(data);
   // Of ASCII each character has one byte.
   return { text: length === data.length ? data : checkText(data, 'data'), length };
 }
 
-/** UTF-8 of a string. Refuses half a surrogate pair: two different strings would become the same bytes. */
+/**
+ * A copy of a buffer, or the UTF-8 of a string. Rejects a lone surrogate, because two different strings would encode to
+ * the same bytes.
+ */
 export function bytesOf(value: string | Uint8Array | undefined, what: string): Uint8Array {
+  return borrowedBytes(copyBytes(value), what);
+}
+
+/** `bytesOf` without the copy, for large values that are encoded before the call returns. */
+function borrowedBytes(value: string | Uint8Array | undefined, what: string): Uint8Array {
   if (typeof value === 'string') return Buffer.from(checkText(value, what));
   if (value instanceof Uint8Array) return value;
   throw invalid(value === undefined ? `${what} is missing` : `${what}: expected a string or bytes, found ${shown(value)}`);

@@ -1,7 +1,9 @@
 // JSON that gives back exactly what was written, or refuses to write it. JSON alone turns a `bigint` into
 // an error, NaN into null, and a date into a text. client.proto ("Payloads") has the form.
-import { invalid } from '../api/errors.ts';
+import { types } from 'node:util';
+import { invalid, LedgerlineError } from '../api/errors.ts';
 import { shown } from '../input/arguments.ts';
+import { catchRejection } from '../input/callbacks.ts';
 
 const BIGINT = '$bigint';
 const INTEGER = /^-?(0|[1-9]\d*)$/;
@@ -9,7 +11,8 @@ const INTEGER = /^-?(0|[1-9]\d*)$/;
 /** Throws INVALID, and says where in `what`. */
 export function encodeJson(value: unknown, what = 'the payload'): string {
   try {
-    const text = JSON.stringify(value, function (this: object, name: string) {
+    const text = JSON.stringify(value, function (this: object, name: string, converted: unknown) {
+      catchRejection(converted);
       // The value as it was given: `JSON.stringify` has called its `toJSON` already.
       const given: unknown = Reflect.get(this, name);
       if (given === undefined && Array.isArray(this)) throw invalid(`${what}: one of a list is undefined`);
@@ -18,8 +21,10 @@ export function encodeJson(value: unknown, what = 'the payload'): string {
     if (text === undefined) throw invalid(`${what} is missing`);
     return text;
   } catch (cause) {
-    if (cause instanceof TypeError || cause instanceof RangeError) throw invalid(`${what} refers to itself, or is nested too deeply`);
-    throw cause;
+    if (LedgerlineError.is(cause)) throw cause;
+    const isCycle = types.isNativeError(cause) && /circular structure|call stack/.test(cause.message);
+    const why = isCycle ? 'refers to itself, or is nested too deeply' : 'could not be read: a getter or `toJSON` threw an exception';
+    throw new LedgerlineError('INVALID', `${what} ${why}`, { cause });
   }
 }
 
@@ -32,6 +37,15 @@ export function decodeJson(text: string): unknown {
       throw new SyntaxError(`\`${BIGINT}\` is not an integer`);
     return BigInt(digits);
   });
+}
+
+/** A deep copy of `value`. A value that cannot be encoded is returned as it is, to be rejected when it is written. */
+export function copyJson(value: unknown): unknown {
+  try {
+    return value === undefined ? undefined : decodeJson(encodeJson(value));
+  } catch {
+    return value;
+  }
 }
 
 /** What JSON writes and reads again without a change. */

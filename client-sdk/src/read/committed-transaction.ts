@@ -31,9 +31,10 @@ export function committedRange(reader: WireReader, where: TransactionPlace): Com
     header,
     key: keyKind === 'generated' ? { generated: key, partition } : { named: key, partition },
     seen,
-    locks,
+    // The codec shares one empty array, which a caller could modify.
+    locks: locks.length === 0 ? [] : locks,
     data: dataFrom === dataTo ? NOTHING : bytes.subarray(dataFrom, dataTo),
-    deltas: deltasAt(bytes, deltas),
+    deltas: deltas.length === 0 ? [] : deltasAt(bytes, deltas),
     isVoid: type === VOID_TYPE,
   };
 }

@@ -48,7 +48,7 @@ export async function clusterMembers(context: ClientContext, options: CallOption
     const authority = viewOf(answers, FIRST_PARTITION)?.answer;
     if (authority === undefined) throw scope.failure('UNREACHABLE', 'no node answered');
     const intended = sorted(authority.intended);
-    const members = [...authority.members].sort((left, right) => (left.id < right.id ? -1 : 1));
+    const members = authority.members.map((member) => ({ ...member })).sort((left, right) => (left.id < right.id ? -1 : 1));
     const partitions = authority.partitions.flatMap(({ partition }) => {
       const view = viewOf(answers, partition);
       return view === undefined ? [] : [partitionMembers(view, intended, members)];
@@ -146,7 +146,7 @@ export async function changeMembers(context: ClientContext, change: MembersChang
       if (answer.kind === 'refused') throw refusalError(scope, answer);
       if (answer.kind === 'members-changed') {
         // An attempt without an answer may have made the change. Then the set was different before this call.
-        const isOwn = scope.isUnsettled && before !== undefined && !isMade(change, before);
+        const isOwn = scope.isUnsettled && before !== undefined && !isMade(wire, before);
         return { changed: answer.changed || isOwn, intended: sorted(answer.intended) };
       }
       if (answer.code !== 'CHANGE_UNDER_WAY') throw membersError(scope, answer);

@@ -36,7 +36,7 @@ function logPages(
   { committedOffset, offsetAt, readers }: Questions & { readonly readers: number },
 ): PageSource {
   const { cluster } = context;
-  const { after, since, node } = options;
+  const { after, since, node, signal: callerSignal } = options;
   if (after !== undefined && typeof after !== 'string') throw invalid(`after: expected a place, found ${shown(after)}`);
   const mark = after === undefined ? undefined : parsePlace(after);
   if (mark !== undefined) checkAfter(options, mark);
@@ -49,6 +49,7 @@ function logPages(
   if (to !== undefined) checkOffset(to, { min: 0, what: 'to' });
   if (options.onState !== undefined && typeof options.onState !== 'function') throw invalid('onState: expected a function');
   const filter = checkFilter(options);
+  const tail = { to, node, signal: callerSignal, onState: options.onState?.bind(options) };
   const open = (first: number, beginning: HistoryMark | undefined): LogPages => {
     const reader = new TailReader({
       context,
@@ -57,14 +58,14 @@ function logPages(
       mark: beginning,
       readers,
       filter,
-      tail: options,
+      tail,
       committedOffset: (signal) => committedOffset(partition, signal),
     });
     return new LogPages(reader, { cluster: cluster.id, partition, from: first, to, filter, payloads: context.payloads });
   };
   if (time === undefined) return open(from, mark);
   const find = (closing: AbortSignal): Promise<number> => {
-    const signal = options.signal === undefined ? closing : AbortSignal.any([closing, options.signal]);
+    const signal = callerSignal === undefined ? closing : AbortSignal.any([closing, callerSignal]);
     return offsetAt(time, { partition, node, signal });
   };
   return new PagesSince({ find, open: (first) => open(first, undefined) });

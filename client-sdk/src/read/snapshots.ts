@@ -164,7 +164,8 @@ export class PartitionSnapshots {
     one: (node: string, scope: CallScope) => Promise<T>,
     absent: (node: string) => T,
   ): Promise<readonly T[]> {
-    return withScope(this.#context, { ...checkOptions(options), partition: this.partition }, async (all) => {
+    const { signal } = checkOptions(options);
+    return withScope(this.#context, { ...options, partition: this.partition }, async (all) => {
       let answered = 0;
       let failure: unknown;
       const ask = async (node: string): Promise<T> => {
@@ -181,7 +182,7 @@ export class PartitionSnapshots {
         }
       };
       const answers = await Promise.all(this.#context.cluster.members.map(ask));
-      if (answered === 0 || options.signal?.aborted) {
+      if (answered === 0 || signal?.aborted) {
         all.check();
         throw failure;
       }

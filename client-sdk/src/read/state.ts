@@ -52,13 +52,14 @@ export class PartitionState {
   range(options: StateRangeOptions = {}): StateRange {
     const { from, to } = bounds(checkOptions(options));
     const limit = options.limit === undefined ? Number.POSITIVE_INFINITY : checkOffset(options.limit, { min: 0, what: 'limit' });
-    wireAt(options.at);
+    const { at: first, node, deadlineMs, signal } = options;
+    wireAt(first);
     const read = async (query: WireStateQuery, at: ReadAt | undefined): Promise<Answer<'pairs'>> => {
-      const answer = await this.#read(query, { ...options, at });
+      const answer = await this.#read(query, { at, node, deadlineMs, signal });
       if (answer.kind !== 'pairs') throw unexpected();
       return answer;
     };
-    return new StateRange({ read, from, to, limit, at: options.at });
+    return new StateRange({ read, from, to, limit, at: first });
   }
 
   #read(query: WireStateQuery, options: StateReadOptions): Promise<Exclude<ReadStateAnswer, WireRefusal>> {
@@ -113,11 +114,12 @@ export class StateRange implements AsyncIterable<StateEntry> {
     let { from, at } = this.#plan;
     for (let left = limit; ; ) {
       const { offset, pairs, more } = await read({ kind: 'range', from, to, limit: Math.max(1, Math.min(left, PAGE_ENTRIES_MAX)) }, at);
+      const last = pairs.at(-1);
+      // Before the page is handed out, because the caller may modify its keys.
+      if (last !== undefined) from = Buffer.concat([last.key, Buffer.of(0)]);
       yield { offset, entries: pairs.slice(0, left).map(({ key, value }) => ({ key, value, offset })) };
       left -= pairs.length;
-      const last = pairs.at(-1);
       if (!more || left <= 0 || last === undefined) return;
-      from = Buffer.concat([last.key, Buffer.of(0)]);
       at = offset;
     }
   }

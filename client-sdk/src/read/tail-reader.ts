@@ -11,6 +11,7 @@ import type { ClientContext } from '../cluster/call-scope.ts';
 import { type NodeConnection, TransportError, transportError } from '../cluster/connection.ts';
 import { NodeChoice } from '../cluster/node-choice.ts';
 import type { TailBatch, WireFilter } from '../codec/messages.ts';
+import { catchRejection } from '../input/callbacks.ts';
 import { Fifo } from '../submit/fifo.ts';
 import { checkHistory, type HistoryMark, markOf } from './history-mark.ts';
 import { findHolder } from './log-holder.ts';
@@ -382,10 +383,12 @@ export class TailReader implements TailStreamEvents, Abortable {
   }
 
   #tellState(state: TailState): void {
-    try {
-      this.#options.tail.onState?.(state);
-    } catch (cause) {
+    const fail = (cause: unknown): void =>
       this.#fail(new LedgerlineError('INVALID', 'the tail ended because its `onState` threw', { cause }));
+    try {
+      catchRejection(this.#options.tail.onState?.({ ...state }), fail);
+    } catch (cause) {
+      fail(cause);
     }
   }
 }

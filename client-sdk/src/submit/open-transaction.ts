@@ -3,12 +3,14 @@ import type { CallOptions, DeltaInput, LockMode, SubmitReceipt, TransactionInput
 import { invalid } from '../api/errors.ts';
 import { DELTAS_MAX } from '../codec/deltas.ts';
 import { checkList } from '../input/arguments.ts';
+import { copyBytes, copyInput } from '../input/copy-input.ts';
 import { checkDeltas } from '../input/transaction-input.ts';
+import { copyJson } from '../payload/json.ts';
 
 /** All fields of a transaction except its content. */
 export type BeginOptions = Omit<TransactionInput, 'data' | 'deltas'>;
 
-/** Nothing is sent before `commit`; all of it commits, or none. */
+/** Nothing is sent before `commit`, which is atomic. Every method copies its arguments. */
 export class OpenTransaction implements AsyncDisposable {
   readonly #input: BeginOptions;
   readonly #submit: (input: TransactionInput, options: CallOptions | undefined) => Promise<SubmitReceipt>;
@@ -17,11 +19,12 @@ export class OpenTransaction implements AsyncDisposable {
   #isOpen = true;
 
   constructor(input: BeginOptions, submit: (input: TransactionInput, options: CallOptions | undefined) => Promise<SubmitReceipt>) {
-    this.#input = input;
+    const fields = { ...copyInput(input), payload: copyJson(Reflect.get(input, 'payload')) };
+    this.#input = fields;
     this.#submit = submit;
     if (Reflect.get(input, 'deltas') !== undefined)
       throw invalid('deltas: a transaction that is begun gets them by `put`, `delete` and `log`');
-    this.#locks = [...checkList(input.locks ?? [], 'locks')];
+    this.#locks = [...checkList(fields.locks ?? [], 'locks')];
   }
 
   /** Neither committed nor rolled back. */
@@ -34,22 +37,22 @@ export class OpenTransaction implements AsyncDisposable {
    * Throws INVALID or TOO_LARGE.
    */
   put(key: string | Uint8Array, value: string | Uint8Array): this {
-    return this.#add({ put: key, value });
+    return this.#add({ put: copyBytes(key), value: copyBytes(value) });
   }
 
   /** Removes a key of the state. */
   delete(key: string | Uint8Array): this {
-    return this.#add({ delete: key });
+    return this.#add({ delete: copyBytes(key) });
   }
 
   /** Adds a record for the readers of the log. */
   log(record: string | Uint8Array): this {
-    return this.#add({ record });
+    return this.#add({ record: copyBytes(record) });
   }
 
   lock(mode: LockMode, name: string | Uint8Array): this {
     this.#checkOpen();
-    this.#locks.push({ mode, name });
+    this.#locks.push({ mode, name: copyBytes(name) });
     return this;
   }
 

@@ -12,6 +12,8 @@ import { GENERATED_KEY_BYTES } from '../codec/codec-parts.ts';
 import type { KeyGenerator } from '../codec/generated-key.ts';
 import type { Outcome, WireRefusal } from '../codec/messages.ts';
 import { parseTransaction } from '../codec/transaction.ts';
+import { copyKey } from '../input/keys.ts';
+import type { RetryCheck } from './retries.ts';
 import type { SubmitSpan } from './submit-span.ts';
 
 const NOTHING = Buffer.alloc(0);
@@ -33,6 +35,8 @@ export interface SubmitCallOptions {
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
   readonly span: SubmitSpan | undefined;
+  /** If absent, KEY_REUSED ends the call without a comparison. */
+  readonly retry?: RetryCheck | undefined;
   readonly resolve: (receipt: SubmitReceipt) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -71,7 +75,7 @@ export class SubmitCall implements Timed, Abortable {
   isUnsettled: boolean;
   isDone = false;
   /** The refusal of the last attempt. `undefined` if it was not refused, or got no answer. */
-  refusal: Pick<WireRefusal, 'code' | 'detail'> | undefined;
+  refusal: WireRefusal | undefined;
   /** The time of the call is over. It waits a moment longer for the answer to its last attempt. */
   isOverdue = false;
   /**
@@ -89,6 +93,7 @@ export class SubmitCall implements Timed, Abortable {
   readonly seen: number | undefined;
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
+  readonly retry: RetryCheck | undefined;
   readonly #owner: SubmitCallOwner;
   readonly #span: SubmitSpan | undefined;
   readonly #resolve: (receipt: SubmitReceipt) => void;
@@ -104,6 +109,7 @@ export class SubmitCall implements Timed, Abortable {
     this.seen = options.seen;
     this.deadlineMs = options.deadlineMs;
     this.signal = options.signal;
+    this.retry = options.retry;
     this.#span = options.span;
     this.#resolve = options.resolve;
     this.#reject = options.reject;
@@ -160,7 +166,7 @@ export class SubmitCall implements Timed, Abortable {
       tell('ledgerline:submit', () => {
         const { partition, key, attempts } = this;
         const { type } = parseTransaction(this.bytes);
-        return { partition, type, key, ...end, attempts, durationMs: performance.now() - startedAt };
+        return { partition, type, key: copyKey(key), ...end, attempts, durationMs: performance.now() - startedAt };
       }),
     );
   }

@@ -15,6 +15,7 @@ import { PlaceWriter } from '../input/place.ts';
 import type { CheckedInput } from '../input/transaction-input.ts';
 import type { KeySearch } from './expired-key.ts';
 import { OutgoingMessage } from './outgoing-message.ts';
+import { firstAttempt, type RetryCalls } from './retries.ts';
 import { SubmitCall, type SubmitCallOwner } from './submit-call.ts';
 import { SubmitQueue } from './submit-queue.ts';
 import { PATIENCE_MS, SubmitStream, type SubmitStreamEvents } from './submit-stream.ts';
@@ -55,6 +56,7 @@ export interface SubmitterOptions {
   readonly keys: KeyGenerator;
   /** Reads the log to settle an expired key. */
   readonly search: KeySearch;
+  readonly calls: RetryCalls;
 }
 
 export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
@@ -63,6 +65,7 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
   readonly #context: ClientContext;
   readonly #keys: KeyGenerator;
   readonly #search: KeySearch;
+  readonly #calls: RetryCalls;
   readonly #places: PlaceWriter;
   readonly #streams = new Set<SubmitStream>();
   /** Calls that are not settled yet. */
@@ -93,6 +96,7 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
     this.#places = new PlaceWriter(options.context.cluster.id, options.partition);
     this.#keys = options.keys;
     this.#search = options.search;
+    this.#calls = options.calls;
   }
 
   /** Takes a call with its transaction. It is sent together with others: see `#planFlush`. */
@@ -362,7 +366,21 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
         break;
       default:
         this.#onProgress();
-        this.#fail(call, call.refusalError(refusal, true));
+        if (refusal.code === 'KEY_REUSED' && call.retry !== undefined && !call.isDone) void this.#onKeyReused(call, refusal);
+        else this.#fail(call, call.refusalError(refusal, true));
+    }
+  }
+
+  /** Until the comparison is complete, this call may be a retry of the committed transaction. Never rejects. */
+  async #onKeyReused(call: SubmitCall, refusal: WireRefusal): Promise<void> {
+    call.isUnsettled = true;
+    try {
+      const first = refusal.offset === undefined ? undefined : await firstAttempt(this.#calls, call, refusal.offset);
+      if (first === undefined) this.#fail(call, call.refusalError(refusal, true));
+      else if (!call.isDone) this.#succeed(call, { offset: first.offset, place: first.place, duplicate: true, durable: true });
+    } catch (cause) {
+      const code = LedgerlineError.is(cause) ? cause.code : 'PROTOCOL';
+      this.#fail(call, call.error(code, `the key is committed at offset ${refusal.offset}, which could not be read for comparison`, cause));
     }
   }
 

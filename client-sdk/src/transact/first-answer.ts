@@ -1,51 +1,95 @@
-// The answer of a request under a key, committed with its transaction as its last record: so that every repeat gets it,
-// whichever instance of a service is asked, and whatever the state is by then. client.proto ("Answers") has its form.
+// The stored answer of a request with an idempotency key. It is committed as the last record of the transaction, so
+// every retry gets it, on any instance and whatever the state is by then. client.proto ("Answers") defines the format.
 import { hash } from 'node:crypto';
 import type { CommittedTransaction } from '../api/api.ts';
+import { operationOf, versionOf } from '../input/type-version.ts';
 import { decodeJson, encodeJson } from '../payload/json.ts';
 
-/**
- * The type of a transaction that holds an answer and nothing else: a payment that was declined is none, and who reads
- * payments must not take it for one.
- */
+/** The type of a transaction that holds only an answer, so that readers do not mistake a refusal for a payment. */
 export const ANSWER_TYPE = 'transact.answer';
 const MARK = '{"answer":1,';
 const REQUEST_DIGITS = 32;
+/** An answer that does not name its type is compared with the versions this close to 0 and to the caller's version. */
+const VERSION_DISTANCE_MAX = 1_000;
+/** That search stops early for large requests: after hashing this many characters, or `VERSIONS_MIN` versions. */
+const SEARCH_CHARACTERS_MAX = 32 * 1024 * 1024;
+const VERSIONS_MIN = 32;
 
 export interface FirstAnswer {
-  /** Digest of what was asked for. */
+  /** The digest of the type and the request. */
   readonly request: string;
+  /** The type that was requested, if the transaction has `ANSWER_TYPE`. Earlier clients did not store it. */
+  readonly type?: string | undefined;
   readonly value: unknown;
 }
 
-/** `value` as it is kept, so that the first caller gets what all later ones do. Throws INVALID. */
+/** `value` after a round trip through JSON, so that the first caller gets the same as a retry. Throws INVALID. */
 export function answerOf(value: unknown): unknown {
   return value === undefined ? undefined : decodeJson(encodeJson(value, 'the answer'));
 }
 
-export function recordOf({ request, value }: FirstAnswer): string {
+export function recordOf({ request, type, value }: FirstAnswer): string {
   const text = value === undefined ? '' : `,"value":${encodeJson(value)}`;
-  return `${MARK}"request":${JSON.stringify(request)}${text}}`;
+  const requested = type === undefined ? '' : `,"type":${JSON.stringify(type)}`;
+  return `${MARK}"request":${JSON.stringify(request)}${text}${requested}}`;
 }
 
-/** `undefined`: the transaction is not one of `transact` with a key. */
+/** Returns `undefined` unless `transact` committed the transaction with a key. */
 export function maybeAnswerIn({ deltas }: CommittedTransaction): FirstAnswer | undefined {
   const last = deltas.at(-1);
   if (last?.kind !== 'record') return undefined;
   const text = Buffer.from(last.data).toString();
   if (!text.startsWith(MARK)) return undefined;
   try {
-    const { request, value } = decodeJson(text) as FirstAnswer;
-    return { request, value };
+    const { request, type, value } = decodeJson(text) as FirstAnswer;
+    return { request, type: typeof type === 'string' ? type : undefined, value };
   } catch {
     return undefined;
   }
 }
 
-/** Of the type, and what the caller says of the request. The order of fields does not matter. Throws INVALID. */
-export function digestOf(type: string, request: unknown): string {
-  const asked = request === undefined ? [type] : [type, sorted(JSON.parse(encodeJson(request, 'the request')))];
-  return hash('sha256', JSON.stringify(asked)).slice(0, REQUEST_DIGITS);
+/** The request as JSON with sorted fields, or `undefined` if there is none. Throws INVALID. */
+export function canonicalRequest(request: unknown): string | undefined {
+  return request === undefined ? undefined : JSON.stringify(sorted(JSON.parse(encodeJson(request, 'the request'))));
+}
+
+/** What a call of `transact` asks for. */
+export interface Asked {
+  readonly type: string;
+  /** From `canonicalRequest`. */
+  readonly request: string | undefined;
+}
+
+/** The digest covers the type with its version, because earlier clients recognize their retries only by that. */
+export function digestOf({ type, request }: Asked): string {
+  return hash('sha256', `[${JSON.stringify(type)}${request === undefined ? '' : `,${request}`}]`).slice(0, REQUEST_DIGITS);
+}
+
+/** Whether `answer`, stored in a transaction of `storedType`, is for the same request to any version of the type. */
+export function isAnswerTo(asked: Asked, answer: FirstAnswer, storedType: string): boolean {
+  const { request } = asked;
+  const matches = (type: string): boolean =>
+    operationOf(type) === operationOf(asked.type) && digestOf({ type, request }) === answer.request;
+  if (matches(asked.type)) return true;
+  const known = storedType === ANSWER_TYPE ? answer.type : storedType;
+  if (known !== undefined) return matches(known);
+  const count = Math.max(VERSIONS_MIN, SEARCH_CHARACTERS_MAX / (request?.length ?? 1));
+  return nearbyVersions(asked.type).slice(0, count).some(matches);
+}
+
+/** Other versions of a type, the most likely first. */
+function nearbyVersions(type: string): string[] {
+  const operation = operationOf(type);
+  const digits = versionOf(type) ?? '0';
+  const types = new Set([operation]);
+  for (let distance = 0; distance <= VERSION_DISTANCE_MAX; distance++) {
+    for (const version of [Number(digits) - distance, Number(digits) + distance, distance]) {
+      if (version < 0) continue;
+      types.add(`${operation}.v${version}`);
+      if (digits.startsWith('0')) types.add(`${operation}.v${String(version).padStart(digits.length, '0')}`);
+    }
+  }
+  return [...types];
 }
 
 function sorted(value: unknown): unknown {

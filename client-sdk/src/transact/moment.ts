@@ -6,6 +6,7 @@ import type { StateValues } from '../api/api-storage.ts';
 import type { Decision, RowsDecision } from '../api/api-transact.ts';
 import { invalid } from '../api/errors.ts';
 import { latin1 } from '../codec/wire.ts';
+import { copyBytes } from '../input/copy-input.ts';
 import { checkDeltas, stateKey } from '../input/transaction-input.ts';
 
 /** The values of these keys, all at one offset, from a linearizable read. */
@@ -40,11 +41,12 @@ interface MomentCalls {
 export class Moment implements Decision, RowsDecision {
   readonly attempt: number;
   // Properties instead of methods, so that `decide` can destructure them: `({ text, put }) => …`.
-  readonly get = (key: string | Uint8Array): Promise<Uint8Array | undefined> => this.#noted(this.#get(key).then(copied));
+  readonly get = (key: string | Uint8Array): Promise<Uint8Array | undefined> => this.#noted(this.#get(key).then(copyBytes));
   readonly text = (key: string | Uint8Array): Promise<string | undefined> => this.#noted(this.#get(key).then(textOf));
-  readonly put = (key: string | Uint8Array, value: string | Uint8Array): this => this.#add({ put: copied(key), value: copied(value) });
-  readonly delete = (key: string | Uint8Array): this => this.#add({ delete: copied(key) });
-  readonly log = (record: string | Uint8Array): this => this.#add({ record: copied(record) });
+  readonly put = (key: string | Uint8Array, value: string | Uint8Array): this =>
+    this.#add({ put: copyBytes(key), value: copyBytes(value) });
+  readonly delete = (key: string | Uint8Array): this => this.#add({ delete: copyBytes(key) });
+  readonly log = (record: string | Uint8Array): this => this.#add({ record: copyBytes(record) });
   readonly payload = (value: unknown): this => {
     if (this.#isRefused) return this;
     this.#checkOpen();
@@ -54,7 +56,7 @@ export class Moment implements Decision, RowsDecision {
   readonly lock = (name: string | Uint8Array): this => {
     if (this.#isRefused) return this;
     this.#checkOpen();
-    const bytes = copied(stateKey(name));
+    const bytes = stateKey(name);
     this.#named.set(latin1(bytes), bytes);
     return this;
   };
@@ -142,7 +144,7 @@ export class Moment implements Decision, RowsDecision {
     // The state may be at a different offset than the rows.
     if (this.#rowsAt !== undefined)
       throw invalid('a decision on a view reads its rows, not the state: query what `decide` is handed second');
-    const bytes = copied(stateKey(key));
+    const bytes = stateKey(key);
     const id = latin1(bytes);
     if (this.#written.has(id)) return this.#written.get(id);
     if (!this.#known.has(id)) {
@@ -238,11 +240,6 @@ export class Moment implements Decision, RowsDecision {
     const mode = this.deltas.length === 0 ? 'read' : 'write';
     return [...new Set([...this.#named.keys(), ...this.#written.keys()])].map((id) => ({ mode, name: Buffer.from(id, 'latin1') }));
   }
-}
-
-/** Callers may reuse their buffers and modify the values that they receive. */
-function copied<T>(value: T): T | Buffer {
-  return value instanceof Uint8Array ? Buffer.from(value) : value;
 }
 
 function textOf(value: Uint8Array | undefined): string | undefined {

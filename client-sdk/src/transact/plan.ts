@@ -1,5 +1,4 @@
-// What a call of `transact` asks for: its options, checked and copied before anything is read. Programs may change them
-// while the decision is made.
+// The options of a call of `transact`, validated and copied before the first read, because the caller may change them.
 
 import type { KeyInput } from '../api/api.ts';
 import type { TransactOptions } from '../api/api-transact.ts';
@@ -9,7 +8,7 @@ import { checkOptions, checkTransactionRecord, shown } from '../input/arguments.
 import { isOfEarlierCall, submittedKey } from '../input/keys.ts';
 import { partitionOf } from '../input/route.ts';
 import { checkPartition, checkType } from '../input/transaction-input.ts';
-import { digestOf } from './first-answer.ts';
+import { canonicalRequest } from './first-answer.ts';
 import { type DecisionRows, hasRows, ROWS } from './rows.ts';
 
 /** A decision would lose them. */
@@ -22,8 +21,8 @@ export interface TransactPlan {
   readonly key: Extract<KeyInput, { readonly named: unknown }> | undefined;
   /** The key is of an error or a receipt: something may be committed under it. */
   readonly isRepeat: boolean;
-  /** Digest of what was asked for. */
-  readonly request: string;
+  /** As canonical JSON. */
+  readonly request: string | undefined;
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
   /** `undefined`: it reads the state. */
@@ -45,11 +44,17 @@ export function planOf(options: TransactOptions, client: { readonly partitions: 
     partition: placed?.partition ?? checkPartition(partition, client.partitions),
     key: placed === undefined ? undefined : namedOf(placed.handle),
     isRepeat: isOfEarlierCall(key),
-    request: digestOf(type, request),
+    request: canonicalRequest(request),
     deadlineMs: checkDeadline(deadlineMs ?? client.deadlineMs),
     signal,
     rows: rowsOf(options),
   };
+}
+
+/** `request` without `key` looks idempotent, but is not. Released programs do this, so it is not an error. */
+export function warnOfMissingKey(type: string): void {
+  const message = `transact (type ${type}) has a \`request\` but no \`key\`, so every retry runs again and may pay twice. Pass an idempotency key as \`key\`.`;
+  process.emitWarning(message, { type: 'LedgerlineWarning', code: 'LEDGERLINE_REQUEST_WITHOUT_KEY' });
 }
 
 function rowsOf(options: TransactOptions): TransactPlan['rows'] {
@@ -73,6 +78,5 @@ function namedOf(key: KeyInput): TransactPlan['key'] {
     throw invalid(
       'the key is of a decision that had none of its own, so its answer was not kept: `resolve(key)` says whether it is committed',
     );
-  const { named, partition } = key;
-  return { named: typeof named === 'string' ? named : Buffer.from(named), partition };
+  return key;
 }

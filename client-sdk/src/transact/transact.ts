@@ -1,15 +1,15 @@
 // Runs a decision again until it commits, or the call's time is over. What it read is locked, so it commits only while
 // that is true. An attempt whose outcome is unknown ends the call: another run could decide otherwise.
-import type { CallOptions, LookupAnswer, SubmitReceipt, TransactionInput } from '../api/api.ts';
+import type { CallOptions, SubmitReceipt } from '../api/api.ts';
 import { tell } from '../api/api-events.ts';
 import type { Decision, RowsDecision, Transacted } from '../api/api-transact.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { backoffMs, sleep } from '../cluster/backoff.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import type { Ledgerline } from '../ledgerline.ts';
-import type { Payloads } from '../payload/payloads.ts';
+import type { RetryCalls } from '../submit/retries.ts';
 import type { UnsettledKeys } from '../submit/unsettled-keys.ts';
-import { ANSWER_TYPE, answerOf, maybeAnswerIn, recordOf } from './first-answer.ts';
+import { ANSWER_TYPE, answerOf, digestOf, isAnswerTo, maybeAnswerIn, recordOf } from './first-answer.ts';
 import { Moment, type ReadState } from './moment.ts';
 import type { TransactPlan } from './plan.ts';
 
@@ -27,11 +27,7 @@ export const AGAIN = 'the transaction may be in the log: call `transact` again w
 const RESOLVE = 'the transaction may be in the log: `resolve(error.key)` says whether it is. Only then decide again';
 
 /** What a decision needs of its client. */
-export interface TransactCalls extends Pick<Ledgerline, 'state' | 'get'> {
-  submit(input: TransactionInput, options: CallOptions): Promise<SubmitReceipt>;
-  readonly payloads: Payloads;
-  /** With everything that was acknowledged before the call. */
-  lookup(key: NonNullable<TransactPlan['key']>, options: CallOptions): Promise<LookupAnswer>;
+export interface TransactCalls extends Pick<Ledgerline, 'state'>, RetryCalls {
   /** Of the partition. */
   readonly unsettledKeys: UnsettledKeys;
 }
@@ -196,11 +192,13 @@ export class Transact<T> {
   }
 
   async #commit(moment: Moment, decided: T): Promise<Tried<T>> {
-    const { key, request, header, partition } = this.#plan;
-    // By neither may a reader of payments find a request that was declined.
-    const kind = moment.deltas.length === 0 ? { type: ANSWER_TYPE } : { type: this.#plan.type, header };
+    const { key, type, header, partition } = this.#plan;
+    const isAnswerOnly = moment.deltas.length === 0;
+    // A filter for payments, by type or by header, must not match a declined request.
+    const kind = isAnswerOnly ? { type: ANSWER_TYPE } : { type, header };
     const value = key === undefined ? decided : (answerOf(decided) as T);
-    const deltas = key === undefined ? moment.deltas : [...moment.deltas, { record: recordOf({ request, value }) }];
+    const record = (): string => recordOf({ request: digestOf(this.#plan), type: isAnswerOnly ? type : undefined, value });
+    const deltas = key === undefined ? moment.deltas : [...moment.deltas, { record: record() }];
     const input = { ...kind, partition, key: key?.named, seen: moment.seen, locks: moment.locks, deltas };
     this.#checkTime();
     try {
@@ -223,7 +221,7 @@ export class Transact<T> {
   }
 
   async #repeated(offset: number, refusal?: LedgerlineError): Promise<Transacted<T>> {
-    const { partition, key, request } = this.#plan;
+    const { partition, key } = this.#plan;
     // Until its answer is read, nobody may take this call for one that failed.
     this.#note('unknown');
     const transaction = await this.#calls.get(offset, { partition, ...this.#options() }).catch((cause: unknown) => {
@@ -236,7 +234,7 @@ export class Transact<T> {
     if (transaction === undefined) throw new LedgerlineError('PROTOCOL', `offset ${offset} is committed, and was not found`);
     this.#note('committed');
     const first = maybeAnswerIn(transaction);
-    if (first === undefined || first.request !== request) {
+    if (first === undefined || !isAnswerTo(this.#plan, first, transaction.type)) {
       const why = first === undefined ? 'no answer of `transact` is kept there' : 'that was another request';
       const message = `a transaction with this key is committed at offset ${offset}, and ${why}`;
       throw new LedgerlineError('KEY_REUSED', message, { offset, key, hint: first && SAME_REQUEST, cause: refusal });

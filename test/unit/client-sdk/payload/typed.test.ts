@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { beforeEach, describe, test } from 'node:test';
 import { Ledgerline, PayloadError, type TransactionInput, type TypedInput } from '@ledgerline/client';
+import { memoryStore } from '@ledgerline/client/memory';
 import { z } from 'zod';
 import type { FakeCluster } from '../../../support/fake-server.ts';
 import { eachWithCluster, failureOf } from '../../../support/sdk-world.ts';
@@ -83,6 +84,17 @@ describe('a type with a schema', () => {
     );
     const unknown = await failureOf(ledger.transact({ type: 'note' }, (decision) => void decision.payload(5)));
     assert.match(unknown.message, /no schema/);
+  });
+
+  test('is typed in a decision on a view, and a refusal discards the payload', async () => {
+    await using view = ledger.view({ name: 'rows', store: memoryStore<bigint>(), clear: () => {}, apply: () => {} });
+    const { receipt } = await ledger.transact({ type: 'transfer.v1', key: 'a', view }, (decision, db) => {
+      decision.lock('alice').payload({ ...PAYLOAD, amount: db.get('alice') ?? 1n });
+      decision.refuse('declined');
+    });
+    assert.equal((await ledger.get(receipt?.offset ?? 0))?.type, 'transact.answer');
+    const untyped = await ledger.transact({ type: 'note', view }, (decision, db) => void decision.lock('alice').log(`${db.get('alice')}`));
+    assert.equal(untyped.receipt?.offset, 2);
   });
 
   test('leaves other types as they are, also with a field of that name', async () => {

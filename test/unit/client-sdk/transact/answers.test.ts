@@ -81,6 +81,29 @@ describe('a request under a key', () => {
     assert.deepEqual([error.code, error.offset], ['KEY_REUSED', 2]);
   });
 
+  test('gets the first answer from any version of its type, but only for the same request', async () => {
+    const versions = ['pay', 'pay.v1', 'pay.v2', 'pay.v20240101'];
+    for (const [outcome, decide] of Object.entries({ paid: (d: Decision) => d.log('r') && 'paid', declined: () => 'declined' })) {
+      for (const first of versions) {
+        const options = { key: `${outcome} ${first}`, request: { cents: 1n } };
+        await ledger.transact({ ...options, type: first }, decide);
+        for (const type of versions) assert.equal((await ledger.transact({ ...options, type }, () => 'again')).value, outcome);
+        for (const other of [{ type: 'pay.v3', request: { cents: 2n } }, { type: 'pay.v1x' }, { type: 'pay.v1.eu' }, { type: 'payout.v1' }])
+          assert.equal((await failureOf(ledger.transact({ ...options, ...other }, decide))).code, 'KEY_REUSED');
+      }
+    }
+  });
+
+  test('is what `request` needs: without a key it runs each time, with one warning', async (context) => {
+    const warn = context.mock.method(process, 'emitWarning', () => {});
+    await ledger.transact({ ...OPTIONS, request: 1 }, () => 'declined');
+    await ledger.transact({ type: 'pay.v1' }, () => 'declined');
+    assert.equal(warn.mock.callCount(), 0);
+    for (const expected of ['paid', 'declined']) assert.equal((await ledger.transact({ type: 'pay.v1', request: 1 }, pay)).value, expected);
+    assert.equal(warn.mock.callCount(), 1);
+    assert.match(String(warn.mock.calls[0]?.arguments[0]), /`request` but no `key`/);
+  });
+
   test('can be repeated with the key of its error', async () => {
     const { key } = await payWithoutAnswer(true);
     assert.deepEqual(key, { named: 'invoice-1', partition: 1 });

@@ -1,0 +1,136 @@
+// Removes from a payload the fields that its schema strips, so that they never reach the log. Standard Schema does not
+// list them, and a field can be missing from the output because a transform renamed it. So this file finds them by
+// experiment. Invariant: readers parse the result to the same value as the original.
+import { firstDifference, hasHiddenState, isObject, isPlain } from './schema-output.ts';
+
+/** The trials for one payload parse about this many characters in total, which bounds the CPU time of a submit. */
+const TRIAL_CHARACTERS_MAX = 500_000;
+/** Large payloads get this many trials regardless. The first one removes the fields that are never read. */
+const TRIALS_MIN = 16;
+/** A larger group that the schema reads and needs is kept whole, without a trial for each array element. */
+const SPLIT_GROUP_MAX = 16;
+
+/** Runs the schema. Returns `undefined` if it rejects the input or throws. */
+export type Parse = (input: unknown) => { readonly value: unknown } | undefined;
+
+/** A property of the input whose value does not appear in the output at the same path. */
+interface Field {
+  readonly parent: object;
+  readonly name: string;
+  /** Equal for the same property of all elements of an array. Such fields usually share their fate. */
+  readonly group: string;
+  readonly depth: number;
+  /** The output has a different value under this name. */
+  readonly isChanged: boolean;
+  /** The output has a plain object in place of `parent`. */
+  readonly hasPlainParent: boolean;
+}
+
+type Names = Map<object, Set<string>>;
+
+/**
+ * `input` is decoded JSON of `characters` length, and `output` is its parsed value. Returns `input` itself if nothing
+ * is stripped. The result depends only on the arguments, so a retry writes the same bytes.
+ */
+export function withoutStripped(input: unknown, parsed: { readonly output: unknown; readonly characters: number }, parse: Parse): unknown {
+  const { output, characters } = parsed;
+  const fields = candidates(input, output, 0, []);
+  if (fields.length === 0) return input;
+  const isOpaque = hasHiddenState(output);
+  fields.sort((one, other) => one.depth - other.depth || Number(one.group > other.group) - Number(one.group < other.group));
+  const isSame = (trial: unknown): boolean => {
+    const result = parse(trial);
+    return result !== undefined && firstDifference(result.value, output) === undefined;
+  };
+  let removed: readonly Field[] = [];
+  const batches = firstBatches({ input, fields, isOpaque }, parse);
+  for (let trials = Math.max(TRIALS_MIN, TRIAL_CHARACTERS_MAX / characters); trials > 0; trials--) {
+    const batch = batches.shift();
+    if (batch === undefined) break;
+    const isChanged = batch[0]?.isChanged === true;
+    const all = [...removed, ...batch];
+    // Equal outputs prove little if a default hides the removal or state is hidden. A stripped field may have any type.
+    const isIgnored = !(isChanged || isOpaque) || isSame(rebuilt(input, namesOf(removed), namesOf(batch)));
+    if (isIgnored && isSame(rebuilt(input, namesOf(all)))) {
+      removed = all;
+      continue;
+    }
+    const groups = [...new Set(batch.map(({ group }) => group))];
+    if (groups.length > 1) {
+      const first = new Set(groups.slice(0, groups.length >> 1));
+      batches.unshift(
+        batch.filter(({ group }) => first.has(group)),
+        batch.filter(({ group }) => !first.has(group)),
+      );
+    } else if (batch.length > 1 && batch.length <= SPLIT_GROUP_MAX && !isChanged)
+      batches.push(batch.slice(0, batch.length >> 1), batch.slice(batch.length >> 1));
+  }
+  return removed.length === 0 ? input : rebuilt(input, namesOf(removed));
+}
+
+function candidates(input: unknown, output: unknown, depth: number, found: Field[]): Field[] {
+  if (!isObject(input)) return found;
+  const hasPlainParent = isPlain(output);
+  for (const [name, value] of Object.entries(input)) {
+    const parsed: unknown = hasPlainParent && Object.hasOwn(output, name) ? Reflect.get(output, name) : undefined;
+    const isKept = Array.isArray(input) || (isObject(value) ? isObject(parsed) : value === parsed);
+    if (!isKept) found.push({ parent: input, name, group: `${depth} ${name}`, depth, isChanged: parsed !== undefined, hasPlainParent });
+    candidates(value, parsed, depth + 1, found);
+  }
+  return found;
+}
+
+/** The fields to try, those most likely to be stripped first. */
+function firstBatches(
+  { input, fields, isOpaque }: { input: unknown; fields: readonly Field[]; isOpaque: boolean },
+  parse: Parse,
+): Field[][] {
+  const read: Names = new Map();
+  parse(watched(input, read));
+  // A parent of which nothing was read may have been passed on whole.
+  const isUnread = ({ parent, name }: Field): boolean => read.get(parent)?.has(name) === false;
+  // A class instance or a closure may have captured a field that was read. No trial could show that.
+  const others = fields.filter((field) => !isUnread(field) && (field.hasPlainParent || !isOpaque));
+  return [fields.filter(isUnread), others]
+    .flatMap((batch) => [batch.filter(({ isChanged }) => !isChanged), batch.filter(({ isChanged }) => isChanged)])
+    .filter(({ length }) => length > 0);
+}
+
+/** A copy of `value` that records in `read` which of its properties are accessed. */
+function watched(value: unknown, read: Names): unknown {
+  if (!isObject(value)) return value;
+  if (Array.isArray(value)) return value.map((element) => watched(element, read));
+  const copy = {};
+  for (const [name, original] of Object.entries(value)) {
+    let field = watched(original, read);
+    const get = (): unknown => {
+      add(read, value, name);
+      return field;
+    };
+    const set = (next: unknown): void => {
+      field = next;
+    };
+    Object.defineProperty(copy, name, { get, set, enumerable: true, configurable: true });
+  }
+  return copy;
+}
+
+/** A copy of `value` without the `omitted` properties, and with a value of no JSON type in the `replaced` ones. */
+function rebuilt(value: unknown, omitted: Names, replaced?: Names): unknown {
+  if (!isObject(value)) return value;
+  if (Array.isArray(value)) return value.map((element) => rebuilt(element, omitted, replaced));
+  const kept = Object.entries(value).filter(([name]) => omitted.get(value)?.has(name) !== true);
+  return Object.fromEntries(
+    kept.map(([name, field]) => [name, replaced?.get(value)?.has(name) ? Symbol(name) : rebuilt(field, omitted, replaced)]),
+  );
+}
+
+function namesOf(fields: readonly Field[]): Names {
+  const names: Names = new Map();
+  for (const { parent, name } of fields) add(names, parent, name);
+  return names;
+}
+
+function add(names: Names, parent: object, name: string): void {
+  names.set(parent, (names.get(parent) ?? new Set<string>()).add(name));
+}
