@@ -137,7 +137,9 @@ export class LedgerTransfers implements Transfers {
   async #debit(payment: Payment, limits: Limits): Promise<Transacted<string>> {
     try {
       return await this.#ledger.transact({ ...this.#debitOptions(payment), ...limits() }, async (decision) => {
-        await accepted(this.#options.debit(decision, { ...structuredClone(payment), account: payment.from, isReturn: false }));
+        await accepted(decision, () =>
+          this.#options.debit(decision, { ...structuredClone(payment), account: payment.from, isReturn: false }),
+        );
         decision.put(this.#recordOf(payment), encodeJson(payment));
         return DEBITED;
       });
@@ -184,7 +186,9 @@ export class LedgerTransfers implements Transfers {
     // Its key shows for ever that this was done, also after a restore in which the receiver forgot the refusal.
     const { named: key } = this.#returnKeyOf(payment);
     await this.#ledger.transact({ type: 'transfer.return', partition, key, ...limits() }, async (decision) => {
-      await accepted(this.#options.credit(decision, { ...structuredClone(payment), account: payment.from, isReturn: true }));
+      await accepted(decision, () =>
+        this.#options.credit(decision, { ...structuredClone(payment), account: payment.from, isReturn: true }),
+      );
       decision.delete(record);
     });
     return 'returned';
@@ -197,7 +201,7 @@ export class LedgerTransfers implements Transfers {
     const transaction = { type: 'transfer.credit', partition: key.partition, key: key.named, request: this.#requestOf(payment) };
     try {
       const { receipt } = await this.#ledger.transact({ ...transaction, ...limits() }, (decision) =>
-        accepted(this.#options.credit(decision, { ...structuredClone(payment), account: to, isReturn: false })),
+        accepted(decision, () => this.#options.credit(decision, { ...structuredClone(payment), account: to, isReturn: false })),
       );
       if (receipt?.durable === true) return true;
     } catch (error) {
@@ -233,9 +237,24 @@ export class LedgerTransfers implements Transfers {
   }
 }
 
-/** Rejects with Refused, so that nothing is written, unless the function of the service takes part. */
-async function accepted(answer: boolean | Promise<boolean>): Promise<void> {
-  const isAccepted: unknown = await answer;
+/**
+ * Rejects with Refused, so that nothing is written, unless `post` returns true. Here `decision.refuse` means the same
+ * as returning false. Its usual effect, to commit an answer, would look like a completed debit or credit.
+ */
+async function accepted(decision: Decision, post: () => boolean | Promise<boolean>): Promise<void> {
+  let isRefusal = false;
+  const refuse = (): never => {
+    isRefusal = true;
+    throw new Refused('the account does not take part');
+  };
+  Object.assign(decision, { refuse });
+  let isAccepted: unknown;
+  try {
+    isAccepted = await post();
+  } catch (error) {
+    if (!isRefusal) throw error;
+  }
+  if (isRefusal) isAccepted = false;
   if (typeof isAccepted !== 'boolean') throw invalid(`\`debit\` and \`credit\` return true or false, not ${shown(isAccepted)}`);
   if (!isAccepted) throw new Refused('the account does not take part');
 }

@@ -127,3 +127,17 @@ test('payments of the released client match their retries, and complete without 
   assert.deepEqual([await transfers.pay(plain), await again.pay(plain)], ['paid', 'paid']);
   assert.equal((await stateOf(ledger))[`${ledger.partitionOf('carol')}:carol/EUR`], '200');
 });
+
+test('decision.refuse in debit or credit has the effect of returning false, even if it is caught', async (context) => {
+  const { ledger } = await open(context);
+  const refusing: Post<Extra> = (decision, posting) =>
+    posting.isReturn ? POSTS.credit(decision, posting) : decision.put(posting.account, '1').refuse('no');
+  const catching: Post<Extra> = async (decision, posting) => (async () => refusing(decision, posting))().catch(() => true);
+  for (const [name, post] of Object.entries({ refusing, catching })) {
+    await using declining = ledger.transfers<Extra>({ ...POSTS, debit: post });
+    assert.equal(await declining.pay({ ...PAYOUT, key: `debit ${name}` }), 'declined');
+    await using returning = ledger.transfers<Extra>({ ...POSTS, name, credit: post });
+    assert.equal(await returning.pay({ ...PAYOUT, key: `credit ${name}` }), 'returned');
+  }
+  assert.deepEqual(Object.values(await stateOf(ledger)), ['0']);
+});
