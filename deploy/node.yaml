@@ -59,8 +59,9 @@ storage:
 
 # Certificates for both ports, PEM files relative to this one. Without this section whoever reaches a port can read and write the ledger.
 # docs/operating/tls.md says what the certificates of nodes and clients need.          LEDGERLINE_TLS_CA, _CERTIFICATE, _KEY
-# tls: { ca: ca.crt, certificate: n1.crt, key: n1.key }
-# With `revoked: crl.pem` nobody gets in whose certificate is in that list.
+# tls: { ca: ca.crt, certificate: n1.crt, key: n1.key, revoked: crl.pem }
+# `revoked` holds the revocation lists; by default the node reads crl.pem beside `ca`, if it exists.
+# For an encrypted key, `passphraseFile` names a file with the passphrase.              LEDGERLINE_TLS_PASSPHRASE_FILE
 # With `plain: accepted` both ports also take connections without TLS: only while a running cluster gets its certificates.
 
 # What one client may use of this node: the name in its certificate, or its address where there is no TLS. docs/operating/limits.md says what

@@ -3390,6 +3390,9 @@ export namespace ledgerline {
                 /** DescribeResponse protection. */
                 protection: ledgerline.client.v1.Protection;
 
+                /** DescribeResponse expiringClients. */
+                expiringClients: ledgerline.client.v1.ExpiringClient[];
+
                 /**
                  * Creates a new DescribeResponse instance using the specified properties.
                  * @param [properties] Properties to set
@@ -3455,12 +3458,86 @@ export namespace ledgerline {
                     /** DescribeResponse protection */
                     protection?: ledgerline.client.v1.Protection;
 
+                    /** DescribeResponse expiringClients */
+                    expiringClients?: ledgerline.client.v1.ExpiringClient.$Properties[];
+
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
                 }
 
                 /** Shape of a DescribeResponse. */
                 type $Shape = ledgerline.client.v1.DescribeResponse.$Properties;
+            }
+
+            /**
+             * Properties of an ExpiringClient.
+             * @deprecated Use ledgerline.client.v1.ExpiringClient.$Properties instead.
+             */
+            interface IExpiringClient extends ledgerline.client.v1.ExpiringClient.$Properties {
+            }
+
+            /** Represents an ExpiringClient. */
+            class ExpiringClient {
+
+                /**
+                 * Constructs a new ExpiringClient.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ledgerline.client.v1.ExpiringClient.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** ExpiringClient name. */
+                name: string;
+
+                /** ExpiringClient expiresAt. */
+                expiresAt: number;
+
+                /**
+                 * Creates a new ExpiringClient instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns ExpiringClient instance
+                 */
+                static create(properties: ledgerline.client.v1.ExpiringClient.$Shape): ledgerline.client.v1.ExpiringClient & ledgerline.client.v1.ExpiringClient.$Shape;
+                static create(properties?: ledgerline.client.v1.ExpiringClient.$Properties): ledgerline.client.v1.ExpiringClient;
+
+                /**
+                 * Encodes the specified ExpiringClient message. Does not implicitly {@link ledgerline.client.v1.ExpiringClient.verify|verify} messages.
+                 * @param message ExpiringClient message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: ledgerline.client.v1.ExpiringClient.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes an ExpiringClient message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.ExpiringClient & ledgerline.client.v1.ExpiringClient.$Shape} ExpiringClient
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ExpiringClient & ledgerline.client.v1.ExpiringClient.$Shape;
+            }
+
+            namespace ExpiringClient {
+
+                /** Properties of an ExpiringClient. */
+                interface $Properties {
+
+                    /** ExpiringClient name */
+                    name?: string;
+
+                    /** ExpiringClient expiresAt */
+                    expiresAt?: number;
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of an ExpiringClient. */
+                type $Shape = ledgerline.client.v1.ExpiringClient.$Properties;
             }
 
             /**

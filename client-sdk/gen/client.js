@@ -8234,6 +8234,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {Array.<ledgerline.client.v1.ClockDifference.$Properties>} [clockDifferences] DescribeResponse clockDifferences
                  * @property {Array.<ledgerline.client.v1.TimeAhead.$Properties>} [timesAhead] DescribeResponse timesAhead
                  * @property {ledgerline.client.v1.Protection} [protection] DescribeResponse protection
+                 * @property {Array.<ledgerline.client.v1.ExpiringClient.$Properties>} [expiringClients] DescribeResponse expiringClients
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -8263,6 +8264,7 @@ export const ledgerline = $root.ledgerline = (() => {
                     this.partitions = [];
                     this.clockDifferences = [];
                     this.timesAhead = [];
+                    this.expiringClients = [];
                     if (properties)
                         for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                             if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -8358,6 +8360,14 @@ export const ledgerline = $root.ledgerline = (() => {
                 DescribeResponse.prototype.protection = 0;
 
                 /**
+                 * DescribeResponse expiringClients.
+                 * @member {Array.<ledgerline.client.v1.ExpiringClient>} expiringClients
+                 * @memberof ledgerline.client.v1.DescribeResponse
+                 * @instance
+                 */
+                DescribeResponse.prototype.expiringClients = $util.emptyArray;
+
+                /**
                  * Creates a new DescribeResponse instance using the specified properties.
                  * @function create
                  * @memberof ledgerline.client.v1.DescribeResponse
@@ -8415,6 +8425,9 @@ export const ledgerline = $root.ledgerline = (() => {
                             $root.ledgerline.client.v1.TimeAhead.encode(message.timesAhead[i], writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                     if (message.protection != null && $Object.hasOwnProperty.call(message, "protection") && message.protection !== 0)
                         writer.uint32(/* id 11, wireType 0 =*/88).int32(message.protection);
+                    if (message.expiringClients != null && message.expiringClients.length)
+                        for (let i = 0; i < message.expiringClients.length; ++i)
+                            $root.ledgerline.client.v1.ExpiringClient.encode(message.expiringClients[i], writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -8545,6 +8558,14 @@ export const ledgerline = $root.ledgerline = (() => {
                                     delete message.protection;
                                 continue;
                             }
+                        case 20: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.expiringClients && message.expiringClients.length))
+                                    message.expiringClients = [];
+                                message.expiringClients.push($root.ledgerline.client.v1.ExpiringClient.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -8563,6 +8584,178 @@ export const ledgerline = $root.ledgerline = (() => {
                 };
 
                 return DescribeResponse;
+            })();
+
+            v1.ExpiringClient = (function() {
+
+                /**
+                 * Properties of an ExpiringClient.
+                 * @typedef {Object} ledgerline.client.v1.ExpiringClient.$Properties
+                 * @property {string} [name] ExpiringClient name
+                 * @property {number} [expiresAt] ExpiringClient expiresAt
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of an ExpiringClient.
+                 * @memberof ledgerline.client.v1
+                 * @interface IExpiringClient
+                 * @augments ledgerline.client.v1.ExpiringClient.$Properties
+                 * @deprecated Use ledgerline.client.v1.ExpiringClient.$Properties instead.
+                 */
+
+                /**
+                 * Shape of an ExpiringClient.
+                 * @typedef {ledgerline.client.v1.ExpiringClient.$Properties} ledgerline.client.v1.ExpiringClient.$Shape
+                 */
+
+                /**
+                 * Constructs a new ExpiringClient.
+                 * @memberof ledgerline.client.v1
+                 * @classdesc Represents an ExpiringClient.
+                 * @constructor
+                 * @param {ledgerline.client.v1.ExpiringClient.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const ExpiringClient = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * ExpiringClient name.
+                 * @member {string} name
+                 * @memberof ledgerline.client.v1.ExpiringClient
+                 * @instance
+                 */
+                ExpiringClient.prototype.name = "";
+
+                /**
+                 * ExpiringClient expiresAt.
+                 * @member {number} expiresAt
+                 * @memberof ledgerline.client.v1.ExpiringClient
+                 * @instance
+                 */
+                ExpiringClient.prototype.expiresAt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Creates a new ExpiringClient instance using the specified properties.
+                 * @function create
+                 * @memberof ledgerline.client.v1.ExpiringClient
+                 * @static
+                 * @param {ledgerline.client.v1.ExpiringClient.$Properties=} [properties] Properties to set
+                 * @returns {ledgerline.client.v1.ExpiringClient} ExpiringClient instance
+                 * @type {{
+                 *   (properties: ledgerline.client.v1.ExpiringClient.$Shape): ledgerline.client.v1.ExpiringClient & ledgerline.client.v1.ExpiringClient.$Shape;
+                 *   (properties?: ledgerline.client.v1.ExpiringClient.$Properties): ledgerline.client.v1.ExpiringClient;
+                 * }}
+                 */
+                ExpiringClient.create = function(properties) {
+                    return new ExpiringClient(properties);
+                };
+
+                /**
+                 * Encodes the specified ExpiringClient message. Does not implicitly {@link ledgerline.client.v1.ExpiringClient.verify|verify} messages.
+                 * @function encode
+                 * @memberof ledgerline.client.v1.ExpiringClient
+                 * @static
+                 * @param {ledgerline.client.v1.ExpiringClient.$Properties} message ExpiringClient message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ExpiringClient.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                    if (message.expiresAt != null && $Object.hasOwnProperty.call(message, "expiresAt") && (typeof message.expiresAt === "object" ? message.expiresAt.low || message.expiresAt.high : message.expiresAt !== 0))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.expiresAt);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes an ExpiringClient message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ledgerline.client.v1.ExpiringClient
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.ExpiringClient & ledgerline.client.v1.ExpiringClient.$Shape} ExpiringClient
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ExpiringClient.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.ledgerline.client.v1.ExpiringClient();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.name = value;
+                                else
+                                    delete message.name;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.expiresAt = value;
+                                else
+                                    delete message.expiresAt;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return ExpiringClient;
             })();
 
             v1.ClockDifference = (function() {

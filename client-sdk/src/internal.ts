@@ -1,20 +1,20 @@
 // The door for the server of this repository: the codec of client.proto, the envelope parser and the service
 // definition. Not for applications: it may change in any release.
 
+export { handshakeOptions } from './cluster/dial-credentials.ts';
 export { holdOneMessage } from './cluster/hold-one-message.ts';
+export { certificatesIn, encodePem, isDer, isInlinePem, pemBlocks } from './cluster/pem.ts';
 export {
   ANY_NODE,
-  certificatesIn,
   commonNameOf,
   dialCredentials,
   handshakeFailure,
-  loadTls,
   organizationsOf,
-  pemText,
   type TlsEvents,
   TlsIdentity,
   wrongNode,
 } from './cluster/tls.ts';
+export { isIssuedBy, loadTls } from './cluster/tls-files.ts';
 export { parseUrl } from './cluster/url.ts';
 export * from './codec/codec.ts';
 export * from './codec/codec-leadership.ts';

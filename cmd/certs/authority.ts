@@ -1,14 +1,18 @@
-// An authority for one cluster, in a directory: `ca.crt` and `ca.key`, and beside them the certificates that it issued,
-// the serial numbers of all of them, and the list of those that it took back. Companies that have an authority do not
-// need it.
+// A CA for one cluster, in a directory: `ca.crt` and `ca.key`, the certificates that it issued, their serial numbers,
+// and its CRL. Companies that have their own CA do not need it.
 import { createPrivateKey, X509Certificate as NodeCertificate, randomBytes, webcrypto } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { appendFile, mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { isIP } from 'node:net';
 import { join } from 'node:path';
+import { pemBlocks } from '@ledgerline/client/internal';
 import type { X509Certificate as Certificate, Extension } from '@peculiar/x509';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { hasCode } from '../../log/format/errors.ts';
+import { Crl } from '../../rpc/tls/crl.ts';
+import { TAG } from '../../rpc/tls/der.ts';
 import { organizationOf, type Role } from '../../rpc/tls/roles.ts';
+import { AUTHORITY_NAME, REVOKED_FILE } from '../shared/certs-directory.ts';
 import { CommandError, EXIT } from '../shared/exit.ts';
 import {
   AuthorityKeyIdentifierExtension,
@@ -18,10 +22,11 @@ import {
   KeyUsageFlags,
   KeyUsagesExtension,
   PemConverter,
+  RawExtension,
+  SubjectAlternativeNameExtension,
   SubjectKeyIdentifierExtension,
   X509Certificate,
   X509CertificateGenerator,
-  X509Crl,
   X509CrlGenerator,
 } from '../shared/x509.ts';
 
@@ -34,14 +39,15 @@ const EARLIER_MS = 3_600_000;
 const SERIAL_BYTES = 16;
 /** A line for each certificate: its serial number and its name. Renewed ones have no file any more. */
 const ISSUED_FILE = 'issued.txt';
-/** What nodes read as `tls.revoked`. */
-const REVOKED_FILE = 'crl.pem';
+const CRL_NUMBER = '2.5.29.20';
 
 export interface Wanted {
   /** Id of the node, or name of the client. Also that of its files. */
   readonly name: string;
   readonly role: Role;
   readonly days: number;
+  /** Host names and IP addresses for the subjectAltName. A node's also contains its id. */
+  readonly hosts?: readonly string[];
 }
 
 /** Name of the certificate for the people who run the cluster. */
@@ -53,11 +59,15 @@ const OPERATOR = 'operator';
  */
 export async function certify(
   directory: string,
-  { nodes, days }: { readonly nodes: readonly string[]; readonly days: number },
+  {
+    nodes,
+    days,
+    hostsOf = () => [],
+  }: { readonly nodes: readonly string[]; readonly days: number; readonly hostsOf?: (node: string) => readonly string[] },
 ): Promise<string[]> {
   const fileOf = (name: string): string => join(directory, `${name}.crt`);
   if (!existsSync(fileOf('ca'))) await makeAuthority(directory);
-  const wanted: Wanted[] = nodes.map((name) => ({ name, role: 'node', days }));
+  const wanted: Wanted[] = nodes.map((name) => ({ name, role: 'node', days, hosts: hostsOf(name) }));
   if (nodes.length > 0) wanted.push({ name: OPERATOR, role: 'admin', days });
   for (const one of wanted) if (!existsSync(fileOf(one.name))) await issue(directory, one, { isNew: true });
   return ['ca', ...wanted.map(({ name }) => name)].map(fileOf);
@@ -71,7 +81,7 @@ async function makeAuthority(directory: string): Promise<void> {
     {
       serialNumber,
       // Of two authorities with one name OpenSSL asks only the first.
-      name: [{ CN: [`ledgerline authority ${serialNumber.slice(-8)}`] }],
+      name: [{ CN: [`${AUTHORITY_NAME} ${serialNumber.slice(-8)}`] }],
       notBefore: new Date(now - EARLIER_MS),
       notAfter: new Date(now + CA_DAYS * DAY_MS),
       signingAlgorithm: SIGNING,
@@ -111,7 +121,7 @@ export async function issue(directory: string, wanted: Wanted, { isNew }: { read
       publicKey: keys.publicKey,
       signingKey: authority.key,
       extensions: [
-        ...extensionsFor(wanted.role),
+        ...extensionsFor(wanted),
         await AuthorityKeyIdentifierExtension.create(authority.certificate.publicKey, false, webcrypto),
       ],
     },
@@ -123,12 +133,12 @@ export async function issue(directory: string, wanted: Wanted, { isNew }: { read
   await write(join(directory, `${wanted.name}.crt`), pemOf(certificate), 0o644);
 }
 
-/** Takes back all certificates that have these names. Returns the path of the list. */
+/** Revokes all certificates that were issued for these names. Returns the path of the CRL. */
 export async function revoke(directory: string, names: readonly string[]): Promise<string> {
   const authority = await openAuthority(directory);
   const file = join(directory, REVOKED_FILE);
-  const before = await textIn(file);
-  const entries = new Map((before === '' ? [] : new X509Crl(before).entries).map((entry) => [entry.serialNumber, entry.revocationDate]));
+  const before = await crlIn(file);
+  const entries = before?.entries() ?? new Map<string, Date>();
   const issued = (await textIn(join(directory, ISSUED_FILE))).split('\n').map((line) => line.split(' '));
   for (const name of names) {
     const serials = issued.filter(([, known]) => known === name).map(([serial = '']) => serial);
@@ -139,17 +149,37 @@ export async function revoke(directory: string, names: readonly string[]): Promi
   const list = await X509CrlGenerator.create(
     {
       issuer: authority.certificate.subjectName,
-      // Nodes do not go by it. Others refuse a list without it, or one that is out of date.
+      // Nodes apply an outdated CRL, but other programs refuse it.
       nextUpdate: authority.certificate.notAfter,
       signingAlgorithm: SIGNING,
       signingKey: authority.key,
+      // RFC 5280 §5.2 requires both.
+      extensions: [
+        await AuthorityKeyIdentifierExtension.create(authority.certificate.publicKey, false, webcrypto),
+        new RawExtension(CRL_NUMBER, false, derInteger((before?.number ?? 0n) + 1n)),
+      ],
       entries: [...entries].map(([serialNumber, revocationDate]) => ({ serialNumber, revocationDate })),
     },
     webcrypto,
   );
-  // By itself the library writes another tag than everybody else.
+  // The library's own PEM label is not the standard one.
   await replace(file, `${PemConverter.encode(list.rawData, 'X509 CRL')}\n`, 0o644);
   return file;
+}
+
+async function crlIn(file: string): Promise<Crl | undefined> {
+  const text = await textIn(file);
+  try {
+    return text === '' ? undefined : await Crl.parse(pemBlocks(text)[0]?.der ?? Buffer.alloc(0));
+  } catch (cause) {
+    throw certsError(`${file} is damaged: ${messageOf(cause)}`, 'restore it from the copy on a node', cause);
+  }
+}
+
+function derInteger(value: bigint): Uint8Array<ArrayBuffer> {
+  // The highest bit is the sign, and must be 0.
+  const length = Math.floor(value.toString(2).length / 8) + 1;
+  return Uint8Array.of(TAG.integer, length, ...Buffer.from(value.toString(16).padStart(2 * length, '0'), 'hex'));
 }
 
 /** `''` if there is no such file. */
@@ -166,9 +196,14 @@ function certsError(message: string, hint: string, cause?: unknown): CommandErro
   return new CommandError(message, { exit: EXIT.failed, code: 'CERTS', hint, cause });
 }
 
-function extensionsFor(role: Role): Extension[] {
+function extensionsFor({ name, role, hosts = [] }: Wanted): Extension[] {
   const purposes = role === 'node' ? [ExtendedKeyUsage.serverAuth, ExtendedKeyUsage.clientAuth] : [ExtendedKeyUsage.clientAuth];
+  const names = [...new Set(role === 'node' ? [name, ...hosts] : hosts)].map((value) => ({
+    type: isIP(value) === 0 ? ('dns' as const) : ('ip' as const),
+    value,
+  }));
   return [
+    ...(names.length === 0 ? [] : [new SubjectAlternativeNameExtension(names)]),
     new BasicConstraintsExtension(false, undefined, true),
     new KeyUsagesExtension(KeyUsageFlags.digitalSignature, true),
     new ExtendedKeyUsageExtension(purposes),

@@ -10,6 +10,11 @@ const DIRECTORY = {
   describe: 'Directory of the authority and its certificates',
 } as const;
 const DAYS = { type: 'string', requiresArg: true, default: '90', describe: 'How long the certificates are valid' } as const;
+const SAN = {
+  type: 'string',
+  requiresArg: true,
+  describe: 'Host name or IP address for the subjectAltName, or NAME=HOST for one certificate; repeatable',
+} as const;
 const NAMES = { type: 'string', array: true, demandOption: true, describe: 'Ids of nodes, or names of clients' } as const;
 
 /** Adds certs init, issue, renew, revoke and show. */
@@ -23,11 +28,12 @@ export function addCertsCommands(parser: Argv, { context, done }: CommandHost): 
           command
             .positional('nodes', { type: 'string', array: true, describe: 'Ids of nodes' })
             .option('days', DAYS)
+            .option('san', SAN)
             .option('dir', DIRECTORY)
             .option('output', SHARED.output)
             .example('$0 certs init n1 n2 n3', 'all that three nodes need'),
         async (argv) => {
-          checkSingle(argv, ['nodes']);
+          checkSingle(argv, ['nodes', 'san']);
           const { runInit } = await import('./certs.ts');
           done(await runInit(argv, context));
         },
@@ -40,11 +46,12 @@ export function addCertsCommands(parser: Argv, { context, done }: CommandHost): 
             .positional('names', NAMES)
             .option('role', { choices: ROLES, requiresArg: true, demandOption: true, describe: 'What they may do' })
             .option('days', DAYS)
+            .option('san', SAN)
             .option('dir', DIRECTORY)
             .option('output', SHARED.output)
             .example('$0 certs issue n1 n2 n3 --role node', 'for three nodes'),
         async (argv) => {
-          checkSingle(argv, ['names']);
+          checkSingle(argv, ['names', 'san']);
           const { runIssue } = await import('./certs.ts');
           done(await runIssue(argv, context));
         },
@@ -52,16 +59,22 @@ export function addCertsCommands(parser: Argv, { context, done }: CommandHost): 
       .command(
         'renew <names..>',
         'Issue certificates again, each with its role and a new key',
-        (command) => command.positional('names', NAMES).option('days', DAYS).option('dir', DIRECTORY).option('output', SHARED.output),
+        (command) =>
+          command
+            .positional('names', NAMES)
+            .option('days', DAYS)
+            .option('san', SAN)
+            .option('dir', DIRECTORY)
+            .option('output', SHARED.output),
         async (argv) => {
-          checkSingle(argv, ['names']);
+          checkSingle(argv, ['names', 'san']);
           const { runIssue } = await import('./certs.ts');
           done(await runIssue(argv, context));
         },
       )
       .command(
         'revoke <names..>',
-        'Shut out who has a certificate of this name, also one that was renewed',
+        'Revoke all certificates of these names, including renewed ones',
         (command) => command.positional('names', NAMES).option('dir', DIRECTORY).option('output', SHARED.output),
         async (argv) => {
           checkSingle(argv, ['names']);

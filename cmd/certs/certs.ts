@@ -1,9 +1,11 @@
 // `ledgerline certs`: makes an authority, issues certificates, renews and revokes them, and shows what they say.
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { isIP } from 'node:net';
 import { join } from 'node:path';
-import { certificatesIn, commonNameOf, organizationsOf, pemText } from '@ledgerline/client/internal';
+import { certificatesIn, commonNameOf, organizationsOf } from '@ledgerline/client/internal';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import { altNamesOf, isHostOf } from '../../rpc/tls/node-name.ts';
 import { type Role, roleAmong } from '../../rpc/tls/roles.ts';
 import { outputFormat, parseWhole } from '../shared/client-settings.ts';
 import type { Context } from '../shared/context.ts';
@@ -15,9 +17,12 @@ import { certify, issue, revoke } from './authority.ts';
 
 const DAYS_MAX = 3_650;
 const DAY_MS = 86_400_000;
+const HOST_NAME = /^(?:\*\.)?[\w-]{1,63}(?:\.[\w-]{1,63})*$/;
 
 export interface CertsArguments {
   readonly dir: string;
+  /** Each is `HOST`, or `NAME=HOST` for one certificate. */
+  readonly san?: string | readonly string[] | undefined;
   readonly output?: string | undefined;
 }
 
@@ -27,10 +32,10 @@ export async function runInit(
 ): Promise<ExitCode> {
   const { nodes = [] } = args;
   checkNames(nodes);
-  return show(await certify(pathOf(args.dir), { nodes, days: parseDays(args.days) }), args, context);
+  return show(await certify(pathOf(args.dir), { nodes, days: parseDays(args.days), hostsOf: parseHosts(args, nodes) }), args, context);
 }
 
-/** Without a role it renews: the certificate of this name says which one it has. */
+/** Without a role it renews, and keeps the role and, unless `--san` is given, the hosts of the old certificate. */
 export async function runIssue(
   args: CertsArguments & { readonly names: readonly string[]; readonly role?: Role | undefined; readonly days: string },
   context: Context,
@@ -39,11 +44,30 @@ export async function runIssue(
   const days = parseDays(args.days);
   checkNames(args.names);
   const files = args.names.map((name) => join(directory, `${name}.crt`));
+  const hostsOf = parseHosts(args, args.names);
   for (const [at, name] of args.names.entries()) {
-    const role = args.role ?? (await roleIn(files[at] ?? ''));
-    await issue(directory, { name, role, days }, { isNew: args.role !== undefined });
+    const old = args.role === undefined ? await profileIn(files[at] ?? '') : { role: args.role, hosts: [] };
+    const hosts = hostsOf(name).length > 0 ? hostsOf(name) : old.hosts;
+    await issue(directory, { name, role: old.role, days, hosts }, { isNew: args.role !== undefined });
   }
   return show(files, args, context);
+}
+
+/** Returns the hosts that `--san` gives for each of `names`. */
+function parseHosts({ san = [] }: CertsArguments, names: readonly string[]): (name: string) => string[] {
+  const entries = [san].flat().map((text) => {
+    const [, owner, host = ''] = /^(?:([^=]*)=)?(.*)$/s.exec(text) ?? [];
+    if (isIP(host) === 0 && !HOST_NAME.test(host))
+      throw usageError(`--san: '${host}' is not a host name or IP address`, 'give one host per --san, without a port');
+    if (owner !== undefined && !names.includes(owner))
+      throw usageError(`--san: '${owner}' is not named in this command`, 'write --san NAME=HOST');
+    // A shared host name would let every certificate act as that node.
+    const node = isIP(host) === 0 ? names.find((name) => isHostOf(name, host)) : undefined;
+    if (node !== undefined && (owner === undefined ? names.length > 1 : owner !== node))
+      throw usageError(`--san: ${host} identifies ${node}, so other certificates must not contain it`, `write --san ${node}=${host}`);
+    return { owner, host };
+  });
+  return (name) => entries.filter(({ owner = name }) => owner === name).map(({ host }) => host);
 }
 
 function parseDays(text: string): number {
@@ -59,16 +83,17 @@ export async function runRevoke(args: CertsArguments & { readonly names: readonl
   const file = await revoke(pathOf(args.dir), args.names);
   new Renderer(outputFormat(args.output, context.env), context.streams).document(
     { revoked: args.names, file },
-    () => `revoked ${args.names.join(', ')}: copy ${file} to all nodes, as the file \`revoked\` of their section tls`,
+    () =>
+      `revoked ${args.names.join(', ')}: this takes effect when you copy ${file} to each node, beside its ca.crt or to the path in tls.revoked`,
   );
   return EXIT.ok;
 }
 
-async function roleIn(file: string): Promise<Role> {
+async function profileIn(file: string): Promise<{ readonly role: Role; readonly hosts: readonly string[] }> {
   const [first] = await read(file);
   const role = first && roleAmong(organizationsOf(first.toLegacyObject()));
   if (role === undefined) throw usageError(`${file} has no role`, 'issue a new one with `ledgerline certs issue`');
-  return role;
+  return { role, hosts: [...altNamesOf(first?.subjectAltName, 'DNS'), ...altNamesOf(first?.subjectAltName, 'IP Address')] };
 }
 
 /** All of a file: an old authority may stand beside the new one. */
@@ -80,7 +105,7 @@ async function read(file: string): Promise<readonly X509Certificate[]> {
     throw usageError(`${file} cannot be read: ${messageOf(cause)}`, 'name a certificate that is there; --dir says where the others are');
   }
   try {
-    const certificates = certificatesIn(pemText(bytes));
+    const certificates = certificatesIn(bytes);
     return certificates.length > 0 ? certificates : [new X509Certificate(bytes)];
   } catch (cause) {
     throw usageError(`${file} is not a certificate: ${messageOf(cause)}`, 'name a PEM file');

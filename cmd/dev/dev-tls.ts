@@ -6,7 +6,7 @@ import type { TlsOptions } from '@ledgerline/client';
 /** As long as anybody uses a directory. */
 const DAYS = 3_650;
 /** In a terminal these name the files of a client. A node would take them before those of its configuration. */
-const CLIENT_VARIABLES = ['LEDGERLINE_TLS_CA', 'LEDGERLINE_TLS_CERTIFICATE', 'LEDGERLINE_TLS_KEY'];
+const CLIENT_VARIABLES = ['LEDGERLINE_TLS_CA', 'LEDGERLINE_TLS_CERTIFICATE', 'LEDGERLINE_TLS_KEY', 'LEDGERLINE_TLS_PASSPHRASE_FILE'];
 
 /** The files of a node, or of `operator`. `directory` is that of the cluster. */
 export function tlsFilesOf(name: string, directory: string): TlsOptions {
@@ -17,7 +17,7 @@ export function tlsFilesOf(name: string, directory: string): TlsOptions {
 /** Makes the certificates of a node and of its operator if they are not there. Answers the files of the node. */
 export async function certifyNode(id: string, directory: string): Promise<TlsOptions> {
   const { certify } = await import('../certs/authority.ts');
-  await certify(join(directory, 'certs'), { nodes: [id], days: DAYS });
+  await certify(join(directory, 'certs'), { nodes: [id], days: DAYS, hostsOf: () => ['localhost', '127.0.0.1'] });
   return tlsFilesOf(id, directory);
 }
 

@@ -1,5 +1,6 @@
 // Everything that a node tells Prometheus. What the node's status says is read when somebody asks. Events are counted
 // where they are logged. Only the times of syncs and submits are taken while they happen.
+
 import { type EventLoopUtilization, performance } from 'node:perf_hooks';
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 import type { NodeEvent, Outage } from '../../consensus/node/background/events.ts';
@@ -10,6 +11,7 @@ import { isCaughtUp, partitionsWithoutLeader } from '../../rpc/health/health.ts'
 import { VERSION } from '../../rpc/version.ts';
 import { EVENT_COUNTERS, PARTITION_GAUGES, type PartitionReading } from './tables.ts';
 import { timedDisk } from './timed-disk.ts';
+import { type Protection, tlsMetrics } from './tls-metrics.ts';
 
 /** Seconds: from a disk with a cache that survives a power cut to one that hangs. */
 const DURATION_BUCKETS = [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
@@ -25,15 +27,6 @@ export interface Measured {
   readonly audit?: { readonly waiting: number; readonly missing: number };
   /** The version of each connected node; nodes of the first release do not say theirs. */
   readonly peerVersions?: () => readonly (string | undefined)[];
-}
-
-export interface Protection {
-  /** Other machines need a certificate, or do not reach the ports. */
-  readonly isProtected: boolean;
-  /** In milliseconds since 1970; `undefined`: the node has none. */
-  readonly certificateEnd: () => number | undefined;
-  /** It has to be replaced now. */
-  readonly endsSoon: () => boolean;
 }
 
 export class NodeMetrics {
@@ -132,18 +125,7 @@ export class NodeMetrics {
     name: 'ledgerline_rolled_back_nodes_total',
     help: 'Times that this node refused another one because that one has forgotten what it acknowledged.',
   });
-  readonly #unprotected = this.#gauge({
-    name: 'ledgerline_unprotected',
-    help: '1 if other machines need no certificate to read and write at this node, else 0.',
-  });
-  readonly #certificateEnd = this.#gauge({
-    name: 'ledgerline_certificate_expires_timestamp_seconds',
-    help: 'When the certificate of this node ends, or its authority if that is earlier; 0 without TLS.',
-  });
-  readonly #endsSoon = this.#gauge({
-    name: 'ledgerline_certificate_ends_soon',
-    help: '1 if less than a fifth of the time of this certificate is left, and less than 30 days, else 0.',
-  });
+  readonly #readTls = tlsMetrics(this.registry);
   readonly #loopAtStart: EventLoopUtilization = performance.eventLoopUtilization();
   /** Partitions that stand still, and why. */
   readonly #standing = new Map<number, Outage['why']>();
@@ -225,9 +207,7 @@ export class NodeMetrics {
     this.#busy.reset();
     this.#busy.inc(performance.eventLoopUtilization(this.#loopAtStart).active / 1000);
     this.#ready.set(Number(this.whyNotReady() === undefined));
-    this.#unprotected.set(Number(!this.#protection.isProtected));
-    this.#endsSoon.set(Number(this.#protection.endsSoon()));
-    this.#certificateEnd.set((this.#protection.certificateEnd() ?? 0) / 1000);
+    this.#readTls(this.#protection);
     for (const gauge of [this.#outage, this.#lag, this.#active, this.#clock, this.#ahead, this.#streams]) gauge.reset();
     for (const { gauge } of this.#partitions) gauge.reset();
     if (this.#measured === undefined) return;

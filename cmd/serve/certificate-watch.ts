@@ -1,73 +1,111 @@
-// Says in the log that the certificate of this node ends soon, or that others refuse it. If those of all nodes end
-// together, the cluster stands still: then this line is to stand beside that of the outage.
-import { X509Certificate } from 'node:crypto';
+// Logs that a certificate of this node or of a client expires soon, or that others refuse this node. If the
+// certificates of all nodes expire together the cluster stops, and these lines explain the outage.
 import type { SecureContextOptions } from 'node:tls';
-import { certificatesIn, type TlsIdentity } from '@ledgerline/client/internal';
+import type { TlsIdentity } from '@ledgerline/client/internal';
+import {
+  type Chain,
+  expiryOf,
+  firstToExpire,
+  type IsRevoked,
+  nameOf,
+  ownPath,
+  renewalTimeOf,
+  revocationFault,
+} from '../../rpc/tls/chain.ts';
+import type { ClientCertificate } from '../../rpc/tls/client-certificates.ts';
 import { ownFault } from '../../rpc/tls/own-handshake.ts';
 import type { Log, LogFields } from './log-lines.ts';
 
-/** Milliseconds between two looks at the clock. */
-const LOOK_MS = 5_000;
-/** Milliseconds after which it tries again whether others accept the certificate, and says again that they do not. */
+/** Milliseconds after which the certificate is verified again, and a refusal is logged again. */
 const TRY_MS = 600_000;
-/** That it ends soon is said once a day. */
-const SOON_AGAIN_MS = 86_400_000;
-/**
- * A certificate ends soon when less than this part of its time is left, and less than so many milliseconds. Some live
- * for a day, and others for ten years. What renews them by itself is earlier.
- */
-const SOON = 0.2;
-const SOON_MS_MAX = 30 * 86_400_000;
+/** Warnings are repeated once a day. */
+const WARN_AGAIN_MS = 86_400_000;
+const DAY_MS = 86_400_000;
+
+type Certified = Pick<SecureContextOptions, 'ca' | 'cert'>;
 
 export type CertificateTrouble = readonly ['certificate-invalid' | 'certificate-ends', LogFields];
 
-/** `undefined`: the certificate is good, and stays so for a while. `now`: milliseconds of the wall clock. */
-export async function certificateTrouble(options: SecureContextOptions, now: number): Promise<CertificateTrouble | undefined> {
-  const reason = await ownFault(options);
+/** `undefined`: the chain is valid and does not expire soon. `now`: milliseconds since 1970. */
+export async function certificateTrouble(
+  options: SecureContextOptions,
+  now: number,
+  isRevoked?: IsRevoked,
+): Promise<CertificateTrouble | undefined> {
+  const reason = await ownFault(options, isRevoked);
   if (reason !== undefined) return ['certificate-invalid', { reason }];
-  return endsSoon(options, now) ? ['certificate-ends', { ends: new Date(certificateEnd(options)).toISOString() }] : undefined;
+  const path = ownPath(options);
+  if (now <= renewalTimeOf(path)) return undefined;
+  return ['certificate-ends', { ends: new Date(expiryOf(path)).toISOString(), name: nameOf(firstToExpire(path)) }];
 }
 
-/** `now`: as above. */
-export function endsSoon(options: SecureContextOptions, now: number): boolean {
-  const begin = Date.parse(new X509Certificate(String(options.cert)).validFrom);
-  const end = certificateEnd(options);
-  return end - now < Math.min(SOON * (end - begin), SOON_MS_MAX);
+/** Whether a certificate of the chain is due for renewal. `now`: milliseconds since 1970. */
+export function endsSoon(options: Certified, now: number): boolean {
+  return now > renewalTimeOf(ownPath(options));
 }
 
-/** When it ends that others trust this certificate, in milliseconds since 1970: its authority may end earlier. */
-export function certificateEnd({ ca, cert }: Pick<SecureContextOptions, 'ca' | 'cert'>): number {
-  const own = new X509Certificate(String(cert));
-  const issuers = certificatesIn(String(ca)).filter((authority) => own.checkIssued(authority));
-  // While an authority is renewed there are two of them: the later one counts.
-  const end = Math.max(...issuers.map(({ validTo }) => Date.parse(validTo)));
-  return Math.min(Date.parse(own.validTo), issuers.length === 0 ? Number.POSITIVE_INFINITY : end);
+/** The earliest expiry of the chain, in milliseconds since 1970. */
+export function certificateEnd(options: Certified): number {
+  return expiryOf(ownPath(options));
 }
 
-/** Looks now, and from time to time. Returns what ends it. */
-export function watchCertificate(identity: Pick<TlsIdentity, 'options'>, log: Log): () => void {
-  const look = lookWith(identity, log);
-  void look();
-  const timer = setInterval(() => void look(), LOOK_MS).unref();
-  return () => clearInterval(timer);
+/** A sentence for commands if a certificate of the path is due for renewal. It names the CA if that expires first. */
+export function expiryWarning(path: Chain, now: number): string | undefined {
+  if (now <= renewalTimeOf(path)) return undefined;
+  const first = firstToExpire(path);
+  const cause = first === path[0] ? '' : ` (the CA '${nameOf(first)}' expires first)`;
+  return `the certificate of '${nameOf(path[0])}', or its authority, ${expiresIn(expiryOf(path), now)}${cause}`;
 }
 
-/** Returns one look. It tries the certificate if that has just ended, or if the last try was long ago. */
-export function lookWith(identity: Pick<TlsIdentity, 'options'>, log: Log): () => Promise<void> {
+export function expiresIn(expiresAt: number, now: number): string {
+  const days = daysUntil(expiresAt, now);
+  return days < 0 ? 'has expired' : `ends in ${days} ${days === 1 ? 'day' : 'days'}`;
+}
+
+/** Whole days, rounded down. */
+export function daysUntil(time: number, now: number): number {
+  return Math.floor((time - now) / DAY_MS);
+}
+
+/** Returns a check to call periodically. It verifies the chain when that has just become invalid, or after `TRY_MS`. */
+export function lookWith(identity: Pick<TlsIdentity, 'options'>, log: Log, isRevoked: IsRevoked = () => false): () => Promise<void> {
   let triedAt = Number.NEGATIVE_INFINITY;
   let soonAt = Number.NEGATIVE_INFINITY;
   let wasOver = false;
   return async () => {
     const now = performance.now();
-    const isOver = certificateEnd(identity.options) <= Date.now();
+    const path = ownPath(identity.options);
+    const isOver = expiryOf(path) <= Date.now() || revocationFault(path, isRevoked) !== undefined;
     if (isOver === wasOver && now - triedAt < TRY_MS) return;
     wasOver = isOver;
     triedAt = now;
-    const trouble = await certificateTrouble(identity.options, Date.now());
+    const trouble = await certificateTrouble(identity.options, Date.now(), isRevoked);
     if (trouble === undefined) return;
     const [event, fields] = trouble;
-    if (event === 'certificate-ends' && now - soonAt < SOON_AGAIN_MS) return;
+    if (event === 'certificate-ends' && now - soonAt < WARN_AGAIN_MS) return;
     if (event === 'certificate-ends') soonAt = now;
     log(event, fields);
+  };
+}
+
+/** Returns a function that takes the current warnings, and logs each when it appears and then once a day. */
+export function dailyWarnings(
+  log: Log,
+): (current: { readonly clients: readonly ClientCertificate[]; readonly crls: readonly string[] }) => void {
+  let loggedAt = new Map<string, number>();
+  return ({ clients, crls }) => {
+    const now = performance.now();
+    const before = loggedAt;
+    loggedAt = new Map();
+    const warn = (event: 'client-certificate-ends' | 'crl-warning', fields: LogFields): void => {
+      const key = JSON.stringify(fields);
+      const last = before.get(key) ?? Number.NEGATIVE_INFINITY;
+      const isDue = now - last >= WARN_AGAIN_MS;
+      loggedAt.set(key, isDue ? now : last);
+      if (isDue) log(event, fields);
+    };
+    for (const { name, expiresAt, expiresSoon } of clients)
+      if (expiresSoon) warn('client-certificate-ends', { name, ends: new Date(expiresAt).toISOString() });
+    for (const reason of crls) warn('crl-warning', { reason });
   };
 }

@@ -1,15 +1,17 @@
-// `ledgerline serve --check-config`: whether a node would start with this configuration, as far as its file and its
-// data directory tell. Changes nothing, so the node may run meanwhile.
+// `ledgerline serve --check-config`: checks the configuration, the certificates and the data directory of a node. It
+// changes nothing, so the node may be running.
 import { readDataDirectory } from '../../log/data-directory.ts';
 import { readOnlyDisk } from '../../log/inspect/read-only-disk.ts';
+import { ownPath } from '../../rpc/tls/chain.ts';
 import { outputFormat } from '../shared/client-settings.ts';
 import type { Context } from '../shared/context.ts';
 import { EXIT, type ExitCode } from '../shared/exit.ts';
 import { Renderer } from '../shared/render.ts';
+import { expiryWarning } from './certificate-watch.ts';
+import { inspectOwnTls } from './own-certificate.ts';
 import { checkOurs } from './own-directory.ts';
 import { settlePlace } from './places.ts';
 import { clusterEntryOf } from './serve-cluster.ts';
-import { checkOwnTls } from './serve-tls.ts';
 import { loadConfig, type ServerConfig } from './server-config.ts';
 
 /** A configuration that fits its data directory. */
@@ -21,7 +23,7 @@ export interface CheckedConfig {
   readonly hasOtherMembers: boolean;
 }
 
-/** Reads both. Throws what `serve` would end with; `checkOwnTls` checks the certificates. */
+/** Reads both, but not the certificates. Throws the error with which `serve` would exit. */
 export async function readChecked(file: string, env: NodeJS.ProcessEnv): Promise<CheckedConfig> {
   const config = await settlePlace(await loadConfig(file, env));
   const { id, data } = config.node;
@@ -31,13 +33,13 @@ export async function readChecked(file: string, env: NodeJS.ProcessEnv): Promise
   return { config, isNew: held?.genesisText === undefined, hasOtherMembers: changed !== undefined };
 }
 
-/** Throws what `serve` would end with. */
+/** Throws the error with which `serve` would exit, or why other nodes would refuse this one. */
 export async function checkConfig(
   { config: file, output }: { readonly config: string; readonly output?: string | undefined },
   context: Context,
 ): Promise<ExitCode> {
   const { config, isNew, hasOtherMembers } = await readChecked(file, context.env);
-  await checkOwnTls(config);
+  const warnings = await tlsWarnings(config);
   const render = new Renderer(outputFormat(output, context.env), context.streams);
   const { id, data } = config.node;
   // Only a start gives an id to a new node at a place.
@@ -47,5 +49,13 @@ export async function checkConfig(
     return `${config.file} can be read, and ${place}`;
   });
   if (hasOtherMembers) render.note('cluster.initialMembers is not what the cluster was formed with: the node compares it with its log');
+  for (const warning of warnings) render.note(warning);
   return EXIT.ok;
+}
+
+async function tlsWarnings({ tls, node }: ServerConfig): Promise<string[]> {
+  if (tls === undefined) return [];
+  const { options, warnings } = await inspectOwnTls(tls, node, Date.now());
+  const expiry = expiryWarning(ownPath(options), Date.now());
+  return expiry === undefined ? warnings : [expiry, ...warnings];
 }

@@ -44,6 +44,8 @@ const PROCESS_LINES = {
     'CERTIFICATE: other nodes and clients refuse the certificate of this node, or have to: `reason` says why',
   ],
   'certificate-ends': ['warn', 'the certificate of this node ends soon: put a new one in its place'],
+  'client-certificate-ends': ['warn', 'the certificate chain of a client expires soon: renew it'],
+  'crl-warning': ['warn', 'a CRL is outdated or from an unknown CA'],
   'place-waiting': ['info', 'waiting to become a voter at this place'],
   'place-changed-members': ['info', 'changed the members of the cluster'],
   'place-lost-data': ['warn', 'the data of this place are lost'],

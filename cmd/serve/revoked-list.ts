@@ -1,102 +1,152 @@
-// The certificates that an authority took back: the file `tls.revoked`, with one list for each authority (RFC 5280).
-// Nodes look into it by themselves. To OpenSSL a list that is missing or out of date means that nobody is let in.
-import { X509Certificate } from 'node:crypto';
+// The CRL file of a node: loads and reloads it, matches each CRL with its CA, and reports those that cannot be used.
+// rpc/tls/crl.ts parses a CRL, and rpc/tls/connections.ts checks each certificate of a path against this list.
+import type { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import type { PeerCertificate } from 'node:tls';
-import { pemText } from '@ledgerline/client/internal';
+import { certificatesIn, isDer, pemBlocks } from '@ledgerline/client/internal';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
-import { PemConverter, X509Certificate as Verifier, X509Crl } from '../shared/x509.ts';
+import { hasCode } from '../../log/format/errors.ts';
+import { Crl } from '../../rpc/tls/crl.ts';
 
-interface List {
-  readonly authority: X509Certificate;
-  readonly serials: ReadonlySet<string>;
-}
-
-export interface RevokedEvents {
-  /** The file was replaced. */
+export interface RevokedOptions {
+  /** The CA certificates that the node has, as PEM. They verify the signatures of CRLs. */
+  readonly ca: string;
+  /** The file was not configured explicitly: it may be absent, and no fault in it prevents the start. */
+  readonly isOptional?: boolean;
+  /** New content was loaded. */
   readonly changed: () => void;
-  /** The new file cannot be used, so the old one still is. Told again when the reason changes. */
+  /** The file or a CRL in it cannot be used. Reported again when the reason changes. */
   readonly failed: (reason: string) => void;
 }
 
 export class RevokedList {
-  readonly #file: string;
-  readonly #events: RevokedEvents;
-  #text: string;
-  #ca: string;
-  #lists: readonly List[];
+  readonly file: string;
+  readonly #options: RevokedOptions;
+  #bytes: Buffer | undefined;
+  #ca = '';
+  #authorities: readonly X509Certificate[] = [];
+  #lists: readonly Crl[] = [];
+  /** What is wrong with the content that was read last. */
+  #faults: readonly string[] = [];
   #failure = '';
+  #isReading = false;
 
-  private constructor(
-    file: string,
-    events: RevokedEvents,
-    read: { readonly text: string; readonly ca: string; readonly lists: readonly List[] },
-  ) {
-    this.#file = file;
-    this.#events = events;
-    this.#text = read.text;
-    this.#ca = read.ca;
-    this.#lists = read.lists;
+  private constructor(file: string, options: RevokedOptions) {
+    this.file = file;
+    this.#options = options;
   }
 
-  /** `ca`: the authorities that are trusted, as PEM. Rejects with an `Error` for people if the file cannot be used. */
-  static async open(file: string, { ca, ...events }: RevokedEvents & { readonly ca: string }): Promise<RevokedList> {
-    const text = pemText(await readFile(file));
-    return new RevokedList(file, events, { text, ca, lists: await listsIn(text, ca, file) });
+  /** Rejects with an `Error` for operators if a configured file has no usable CRL. */
+  static async open(file: string, options: RevokedOptions): Promise<RevokedList> {
+    const list = new RevokedList(file, options);
+    const failure = await list.#load(options.ca);
+    if (list.isEmpty && options.isOptional !== true) throw new Error(failure);
+    list.#report(failure);
+    return list;
+  }
+
+  /** No CRL is loaded. */
+  get isEmpty(): boolean {
+    return this.#lists.length === 0;
+  }
+
+  /** The file, or a CRL in it, could not be used when it was read last. */
+  get hasFault(): boolean {
+    return this.#failure !== '';
+  }
+
+  /** Never rejects. A CRL that does not match a new `ca` is reported now, because it would prevent the next start. */
+  async readAgain(ca: string): Promise<void> {
+    // Of two concurrent reloads the earlier one could finish last and restore the old CRLs.
+    if (this.#isReading) return;
+    this.#isReading = true;
+    const before = this.#bytes;
+    const failure = await this.#load(ca);
+    this.#isReading = false;
+    if (failure === '' && this.#bytes !== before) this.#options.changed();
+    this.#report(failure);
   }
 
   /**
-   * Never rejects. A list that does not fit to a new `ca` is told now: the next start of the node would fail over it.
+   * Whether the certificate is revoked. A CRL must be signed by `issuer`, or else by a CA of the node. If the node has
+   * no certificate of that name, as for the issuer of a trust anchor, the issuer name and serial number decide.
    */
-  async readAgain(ca: string): Promise<void> {
+  has(certificate: Pick<X509Certificate, 'raw'>, issuer?: X509Certificate): boolean {
+    return this.#lists.some((list) => {
+      if (!list.lists(certificate)) return false;
+      const signers = issuer === undefined ? this.#authorities.filter((authority) => list.names(authority)) : [issuer];
+      return signers.length === 0 || signers.some((signer) => list.isSignedBy(signer));
+    });
+  }
+
+  /** CRLs that are applied, but need attention. `now`: milliseconds since 1970. */
+  warnings(now: number): string[] {
+    return this.#lists.flatMap((list) => {
+      const start = `${this.file}: the CRL of ${list.issuer}`;
+      if (!this.#isOfKnownAuthority(list))
+        return [
+          `${start} is from no CA in tls.ca or tls.certificate: it applies only if a client presents that CA and its signature is valid`,
+        ];
+      const { nextUpdate = now } = list;
+      return nextUpdate < now
+        ? [`${start} was due for an update at ${new Date(nextUpdate).toISOString()}: later revocations are unknown`]
+        : [];
+    });
+  }
+
+  #report(failure: string): void {
+    if (failure !== '' && failure !== this.#failure) this.#options.failed(failure);
+    this.#failure = failure;
+  }
+
+  /** Returns what is wrong with the file, or `''`. Never rejects. */
+  async #load(ca: string): Promise<string> {
     try {
-      const text = pemText(await readFile(this.#file));
-      if (text !== this.#text || ca !== this.#ca) {
-        this.#lists = await listsIn(text, ca, this.#file);
-        if (text !== this.#text) this.#events.changed();
-        this.#text = text;
+      const bytes = await readFile(this.file);
+      const isSame = this.#bytes?.equals(bytes) === true;
+      if (!isSame || ca !== this.#ca) {
+        this.#authorities = certificatesIn(ca);
+        this.#faults = await this.#apply(bytes);
         this.#ca = ca;
+        if (!isSame) this.#bytes = bytes;
       }
-      this.#failure = '';
+      return this.#faults.join('; ');
     } catch (cause) {
-      const reason = messageOf(cause);
-      if (reason !== this.#failure) this.#events.failed(reason);
-      this.#failure = reason;
+      return this.#options.isOptional === true && this.isEmpty && hasCode(cause, 'ENOENT') ? '' : messageOf(cause);
     }
   }
 
-  has({ raw, serialNumber }: Pick<PeerCertificate, 'raw' | 'serialNumber'>): boolean {
-    const serial = serialOf(serialNumber);
-    return this.#lists.some(({ authority, serials }) => serials.has(serial) && new X509Certificate(raw).checkIssued(authority));
-  }
-}
-
-async function listsIn(text: string, ca: string, file: string): Promise<List[]> {
-  const authorities = PemConverter.decode(ca);
-  const found = PemConverter.decodeWithHeaders(text).filter(({ type }) => type === 'X509 CRL');
-  if (found.length === 0) throw new Error(`${file} has no line BEGIN X509 CRL`);
-  const unknown: string[] = [];
-  const lists = await Promise.all(
-    found.map(async ({ rawData }) => {
-      const list = new X509Crl(rawData);
-      // Without it the library finds no entries.
-      if (list.nextUpdate === undefined) throw new Error(`${file} has a list without its next update, which RFC 5280 asks for`);
-      for (const authority of authorities) {
-        const isFrom = await list.verify({ publicKey: new Verifier(authority) }).catch(() => false);
-        if (!isFrom) continue;
-        const serials = new Set(list.entries.map(({ serialNumber }) => serialOf(serialNumber)));
-        return { authority: new X509Certificate(Buffer.from(authority)), serials };
+  /** Returns the faults of the content. A faulty file never lifts a revocation: the earlier CRLs are kept beside it. */
+  async #apply(bytes: Buffer): Promise<string[]> {
+    const blocks = pemBlocks(bytes).filter(({ label }) => label === 'X509 CRL' || label === 'CRL');
+    const encoded = blocks.length === 0 && isDer(bytes) ? [bytes] : blocks.map(({ der }) => der);
+    if (encoded.length === 0) return [`${this.file} has no line BEGIN X509 CRL`];
+    const faults: string[] = [];
+    const lists: Crl[] = [];
+    for (const [at, der] of encoded.entries()) {
+      try {
+        lists.push(await Crl.parse(der));
+      } catch (cause) {
+        faults.push(`${this.file}: CRL ${at + 1} is damaged or cannot be read: ${messageOf(cause)}`);
       }
-      unknown.push(list.issuer);
-      return undefined;
-    }),
-  );
-  // One of several is that of an authority which was taken out of `ca`. Nobody trusts what that has signed.
-  if (unknown.length === found.length) throw new Error(`${file} has a list of ${unknown.join()}, which is no authority in tls.ca`);
-  return lists.filter((list) => list !== undefined);
-}
+    }
+    for (const list of lists) {
+      const start = `${this.file}: the CRL of ${list.issuer}`;
+      if (list.isIndirect) faults.push(`${start} is indirect, which is not supported: use the CRL of each CA`);
+      if (!this.#isOfKnownAuthority(list) && this.#authorities.some((authority) => list.names(authority)))
+        faults.push(`${start} is not signed by the CA of that name: replace it or remove it`);
+    }
+    if (!lists.some((list) => this.#isOfKnownAuthority(list))) {
+      const issuers = lists.map(({ issuer }) => issuer).join(' and of ');
+      return faults.length > 0 ? faults : [`${this.file} has a list of ${issuers}, which is no authority in tls.ca`];
+    }
+    const isReplaced = (old: Crl): boolean => lists.some((list) => list.issuer === old.issuer && this.#isOfKnownAuthority(list));
+    this.#lists = [...lists, ...(faults.length === 0 ? [] : this.#lists.filter((old) => !isReplaced(old)))];
+    return faults;
+  }
 
-/** Without the zeros that only some programs write. */
-function serialOf(hexadecimal: string): string {
-  return hexadecimal.toUpperCase().replace(/^0+/, '');
+  #isOfKnownAuthority(list: Crl): boolean {
+    const named = this.#authorities.filter((authority) => list.names(authority));
+    if (named.length > 0) return named.some((authority) => list.isSignedBy(authority));
+    return this.#authorities.some((authority) => list.covers(authority));
+  }
 }

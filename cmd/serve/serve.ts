@@ -311,6 +311,7 @@ async function listen(config: ServerConfig, introducer: FormingDriver, world: Se
     ...common,
     credentials: tls.clientPort,
     isProtected: tls.isProtected,
+    clientCertificates: tls.clientCertificates,
     address,
     meter: metrics?.meter,
     tracer: tracing,

@@ -97,6 +97,7 @@ export const CONFIG_VARIABLES: Readonly<Record<string, readonly string[]>> = {
   LEDGERLINE_TLS_CA: ['tls', 'ca'],
   LEDGERLINE_TLS_CERTIFICATE: ['tls', 'certificate'],
   LEDGERLINE_TLS_KEY: ['tls', 'key'],
+  LEDGERLINE_TLS_PASSPHRASE_FILE: ['tls', 'passphraseFile'],
   LEDGERLINE_LOG_LEVEL: ['log', 'level'],
   LEDGERLINE_LOG_FILE: ['log', 'file'],
   LEDGERLINE_AUDIT_FILE: ['audit', 'file'],
@@ -200,6 +201,7 @@ const schema = z.strictObject({
       ca: pemFile,
       certificate: pemFile,
       key: pemFile,
+      passphraseFile: anyFile.optional(),
       revoked: pemFile.optional(),
       plain: z.literal('accepted', 'expected accepted, or no such key').optional(),
     })
@@ -278,6 +280,7 @@ export function parseConfig(text: string, options: { readonly file: string; read
             ca: pathAt('tls.ca', tls.ca),
             certificate: pathAt('tls.certificate', tls.certificate),
             key: pathAt('tls.key', tls.key),
+            ...(tls.passphraseFile === undefined ? {} : { passphraseFile: pathAt('tls.passphraseFile', tls.passphraseFile) }),
             ...(tls.revoked === undefined ? {} : { revoked: pathAt('tls.revoked', tls.revoked) }),
           },
         }),

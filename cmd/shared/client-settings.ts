@@ -32,9 +32,10 @@ export interface ClientFlags {
   readonly tlsCa?: string | undefined;
   readonly tlsCertificate?: string | undefined;
   readonly tlsKey?: string | undefined;
+  readonly tlsPassphraseFile?: string | undefined;
 }
 
-const TLS_FILES = ['ca', 'certificate', 'key'] as const;
+const TLS_FILES = ['ca', 'certificate', 'key', 'passphraseFile'] as const;
 
 /** Settles the shared settings. Throws a usage error that names where a wrong value came from. */
 export async function clientSettings(flags: ClientFlags, env: NodeJS.ProcessEnv): Promise<ClientSettings> {
@@ -61,16 +62,18 @@ export async function clientSettings(flags: ClientFlags, env: NodeJS.ProcessEnv)
 
 /** All three files or none. Each may come from another place. A path in the configuration file is relative to it. */
 function tlsSettings(flags: ClientFlags, env: NodeJS.ProcessEnv, file: ClientConfigFile): { readonly tls?: TlsOptions } {
-  const typed = { ca: flags.tlsCa, certificate: flags.tlsCertificate, key: flags.tlsKey };
+  const typed = { ca: flags.tlsCa, certificate: flags.tlsCertificate, key: flags.tlsKey, passphraseFile: flags.tlsPassphraseFile };
   const pathOfFile = (name: (typeof TLS_FILES)[number]): string | undefined => {
-    const path = typed[name] ?? nonEmpty(env[`LEDGERLINE_TLS_${name.toUpperCase()}`]);
-    if (path !== undefined) return pathOf(path);
+    const path = typed[name] ?? nonEmpty(env[`LEDGERLINE_TLS_${name.replace('File', '_FILE').toUpperCase()}`]);
+    // Inline PEM is passed on unchanged: resolving it as a path would alter its slashes.
+    if (path !== undefined) return path.includes('-----BEGIN ') ? path : pathOf(path);
     const inFile = file.tls[name];
     return inFile === undefined ? undefined : pathOf(inFile, dirname(file.path));
   };
-  const [ca, certificate, key] = TLS_FILES.map(pathOfFile);
+  const [ca, certificate, key, passphraseFile] = TLS_FILES.map(pathOfFile);
   if (ca === undefined && certificate === undefined && key === undefined) return {};
-  if (ca !== undefined && certificate !== undefined && key !== undefined) return { tls: { ca, certificate, key } };
+  if (ca !== undefined && certificate !== undefined && key !== undefined)
+    return { tls: { ca, certificate, key, ...(passphraseFile === undefined ? {} : { passphraseFile }) } };
   const missing = [ca ?? '--tls-ca', certificate ?? '--tls-certificate', key ?? '--tls-key'].filter((one) => one.startsWith('--tls-'));
   throw usageError(
     `TLS needs three files, and there is no ${missing.join(', no ')}`,

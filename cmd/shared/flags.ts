@@ -25,6 +25,7 @@ export const SHARED = {
   'tls-ca': { type: 'string', requiresArg: true, describe: 'Authority of a cluster with TLS, a PEM file (LEDGERLINE_TLS_CA)' },
   'tls-certificate': { type: 'string', requiresArg: true, describe: 'Your certificate (LEDGERLINE_TLS_CERTIFICATE)' },
   'tls-key': { type: 'string', requiresArg: true, describe: 'Its private key (LEDGERLINE_TLS_KEY)' },
+  'tls-passphrase-file': { type: 'string', requiresArg: true, describe: 'For an encrypted key (LEDGERLINE_TLS_PASSPHRASE_FILE)' },
 } as const;
 
 export const PARTITION = { type: 'string', requiresArg: true, default: '1', describe: 'Partition, from 1' } as const;

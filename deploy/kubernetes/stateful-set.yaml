@@ -88,6 +88,18 @@ spec:
         - name: certificates
           projected:
             sources:
+              # The revocation list, beside each ca.crt, where a node reads it by default.
+              - configMap:
+                  name: ledgerline-crl
+                  optional: true
+                  items:
+                    - { key: crl.pem, path: ledgerline-0/crl.pem }
+                    - { key: crl.pem, path: ledgerline-1/crl.pem }
+                    - { key: crl.pem, path: ledgerline-2/crl.pem }
+                    - { key: crl.pem, path: ledgerline-3/crl.pem }
+                    - { key: crl.pem, path: ledgerline-4/crl.pem }
+                    - { key: crl.pem, path: ledgerline-5/crl.pem }
+                    - { key: crl.pem, path: ledgerline-6/crl.pem }
               - secret:
                   name: ledgerline-0-tls
                   items:

@@ -128,11 +128,32 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: the certificate of {{ $labels.node }} ends soon"
-          description: "Renew it while the node runs, and look at those of the clients, too: docs/operating/tls.md, renew certificates."
+          description: "Renew the certificate or its CA while the node runs: docs/operating/tls.md, renew certificates."
+      - alert: LedgerlineClientExpiry
+        expr: max by (job, client) (ledgerline_client_cert_ends_soon) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }}: the certificate of the client {{ $labels.client }} expires soon"
+          description: "Renew the certificate or its CA: docs/operating/tls.md, renew certificates."
+      - alert: LedgerlineRefusals
+        expr: increase(ledgerline_certificate_refusals_total[10m]) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }}: {{ $labels.node }} keeps refusing certificates"
+          description: "The log event client-refused has the client and the reason: docs/operating/tls.md, troubleshooting."
+      - alert: LedgerlineCrlUnusable
+        expr: ledgerline_crl_unusable > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }}: {{ $labels.node }} cannot use a CRL, so revoked certificates may be accepted"
+          description: "The log event certificates-refused has the reason: docs/operating/tls.md, revoke a certificate."
       - alert: LedgerlineUnprotected
         expr: ledgerline_unprotected > 0
         for: 1h
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: whoever reaches {{ $labels.node }} can read and write the ledger"
-          description: "Give the cluster certificates while it runs: docs/operating/tls.md, a cluster that runs without TLS."
+          description: "Give the cluster certificates while it runs: docs/operating/tls.md, enable TLS on a running cluster."

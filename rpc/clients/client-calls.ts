@@ -5,6 +5,7 @@ import type { MembersChange, NodeService, PartitionService } from '../../consens
 import { STATE_READ_KEYS_MAX, STATE_READ_PAIRS_MAX } from '../../consensus/vocabulary/limits.ts';
 import { isAddress, isNodeId } from '../../consensus/vocabulary/node-id.ts';
 import type { NodeId, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
+import type { ClientCertificate } from '../tls/client-certificates.ts';
 import { CallFailure } from './call-failure.ts';
 import { greet, partitionOf } from './client-session.ts';
 
@@ -39,7 +40,13 @@ export async function digestAt(node: NodeService, request: Buffer): Promise<Buff
   return client.encodeDigestAtResponse({ hello: serverHello, digest });
 }
 
-export function describe(node: NodeService, request: Buffer, { isProtected }: Pick<client.DescribeResponse, 'isProtected'>): Buffer {
+/** What `describe` reports about TLS, as in `NodeStatus`. */
+export interface TlsStatus {
+  readonly isProtected?: boolean;
+  readonly clientCertificates?: () => readonly ClientCertificate[];
+}
+
+export function describe(node: NodeService, request: Buffer, { isProtected, clientCertificates }: TlsStatus): Buffer {
   const hello = greet(node, client.decodeDescribeRequest(request).hello);
   const { limits, partitions, acknowledge = 'durable' } = node.genesis;
   const { intended, book } = node.members();
@@ -59,6 +66,7 @@ export function describe(node: NodeService, request: Buffer, { isProtected }: Pi
     acknowledge,
     clocks: node.clocks(),
     ...(isProtected === undefined ? {} : { isProtected }),
+    expiringClients: clientCertificates?.().filter(({ expiresSoon }) => expiresSoon) ?? [],
   });
 }
 

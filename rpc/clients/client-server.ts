@@ -28,12 +28,10 @@ import { TailHandler } from './tail-handler.ts';
 import { TailTurns } from './tail-turns.ts';
 import { TurnShare } from './turn-share.ts';
 
-export interface ClientServerOptions {
+export interface ClientServerOptions extends calls.TlsStatus {
   /** host:port to listen on; port 0: any. */
   readonly address: string;
   readonly credentials: ServerCredentials;
-  /** What clients are told, as `NodeStatus.isProtected`. */
-  readonly isProtected?: boolean;
   readonly log: LogRpc;
   /** What this node waits for while it has not formed. Clients that call too early are told. */
   readonly waitingFor: () => string;

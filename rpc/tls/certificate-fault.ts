@@ -1,7 +1,10 @@
-// What OpenSSL found wrong with a certificate, in words that say what to do.
+// Translates OpenSSL's verification errors into messages that name the cause.
 import type { PeerCertificate, TLSSocket } from 'node:tls';
 
-/** `undefined`: nothing is wrong with it. `side`: what its owner is on this connection. */
+/** No chain leads to a trust anchor, which is also what a missing intermediate looks like. */
+const NO_ISSUER = ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY', 'UNABLE_TO_GET_ISSUER_CERT'];
+
+/** Completes "the certificate …"; `undefined` if it is valid. `side`: the role of its owner on this connection. */
 export function certificateFault(
   { authorized, authorizationError }: Pick<TLSSocket, 'authorized' | 'authorizationError'>,
   { valid_to: end = '' }: Partial<Pick<PeerCertificate, 'valid_to'>>,
@@ -9,9 +12,14 @@ export function certificateFault(
 ): string | undefined {
   if (authorized) return undefined;
   const code = String(authorizationError);
-  // OpenSSL says the same of the certificate and of its authority.
+  // OpenSSL uses one code for the certificate and for its CAs.
   if (code === 'CERT_HAS_EXPIRED') return Date.parse(end) > Date.now() ? 'is from an authority that has expired' : `expired at ${end}`;
   if (code === 'CERT_NOT_YET_VALID') return 'is not valid yet: compare the clocks';
   if (code === 'INVALID_PURPOSE') return `is not for ${side}s: it lacks the extended key usage ${side}Auth`;
-  return `is from an authority that this node does not trust (${code})`;
+  if (code === 'CERT_REJECTED') return `is from a CA that is not for ${side}s: the CA lacks the extended key usage ${side}Auth`;
+  // Node.js has no code for weak keys and hashes, or for violated name constraints.
+  if (code === 'UNSPECIFIED')
+    return 'is rejected by OpenSSL, for example for a weak key or hash: `openssl verify -auth_level 2` names the cause';
+  const hint = NO_ISSUER.includes(code) ? ', or its file lacks an intermediate CA of the chain' : '';
+  return `is from an authority that this node does not trust (${code})${hint}`;
 }

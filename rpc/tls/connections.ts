@@ -1,63 +1,69 @@
-// The open connections with TLS of a node, from others and to them, and who is at the other end: what the certificate
-// said when the connection was opened. They end with it. access.ts decides what callers may do.
-import { X509Certificate } from 'node:crypto';
+// The open TLS connections of a node, incoming and outgoing, and who is at the other end. A connection is closed when a
+// certificate of its path expires, is revoked or is no longer trusted. access.ts decides what callers may do.
+import type { X509Certificate } from 'node:crypto';
 import { constants, type Http2Session } from 'node:http2';
-import type { DetailedPeerCertificate, PeerCertificate, TLSSocket } from 'node:tls';
+import type { PeerCertificate, TLSSocket } from 'node:tls';
 import { commonNameOf, organizationsOf } from '@ledgerline/client/internal';
 import type { LogRpc } from '../events.ts';
 import { certificateFault } from './certificate-fault.ts';
+import { authorityFault, type Chain, expiryOf, type IsRevoked, pathOf, presentedBy, revocationFault } from './chain.ts';
+import { type ClientCertificate, ClientCertificates } from './client-certificates.ts';
 import { organizationOf, type Role, roleAmong } from './roles.ts';
 
-/** `why`: this one may do nothing. */
+/** With `why`, every call is refused. */
 export type Caller = { readonly name: string; readonly role: Role } | { readonly why: string };
 
-/** The two ends of a connection. No two open connections have the same. */
+/** The two ends of a connection, which identify it while it is open. */
 type Ends = { readonly [End in 'localAddress' | 'localPort' | 'remoteAddress' | 'remotePort']?: TLSSocket[End] | undefined };
 
-/** What tells one certificate from all others. */
-type Certificate = Pick<PeerCertificate, 'raw' | 'serialNumber'>;
-
-/** From another. */
+/** An incoming gRPC connection. */
 export interface Connection {
   readonly session: Http2Session;
   readonly caller: Caller;
 }
 
-interface Open {
-  readonly remote: string;
-  readonly caller: Caller;
-  readonly certificate: Certificate;
-  /** It, and those between it and its authority. */
-  readonly chain: readonly Buffer[];
-  /** The authorities of which one was found to have issued it. */
+interface Verified {
+  readonly name: string;
+  readonly role: Role;
+  readonly presented: Chain;
+  path: Chain;
+  /** The authorities from which `path` was built. */
   trustedBy: readonly X509Certificate[] | undefined;
-  /** In milliseconds since 1970. */
-  readonly endsAt: number;
+}
+
+interface Open extends Verified {
+  readonly remote: string;
   readonly cut: () => void;
 }
 
 export interface ConnectionsOptions {
   readonly log?: LogRpc;
-  /** The authority took this certificate back. */
-  readonly isRevoked?: (certificate: Certificate) => boolean;
-  /** Those that are trusted now: another array after each change. `undefined`: they do not change. */
+  readonly isRevoked?: IsRevoked;
+  /** The CAs that are trusted now, as a new array after each change. `undefined`: presented chains are used as is. */
   readonly authorities?: () => readonly X509Certificate[] | undefined;
 }
 
 export class Connections {
-  readonly isRevoked: (certificate: Certificate) => boolean;
+  readonly #isRevoked: IsRevoked;
   readonly #log: LogRpc;
   readonly #authorities: () => readonly X509Certificate[] | undefined;
   readonly #accepted = new Map<string, Connection>();
   readonly #open = new Set<Open>();
+  readonly #clients = new ClientCertificates();
+  #refusals = 0;
 
   constructor({ log = () => undefined, isRevoked = () => false, authorities = () => undefined }: ConnectionsOptions = {}) {
     this.#log = log;
     this.#authorities = authorities;
-    this.isRevoked = isRevoked;
+    this.#isRevoked = isRevoked;
   }
 
-  /** Another has connected to this node. */
+  /** How many connections were refused for the certificate at their other end. */
+  get refusals(): number {
+    return this.#refusals;
+  }
+
+  /** Registers an incoming gRPC connection. */
   accept(session: Http2Session): void {
     const socket = session.socket as TLSSocket;
     const ends = textOf(socket);
@@ -70,80 +76,80 @@ export class Connections {
     });
   }
 
-  /** Another has connected to this node, and does not speak HTTP/2. */
+  /** Registers an outgoing connection, or an incoming one that does not use HTTP/2. */
   acceptSocket(socket: TLSSocket): Caller {
     return this.#keep(socket, socket, () => socket.destroy());
   }
 
-  /** This node has connected to another. */
-  dialed(socket: TLSSocket): void {
-    this.#keep(socket, socket, () => socket.destroy());
-  }
-
-  /** `undefined`: it is closed. */
+  /** `undefined`: the connection is closed. */
   at(ends: Ends): Connection | undefined {
     return this.#accepted.get(textOf(ends));
   }
 
+  /** The certificates of current and recent clients. Nodes report their own. `now`: milliseconds since 1970. */
+  clientCertificates(now: number): ClientCertificate[] {
+    const clients = [...this.#open].filter(({ role }) => role !== 'node');
+    this.#clients.record(clients, now);
+    return this.#clients.list(now);
+  }
+
   /**
-   * Closes the connections whose certificate has ended since, was revoked, or is of an authority that is no longer
-   * trusted. Those that are refused anyway are left: they are to learn why. `now`: milliseconds since 1970.
+   * Closes the connections whose path has become invalid. Those that were refused from the start stay open, so that
+   * their calls return the reason. `now`: milliseconds since 1970.
    */
   endInvalid(now: number): void {
     for (const open of this.#open) {
-      const { caller, remote, cut } = open;
-      if ('why' in caller) continue;
       const why = this.#whyInvalid(open, now);
       if (why === undefined) continue;
-      this.#log({ kind: 'certificate-ended', name: caller.name, remote, why });
-      cut();
+      this.#log({ kind: 'certificate-ended', name: open.name, remote: open.remote, why });
+      open.cut();
     }
   }
 
   #whyInvalid(open: Open, now: number): 'revoked' | 'expired' | 'untrusted' | undefined {
-    if (this.isRevoked(open.certificate)) return 'revoked';
-    if (open.endsAt <= now) return 'expired';
     const authorities = this.#authorities();
-    if (authorities === undefined || authorities === open.trustedBy) return undefined;
-    open.trustedBy = authorities;
-    const chain = open.chain.map((raw) => new X509Certificate(raw));
-    return chain.some((one) => authorities.some((authority) => isIssuedBy(one, authority))) ? undefined : 'untrusted';
+    if (authorities !== undefined && authorities !== open.trustedBy) {
+      const path = pathOf(open.presented, authorities);
+      if (path === undefined) return 'untrusted';
+      open.path = path;
+      open.trustedBy = authorities;
+    }
+    if (revocationFault(open.path, this.#isRevoked) !== undefined) return 'revoked';
+    return expiryOf(open.path) <= now ? 'expired' : undefined;
   }
 
   #keep(socket: TLSSocket, closing: Pick<TLSSocket | Http2Session, 'once'>, cut: () => void): Caller {
-    // Without a certificate there is an empty object.
-    const certificate: Partial<PeerCertificate> = socket.getPeerCertificate() ?? {};
-    const { raw = Buffer.alloc(0), serialNumber = '', valid_to: end = '' } = certificate;
-    const caller = this.#judge(socket, certificate);
-    const remote = `${socket.remoteAddress}:${socket.remotePort}`;
-    const chain = 'why' in caller ? [] : chainOf(socket.getPeerCertificate(true));
-    const open = { remote, caller, certificate: { raw, serialNumber }, chain, trustedBy: undefined, endsAt: Date.parse(end), cut };
+    const verified = this.#verify(socket);
+    if ('why' in verified) {
+      this.#refusals++;
+      return verified;
+    }
+    const open = { ...verified, remote: `${socket.remoteAddress}:${socket.remotePort}`, cut };
     this.#open.add(open);
     closing.once('close', () => this.#open.delete(open));
-    return caller;
+    if (open.role !== 'node') this.#clients.record([open], Date.now());
+    return { name: open.name, role: open.role };
   }
 
-  #judge(socket: TLSSocket, certificate: Partial<PeerCertificate>): Caller {
-    const { subject, raw, serialNumber = '' } = certificate;
-    if (subject === undefined || raw === undefined) return { why: 'this node wants to see a certificate, and there is none' };
+  #verify(socket: TLSSocket): Verified | { readonly why: string } {
+    // Without a certificate, Node.js returns an empty object.
+    const certificate: Partial<PeerCertificate> = socket.getPeerCertificate() ?? {};
+    const { subject } = certificate;
+    if (subject === undefined) return { why: 'this node wants to see a certificate, and there is none' };
     const name = commonNameOf({ subject });
-    const fault = certificateFault(socket, certificate, 'client') ?? (this.isRevoked({ raw, serialNumber }) ? 'was revoked' : undefined);
-    if (fault !== undefined) return { why: `the certificate of '${name}' ${fault}` };
+    const refusal = (fault: string) => ({ why: `the certificate of '${name}' ${fault}` });
+    const handshakeFault = certificateFault(socket, certificate, 'client');
+    if (handshakeFault !== undefined) return refusal(handshakeFault);
+    const trustedBy = this.#authorities();
+    const presented = presentedBy(socket, trustedBy);
+    const path = trustedBy === undefined ? presented : pathOf(presented, trustedBy);
+    if (path === undefined) return refusal('is from an authority that this node does not trust');
+    const pathFault = revocationFault(path, this.#isRevoked) ?? authorityFault(path, Date.now());
+    if (pathFault !== undefined) return refusal(pathFault);
     const role = roleAmong(organizationsOf({ subject }));
-    if (role !== undefined) return { name, role };
-    return { why: `the certificate of '${name}' has no role: its subject lacks O=${organizationOf('reader')}, or another role` };
+    if (role === undefined) return refusal(`has no role: its subject lacks O=${organizationOf('reader')}, or another role`);
+    return { name, role, presented, path, trustedBy };
   }
-}
-
-/** The certificate of an authority is its own issuer. */
-function chainOf(certificate: DetailedPeerCertificate): Buffer[] {
-  const chain = new Set<DetailedPeerCertificate>();
-  for (let next = certificate; next !== undefined && !chain.has(next); next = next.issuerCertificate) chain.add(next);
-  return [...chain].map(({ raw }) => raw);
-}
-
-function isIssuedBy(certificate: X509Certificate, authority: X509Certificate): boolean {
-  return certificate.checkIssued(authority) && certificate.verify(authority.publicKey);
 }
 
 function textOf({ localAddress, localPort, remoteAddress, remotePort }: Ends): string {

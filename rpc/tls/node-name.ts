@@ -1,27 +1,47 @@
-// Which node a certificate is for. Its CN is the id of the node, or the name of the place where the node lives.
-import type { PeerCertificate, TLSSocket } from 'node:tls';
+// Decides which node a certificate identifies. Its CN or a DNS name in its subjectAltName is the node id, the name of
+// the node's place, or a host name that starts with one of those.
+import type { PeerCertificate } from 'node:tls';
 import type { ChannelCredentials } from '@grpc/grpc-js';
 import { ANY_NODE, commonNameOf, dialCredentials, type TlsIdentity, wrongNode } from '@ledgerline/client/internal';
 import { Connections } from './connections.ts';
 
-/** What follows the name of a place in the ids of the nodes that come to live there. */
+/** The suffix that follows the name of a place in the ids of its nodes. */
 const ID_END = /^-[0-9a-f]{8}$/;
 
 export function isNamed(id: string, name: string): boolean {
   return id === name || (name !== '' && id.startsWith(name) && ID_END.test(id.slice(name.length)));
 }
 
+/** The entries of one type in a subjectAltName. Node.js quotes values that contain a comma, and escapes the comma. */
+export function altNamesOf(subjectAltName: string | undefined, type: 'DNS' | 'IP Address'): string[] {
+  const entries = subjectAltName?.split(', ') ?? [];
+  return entries.filter((entry) => entry.startsWith(`${type}:`)).map((entry) => entry.slice(type.length + 1));
+}
+
+/** Whether the first label of a host name identifies the node. Host names are case-insensitive. */
+export function isHostOf(id: string, host: string): boolean {
+  return isNamed(id.toLowerCase(), host.toLowerCase().replace(/\..*/s, ''));
+}
+
+export function identifies(certificate: PeerCertificate, id: string): boolean {
+  const name = commonNameOf(certificate);
+  const hosts = [...(name.includes('.') ? [name] : []), ...altNamesOf(certificate.subjectaltname, 'DNS')];
+  return isNamed(id, name) || hosts.some((host) => isHostOf(id, host));
+}
+
 /**
- * Dials nodes, each by its id in `grpc.ssl_target_name_override`. One with the certificate of another is refused.
- * `connections`: where they are kept.
+ * Dials nodes, each with its id in `grpc.ssl_target_name_override`. Refuses a node that has the certificate of another
+ * one, or a revoked one. Registers each connection in `connections`.
  */
 export function peerCredentials(identity: TlsIdentity, connections = new Connections()): ChannelCredentials {
-  const wrong = (certificate: PeerCertificate, id: string): string | undefined => {
-    const name = commonNameOf(certificate);
-    if (id !== ANY_NODE && !isNamed(id, name)) return wrongNode(certificate) ?? `the node has the certificate of '${name}', not of ${id}`;
-    return wrongNode(certificate) ?? (connections.isRevoked(certificate) ? `the certificate of '${name}' was revoked` : undefined);
-  };
-  return dialCredentials(identity, wrong, (socket) => connections.dialed(socket as TLSSocket));
+  return dialCredentials(identity, (certificate, id, socket) => {
+    const wrong = wrongNode(certificate);
+    if (wrong !== undefined) return wrong;
+    if (id !== ANY_NODE && !identifies(certificate, id))
+      return `the node has the certificate of '${commonNameOf(certificate)}', not of ${id}`;
+    const caller = connections.acceptSocket(socket);
+    return 'why' in caller ? caller.why : undefined;
+  });
 }
 
 /** A call at a port of this node. */
@@ -29,11 +49,9 @@ export interface CertifiedCall {
   getAuthContext(): { readonly sslPeerCertificate?: PeerCertificate };
 }
 
-/**
- * Why the caller is not the node `id`, although its certificate is that of a node. Without TLS nobody can say.
- */
+/** Why the caller is not the node `id`, although it has a node certificate. Without TLS this cannot be checked. */
 export function otherNode(call: CertifiedCall, id: string): string | undefined {
   const { sslPeerCertificate: certificate } = call.getAuthContext();
-  if (certificate === undefined || isNamed(id, commonNameOf(certificate))) return undefined;
+  if (certificate === undefined || identifies(certificate, id)) return undefined;
   return `${id} has the certificate of '${commonNameOf(certificate)}': give it its own, with CN=${id}`;
 }

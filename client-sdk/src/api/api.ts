@@ -163,6 +163,8 @@ export interface NodeStatus {
    * from nodes that do not say it: those may be open to all.
    */
   readonly isProtected?: boolean;
+  /** Recent clients of this node whose certificate chain expires soon, in milliseconds since 1970. Absent if none. */
+  readonly expiringClients?: readonly { readonly name: string; readonly expiresAt: number }[];
   /** The node runs, but refuses this client, or this client does not trust it: why. Only when unreachable. */
   readonly refusal?: string;
 }
@@ -192,12 +194,14 @@ export interface ClusterStatus {
 
 /** Each is the path of a PEM file, or its text. Files that are replaced are taken up while the client runs. */
 export interface TlsOptions {
-  /** The authorities whose certificates are trusted. */
+  /** The trusted CAs. An intermediate CA is a trust anchor unless its issuer is listed too. */
   readonly ca: string;
-  /** Says who this is, and its role. Followed by the certificates between it and the authority, if there are any. */
+  /** The certificate with the client's name and role, and any intermediate CAs between it and `ca`. */
   readonly certificate: string;
   /** The private key of the certificate. */
   readonly key: string;
+  /** For an encrypted key: the path of a file whose first line is the passphrase. */
+  readonly passphraseFile?: string | undefined;
   /**
    * Only while a cluster moves to TLS: nodes that have none yet are talked to without it. Whoever is between the two
    * can then do so, too.

@@ -1,29 +1,40 @@
-// What the SDK adds to the way in which grpc-js dials with TLS: nodes without it can be dialed, too, while a cluster
-// moves to TLS, and a node can follow its connections.
+// The TLS handshake of every outgoing connection, for clients and for nodes. It replaces that of grpc-js, which uses
+// one name both as the server name (SNI) and as the expected identity, and cannot fall back to plaintext.
 import { once } from 'node:events';
-import { connect, type Socket } from 'node:net';
-import { ChannelCredentials } from '@grpc/grpc-js';
+import { connect, isIP, type Socket } from 'node:net';
+import { type ConnectionOptions, connect as connectTls, type SecureContext, type TLSSocket } from 'node:tls';
+import { CallCredentials, ChannelCredentials } from '@grpc/grpc-js';
 
 type Dial = ChannelCredentials['_createSecureConnector'];
 
-/** What OpenSSL says of an answer that is not TLS. Every other failure stays one: nobody may talk a node out of TLS. */
+/** OpenSSL's error for a reply that is not TLS. No other failure permits the fallback to plaintext. */
 const NOT_TLS = 'ERR_SSL_WRONG_VERSION_NUMBER';
+/** OpenSSL's errors for a chain that leads to no trust anchor. */
+const NO_ISSUER = ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY'];
 
 export interface DialOptions {
-  /** Dials without TLS who does not answer with it. */
+  readonly secureContext: SecureContext;
+  /** Reconnect without TLS to a node that does not answer with TLS. */
   readonly isPlainAccepted: boolean;
-  /** Gets each connection with TLS after its handshake. */
-  readonly opened?: ((socket: Socket) => void) | undefined;
+  /**
+   * Called after OpenSSL has verified the chain. Returns why the node is refused anyway. `expected` is the channel
+   * option `grpc.ssl_target_name_override`, which is never sent.
+   */
+  readonly refusalOf: (socket: TLSSocket, expected: string | undefined) => string | undefined;
+}
+
+/** Options for `tls.connect` that send the dialled host as the server name. RFC 6066 forbids IP addresses there. */
+export function handshakeOptions(address: string, secureContext: SecureContext): ConnectionOptions {
+  const host = address.replace(/:\d+$/, '').replace(/^\[|\]$|\.$/g, '');
+  // The subject identifies a node, so it may be reached at an address that its certificate does not list.
+  return { secureContext, ALPNProtocols: ['h2'], checkServerIdentity: () => undefined, ...(isIP(host) === 0 ? { servername: host } : {}) };
 }
 
 export class DialCredentials extends ChannelCredentials {
-  readonly #protected: ChannelCredentials;
   readonly #options: DialOptions;
 
-  /** `credentials`: those with TLS. */
-  constructor(credentials: ChannelCredentials, options: DialOptions) {
+  constructor(options: DialOptions) {
     super();
-    this.#protected = credentials;
     this.#options = options;
   }
 
@@ -35,30 +46,41 @@ export class DialCredentials extends ChannelCredentials {
     return this === other;
   }
 
-  override _createSecureConnector(...target: Parameters<Dial>): ReturnType<Dial> {
-    const connector = this.#protected._createSecureConnector(...target);
-    const { isPlainAccepted, opened } = this.#options;
+  override _createSecureConnector(...[target, channelOptions, callCredentials]: Parameters<Dial>): ReturnType<Dial> {
+    const expected = channelOptions['grpc.ssl_target_name_override'];
     return {
       connect: async (socket) => {
         const { remoteAddress: host, remotePort: port } = socket;
         try {
-          const connection = await connector.connect(socket);
-          opened?.(connection.socket);
-          return connection;
+          return { socket: await this.#handshake(socket, { address: target.path, expected }), secure: true };
         } catch (error) {
-          if (!isPlainAccepted || port === undefined || !isNotTls(error)) throw error;
+          if (error instanceof Error && NO_ISSUER.includes(codeOf(error)))
+            throw new Error(`${error.message}: tls.ca lacks the CA of the node, or the node omits an intermediate CA`, { cause: error });
+          if (!this.#options.isPlainAccepted || port === undefined || codeOf(error) !== NOT_TLS) throw error;
           const plain = connect({ host, port });
           await once(plain, 'connect');
           return { socket: plain, secure: false };
         }
       },
-      waitForReady: () => connector.waitForReady(),
-      getCallCredentials: () => connector.getCallCredentials(),
-      destroy: () => connector.destroy(),
+      waitForReady: () => Promise.resolve(),
+      getCallCredentials: () => callCredentials ?? CallCredentials.createEmpty(),
+      destroy: () => undefined,
     };
+  }
+
+  #handshake(socket: Socket, { address, expected }: { readonly address: string; readonly expected: string | undefined }): Promise<Socket> {
+    const { secureContext, refusalOf } = this.#options;
+    return new Promise((resolve, reject) => {
+      const secured = connectTls({ ...handshakeOptions(address, secureContext), socket }, () => {
+        const refusal = refusalOf(secured, expected);
+        if (refusal === undefined) resolve(secured);
+        else secured.destroy(new Error(refusal));
+      });
+      secured.on('error', reject);
+    });
   }
 }
 
-function isNotTls(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === NOT_TLS;
+function codeOf(error: unknown): string {
+  return error instanceof Error && 'code' in error ? String(error.code) : '';
 }

@@ -1,39 +1,36 @@
-// TLS between the nodes and whoever dials them: which files it takes, and how the other side is known. A certificate
-// says in its subject what it is for (O). The address that was dialed need not be in it.
-import { X509Certificate } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
-import { createSecureContext, type PeerCertificate, type SecureContext, type SecureContextOptions } from 'node:tls';
-import { ChannelCredentials } from '@grpc/grpc-js';
+// The TLS identity of a client or node, reloaded when its files change, and how a certificate's subject is read: O is
+// the role and CN the name. tls-files.ts parses the files, and dial-credentials.ts performs the handshake.
+import { createSecureContext, type PeerCertificate, type SecureContext, type SecureContextOptions, type TLSSocket } from 'node:tls';
+import type { ChannelCredentials } from '@grpc/grpc-js';
 import type { TlsOptions } from '../api/api.ts';
-import { invalid } from '../api/errors.ts';
 import { messageOf } from '../api/stopped-error.ts';
-import { shown } from '../input/arguments.ts';
-import { DialCredentials, type DialOptions } from './dial-credentials.ts';
+import { DialCredentials } from './dial-credentials.ts';
+import { loadTls } from './tls-files.ts';
 
-/** In the subject of every node's certificate, as O. */
+/** The O in the subject of every node certificate. */
 export const NODE_ORGANIZATION = 'ledgerline-node';
-/** The name under which a client dials any node. No node has it: ids are without dots. */
+/** The expected identity when any node may answer. It is not a valid node id, because ids have no dots. */
 export const ANY_NODE = 'any.ledgerline';
-/** How often the files are read again, milliseconds. Certificates are renewed hours before they end. */
+/** How often the files are reloaded, in milliseconds. Certificates are renewed hours before they expire. */
 const READ_AGAIN_MS = 10_000;
 
 export interface TlsEvents {
-  /** Why new files must not replace those in use, although they fit together. Never rejects. */
+  /** Returns why new files must not replace those in use, although they can be loaded. Never rejects. */
   readonly faultOf?: (next: SecureContextOptions, used: SecureContextOptions) => Promise<string | undefined>;
-  /** The files were replaced. New connections use what is in them. */
+  /** The files were replaced. New connections use them. */
   readonly renewed?: () => void;
   /**
-   * The new files cannot be used, so the old ones still are. Told when that was so twice, since files that are just
-   * being replaced do not fit together. Told again when the reason changes.
+   * The new files cannot be used, so the old ones stay in use. Reported after the second failure, because files that
+   * are being replaced one by one do not match, and again when the reason changes.
    */
   readonly failed?: (message: string) => void;
   /** For tests. */
   readonly readAgainMs?: number;
 }
 
-/** One side's files. Reads them again until it is closed, and does not keep the process alive. */
+/** Reloads its files until it is closed. Does not keep the process alive. */
 export class TlsIdentity {
-  /** A connection looks into it when it opens. */
+  /** Updated in place, so that each new connection uses the current files. */
   readonly secureContext: SecureContext;
   /** As in `TlsOptions.plain`. */
   readonly isPlainAccepted: boolean;
@@ -43,12 +40,12 @@ export class TlsIdentity {
   readonly #timer: NodeJS.Timeout;
   #options: SecureContextOptions;
   #failure = '';
-  /** The failure that was told. */
+  /** The failure that was last reported. */
   #told = '';
   #isReading = false;
 
   private constructor(files: TlsOptions, options: SecureContextOptions, events: TlsEvents) {
-    this.#files = { ca: files.ca, certificate: files.certificate, key: files.key };
+    this.#files = { ca: files.ca, certificate: files.certificate, key: files.key, passphraseFile: files.passphraseFile };
     this.isPlainAccepted = files.plain === 'accepted';
     this.#options = options;
     this.#events = events;
@@ -65,7 +62,7 @@ export class TlsIdentity {
     return this.#options;
   }
 
-  /** Tells of each later change. */
+  /** Calls `follower` after each reload that changed something. */
   follow(follower: (options: SecureContextOptions) => void): void {
     this.#followers.add(follower);
   }
@@ -74,9 +71,9 @@ export class TlsIdentity {
     clearInterval(this.#timer);
   }
 
-  /** Never rejects. Between two files that are being replaced nothing fits together: then the next time does. */
+  /** Never rejects. If only some of the files have been replaced so far, the next reload succeeds. */
   async #readAgain(): Promise<void> {
-    // Of two at once the earlier one could end last, and bring the old files back.
+    // Of two concurrent reloads the earlier one could finish last and restore the old files.
     if (this.#isReading) return;
     this.#isReading = true;
     try {
@@ -105,74 +102,12 @@ export class TlsIdentity {
   }
 }
 
-/** Reads and checks the three files. Throws INVALID, without anything of what is in them. */
-export async function loadTls(options: TlsOptions): Promise<SecureContextOptions> {
-  if (typeof options !== 'object' || options === null) throw invalid(`tls: expected { ca, certificate, key }, found ${shown(options)}`);
-  if (options.plain !== undefined && options.plain !== 'accepted')
-    throw invalid(`tls.plain: expected 'accepted', found ${shown(options.plain)}`);
-  const [ca, cert, key] = await Promise.all([
-    pemOf('ca', options.ca, 'CERTIFICATE'),
-    pemOf('certificate', options.certificate, 'CERTIFICATE'),
-    pemOf('key', options.key, 'PRIVATE KEY'),
-  ]);
-  const context = { ca, cert, key, minVersion: 'TLSv1.3' as const };
-  try {
-    createSecureContext(context);
-  } catch (cause) {
-    throw invalid(`tls: certificate and key cannot be used together: ${messageOf(cause)}`);
-  }
-  return context;
-}
-
-async function pemOf(name: 'ca' | 'certificate' | 'key', value: string, content: 'CERTIFICATE' | 'PRIVATE KEY'): Promise<string> {
-  if (typeof value !== 'string' || value === '') throw invalid(`tls.${name}: expected the path of a PEM file, or its text`);
-  const isText = value.includes('-----BEGIN ');
-  // Somebody may have given the text of a key without its first line.
-  const place = isText || /[A-Za-z0-9+/]{64}/.test(value) ? 'the text' : value;
-  let text = value;
-  if (!isText) {
-    try {
-      text = pemText(await readFile(value));
-    } catch (cause) {
-      throw invalid(`tls.${name}: ${place} cannot be read: ${messageOf(cause).replaceAll(value, place)}`);
-    }
-  }
-  if (!new RegExp(`-----BEGIN [A-Z0-9 ]*${content}-----`).test(text)) throw invalid(`tls.${name}: ${place} has no line BEGIN ${content}`);
-  // `Proc-Type: 4,ENCRYPTED` in older files.
-  if (content === 'PRIVATE KEY' && text.includes('ENCRYPTED'))
-    throw invalid(`tls.${name}: ${place} needs a passphrase: give it without one, and let only its user read it`);
-  if (content !== 'CERTIFICATE') return text;
-  try {
-    certificatesIn(text);
-  } catch (cause) {
-    throw invalid(`tls.${name}: ${place} has a certificate that is damaged or cut off: ${messageOf(cause)}`);
-  }
-  return text;
-}
-
-/** The text of a PEM file. PowerShell writes UTF-16 where somebody sends the output of openssl to a file. */
-export function pemText(bytes: Buffer): string {
-  const isUtf16 = bytes[0] === 0xff && bytes[1] === 0xfe;
-  return bytes.toString(isUtf16 ? 'utf16le' : 'utf8');
-}
-
-const BEGIN = '-----BEGIN CERTIFICATE-----';
-
-/**
- * All certificates of a PEM file. Throws if one is damaged or cut off: OpenSSL would say nothing, and know only those
- * before it.
- */
-export function certificatesIn(text: string): X509Certificate[] {
-  const [, ...blocks] = text.split(BEGIN);
-  return blocks.map((block) => new X509Certificate(`${BEGIN}${block}`));
-}
-
-/** What a certificate is for. A company may add its own name. */
+/** The O attributes of the subject. A company may add its own name beside the role. */
 export function organizationsOf({ subject }: Pick<PeerCertificate, 'subject'>): readonly string[] {
   return [subject?.O ?? []].flat();
 }
 
-/** Who a certificate is for. */
+/** The name of the certificate's owner. */
 export function commonNameOf({ subject }: Pick<PeerCertificate, 'subject'>): string {
   return [subject?.CN ?? []].flat().join();
 }
@@ -184,24 +119,18 @@ export function wrongNode(certificate: PeerCertificate): string | undefined {
 }
 
 /**
- * Dials with this certificate. `wrong` says why another one is refused that a trusted authority gave. It is told the
- * name in the channel's option `grpc.ssl_target_name_override`. `opened` gets each connection after its handshake.
+ * Credentials that dial with this identity. `wrong` returns why a certificate from a trusted CA is refused; `name` is
+ * the channel option `grpc.ssl_target_name_override`.
  */
 export function dialCredentials(
   { secureContext, isPlainAccepted }: TlsIdentity,
-  wrong: (certificate: PeerCertificate, name: string) => string | undefined = wrongNode,
-  opened?: DialOptions['opened'],
+  wrong: (certificate: PeerCertificate, name: string, socket: TLSSocket) => string | undefined = wrongNode,
 ): ChannelCredentials {
-  const credentials = ChannelCredentials.createFromSecureContext(secureContext, {
-    checkServerIdentity: (name, certificate) => {
-      const reason = wrong(certificate, name);
-      return reason === undefined ? undefined : new Error(reason);
-    },
-  });
-  return isPlainAccepted || opened !== undefined ? new DialCredentials(credentials, { isPlainAccepted, opened }) : credentials;
+  const refusalOf = (socket: TLSSocket, expected = ANY_NODE) => wrong(socket.getPeerCertificate(), expected, socket);
+  return new DialCredentials({ secureContext, isPlainAccepted, refusalOf });
 }
 
-/** What grpc-js says of a failed handshake, in its own words around it. `undefined`: the failure was another one. */
+/** Extracts the reason of a failed handshake from a grpc-js error. `undefined`: the failure was of another kind. */
 export function handshakeFailure(details: string): string | undefined {
   const [, reason] = /Last error: (?:Error: )?(.*?)\.?(?: Resolution note:.*)?$/s.exec(details) ?? [];
   return reason !== undefined && /certificate|\bSSL\b|\bTLS\b|tlsv1/i.test(reason) ? reason : undefined;

@@ -177,6 +177,10 @@ export function encodeDescribeResponse(response: DescribeResponse): Buffer {
       intended: intendedFields(response.intended),
       ...clockFields(response.clocks),
       protection: PROTECTIONS.indexOf(response.isProtected),
+      expiringClients: (response.expiringClients ?? []).map(({ name, expiresAt }) => ({
+        name,
+        expiresAt: checkUint(expiresAt, 'expires_at'),
+      })),
     }),
   );
 }
@@ -210,6 +214,10 @@ export function decodeDescribeResponse(bytes: Uint8Array): DescribeResponse {
   const members = message.members.map(memberOf);
   const clocks = clocksOf(message);
   const isProtected = PROTECTIONS[message.protection];
+  const expiringClients = message.expiringClients.map(({ name, expiresAt }) => ({
+    name: name ?? '',
+    expiresAt: decodedUint(expiresAt ?? 0, 'expires_at'),
+  }));
   return {
     hello: serverHelloOf(message.hello),
     protocolMin: message.protocolMin,
@@ -221,6 +229,7 @@ export function decodeDescribeResponse(bytes: Uint8Array): DescribeResponse {
     acknowledge: message.acknowledge === RECEIVED ? 'received' : 'durable',
     ...(clocks === undefined ? {} : { clocks }),
     ...(isProtected === undefined ? {} : { isProtected }),
+    ...(expiringClients.length === 0 ? {} : { expiringClients }),
   };
 }
 

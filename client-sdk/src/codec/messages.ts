@@ -260,6 +260,8 @@ export interface DescribeResponse {
   readonly clocks?: ClockStatus | undefined;
   /** As in `NodeStatus`. */
   readonly isProtected?: boolean;
+  /** As in `NodeStatus`. */
+  readonly expiringClients?: readonly { readonly name: string; readonly expiresAt: number }[];
 }
 
 export interface DigestAtRequest {

@@ -69,8 +69,10 @@ async function partitionStatus(partition: number, descriptions: ReadonlyMap<stri
   return { partition, leader: leader.id, term: leader.term, committed, digestIndex, joint, nodes };
 }
 
-function protectionField({ isProtected }: Pick<DescribeResponse, 'isProtected'> = {}): { readonly isProtected?: boolean } {
-  return isProtected === undefined ? {} : { isProtected };
+type TlsFields = Pick<DescribeResponse, 'isProtected' | 'expiringClients'>;
+
+function protectionField({ isProtected, expiringClients }: TlsFields = {}): TlsFields {
+  return { ...(isProtected === undefined ? {} : { isProtected }), ...(expiringClients === undefined ? {} : { expiringClients }) };
 }
 
 /** The node that says it leads in the highest term. If there is none: the highest term that any node named. */

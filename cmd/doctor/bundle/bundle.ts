@@ -71,7 +71,8 @@ function clientFlags(args: BundleArguments, config: () => ServerConfig, env: Nod
     const own = listen.client.replace(/^(?:0\.0\.0\.0|\[::\]):/, '127.0.0.1:');
     const others = cluster.kind === 'form' ? cluster.initialMembers.map(({ client }) => client) : [];
     const { tls } = connectTls(rest);
-    const files = tls === undefined ? {} : { tlsCa: tls.ca, tlsCertificate: tls.certificate, tlsKey: tls.key };
+    const files =
+      tls === undefined ? {} : { tlsCa: tls.ca, tlsCertificate: tls.certificate, tlsKey: tls.key, tlsPassphraseFile: tls.passphraseFile };
     return { ...files, ...args, config: undefined, url: args.url ?? env.LEDGERLINE_URL ?? `ledgerline://${[own, ...others].join()}` };
   } catch {
     return { ...args, config: undefined };

@@ -201,7 +201,7 @@ async function configure(): Promise<string> {
     const file = pathOn(id, '/etc/ledgerline/node.yaml');
     const config = parse(readFileSync(file, 'utf8')) as { cluster: object };
     const node = { id, data: pathOn(id, '/var/lib/ledgerline') };
-    const tls = { ca: 'ca.crt', certificate: `${id}.crt`, key: `${id}.key` };
+    const tls = { ca: 'ca.crt', certificate: `${id}.crt`, key: `${id}.key`, revoked: 'crl.pem' };
     writeFileSync(file, stringify({ ...config, node, listen: { client, peer }, cluster: { ...config.cluster, initialMembers }, tls }));
   }
   return `ledgerline://${initialMembers.map(({ client }) => client).join(',')}`;
@@ -238,8 +238,8 @@ async function installByPage(): Promise<void> {
   await shell.run(page.next('ledgerline certs init'));
   const install = page.next('sudo install');
   for (const on of MACHINES) {
-    const files = `certs/ca.crt certs/${on}.crt certs/${on}.key`;
-    await shell.run(install, { on, values: { 'ca.crt n1.crt n1.key': files, ' /etc/': ` ${pathOn(on, '/etc/')}` } });
+    const files = `certs/ca.crt certs/crl.pem certs/${on}.crt certs/${on}.key`;
+    await shell.run(install, { on, values: { 'ca.crt crl.pem n1.crt n1.key': files, ' /etc/': ` ${pathOn(on, '/etc/')}` } });
   }
   const url = await configure();
   await onEach(page.next('sudo -u ledgerline ledgerline serve'));

@@ -40,6 +40,9 @@ const CASES: Readonly<Record<string, readonly [metric: string, well: string, ill
   LedgerlineAudit: ['ledgerline_audit_lines_waiting', '0x120', '0 1x119'],
   LedgerlineElections: ['ledgerline_elections_total', '0x100 1x20', '0+1x120'],
   LedgerlineCertificate: ['ledgerline_certificate_ends_soon', '0x120', '0 1x119'],
+  LedgerlineClientExpiry: ['ledgerline_client_cert_ends_soon{client="shop"}', '0x120', '0 1x119'],
+  LedgerlineRefusals: ['ledgerline_certificate_refusals_total', '0x108 1x12', '0+1x120'],
+  LedgerlineCrlUnusable: ['ledgerline_crl_unusable', '0x120', '0 1x119'],
   LedgerlineUnprotected: ['ledgerline_unprotected', '0x120', '1x120'],
   LedgerlineClock: ['ledgerline_clock_difference_seconds', '_x120', '-7200x120'],
 };

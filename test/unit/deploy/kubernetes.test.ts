@@ -100,7 +100,9 @@ test('every pod that there can be has the certificate of its place', async () =>
   const { containers, volumes } = (read('stateful-set.yaml') as StatefulSet).spec.template.spec;
   const [{ env, volumeMounts } = assert.fail('there is a container')] = containers;
   const folder = volumeMounts.find(({ name }) => name === 'certificates')?.mountPath ?? '';
-  const sources = volumes.find(({ name }) => name === 'certificates')?.projected?.sources ?? [];
+  const [crl, ...sources] = volumes.find(({ name }) => name === 'certificates')?.projected?.sources ?? [];
+  const items = sources.map((_, place) => ({ key: 'crl.pem', path: `ledgerline-${place}/crl.pem` }));
+  assert.deepEqual(crl, { configMap: { name: 'ledgerline-crl', optional: true, items } });
   assert.equal(sources.length, MEMBERS_MAX);
   // What the page adds for a cluster that has no TLS yet.
   const file = join(FOLDER, 'node.yaml');

@@ -1,0 +1,6 @@
+// What `ledgerline certs` writes and a node relies on.
+
+/** The start of the CN of a CA that `ledgerline certs` creates. */
+export const AUTHORITY_NAME = 'ledgerline authority';
+/** The CRL beside `ca.crt`. Nodes read it unless `tls.revoked` names another file. */
+export const REVOKED_FILE = 'crl.pem';

@@ -1,0 +1,169 @@
+// One certificate revocation list (RFC 5280 §5): its issuer, its entries and its signature, which OpenSSL verifies.
+// The CRL check of the TLS handshake is not used: it refuses every certificate whose CA has no CRL or an outdated one,
+// and cannot be repeated for an open connection.
+import { constants, type KeyObject, verify, type X509Certificate } from 'node:crypto';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { childrenOf, contentOf, type Element, elementAt, hexOf, required, TAG, timeOf } from './der.ts';
+
+/** Object identifiers are compared as the hexadecimal form of their DER content. */
+const OID = { crlNumber: '551d14', reasonCode: '551d15', certificateIssuer: '551d1d', rsaPss: '2a864886f70d01010a' } as const;
+/** The reason code removeFromCRL as DER: the entry lifts a hold. */
+const REMOVE_FROM_CRL = '0a0108';
+
+/** The hash of each signature algorithm and, for RSA-PSS, of each hash algorithm. `null`: the key type implies it. */
+const HASHES: Readonly<Record<string, string | null>> = {
+  '2b0e03021a': 'sha1',
+  '2a864886f70d010104': 'md5',
+  '2a864886f70d010105': 'sha1',
+  '2a8648ce3d0401': 'sha1',
+  // RSA, ECDSA, and the hashes themselves.
+  ...numbered('2a864886f70d0101', 11, ['sha256', 'sha384', 'sha512', 'sha224', 'sha512-224', 'sha512-256']),
+  ...numbered('2a8648ce3d0403', 1, ['sha224', 'sha256', 'sha384', 'sha512']),
+  ...numbered('6086480165030402', 1, ['sha256', 'sha384', 'sha512', 'sha224', 'sha512-224', 'sha512-256']),
+  // DSA with SHA-2; DSA, ECDSA and RSA with SHA-3; ML-DSA.
+  ...numbered('6086480165030403', 1, ['sha224', 'sha256', 'sha384', 'sha512']),
+  ...numbered('6086480165030403', 5, Array(3).fill(['sha3-224', 'sha3-256', 'sha3-384', 'sha3-512']).flat()),
+  ...numbered('6086480165030403', 17, [null, null, null]),
+  // Ed25519 and Ed448.
+  ...numbered('2b65', 112, [null, null]),
+};
+
+const ATTRIBUTE_NAMES: Readonly<Record<string, string>> = { '550403': 'CN', '550406': 'C', '55040a': 'O', '55040b': 'OU' };
+
+/** Entries that are indexed before the event loop runs again: a few milliseconds of work. */
+const ENTRIES_PER_TURN = 2_000;
+
+export class Crl {
+  /** The distinguished name of the issuer, for messages. */
+  readonly issuer: string;
+  /** In milliseconds since 1970. */
+  readonly nextUpdate: number | undefined;
+  /** The extension cRLNumber; 0 if it is absent. */
+  readonly number: bigint;
+  readonly #entries: Element | undefined;
+  readonly #serials = new Set<string>();
+  readonly #isSignedBy: (key: KeyObject) => boolean;
+  /** By the fingerprint of a CA certificate. */
+  readonly #verified = new Map<string, boolean>();
+  #isIndirect = false;
+
+  /** Rejects if the bytes are not a CRL, or if its signature algorithm is unknown. */
+  static async parse(der: Buffer): Promise<Crl> {
+    const crl = new Crl(der);
+    const { contentStart = 0, end = 0 } = crl.#entries ?? {};
+    for (let at = contentStart, count = 1; at < end; count++) {
+      const entry = elementAt(der, at, end);
+      crl.#index(entry);
+      at = entry.end;
+      if (count % ENTRIES_PER_TURN === 0) await nextTurn();
+    }
+    return crl;
+  }
+
+  private constructor(der: Buffer) {
+    const [signed, algorithm, signature] = childrenOf(required(elementAt(der), TAG.sequence));
+    this.#isSignedBy = verifierOf({ signed: required(signed), algorithm: required(algorithm), signature: required(signature) });
+    const fields = childrenOf(signed);
+    const [, issuer, thisUpdate, ...optional] = fields[0]?.tag === TAG.integer ? fields.slice(1) : fields;
+    required(thisUpdate, TAG.utcTime, TAG.generalizedTime);
+    this.issuer = nameText(required(issuer, TAG.sequence));
+    const nextUpdate = optional.find(({ tag }) => tag === TAG.utcTime || tag === TAG.generalizedTime);
+    this.nextUpdate = nextUpdate === undefined ? undefined : timeOf(nextUpdate);
+    const number = extensionsIn(childrenOf(optional.find(({ tag }) => tag === TAG.context0))[0]).get(OID.crlNumber);
+    this.number = number === undefined ? 0n : BigInt(`0x${hexOf(elementAt(contentOf(number)))}`);
+    this.#entries = optional.find(({ tag }) => tag === TAG.sequence);
+  }
+
+  /** It has entries for certificates of other CAs (RFC 5280 §5.3.3), which are not applied to those. */
+  get isIndirect(): boolean {
+    return this.#isIndirect;
+  }
+
+  /** The serial numbers in hexadecimal, with their revocation dates. */
+  entries(): Map<string, Date> {
+    const pairs = childrenOf(this.#entries).map(childrenOf);
+    return new Map(pairs.map(([serial, date]) => [hexOf(required(serial)), new Date(timeOf(required(date)))]));
+  }
+
+  /** Whether the certificate has the issuer name of this CRL and a listed serial number. */
+  lists(certificate: Pick<X509Certificate, 'raw'>): boolean {
+    return this.#serials.has(hexOf(fieldsOf(certificate).serial)) && this.covers(certificate);
+  }
+
+  /** Whether the certificate has the issuer name of this CRL. */
+  covers(certificate: Pick<X509Certificate, 'raw'>): boolean {
+    return this.#isIssuer(fieldsOf(certificate).issuer);
+  }
+
+  /** Whether the subject of the CA is the issuer name of this CRL. */
+  names(authority: X509Certificate): boolean {
+    return this.#isIssuer(fieldsOf(authority).subject);
+  }
+
+  isSignedBy(authority: X509Certificate): boolean {
+    const isSigned = this.#verified.get(authority.fingerprint256) ?? this.#isSignedBy(authority.publicKey);
+    this.#verified.set(authority.fingerprint256, isSigned);
+    return isSigned;
+  }
+
+  #index(entry: Element): void {
+    const [serial, , more] = childrenOf(entry);
+    const extensions = extensionsIn(more);
+    const reason = extensions.get(OID.reasonCode);
+    this.#isIndirect ||= extensions.has(OID.certificateIssuer);
+    if (reason === undefined || hexOf(reason) !== REMOVE_FROM_CRL) this.#serials.add(hexOf(required(serial, TAG.integer)));
+  }
+
+  /** Like OpenSSL, ignores case, extra white space and the string type. */
+  #isIssuer(name: Element): boolean {
+    return nameText(name).toLowerCase() === this.issuer.toLowerCase();
+  }
+}
+
+/** Consecutive object identifiers that differ in their last byte. */
+function numbered(prefix: string, first: number, hashes: readonly (string | null)[]): Record<string, string | null> {
+  return Object.fromEntries(hashes.map((hash, at) => [`${prefix}${(first + at).toString(16).padStart(2, '0')}`, hash]));
+}
+
+function verifierOf({ signed, algorithm, signature }: Record<'signed' | 'algorithm' | 'signature', Element>): (key: KeyObject) => boolean {
+  const [id, parameters] = childrenOf(algorithm);
+  const oid = hexOf(required(id, TAG.oid));
+  const isPss = oid === OID.rsaPss;
+  const [pssHash] = childrenOf(childrenOf(childrenOf(isPss ? parameters : undefined).find(({ tag }) => tag === TAG.context0))[0]);
+  const hash = isPss && pssHash === undefined ? 'sha1' : HASHES[pssHash === undefined ? oid : hexOf(pssHash)];
+  if (hash === undefined) throw new Error('its signature algorithm is not supported');
+  const data = signed.bytes.subarray(signed.start, signed.end);
+  // The first byte of a BIT STRING is the number of unused bits.
+  const bits = contentOf(signature).subarray(1);
+  return (key) => {
+    try {
+      return verify(hash, data, isPss ? { key, padding: constants.RSA_PKCS1_PSS_PADDING } : key, bits);
+    } catch {
+      // OpenSSL throws if the key is of another type than the algorithm.
+      return false;
+    }
+  };
+}
+
+/** The value of each extension, by its object identifier. */
+function extensionsIn(extensions: Element | undefined): Map<string, Element> {
+  const fields = childrenOf(extensions).map(childrenOf);
+  return new Map(fields.map((parts) => [hexOf(required(parts[0], TAG.oid)), required(parts.at(-1))]));
+}
+
+function fieldsOf({ raw }: Pick<X509Certificate, 'raw'>): Record<'serial' | 'issuer' | 'subject', Element> {
+  const fields = childrenOf(childrenOf(elementAt(raw))[0]);
+  const [serial, , issuer, , subject] = fields[0]?.tag === TAG.context0 ? fields.slice(1) : fields;
+  return { serial: required(serial), issuer: required(issuer), subject: required(subject) };
+}
+
+function nameText(name: Element): string {
+  const attributes = childrenOf(name).flatMap(childrenOf).map(childrenOf);
+  const texts = attributes.map(([type, value]) => {
+    const oid = hexOf(required(type, TAG.oid));
+    const content = contentOf(required(value));
+    const text = value?.tag === TAG.bmpString ? Buffer.from(content).swap16().toString('utf16le') : content.toString();
+    return `${ATTRIBUTE_NAMES[oid] ?? oid}=${text.trim().replace(/\s+/g, ' ')}`;
+  });
+  return texts.join(', ');
+}

@@ -1,0 +1,90 @@
+// Metrics, log and doctor use the earliest expiry of a chain, for the node and for its clients.
+import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
+import { after, before, test } from 'node:test';
+import { Ledgerline } from '@ledgerline/client';
+import { clusterCertificateFindings } from '../../../../cmd/doctor/certificates.ts';
+import { NodeMetrics } from '../../../../cmd/metrics/node-metrics.ts';
+import { ClientCertificates } from '../../../../rpc/tls/client-certificates.ts';
+import { DAY_MS, Pki } from '../../../support/pki.ts';
+import { Endings, until } from '../../../support/processes.ts';
+import { pay, tlsNode } from '../../../support/tls-node.ts';
+
+const endings = new Endings();
+let pki: Pki;
+
+// Each CA has a second certificate with the same name and key, which expires in two days.
+before(async () => {
+  pki = await Pki.make(endings);
+  pki.issue('root');
+  pki.issue('root-soon', { cn: 'root', keyOf: 'root', days: 2 });
+  pki.issue('issuing', { by: 'root' });
+  pki.issue('issuing-soon', { by: 'root', cn: 'issuing', keyOf: 'issuing', days: 2 });
+  pki.issue('n1', { by: 'issuing', role: 'node', days: 100 });
+  for (const name of ['shop', 'bank']) pki.issue(name, { by: 'issuing', role: 'writer', days: 100 });
+});
+after(() => endings.end());
+
+const certificateOf = (name: string): X509Certificate => new X509Certificate(pki.read(`${name}.crt`));
+const expiryOf = (name: string): number => Date.parse(certificateOf(name).validTo);
+
+test('a node reports the earliest expiry of its chain, wherever that certificate is', async (t) => {
+  const cases = [
+    { ca: ['root'], chain: ['issuing'], first: 'n1' },
+    { ca: ['root'], chain: ['issuing-soon'], first: 'issuing-soon' },
+    { ca: ['root-soon'], chain: ['issuing'], first: 'root-soon' },
+    { ca: ['root-soon', 'issuing'], chain: [], first: 'root-soon' },
+    { ca: ['issuing-soon'], chain: [], first: 'issuing-soon' },
+    { ca: ['root-soon', 'root'], chain: ['issuing-soon', 'issuing'], first: 'n1' },
+    { ca: ['issuing'], chain: ['issuing', 'root-soon'], first: 'n1' },
+  ];
+  for (const { first, ...layout } of cases) {
+    const { tls, lines } = await tlsNode(t, pki.files('n1', layout));
+    assert.deepEqual([tls.certificateEnd(), tls.endsSoon()], [expiryOf(first), first !== 'n1'], JSON.stringify(layout));
+    if (first === 'n1') continue;
+    await until('the warning is logged', () => lines.length > 0);
+    assert.deepEqual(lines, [`certificate-ends ${new Date(expiryOf(first)).toISOString()} ${first.replace('-soon', '')}`]);
+  }
+});
+
+test('log, metrics and doctor name a client whose chain expires soon, and refusals are counted', async (t) => {
+  const filesOf = (name: string, ...chain: string[]) => pki.files(name, { ca: ['root'], chain });
+  const { url, tls, lines } = await tlsNode(t, filesOf('n1', 'issuing'), { readAgainMs: 50 });
+  assert.equal(await pay(url, filesOf('shop', 'issuing-soon')), 'paid');
+  const bank = filesOf('bank', 'issuing');
+  await using ledger = await Ledgerline.connect(url, { tls: bank });
+  await until('the warning is logged', () => lines.length > 0);
+  const status = await ledger.status();
+  const findings = await clusterCertificateFindings({
+    status,
+    members: { ...(await ledger.members()), members: [] },
+    tls: bank,
+    now: Date.now,
+  });
+  assert.deepEqual(
+    findings.filter(({ result }) => result !== 'OK').map(({ says }) => says),
+    ["the certificate of the client 'shop', or its authority, ends in 1 day"],
+  );
+  assert.deepEqual(lines, [`client-certificate-ends shop ${new Date(expiryOf('issuing-soon')).toISOString()}`]);
+
+  const metrics = new NodeMetrics('n1');
+  metrics.protect(tls);
+  assert.match(await metrics.text(), /^ledgerline_certificate_refusals_total\S* 0$/m);
+  assert.match(await pay(url, filesOf('shop')), /^FORBIDDEN/);
+  const text = await metrics.text();
+  assert.match(text, /^ledgerline_certificate_refusals_total\S* [1-9]/m);
+  assert.match(text, /^ledgerline_client_cert_ends_soon\{client="shop"\S* 1$/m);
+  assert.match(text, /^ledgerline_client_cert_ends_soon\{client="bank"\S* 0$/m);
+  assert.ok(text.includes(`{client="shop",node="n1"} ${expiryOf('issuing-soon') / 1000}\n`));
+});
+
+test('of the connections of one client the earliest expiry counts, until a day after they have closed', () => {
+  const clients = new ClientCertificates();
+  const connectionVia = (issuer: string) => ({ name: 'shop', path: [certificateOf('shop'), certificateOf(issuer)] as const });
+  const now = Date.now();
+  const soon = (at: number) => clients.list(at).map(({ expiresSoon }) => expiresSoon);
+  clients.record([connectionVia('issuing-soon'), connectionVia('issuing')], now);
+  assert.deepEqual(soon(now), [true]);
+  clients.record([connectionVia('issuing')], now);
+  assert.deepEqual([soon(now + DAY_MS), soon(now + 2 * DAY_MS)], [[false], []]);
+});
