@@ -12,20 +12,39 @@ import { addDoctorCommands } from './doctor/doctor-commands.ts';
 import { addLogCommands } from './log/log-commands.ts';
 import { addMembersCommands } from './members/members-commands.ts';
 import { addServerCommands } from './serve/server-commands.ts';
-import { outputFormat } from './shared/client-settings.ts';
+import { checkEncoding, checkValues } from './shared/argument-checks.ts';
+import { type ClientFlags, outputFormat } from './shared/client-settings.ts';
 import type { Context } from './shared/context.ts';
 import { CommandError, describeError, EXIT, type ExitCode, usageError } from './shared/exit.ts';
+import type { CommandHost } from './shared/flags.ts';
 import { takeLiterals, withLiterals, withoutMarks } from './shared/literals.ts';
+import { completeCommands } from './shared/printed-commands.ts';
 import { Renderer } from './shared/render.ts';
 import { usageHint } from './shared/usage-hint.ts';
 
+/** Commands whose `--config` is the configuration of a node, not of a client. */
+const WITH_NODE_CONFIG: readonly unknown[] = ['serve', 'restore', 'doctor', 'debug'];
+
 /** Runs one command line; never throws. */
-export async function runCommandLine(args: readonly string[], context: Context): Promise<ExitCode> {
+export async function runCommandLine(args: readonly string[], outer: Context): Promise<ExitCode> {
   let exit: ExitCode = EXIT.ok;
+  let flags: ClientFlags = {};
+  const context: Context = { ...outer, streams: { ...outer.streams, completeCommands: (text) => completeCommands(text, flags) } };
+  const done = (code: ExitCode): void => {
+    exit = code;
+  };
   try {
-    await parser(args, context, (code) => {
-      exit = code;
-    }).parseAsync();
+    checkEncoding(args);
+    let help = '';
+    await parser({ args, context, done })
+      .middleware((argv) => {
+        checkValues(argv, args);
+        flags = { ...(argv as ClientFlags), ...(WITH_NODE_CONFIG.includes(argv._[0]) ? { config: undefined } : {}) };
+      })
+      .parseAsync(withLiterals(args), {}, (_error, _argv, output) => {
+        help = output;
+      });
+    if (help !== '') context.streams.out(`${checkedHelp(args, help)}\n`);
     return exit;
   } catch (error) {
     if (context.signal.aborted && !(error instanceof CommandError)) return EXIT.interrupted;
@@ -35,8 +54,19 @@ export async function runCommandLine(args: readonly string[], context: Context):
   }
 }
 
-function parser(args: readonly string[], context: Context, done: (code: ExitCode) => void): Argv {
-  const base = yargs(withLiterals(args))
+/**
+ * yargs takes a last word `help` for `--help`. Where that word could be a key, a file or data, printing the help and
+ * exiting 0 would look like success to a script.
+ */
+function checkedHelp(args: readonly string[], help: string): string {
+  const takesArgument = /^ledgerline(?: [a-z-]+)+ [<[](?!command>)/.test(help);
+  if (!takesArgument || !args.includes('help') || args.some((word) => /^(?:--help|-h)\b/.test(word))) return help;
+  throw usageError("'help' is ambiguous here", 'write --help for the help, or put -- before help to use it as a value');
+}
+
+function parser(host: CommandHost): Argv {
+  const { args } = host;
+  const base = yargs()
     .scriptName('ledgerline')
     .usage('$0 <command>\n\nA replicated write-ahead log for ledgers.')
     .parserConfiguration({ 'greedy-arrays': false, 'dot-notation': false })
@@ -60,7 +90,6 @@ function parser(args: readonly string[], context: Context, done: (code: ExitCode
       throw usageError(withoutMarks(message), usageHint(args, String(usage.help())));
     });
   writeHelpOnlyWhenAsked(base);
-  const host = { context, done };
   const client = addStorageCommands(addMembersCommands(addClientCommands(base, host), host), host);
   const operator = addServerCommands(addBackupCommands(addReceiptCommands(client, host), host), host);
   return addLogCommands(addAuditCommands(addDoctorCommands(addCertsCommands(operator, host), host), host), host);

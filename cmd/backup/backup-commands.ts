@@ -2,10 +2,12 @@
 import type { Argv } from 'yargs';
 import { usageError } from '../shared/exit.ts';
 import { type CommandHost, checkSingle, SHARED } from '../shared/flags.ts';
+import { checkLocal } from '../shared/paths.ts';
 import { OUTPUT_FORMATS } from '../shared/render.ts';
 
 const OUTPUT = { alias: 'o', type: 'string', requiresArg: true, choices: OUTPUT_FORMATS, describe: 'default table' } as const;
-const DIR = { type: 'string', demandOption: true, describe: 'The directory of the backup' } as const;
+const DIR = { type: 'string', demandOption: true, describe: 'The local directory of the backup' } as const;
+const GENERATION = { ...DIR, describe: 'The directory of the backup, or DIR/data-NNNN for an earlier generation' } as const;
 
 /** Adds backup save, backup verify and restore. */
 export function addBackupCommands(parser: Argv, host: CommandHost): Argv {
@@ -41,6 +43,8 @@ function addBackup(parser: Argv, { context, done }: CommandHost): Argv {
               .example('$0 backup save /backup/left --from-data /var/lib/ledgerline', 'what a lost cluster has left'),
           async (argv) => {
             checkSingle(argv, ['from-data', 'fromData']);
+            // Also if an earlier release has created a local directory of that name.
+            checkLocal(argv.dir);
             if (argv.fromData !== undefined) {
               const { runBackupSaveFromData } = await import('./backup-from-data.ts');
               done(await runBackupSaveFromData({ ...argv, fromData: argv.fromData }, context));
@@ -55,7 +59,7 @@ function addBackup(parser: Argv, { context, done }: CommandHost): Argv {
           'Check every byte, then restore it into a scratch directory, start a node on it and compare; exit 6 if anything differs',
           (command) =>
             command
-              .positional('dir', DIR)
+              .positional('dir', GENERATION)
               .option('output', OUTPUT)
               .option('scratch', {
                 type: 'string',
@@ -82,7 +86,7 @@ function addRestore(parser: Argv, { context, done }: CommandHost): Argv {
     'Make the data directory of a node from a backup; nodes restored alike form a new cluster',
     (command) =>
       command
-        .positional('dir', DIR)
+        .positional('dir', GENERATION)
         .option('config', {
           type: 'string',
           demandOption: true,

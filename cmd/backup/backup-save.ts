@@ -38,7 +38,7 @@ export async function runBackupSave(args: BackupSaveArguments, context: Context)
   try {
     return await withClient(context, args, (client) => asCommandError(() => save(path, { client, takeSnapshots: args.snapshot })));
   } catch (error) {
-    throw withWayBack(error, args.dir);
+    throw withWayBack(error, path);
   }
 }
 

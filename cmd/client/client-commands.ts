@@ -2,6 +2,7 @@
 // the command is called.
 import type { Argv } from 'yargs';
 import { type CommandHost, checkSingle, NODE, PARTITION, SHARED } from '../shared/flags.ts';
+import { literalsIn } from '../shared/literals.ts';
 
 /** No default: in the wrong partition a key seems never to have been used. */
 const KEY_PARTITION = {
@@ -48,20 +49,21 @@ export function addClientCommands(parser: Argv, host: CommandHost): Argv {
   return addKeyCommands(addOperatorCommands(addReadCommands(addWriteCommands(parser, host), host), host), host);
 }
 
-function addWriteCommands(parser: Argv, { context, done }: CommandHost): Argv {
+function addWriteCommands(parser: Argv, { args, context, done }: CommandHost): Argv {
   return parser
     .command(
       'submit [data]',
       'Commit one transaction and print its receipt',
       (command) =>
         command
-          .positional('data', { type: 'string', describe: 'The data' })
+          .positional('data', { type: 'string', describe: 'The data; - reads it from standard input' })
           .option('stdin', { type: 'boolean', default: false, describe: 'Read the data from standard input' })
           .options(SHARED)
           .option('deltas', {
             type: 'string',
             requiresArg: true,
-            describe: 'Changes of the state in place of data: a JSON list of {"put":KEY,"value":VALUE}, {"delete":KEY}, {"record":DATA}',
+            describe:
+              'Changes of the state in place of data: a JSON list of {"put":KEY,"value":VALUE}, {"delete":KEY}, {"record":DATA}; - reads it from standard input',
           })
           .option('type', { type: 'string', requiresArg: true, default: 'transaction', describe: 'Type, e.g. transfer.v1' })
           .option('header', { type: 'string', requiresArg: true, describe: 'A number for the application, 0 to 4294967295' })
@@ -87,7 +89,7 @@ function addWriteCommands(parser: Argv, { context, done }: CommandHost): Argv {
       async (argv) => {
         checkSingle(argv, LIST_FLAGS);
         const { runSubmit } = await import('./submit.ts');
-        done(await runSubmit(argv, context));
+        done(await runSubmit({ ...argv, isDataDash: argv.data === '-' && !literalsIn(args).includes('-') }, context));
       },
     )
     .command(
@@ -116,9 +118,7 @@ function addWriteCommands(parser: Argv, { context, done }: CommandHost): Argv {
       async (argv) => {
         checkSingle(argv, LIST_FLAGS);
         const { runImport } = await import('../import/import.ts');
-        // yargs makes an empty text of a single `-`.
-        const file = argv.file === '' && process.argv.includes('-') ? '-' : argv.file;
-        done(await runImport({ ...argv, file }, context));
+        done(await runImport(argv, context));
       },
     );
 }
@@ -237,6 +237,7 @@ function addOperatorCommands(parser: Argv, { context, done }: CommandHost): Argv
 
 function addKeyCommands(parser: Argv, { context, done }: CommandHost): Argv {
   const generated = { type: 'boolean', default: false, describe: 'KEY is the 32 hexadecimal digits of a generated key' } as const;
+  const base64 = { type: 'boolean', default: false, describe: 'KEY is base64, for a key that is not printable text' } as const;
   return parser
     .command(
       'lookup <key>',
@@ -245,7 +246,7 @@ function addKeyCommands(parser: Argv, { context, done }: CommandHost): Argv {
         command
           .positional('key', { type: 'string', demandOption: true, describe: 'The idempotency key' })
           .options(SHARED)
-          .option('generated', generated)
+          .options({ generated, base64 })
           .option('partition', KEY_PARTITION),
       async (argv) => {
         checkSingle(argv, LIST_FLAGS);
@@ -260,7 +261,7 @@ function addKeyCommands(parser: Argv, { context, done }: CommandHost): Argv {
         command
           .positional('key', { type: 'string', demandOption: true, describe: 'The idempotency key' })
           .options(SHARED)
-          .option('generated', generated)
+          .options({ generated, base64 })
           .option('partition', KEY_PARTITION),
       async (argv) => {
         checkSingle(argv, LIST_FLAGS);

@@ -40,7 +40,7 @@ export async function runResolve(args: KeyArguments, context: Context): Promise<
   const asked = args.partition === undefined ? undefined : parsePartition(args.partition);
   return withClient(context, args, async ({ ledger, render, signal }) => {
     const answer = await ledger.resolve(key, { partition: asked, signal }).catch((error: unknown) => {
-      throw nameKey(error, args);
+      throw nameKey(error, args, context.env);
     });
     const offset = answer.kind === 'committed' ? answer.offset : null;
     const partition = asked ?? ('partition' in answer ? answer.partition : 1);

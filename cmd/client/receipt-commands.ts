@@ -36,7 +36,7 @@ export function addReceiptCommands(parser: Argv, { context, done }: CommandHost)
           'Check a receipt without a cluster; exit 0 only if the digest proves the transaction, 6 if it does not',
           (command) =>
             command
-              .positional('file', FILE)
+              .positional('file', { ...FILE, describe: 'The file of the receipt; - is standard input' })
               .option('digest', { ...DIGEST, describe: 'A chain digest or a place that you did not get with the file' })
               .option('output', SHARED.output),
           async (argv) => {

@@ -9,8 +9,10 @@ import { type ClientFlags, outputFormat } from '../shared/client-settings.ts';
 import { type Context, withClient } from '../shared/context.ts';
 import { deltaText } from '../shared/delta-json.ts';
 import { CommandError, EXIT, type ExitCode } from '../shared/exit.ts';
+import { pathOf } from '../shared/paths.ts';
 import { escapedLine } from '../shared/printable.ts';
 import { Renderer } from '../shared/render.ts';
+import { readStandardInput } from '../shared/standard-input.ts';
 import { dataText, keyText, transactionJson } from '../shared/transaction-json.ts';
 import { bytesAmount } from '../shared/units.ts';
 
@@ -24,11 +26,12 @@ export interface ReceiptSaveArguments extends ClientFlags {
 }
 
 export async function runReceiptSave({ place, file, digest, ...flags }: ReceiptSaveArguments, context: Context): Promise<ExitCode> {
+  const path = pathOf(file);
   return withClient(context, flags, async ({ ledger, render, signal }) => {
     const text = await ledger.receipt(place, { upTo: digest, signal });
     const bytes = file.endsWith('.gz') ? gzipSync(text) : Buffer.from(text);
     // A receipt that somebody keeps is not replaced.
-    await writeFile(file, bytes, { flag: 'wx' });
+    await writeFile(path, bytes, { flag: 'wx' });
     const { from, to } = rangeOf(readReceipt(text).ends);
     const json = { file, bytes: bytes.length, from: from.index, to: to.index, digest: to.digest };
     render.document(json, () => `${file}: ${bytesAmount(bytes.length)}, ${rangeText({ from, to })}`);
@@ -46,7 +49,8 @@ export interface ReceiptVerifyArguments {
 export async function runReceiptVerify({ file, digest, output }: ReceiptVerifyArguments, context: Context): Promise<ExitCode> {
   const render = new Renderer(outputFormat(output, context.env), context.streams);
   const held = digest === undefined ? undefined : parseHeldDigest(digest);
-  const bytes = await readFile(file);
+  const limit = { what: 'receipt', bytesMax: TEXT_BYTES_MAX, hint: 'check what is piped in' };
+  const bytes = file === '-' ? Buffer.from(await readStandardInput(context.signal, limit)) : await readFile(pathOf(file));
   const receipt = asDamage(() => readReceipt(unpacked(bytes).toString()));
   if (held === undefined) {
     const { from, to } = rangeOf(receipt.ends);

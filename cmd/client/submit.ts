@@ -2,17 +2,21 @@
 
 import type { DeltaInput, KeyInput, LedgerlineError, SubmitReceipt, TransactionInput } from '@ledgerline/client';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import { maybeText } from '../shared/bytes-text.ts';
 import { type ClientFlags, parseWhole } from '../shared/client-settings.ts';
 import { type Context, withClient } from '../shared/context.ts';
 import { parseDeltas } from '../shared/delta-json.ts';
 import { CommandError, EXIT, type ExitCode, usageError } from '../shared/exit.ts';
 import { parsePartition } from '../shared/flags.ts';
-import { shellLine } from '../shared/shell.ts';
+import { connectionFlags, connectionVariables } from '../shared/printed-commands.ts';
+import { isPasteable, shellLine } from '../shared/shell.ts';
 import { readStandardInput } from '../shared/standard-input.ts';
 import { keyJson, keyText, parseLock } from '../shared/transaction-json.ts';
 
 export interface SubmitArguments extends ClientFlags {
   readonly data?: string | undefined;
+  /** `data` is a `-` that stands for standard input. After `--` it is the data itself. */
+  readonly isDataDash?: boolean;
   /** The data come from standard input. */
   readonly stdin: boolean;
   /** In place of data: JSON as `delta-json.ts` reads it. */
@@ -26,16 +30,31 @@ export interface SubmitArguments extends ClientFlags {
 }
 
 export async function runSubmit(args: SubmitArguments, context: Context): Promise<ExitCode> {
-  const input = parseSubmit(args);
-  const data = args.deltas !== undefined ? undefined : (args.data ?? (await readStandardInput(context.signal)));
+  const checked = parseSubmit(args);
+  const input = { ...checked, ...(await contentOf(args, context.signal)) };
   return withClient(context, args, async ({ ledger, render, signal }) => {
-    const receipt = await ledger.submit({ ...input, data }, { signal }).catch((error: unknown) => {
-      throw nameKey(error, args);
+    const receipt = await ledger.submit(input, { signal }).catch((error: unknown) => {
+      throw nameKey(error, args, context.env);
     });
     const { partition, offset, place, duplicate, durable } = receipt;
-    render.document({ partition, offset, place, duplicate, durable, key: keyJson(receipt.key) }, () => receiptText(receipt));
+    render.jsonDocument(JSON.stringify({ partition, offset, place, duplicate, durable, key: keyJson(receipt.key) }), () =>
+      receiptText(receipt),
+    );
     return EXIT.ok;
   });
+}
+
+/** The data, or the deltas if they come from standard input. */
+async function contentOf(args: SubmitArguments, signal: AbortSignal): Promise<Pick<TransactionInput, 'data' | 'deltas'>> {
+  if (args.stdin) return { data: await readStandardInput(signal) };
+  if (args.deltas !== '-' && args.isDataDash !== true) return { data: args.data };
+  const bytes = await readStandardInput(signal);
+  // The command before the pipe has probably failed. Committing nothing would use up the key.
+  if (bytes.length === 0) throw usageError('standard input is empty', 'nothing was committed; --stdin commits empty data on purpose');
+  if (args.deltas === undefined) return { data: bytes };
+  const text = maybeText(bytes);
+  if (text === undefined) throw usageError('--deltas: standard input is not valid UTF-8', 'convert it with iconv');
+  return { deltas: typedDeltas(text) };
 }
 
 /** The receipt as one line. */
@@ -50,25 +69,31 @@ export function receiptText({ partition, offset, duplicate, durable, key }: Subm
  * Adds to an unknown outcome the command that settles it, since only this process knows a generated key. Other errors
  * stay as they are.
  */
-export function nameKey(error: unknown, { url, config }: ClientFlags): unknown {
+export function nameKey(error: unknown, flags: ClientFlags, env: NodeJS.ProcessEnv): unknown {
   if (!isUnsettled(error)) return error;
-  const key = keyJson(error.key);
-  const typed = typeof key === 'string' ? [key] : 'generated' in key ? [key.generated, '--generated'] : undefined;
-  if (typed === undefined) return error;
-  // The command must reach the same cluster when it is pasted. Flags are not in the environment, so they are repeated.
-  const cluster = [...(url === undefined ? [] : ['--url', url]), ...(config === undefined ? [] : ['--config', config])];
-  const flags = [...(error.key.partition === undefined ? [] : ['--partition', String(error.key.partition)]), ...cluster];
-  const command = shellLine([
-    'ledgerline',
-    'resolve',
-    ...(typeof key === 'string' && key.startsWith('-') ? [...flags, '--', ...typed] : [...typed, ...flags]),
-  ]);
+  const [key, ...form] = typedKey(error.key);
+  // In another cluster or partition the command would answer "void" for a payment that is committed.
+  const where = [
+    ...form,
+    ...(error.key.partition === undefined ? [] : ['--partition', String(error.key.partition)]),
+    ...connectionFlags(flags),
+  ];
+  const words = key.startsWith('-') || key === 'help' ? [...where, '--', key] : [key, ...where];
+  const command = [...connectionVariables(env), shellLine(['ledgerline', 'resolve', ...words])].join(' ');
   return new CommandError(error.message, {
     exit: EXIT.outcomeUnknown,
     code: error.code,
     hint: `the transaction may be in the log, now or later; settle it with: ${command}`,
     cause: error,
   });
+}
+
+/** A key as `resolve` takes it, followed by the flag for its encoding. */
+function typedKey(key: KeyInput): [string, ...string[]] {
+  if ('generated' in key) return [Buffer.from(key.generated).toString('hex'), '--generated'];
+  const bytes = Buffer.from(key.named);
+  const text = maybeText(bytes);
+  return text !== undefined && isPasteable(text) ? [text] : [bytes.toString('base64'), '--base64'];
 }
 
 function isUnsettled(error: unknown): error is LedgerlineError & { readonly key: KeyInput } {
@@ -93,7 +118,7 @@ export function parseSubmit(args: SubmitArguments): Omit<TransactionInput, 'data
     header,
     locks,
     partition,
-    ...(args.deltas === undefined ? {} : { deltas: typedDeltas(args.deltas) }),
+    ...(args.deltas === undefined || args.deltas === '-' ? {} : { deltas: typedDeltas(args.deltas) }),
     ...(args.key === undefined ? {} : { key: args.key }),
     ...(seen === undefined ? {} : { seen }),
   };

@@ -10,8 +10,13 @@ export function compactedBefore(error: unknown): number | undefined {
   return isCompacted && typeof error.offset === 'number' ? error.offset : undefined;
 }
 
-export function noteBegins({ render }: ClientContext, offset: number): void {
-  render.note(`-- the log begins at offset ${offset}; what came before is only in the state: ledgerline state range --`);
+/** The partition of a tail may come from a place instead of a flag, so it is named here. */
+export function stateCommand(partition: number): string {
+  return `ledgerline state range${partition === 1 ? '' : ` --partition ${partition}`}`;
+}
+
+export function noteBegins({ render }: ClientContext, offset: number, partition: number): void {
+  render.note(`-- the log begins at offset ${offset}; what came before is only in the state: ${stateCommand(partition)} --`);
 }
 
 /** The first offset of that time or later. If the log may have lost some of that time, it is where the log begins. */
@@ -26,20 +31,21 @@ export async function offsetSince(
   } catch (error) {
     const begins = compactedBefore(error);
     if (begins === undefined) throw error;
-    noteBegins(client, begins);
+    noteBegins(client, begins, partition);
     return begins;
   }
 }
 
 /** Up to offset `end`, `count` transactions; `read` gives those that count in a range. */
 export interface LastWanted {
+  readonly partition: number;
   readonly count: number;
   readonly end: number;
   readonly read: (range: { readonly from: number; readonly to: number }) => AsyncIterable<{ readonly offset: number }>;
 }
 
 /** The offset of the first of the last `count` transactions that are wanted, or of the first that is left. */
-export async function offsetOfLast(client: ClientContext, { count, end, read }: LastWanted): Promise<number> {
+export async function offsetOfLast(client: ClientContext, { partition, count, end, read }: LastWanted): Promise<number> {
   let found: number[] = [];
   let size = Math.max(LOOK_BACK, count);
   let first = 1;
@@ -51,7 +57,7 @@ export async function offsetOfLast(client: ClientContext, { count, end, read }: 
     } catch (error) {
       const begins = compactedBefore(error);
       if (begins === undefined || begins <= from) throw error;
-      noteBegins(client, begins);
+      noteBegins(client, begins, partition);
       first = begins;
       continue;
     }

@@ -11,7 +11,7 @@ import { parseMoment } from '../shared/moment.ts';
 import { shellLine } from '../shared/shell.ts';
 import { transactionJson } from '../shared/transaction-json.ts';
 import { transactionLine, transactionTable } from '../shared/transaction-text.ts';
-import { compactedBefore, noteBegins, offsetOfLast, offsetSince } from './tail-begin.ts';
+import { compactedBefore, noteBegins, offsetOfLast, offsetSince, stateCommand } from './tail-begin.ts';
 
 /** If one node is to be read, the command waits at most so many milliseconds for a quorum. An election takes less. */
 const QUORUM_MS = 3_000;
@@ -75,14 +75,15 @@ export async function runTail(args: TailArguments, context: Context): Promise<Ex
   const asked = parseTail(args);
   return withClient(context, args, async (client) => {
     const records = client.render.records();
-    const charactersMax = context.isOutputWatched ? WATCHED_CHARACTERS_MAX : undefined;
+    const withFlags = (command: string): string => client.render.withFlags(command);
+    const shortening = context.isOutputWatched ? { charactersMax: WATCHED_CHARACTERS_MAX, withFlags } : undefined;
     try {
       const plan = await withBegin(asked, client);
       const to = await endOf(plan, client);
       // A place is checked even if nothing comes after it.
       if (to === undefined || to >= plan.from || plan.after !== undefined) {
         for await (const transaction of readFromBeginning(client, { ...plan, to }))
-          records.record(transactionJson(transaction), () => transactionLine(transaction, charactersMax));
+          records.record(transactionJson(transaction), () => transactionLine(transaction, shortening));
       }
       return context.signal.aborted ? EXIT.interrupted : EXIT.ok;
     } finally {
@@ -100,7 +101,12 @@ async function withBegin(plan: TailPlan, client: ClientContext): Promise<TailPla
   const { last: count } = begin;
   const end = Math.min(to ?? committed, committed);
   if (type === undefined || count === 0) return { ...plan, from: Math.max(1, end - count + 1) };
-  const wanted = { count, end, read: (range: Pick<TailPlan, 'from' | 'to'>) => read(client, { ...plan, ...range, follow: false }) };
+  const wanted = {
+    partition,
+    count,
+    end,
+    read: (range: Pick<TailPlan, 'from' | 'to'>) => read(client, { ...plan, ...range, follow: false }),
+  };
   return { ...plan, from: await offsetOfLast(client, wanted) };
 }
 
@@ -189,14 +195,14 @@ async function* readFromBeginning(client: ClientContext, plan: TailPlan): AsyncG
     const begins = compactedBefore(error);
     if (begins === undefined) throw error;
     if (!plan.isFromBeginning || hasBegun || (plan.to !== undefined && plan.to < begins)) throw beginsLater(error, plan, begins);
-    noteBegins(client, begins);
+    noteBegins(client, begins, plan.partition);
     yield* read(client, { ...plan, from: begins });
   }
 }
 
 function beginsLater(cause: unknown, { partition, node }: TailPlan, begins: number): CommandError {
   const where = [...(partition === 1 ? [] : ['--partition', String(partition)]), ...(node === undefined ? [] : ['--node', node])];
-  const hint = `${shellLine(['ledgerline', 'tail', '--from', String(begins), ...where])} reads what is left; ledgerline state range shows what all of it amounts to`;
+  const hint = `${shellLine(['ledgerline', 'tail', '--from', String(begins), ...where])} reads what is left; ${stateCommand(partition)} shows what all of it amounts to`;
   return new CommandError(messageOf(cause), { exit: EXIT.failed, code: 'COMPACTED', hint, cause });
 }
 

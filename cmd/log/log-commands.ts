@@ -2,7 +2,7 @@
 // command is called.
 import type { Argv } from 'yargs';
 import { DEFAULT_TIMEOUT } from '../shared/client-settings.ts';
-import { type CommandHost, checkSingle } from '../shared/flags.ts';
+import { SHARED as CLIENT, type CommandHost, checkSingle } from '../shared/flags.ts';
 import { OUTPUT_FORMATS } from '../shared/render.ts';
 
 const SHARED = {
@@ -10,6 +10,9 @@ const SHARED = {
   partition: { type: 'string', requiresArg: true, describe: 'Only this partition (default: all)' },
   live: { type: 'boolean', default: false, describe: 'Read although a node has it open: a write under way then looks torn' },
 } as const;
+
+/** How `log repair` authenticates. Its URL is `--from`. */
+const { url: _url, timeout: _timeout, output: _output, ...CREDENTIALS } = CLIENT;
 
 const DIR = { type: 'string', demandOption: true, describe: 'The data directory of a stopped node, or a copy of one' } as const;
 
@@ -100,6 +103,7 @@ function addRepair(log: Argv, { context, done }: CommandHost): Argv {
           requiresArg: true,
           describe: `For each call, e.g. 500ms or 10s (default ${DEFAULT_TIMEOUT})`,
         })
+        .options(CREDENTIALS)
         .option('dry-run', { type: 'boolean', default: false, describe: 'Say what can be repaired, and write nothing' })
         .example('$0 log repair DIR --from ledgerline://n2:7401', 'afterwards it is verified'),
     async (argv) => {

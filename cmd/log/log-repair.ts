@@ -13,7 +13,7 @@ import type { Inventory } from '../../log/inspect/inventory.ts';
 import { verifyDirectory } from '../../log/inspect/verify.ts';
 import { KEY_INDEX_DIRECTORY } from '../../log/level/directories.ts';
 import { LevelStore } from '../../log/level/level-store.ts';
-import { clientSettings, DEFAULT_TIMEOUT, parseDuration } from '../shared/client-settings.ts';
+import { type ClientFlags, clientSettings, DEFAULT_TIMEOUT, parseDuration } from '../shared/client-settings.ts';
 import type { Context } from '../shared/context.ts';
 import { CommandError, describeError, EXIT, type ExitCode } from '../shared/exit.ts';
 import { asCommandError } from '../shared/log-errors.ts';
@@ -23,12 +23,11 @@ import { inventoryOf, type LogArguments, type OpenLog, openDataDirectoryForReadi
 /** Bytes of sealed segments that are read at once. */
 const VERIFY_BYTES = 4 * 1024 * 1024;
 
-export interface RepairArguments extends LogArguments {
+export interface RepairArguments extends LogArguments, Omit<ClientFlags, 'url'> {
   /** URL of a live node, or of several. */
   readonly from: string;
   /** Read from exactly this node. */
   readonly node?: string | undefined;
-  readonly timeout?: string | undefined;
   readonly dryRun: boolean;
 }
 
@@ -57,7 +56,7 @@ export async function runLogRepair(args: RepairArguments, context: Context): Pro
   const inventory = await inventoryOf(log);
   const timeoutMs = parseDuration(args.timeout ?? DEFAULT_TIMEOUT, '--timeout');
   const { signal } = context;
-  const { tls } = await clientSettings({}, context.env);
+  const { tls } = await clientSettings(args, context.env);
   await using ledger = await Ledgerline.connect(args.from, { tls, signal, deadlineMs: timeoutMs, defaultDeadlineMs: timeoutMs });
   const source: Source = { ledger, node: args.node, timeoutMs, signal };
   checkSource(inventory, source);

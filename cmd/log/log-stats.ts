@@ -5,6 +5,7 @@ import { type Distribution, PartitionStats } from '../../log/inspect/stats.ts';
 import { walkDirectory } from '../../log/inspect/walk-directory.ts';
 import type { Context } from '../shared/context.ts';
 import { EXIT, type ExitCode } from '../shared/exit.ts';
+import { shellLine } from '../shared/shell.ts';
 import { tableText } from '../shared/table.ts';
 import { inventoryOf, type LogArguments, openDataDirectoryForReading } from './log-open.ts';
 
@@ -31,7 +32,8 @@ export async function runLogStats(args: LogArguments, context: Context): Promise
   }
   log.render.document({ path: log.path, partitions: counted.map(statsJson) }, () => counted.map(statsText).join('\n\n'));
   const damaged = counted.flatMap(({ stats }) => stats.segments).reduce((sum, { damagedPlaces }) => sum + damagedPlaces, 0);
-  if (damaged > 0) log.render.note(`${damaged} places could not be read and are not counted: ledgerline log verify ${log.path}`);
+  if (damaged > 0)
+    log.render.note(`${damaged} places could not be read and are not counted: ${shellLine(['ledgerline', 'log', 'verify', log.path])}`);
   return EXIT.ok;
 }
 

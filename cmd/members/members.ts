@@ -69,7 +69,7 @@ async function withWait<T>(context: Context, args: ClientFlags, body: (waiting: 
   const timeout = args.timeout ?? DEFAULT_WAIT;
   const ms = parseDuration(timeout, '--timeout');
   const isShort = ms < parseDuration(DEFAULT_TIMEOUT, 'default');
-  const flags: ClientFlags = { url: args.url, output: args.output, config: args.config, timeout: isShort ? args.timeout : undefined };
+  const flags: ClientFlags = { ...args, timeout: isShort ? args.timeout : undefined };
   return withClient(context, flags, (client) => body({ client, end: performance.now() + ms, timeout }));
 }
 

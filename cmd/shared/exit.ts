@@ -103,11 +103,13 @@ export function describeError(error: unknown): ErrorReport {
 }
 
 /** Hints of the SDK name its calls. At a terminal the matching commands replace them. */
-const COMMANDS: readonly (readonly [string, string])[] = [
+const COMMANDS: readonly (readonly [string | RegExp, string])[] = [
   ['`status()`', '`ledgerline status`'],
   ['`members()`', '`ledgerline members list`'],
   ['`snapshots().list()`', '`ledgerline snapshot list`'],
   ['`state().range()`', '`ledgerline state range`'],
+  [/`state\(\{ partition: (\d+) \}\)\.range\(\)`/g, '`ledgerline state range --partition $1`'],
+  [/`snapshots\(\{ partition: (\d+) \}\)\.list\(\)`/g, '`ledgerline snapshot list --partition $1`'],
   ['`deadlineMs`', '`--timeout`'],
   ['`connect` needs `tls`', 'give the command `--tls-ca`, `--tls-certificate` and `--tls-key`'],
 ];

@@ -5,6 +5,8 @@ import { type ExitCode, usageError } from './exit.ts';
 
 /** What a command table needs to run its handlers. */
 export interface CommandHost {
+  /** The command line as it was typed. */
+  readonly args: readonly string[];
   readonly context: Context;
   readonly done: (code: ExitCode) => void;
 }

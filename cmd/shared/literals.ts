@@ -1,12 +1,17 @@
-// Words after `--` on a command line. They are never flags, whatever they begin with. Yargs drops such words, or does
-// not give them to the command. So each gets a mark, a byte that no argument can have, and is passed as a normal word.
-// After parsing the mark is removed.
+// Words that the parser must pass on unchanged: those after `--`, which are never flags, and a single `-`. Yargs drops
+// the former and turns the latter into an empty string. So each gets a mark, a byte that no argument can contain, and
+// is parsed as a normal word. The mark is removed after parsing.
 const MARK = '\0';
 
-/** All words except `--`. Those after it get the mark. */
+/** All words except `--`, with the literal ones marked. */
 export function withLiterals(args: readonly string[]): string[] {
-  const end = args.indexOf('--');
-  return end === -1 ? [...args] : [...args.slice(0, end), ...args.slice(end + 1).map((word) => MARK + word)];
+  const end = args.includes('--') ? args.indexOf('--') : args.length;
+  return args.flatMap((word, at) => (at === end ? [] : at > end || word === '-' ? MARK + word : word));
+}
+
+/** The words after `--`. */
+export function literalsIn(args: readonly string[]): readonly string[] {
+  return args.includes('--') ? args.slice(args.indexOf('--') + 1) : [];
 }
 
 /** Removes the marks from everything that was parsed. */

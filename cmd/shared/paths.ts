@@ -4,9 +4,29 @@ import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { usageError } from './exit.ts';
+import { redacted } from './redact.ts';
 
 /** Only a shell would replace these: the home of another user, and other variables. */
 const FOR_SHELLS = /^(?:~[\w.-]+|\$\w+|\$\{\w+\}|%\w+%)(?=[/\\])/;
+
+/** A URL, or a remote path as scp and rsync write it. One letter before the colon is a Windows drive. */
+const REMOTE = /^(?:[a-z][\w+.-]+:\/|[\w.-]+@[\w.-]+:)/i;
+
+/** Throws a usage error for text that would be accepted as a relative path, but was not meant as one. */
+export function checkLocal(text: string): void {
+  if (text.trim() === '') throw usageError('the path is empty', 'give the path of a local file or directory');
+  if (text === '-') {
+    throw usageError(
+      "'-' is not a path: standard input and output cannot be used here",
+      'give a local file or directory; ./- is one named -',
+    );
+  }
+  if (!REMOTE.test(text)) return;
+  throw usageError(
+    `'${redacted(text)}' is a URL or a remote location, not a local file or directory`,
+    'give a local path, and mount or copy remote storage yourself; begin with ./ if this is the local name',
+  );
+}
 
 /**
  * The absolute path, from `base` or the working directory; `~/x` and `$HOME/x` are in the home directory. If a
@@ -15,6 +35,7 @@ const FOR_SHELLS = /^(?:~[\w.-]+|\$\w+|\$\{\w+\}|%\w+%)(?=[/\\])/;
  */
 export function pathOf(text: string, base = '.'): string {
   const literal = resolve(base, text);
+  if (text === '' || !existsSync(literal)) checkLocal(text);
   const home = /^(?:~|\$HOME|\$\{HOME\})(?=[/\\]|$)/.exec(text)?.[0];
   const shell = FOR_SHELLS.exec(text)?.[0];
   if ((home === undefined && shell === undefined) || existsSync(literal)) return literal;

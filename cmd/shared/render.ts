@@ -10,6 +10,8 @@ export type OutputFormat = (typeof OUTPUT_FORMATS)[number];
 export interface Streams {
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
+  /** Adds the connection flags of the running command to the commands that a message suggests. */
+  readonly completeCommands?: (text: string) => string;
 }
 
 /** A stream of records of one kind: a JSON array, a line of JSON each, or text. Call `end` once. */
@@ -31,10 +33,10 @@ export class Renderer {
 
   /** The one result of a command: one line of JSON, or what `text` makes for a human. */
   document(value: unknown, text: () => string): void {
-    this.jsonDocument(JSON.stringify(value), text);
+    this.jsonDocument(JSON.stringify(value), () => this.withFlags(text()));
   }
 
-  /** As `document`, for a value that is JSON already. */
+  /** As `document`, for a value that is JSON already. The text may hold user data, so no flags are added to it. */
   jsonDocument(json: string, text: () => string): void {
     this.#streams.out(`${this.format === 'table' ? escapedText(text()) : json}\n`);
   }
@@ -66,11 +68,17 @@ export class Renderer {
 
   /** Something a human wants to know beside the data. */
   note(text: string): void {
-    this.#streams.err(`${escapedText(text)}\n`);
+    this.#streams.err(`${escapedText(this.withFlags(text))}\n`);
+  }
+
+  /** The text with the connection flags of the running command added to each command in it. */
+  withFlags(text: string): string {
+    return this.#streams.completeCommands?.(text) ?? text;
   }
 
   /** An error with its next step; one line of JSON unless a human reads. */
-  error(report: ErrorReport): void {
+  error(described: ErrorReport): void {
+    const report = { ...described, hint: this.withFlags(described.hint) };
     if (this.format === 'table') {
       const unknown = report.outcome === 'unknown' ? ' (outcome unknown)' : '';
       const hint = report.hint === '' ? '' : `\n  next step: ${report.hint}`;

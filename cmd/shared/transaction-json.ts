@@ -44,8 +44,14 @@ export function keyText(key: KeyInput): string {
   return 'generated' in json ? `generated ${json.generated}` : `base64 ${json.base64}`;
 }
 
-/** The key a caller typed: text, or with `generated` the 32 hexadecimal digits of a receipt. */
-export function parseKey(text: string, options: { readonly generated: boolean }): KeyInput {
+/** The key a caller typed: text, base64, or with `generated` the 32 hexadecimal digits of a receipt. */
+export function parseKey(text: string, options: { readonly generated: boolean; readonly base64?: boolean }): KeyInput {
+  if (options.base64 === true) {
+    if (options.generated) throw usageError('--base64 and --generated contradict each other', 'give one of them');
+    const bytes = Buffer.from(text, 'base64');
+    if (bytes.toString('base64') !== text) throw usageError(`key '${text}' is not base64`, 'copy it whole, with its padding');
+    return { named: bytes };
+  }
   if (!options.generated) return { named: text };
   if (!/^[0-9a-f]{32}$/i.test(text)) {
     throw usageError(

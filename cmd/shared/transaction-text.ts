@@ -5,22 +5,28 @@ import { deltaText } from './delta-json.ts';
 import { tableText } from './table.ts';
 import { dataText, keyText } from './transaction-json.ts';
 
-/** One line for a human: offset, time, type, data, locks, key. Of longer data it has the first `charactersMax`. */
-export function transactionLine(transaction: CommittedTransaction, charactersMax = Number.POSITIVE_INFINITY): string {
+/** Shortens long data, and names the command that prints all of it. */
+export interface Shortening {
+  readonly charactersMax: number;
+  readonly withFlags: (command: string) => string;
+}
+
+/** One line for a human: offset, time, type, data, locks, key. */
+export function transactionLine(transaction: CommittedTransaction, shortening?: Shortening): string {
   const time = new Date(transaction.timestamp).toISOString();
   const locks = transaction.locks.length === 0 ? '' : `   locks ${transaction.locks.map(lockText).join(' ')}`;
-  const content = beginningOf(transaction, charactersMax);
+  const content = shortening === undefined ? contentText(transaction) : beginningOf(transaction, shortening);
   return `${String(transaction.offset).padStart(8)}  ${time}  ${transaction.type}  ${content}${locks}   key ${keyText(transaction.key)}`;
 }
 
 /** Never half of a character. */
-function beginningOf(transaction: CommittedTransaction, charactersMax: number): string {
+function beginningOf(transaction: CommittedTransaction, { charactersMax, withFlags }: Shortening): string {
   const text = contentText(transaction);
   if (text.length <= charactersMax) return text;
   const { offset, partition } = transaction;
   const beginning = text.slice(0, charactersMax).replace(/[\uD800-\uDBFF]$/, '');
   const where = partition === 1 ? '' : ` --partition ${partition}`;
-  return `${beginning}… (${text.length - beginning.length} more characters: ledgerline get ${offset}${where})`;
+  return `${beginning}… (${text.length - beginning.length} more characters: ${withFlags(`ledgerline get ${offset}${where}`)})`;
 }
 
 /** All fields, for a human. */

@@ -93,7 +93,7 @@ export async function takeMetrics(cluster: DevCluster, id: string): Promise<void
 /** Waits until every partition has a leader, and with `everyNode` until all nodes have applied everything. */
 export async function ready(cluster: DevCluster, options: { readonly everyNode?: boolean } = {}): ReturnType<typeof waitForLeaders> {
   const signal = AbortSignal.timeout(READY_MS);
-  await using ledger = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS });
+  await using ledger = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS, ...cluster.connectTls });
   return await waitForLeaders(ledger, { signal, deadlineMs: READY_MS, pollMs: READY_POLL_MS, ...options });
 }
 

@@ -56,8 +56,11 @@ test('the command that it names asks the partition and the cluster that the paym
   const typed = { key: 'invoice-7', generated: false, url: sent.url, output: 'json' };
   await runResolve({ ...typed, partition: '2' }, contextOf(sent, undefined, out));
   assert.equal(out.join(''), '{"key":"invoice-7","partition":2,"state":"committed","offset":1}\n');
-  for (const run of [runResolve, runLookup])
-    await assert.rejects(run(typed, contextOf(sent)), /3 partitions, and only one of them knows the key/);
+  for (const run of [runResolve, runLookup]) {
+    const bare: string[] = [];
+    await run(typed, contextOf(sent, undefined, bare));
+    assert.equal(JSON.parse(bare.join('')).state, 'committed');
+  }
   const dashed = await submit(t, { key: '-7', partition: '3' });
   assert.ok(dashed.error instanceof CommandError);
   assert.match(dashed.error.hint, /ledgerline resolve --partition 3 -- -7$/);

@@ -1,0 +1,40 @@
+// Checks that apply to the arguments of every command: values that a shell or the parser would turn into something
+// other than what was meant.
+import { isUtf8 } from 'node:buffer';
+import { readFileSync } from 'node:fs';
+import { usageError } from './exit.ts';
+
+/** Arguments for which the empty string has a meaning, or whose handler has a more specific error, by command. */
+const MAY_BE_EMPTY: Readonly<Record<string, readonly string[]>> = {
+  'state range': ['prefix', 'from', 'to'],
+  submit: ['type', 'key'],
+  import: ['key-field', 'keyField'],
+};
+
+/**
+ * Refuses an empty value, which is usually an unset shell variable and would select a default: the working directory,
+ * any node, no data.
+ */
+export function checkValues(argv: Readonly<Record<string, unknown>>, args: readonly string[]): void {
+  const command = [argv._].flat().join(' ');
+  for (const [name, value] of Object.entries(argv)) {
+    if (name === '_' || name.length === 1) continue;
+    if (![value].flat().includes('') || MAY_BE_EMPTY[command]?.includes(name)) continue;
+    const isFlag = args.some((word) => word === `--${name}` || word === `--${name}=`);
+    const instead = command === 'submit' && name === 'data' ? '; to commit no data on purpose, use --stdin </dev/null' : '';
+    throw usageError(`${isFlag ? `--${name}` : name.toUpperCase()} is empty`, `check that the shell variable is set${instead}`);
+  }
+}
+
+/**
+ * Node.js replaces the bytes of an argument that are not UTF-8 with U+FFFD, so different keys would become one key.
+ * Only Linux shows the original bytes.
+ */
+export function checkEncoding(args: readonly string[]): void {
+  const replaced = args.find((word) => word.includes('\ufffd'));
+  if (replaced === undefined || process.platform !== 'linux' || isUtf8(readFileSync('/proc/self/cmdline'))) return;
+  throw usageError(
+    `the argument '${replaced}' is not valid UTF-8`,
+    'convert it with iconv; pass binary data on standard input, and a binary key to lookup and resolve with --base64',
+  );
+}

@@ -1,0 +1,34 @@
+// Every command of the command line, found through its help, so that a test over all commands covers new ones too.
+import { commandHere } from './processes.ts';
+
+export interface ListedCommand {
+  /** Such as `backup save`. */
+  readonly name: string;
+  /** The names of its required positional arguments. */
+  readonly positionals: readonly string[];
+  /** Its flags that take a value, without dashes. */
+  readonly flags: readonly string[];
+  readonly requiredFlags: readonly string[];
+}
+
+export async function allCommands(path: readonly string[] = []): Promise<ListedCommand[]> {
+  const { out } = await commandHere([...path, '--help']);
+  const section = /^Commands:\n([\s\S]*?)\n\n/m.exec(out)?.[1];
+  if (section !== undefined) {
+    const children = [...section.matchAll(/^ {2}ledgerline((?: [a-z-]+)+)/gm)].map(([, words = '']) => words.trim().split(' '));
+    const found: ListedCommand[] = [];
+    for (const child of children) found.push(...(await allCommands(child)));
+    return found;
+  }
+  const options = (/^Options:\n([\s\S]*?)(?:\n\n|$(?![\s\S]))/m.exec(out)?.[1] ?? '').split(/^ {2}(?:-\w, | {4})--/m).slice(1);
+  const namesOf = (texts: readonly string[]): string[] => texts.map((text) => /^[\w-]+/.exec(text)?.[0] ?? '');
+  const withValue = options.filter((text) => !text.includes('[boolean]'));
+  return [
+    {
+      name: path.join(' '),
+      positionals: [...(out.split('\n')[0] ?? '').matchAll(/<(\w+)/g)].map(([, name = '']) => name),
+      flags: namesOf(withValue),
+      requiredFlags: namesOf(withValue.filter((text) => text.includes('[required]'))),
+    },
+  ];
+}
