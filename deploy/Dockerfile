@@ -23,7 +23,7 @@ VOLUME /var/lib/ledgerline
 EXPOSE 7401 7501
 STOPSIGNAL SIGTERM
 # Healthy: the process answers. Not whether it has a leader, since some orchestrators end what is unhealthy, and a node without its peers
-# must not be ended for that; compose.yaml asks for more.
+# must not be ended for that; compose.yaml asks for more. With TLS this check needs no certificate.
 HEALTHCHECK --interval=10s --timeout=5s --start-period=30s --retries=3 \
   CMD ["node", "/app/build/bin/ledgerline.js", "health", "--check", "liveness", "--url", "ledgerline://127.0.0.1:7401", "--timeout", "4s"]
 ENTRYPOINT ["node", "/app/build/bin/ledgerline.js"]

@@ -4,6 +4,7 @@ import { ChannelCredentials } from '@grpc/grpc-js';
 import { LedgerlineError } from '@ledgerline/client';
 import { dialCredentials, parseUrl, TlsIdentity } from '@ledgerline/client/internal';
 import { askHealth, HEALTH_CHECKS, type HealthAnswer, type HealthCheckName } from '../../rpc/health/health-client.ts';
+import { completesHandshake } from '../../rpc/health/tls-liveness.ts';
 import { type ClientFlags, clientSettings } from '../shared/client-settings.ts';
 import type { Context } from '../shared/context.ts';
 import { EXIT, type ExitCode, usageError } from '../shared/exit.ts';
@@ -22,7 +23,12 @@ export async function runHealth(args: HealthArguments, context: Context): Promis
   const nodes = await Promise.all(
     addressesOf(url).map(async (address) => {
       const { signal } = context;
-      return { address, answer: await askHealth({ address, check, timeoutMs, signal, credentials }) };
+      const end = performance.now() + timeoutMs;
+      const answer = await askHealth({ address, check, timeoutMs, signal, credentials });
+      const leftMs = end - performance.now();
+      const mayHaveTls = answer.kind === 'no-answer' && check === 'liveness' && tls === undefined && leftMs >= 1 && !signal.aborted;
+      const isAlive = mayHaveTls && (await completesHandshake({ address, timeoutMs: leftMs, signal }));
+      return { address, answer: isAlive ? ({ kind: 'serving' } as const) : answer };
     }),
   );
   const json = nodes.map(({ address, answer }) => ({ address, health: answer.kind, reason: reasonOf(answer) ?? null }));

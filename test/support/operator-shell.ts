@@ -90,7 +90,8 @@ export class OperatorShell {
     const programs = {
       ledgerline: `exec '${process.execPath}' '${MAIN}' "$@"`,
       ssh: 'MACHINE=$1; shift; export MACHINE; exec sh -c "$*"',
-      sudo: 'if [ "$1" = -u ]; then shift 2; fi; exec "$@"',
+      // Like sudo, it does not pass on the operator's certificates.
+      sudo: 'if [ "$1" = -u ]; then shift 2; fi; unset LEDGERLINE_TLS_CA LEDGERLINE_TLS_CERTIFICATE LEDGERLINE_TLS_KEY; exec "$@"',
       ...Object.fromEntries(['systemctl', ...(this.#options.asking ?? [])].map((name) => [name, ask(name)])),
       ...this.#options.programs,
     };

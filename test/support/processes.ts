@@ -241,15 +241,22 @@ async function answer(call: string): Promise<void> {
   await rename(`${call}.new`, `${call}.code`);
 }
 
+/** The variables with which an operator reaches the cluster, as docs/operating/first-install.md exports them. */
+export function variablesFor(cluster: DevCluster): Record<string, string> {
+  const { tls } = cluster.connectTls;
+  const files = Object.entries(tls ?? {}).map(([name, path]) => [`LEDGERLINE_TLS_${name.toUpperCase()}`, String(path)]);
+  return { LEDGERLINE_URL: cluster.url, ...Object.fromEntries(files) };
+}
+
 /** A command line bound to one cluster; `json` adds `-o json` and reads the answer. */
 export function commandsOf(cluster: DevCluster): {
   run(...args: string[]): Promise<CommandResult>;
   json(...args: string[]): Promise<unknown>;
 } {
   return {
-    run: (...args) => commandHere(args, { url: cluster.url }),
+    run: (...args) => commandHere(args, { env: variablesFor(cluster) }),
     json: async (...args) => {
-      const result = await commandHere([...args, '-o', 'json'], { url: cluster.url });
+      const result = await commandHere([...args, '-o', 'json'], { env: variablesFor(cluster) });
       if (result.code !== 0) throw new Error(`ledgerline ${args.join(' ')} ended with ${result.code}: ${result.err}`);
       return JSON.parse(result.out);
     },

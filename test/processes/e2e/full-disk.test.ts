@@ -17,7 +17,18 @@ import { Alerts } from '../../support/alerts.ts';
 import { said } from '../../support/file-damage.ts';
 import { bySdk, checkHealthy, checkLogs, checkStates, Load } from '../../support/load.ts';
 import { Page } from '../../support/page.ts';
-import { commandsOf, Endings, inTime, leaderOf, programHere, READY_MS, ready, startCluster, until } from '../../support/processes.ts';
+import {
+  commandsOf,
+  Endings,
+  inTime,
+  leaderOf,
+  programHere,
+  READY_MS,
+  ready,
+  startCluster,
+  until,
+  variablesFor,
+} from '../../support/processes.ts';
 
 const MiB = 1024 * 1024;
 /** More than nodes and others write, or remove, during a test. */
@@ -42,8 +53,13 @@ let reserveBytes = Infinity;
 before(async () => {
   directory = await mkdtemp(join(await quietDisk(), 'ledgerline-test-'));
   endings.after(() => rm(directory, { recursive: true, force: true }));
-  cluster = await startCluster(endings, { directory: join(directory, 'cluster'), storage: { spaceReserve: 0 }, hasMetrics: true });
-  ledger = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS });
+  cluster = await startCluster(endings, {
+    isTls: true,
+    directory: join(directory, 'cluster'),
+    storage: { spaceReserve: 0 },
+    hasMetrics: true,
+  });
+  ledger = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS, ...cluster.connectTls });
   endings.after(() => ledger.close());
   load = new Load(ledger, { writers: 4, valueBytes: 200, restMs: 100 });
   program = await programHere(endings);
@@ -102,7 +118,7 @@ async function unfill(): Promise<void> {
 async function run(script: string, node: string): Promise<string> {
   const typed = script.replaceAll('/var/lib/ledgerline', cluster.dataDirectory(node));
   const ledgerline = `ledgerline() { '${program}' "$@"; }\n`;
-  const env = { ...process.env, LEDGERLINE_URL: cluster.url, XDG_CONFIG_HOME: directory };
+  const env = { ...process.env, ...variablesFor(cluster), XDG_CONFIG_HOME: directory };
   return (await promisify(execFile)('sh', ['-ec', ledgerline + typed], { env, timeout: READY_MS })).stdout;
 }
 

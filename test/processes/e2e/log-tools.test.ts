@@ -9,7 +9,7 @@ import { Ledgerline } from '@ledgerline/client';
 import type { DevCluster } from '../../../cmd/dev/dev-cluster.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
 import { Page } from '../../support/page.ts';
-import { commandHere, Endings, programHere, ready, startCluster, temporaryDirectory } from '../../support/processes.ts';
+import { commandHere, Endings, programHere, ready, startCluster, temporaryDirectory, variablesFor } from '../../support/processes.ts';
 
 const TRANSACTIONS = 300;
 const endings = new Endings();
@@ -21,8 +21,8 @@ after(() => endings.end());
 
 before(async () => {
   scratch = await temporaryDirectory(endings);
-  cluster = await startCluster(endings, { partitions: 2 });
-  await using ledger = await Ledgerline.connect(cluster.url);
+  cluster = await startCluster(endings, { isTls: true, partitions: 2 });
+  await using ledger = await Ledgerline.connect(cluster.url, cluster.connectTls);
   for (let at = 0; at < TRANSACTIONS; at++) await ledger.submit({ type: 'note.v1', data: `note ${at}`, key: `key-${at}` });
   // Partition 2 fills its first segment, which is then sealed.
   const filling = 'filling '.repeat(12_500);
@@ -70,12 +70,13 @@ test('log-tools.md: what is damaged on a stopped node is found, fetched from a l
   for (const text of ['note 100', 'note 200', 'bulk 3 ']) await flip(node.data, text);
   const others = cluster.url.replace(`${node.client},`, '');
 
-  const dry = await commandHere(['log', 'repair', node.data, '--from', others, '--dry-run']);
+  const dry = await commandHere(['log', 'repair', node.data, '--from', others, '--dry-run'], { env: variablesFor(cluster) });
   assert.equal(dry.code, 0, dry.out + dry.err);
   assert.equal(dry.out.match(/can be repaired/g)?.length, 3, dry.out);
   const page = new Page('docs/operating/log-tools.md');
   const shell = await OperatorShell.open(context, {
     url: cluster.url,
+    env: variablesFor(cluster),
     programs: { ledgerline: `exec '${await programHere(context)}' "$@"` },
   });
   const values = { DIR: node.data };
@@ -85,7 +86,7 @@ test('log-tools.md: what is damaged on a stopped node is found, fetched from a l
   await shell.run(page.next('ledgerline log dump'), { values });
   await shell.run(page.next('ledgerline log stats'), { values });
 
-  const self = await commandHere(['log', 'repair', node.data, '--from', others, '--node', node.id]);
+  const self = await commandHere(['log', 'repair', node.data, '--from', others, '--node', node.id], { env: variablesFor(cluster) });
   assert.equal(self.code, 2, self.out + self.err);
   const repaired = await shell.run(page.next('ledgerline log repair'), { values: { ...values, URL: others } });
   page.end();

@@ -8,6 +8,7 @@ import { type TestContext, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Ledgerline, type SubmitReceipt } from '@ledgerline/client';
 import { DevCluster } from '../../../cmd/dev/dev-cluster.ts';
+import { shellLine } from '../../../cmd/shared/shell.ts';
 import { Alerts } from '../../support/alerts.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
 import { Page } from '../../support/page.ts';
@@ -20,6 +21,7 @@ import {
   ready,
   startCluster,
   temporaryDirectory,
+  variablesFor,
 } from '../../support/processes.ts';
 
 const CLIENTS = 8;
@@ -84,8 +86,8 @@ function succeeds(result: CommandResult): CommandResult {
 
 /** A cluster under load of which only one data directory is left; the others lie where nobody looks. */
 async function loseMajority(context: TestContext, directory: string) {
-  const cluster = await startCluster(context, { hasMetrics: true });
-  await using ledger = await Ledgerline.connect(cluster.url);
+  const cluster = await startCluster(context, { isTls: true, hasMetrics: true });
+  await using ledger = await Ledgerline.connect(cluster.url, cluster.connectTls);
   const payments = new Payments(ledger);
   await delay(LOAD_MS);
   const leader = await leaderOf(cluster);
@@ -108,17 +110,18 @@ test('two of three machines vanish with their disks under load, and the page lea
   await new Alerts(cluster).fire('LedgerlineNodeDown', 'LedgerlineNoLeader');
 
   await context.test('an ordinary save names the way back, which waits until the last node has stopped', async () => {
-    const ordinary = await commandHere(['backup', 'save', backup, '--timeout', '2s'], { url: cluster.url });
+    const ordinary = await commandHere(['backup', 'save', backup, '--timeout', '2s'], { env: variablesFor(cluster) });
     assert.deepEqual([ordinary.code, /--from-data DIR/.test(ordinary.err)], [4, true], ordinary.err);
     const running = await commandHere(['backup', 'save', backup, '--from-data', data]);
     assert.deepEqual([running.code, /IN_USE/.test(running.err)], [1, true], running.err);
   });
 
-  const next = await DevCluster.prepare({ directory: join(directory, 'next'), nodes: 3, partitions: 1, basePort: 0 });
+  const next = await DevCluster.prepare({ directory: join(directory, 'next'), nodes: 3, isTls: true, partitions: 1, basePort: 0 });
   context.after(() => next.stop('SIGKILL'));
   const page = new Page('docs/operating/lost-majority.md');
   const shell = await OperatorShell.open(context, {
     url: cluster.url,
+    env: variablesFor(cluster),
     programs: { ledgerline: `exec '${await programHere(context)}' "$@"` },
   });
   const values = { '/backup/left': backup };
@@ -152,9 +155,11 @@ test('two of three machines vanish with their disks under load, and the page lea
     assert.equal(page.next('ledgerline serve'), 'ledgerline serve --config node.yaml');
     for (const id of next.ids()) next.startNode(id);
     await ready(next, { everyNode: true });
-    await shell.run(`LEDGERLINE_URL=${next.url} ${page.next('ledgerline status --check')}`);
+    await shell.run(
+      `env ${shellLine(Object.entries(variablesFor(next)).map((pair) => pair.join('=')))} ${page.next('ledgerline status --check')}`,
+    );
     page.end();
-    await using ledger = await Ledgerline.connect(next.url, { deadlineMs: READY_MS });
+    await using ledger = await Ledgerline.connect(next.url, { deadlineMs: READY_MS, ...next.connectTls });
     const { lastOffset, provenOffset } = saved;
     assert.equal(await ledger.committedOffset(), lastOffset);
     for (const key of payments.keys) {
@@ -170,7 +175,7 @@ test('two of three machines vanish with their disks under load, and the page lea
   });
 
   await context.test('places up to the end of what was saved stay good, and later ones are refused', async () => {
-    await using ledger = await Ledgerline.connect(next.url, { deadlineMs: READY_MS });
+    await using ledger = await Ledgerline.connect(next.url, { deadlineMs: READY_MS, ...next.connectTls });
     const { lastOffset, provenOffset } = saved;
     const to = await ledger.committedOffset();
     for (const { offset, place } of payments.receipts.values()) {

@@ -1,13 +1,14 @@
-// The commands of the pages of docs/operating, typed into a shell while clients write to one cluster from the beginning
-// to the end. Nodes come and go, move, lose their disks and have wrong clocks, and no submit of a client with default
+// The commands of the pages of docs/operating, typed into a shell while clients write to one cluster with TLS from
+// start to end. Nodes come and go, move, lose their disks and have wrong clocks, and no submit of a client with default
 // settings fails. What is refused says why and with which exit status.
 import assert from 'node:assert/strict';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
 import { parse, stringify } from 'yaml';
 import { type DevAddresses, type DevCluster, freePorts, type NodeExit } from '../../../cmd/dev/dev-cluster.ts';
+import { certifyNode } from '../../../cmd/dev/dev-tls.ts';
 import { Alerts } from '../../support/alerts.ts';
 import { filesOf, flip, linesSinceStart, said } from '../../support/file-damage.ts';
 import { bySdk, checkHealthy, checkLogs, checkNamedKeys, checkStates, Load } from '../../support/load.ts';
@@ -27,6 +28,7 @@ import {
   startCommand,
   temporaryDirectory,
   until,
+  variablesFor,
 } from '../../support/processes.ts';
 import { AHEAD_MS, writeWrongClock } from '../../support/wrong-clock.ts';
 
@@ -54,6 +56,7 @@ after(() => endings.end());
 before(async () => {
   const wrongClock = await writeWrongClock(await temporaryDirectory(endings));
   cluster = await startCluster(endings, {
+    isTls: true,
     hasMetrics: true,
     program: (id) => (wrongClocks.has(id) ? wrongClock : MAIN),
     onDeath: (exit) => exits.push(exit),
@@ -62,6 +65,7 @@ before(async () => {
   commands = commandsOf(cluster);
   shell = await OperatorShell.open(endings, {
     url: cluster.url,
+    env: variablesFor(cluster),
     play,
     asking: ['timedatectl'],
     programs: {
@@ -70,7 +74,7 @@ before(async () => {
       rsync: 'exec cp -a "$2". "$3"',
     },
   });
-  ledger = await Ledgerline.connect(cluster.url);
+  ledger = await Ledgerline.connect(cluster.url, cluster.connectTls);
   endings.after(() => ledger.close());
   load = new Load(ledger, { writers: 3, valueBytes: 100, restMs: 300, hasDefaultDeadline: true });
   await more();
@@ -92,6 +96,11 @@ async function play(asked: Asked): Promise<void> {
     wrongClocks.delete(machine);
     await playSystemctl(cluster, { ...asked, words: ['restart'] });
   } else await playSystemctl(cluster, { ...asked, machine: machine === 'm5' ? 'n2' : machine });
+}
+
+/** Runs a command that issues a certificate. The nodes of the cluster use the files in that directory. */
+async function issue(command: string): Promise<void> {
+  await shell.run(command, { values: { '--dir certs': `--dir ${dirname(variablesFor(cluster).LEDGERLINE_TLS_CA ?? '')}` } });
 }
 
 /** The clients go on. */
@@ -183,7 +192,9 @@ test('a node that is not there, or does not come, leads nothing, and that is sai
 test('rolling-restart.md: all nodes are restarted, and nothing has to be sent twice', async () => {
   const page = new Page('docs/operating/rolling-restart.md');
   const { duplicates } = load;
-  await shell.run(page.next('ledgerline serve'), { values: { '/etc/ledgerline/node.yaml': cluster.configFile('n1') } });
+  await shell.run(`sudo -u ledgerline ${page.next('ledgerline serve')}`, {
+    values: { '/etc/ledgerline/node.yaml': cluster.configFile('n1') },
+  });
   // Two ways to know when the next one may go. For the second one two nodes are enough.
   for (const restarted of ['n1 n2 n3', 'n1 n2']) {
     const before = cluster.nodes().map(({ pid }) => pid);
@@ -231,6 +242,7 @@ test('doctor.md: all is well, also on the machine of a node, and one file has wh
 
 test('members.md: a node joins, is promoted, and each command again changes nothing', async () => {
   assert.match((await shell.run(members.next('ledgerline members list'))).out, /n3 +voter/);
+  await issue(members.next('ledgerline certs issue n4'));
   n4 = await cluster.startJoining('n4');
   await until('n4 says in its log what it waits for', async () =>
     JSON.stringify(await said(cluster, 'n4', 'waiting to be part of a cluster')).includes('run `ledgerline members add n4'),
@@ -239,7 +251,11 @@ test('members.md: a node joins, is promoted, and each command again changes noth
     ['readiness', 1],
     ['liveness', 0],
   ] as const)
-    assert.equal((await commandHere(['health', '--check', check], { url: `ledgerline://${n4.client}` })).code, code, check);
+    assert.equal(
+      (await commandHere(['health', '--check', check], { url: `ledgerline://${n4.client}`, env: variablesFor(cluster) })).code,
+      code,
+      check,
+    );
 
   const voters = ['n1', 'n2', 'n3'];
   const values = { 'n4:7501': n4.peer, 'n4:7401': n4.client };
@@ -271,7 +287,8 @@ test('a change that cannot be is refused by name, with an exit status, and chang
   const folder = join(await temporaryDirectory(context), 'x1');
   await mkdir(folder);
   const own = { id: 'x1', ...free };
-  await writeFile(join(folder, 'node.yaml'), JSON.stringify({ node: { id: 'x1', data: 'data' }, cluster: { initialMembers: [own] } }));
+  const tls = await certifyNode('x1', dirname(dirname(cluster.configFile('n1'))));
+  await writeFile(join(folder, 'node.yaml'), JSON.stringify({ node: { id: 'x1', data: 'data' }, cluster: { initialMembers: [own] }, tls }));
   const stranger = startCommand(['serve', '--config', join(folder, 'node.yaml')]);
   let x1 = '';
   stranger.stdout?.on('data', (text: Buffer) => {
@@ -402,6 +419,7 @@ test('lost-disk.md: a node whose disk is lost is replaced by another one', async
   await alerts.fire('LedgerlineNodeDown', 'LedgerlineFollowerBehind');
   const { peer = '', client = '' } = cluster.nodes().find(({ id }) => id === 'n3') ?? {};
   cluster.forget('n3');
+  await issue(page.next('ledgerline certs issue n3-b'));
   newNode = () => cluster.startJoining('n3-b', { peer, client });
   await shell.run(page.next('sudo systemctl restart ledgerline'), { on: 'n3' });
   await until('n3-b waits', async () => JSON.stringify(await said(cluster, 'n3-b', 'waiting')).includes('is not a member yet'));

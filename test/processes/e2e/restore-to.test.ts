@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { Ledgerline, type SubmitReceipt } from '@ledgerline/client';
 import { memoryStore } from '@ledgerline/client/memory';
 import { DevCluster } from '../../../cmd/dev/dev-cluster.ts';
-import { commandHere, READY_MS, ready, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
+import { commandHere, READY_MS, ready, startCluster, temporaryDirectory, until, variablesFor } from '../../support/processes.ts';
 
 const [, SECTION = ''] = readFileSync('docs/operating/backups.md', 'utf8').split('## Go back to before a mistake\n');
 const LINES = (/^```sh\n([\s\S]*?)^```$/m.exec(SECTION)?.[1] ?? '').trim().split('\n');
@@ -20,8 +20,8 @@ function wordsOf(line: string | undefined, values: Readonly<Record<string, strin
   return words.map((word) => values[word] ?? word);
 }
 
-async function succeeds(words: readonly string[], url?: string): Promise<string> {
-  const { code, out, err } = await commandHere(words, url === undefined ? {} : { url });
+async function succeeds(words: readonly string[], cluster?: DevCluster): Promise<string> {
+  const { code, out, err } = await commandHere(words, cluster === undefined ? {} : { env: variablesFor(cluster) });
   assert.equal(code, 0, out + err);
   return out;
 }
@@ -32,9 +32,9 @@ function put(ledger: Ledgerline, key: string, value: string): Promise<SubmitRece
 
 test('nonsense is left out of a new cluster, to the transaction', { timeout: 180_000 }, async (context) => {
   assert.equal(LINES.length, 3);
-  const cluster = await startCluster(context, { nodes: 1 });
+  const cluster = await startCluster(context, { isTls: true, nodes: 1 });
   const directory = await temporaryDirectory(context);
-  await using ledger = await Ledgerline.connect(cluster.url);
+  await using ledger = await Ledgerline.connect(cluster.url, cluster.connectTls);
   const first = await put(ledger, 'first', '1');
   // One turn of the event loop: they are committed together.
   const good = Array.from({ length: 5 }, (_, at) => put(ledger, `good-${at}`, '1'));
@@ -45,12 +45,12 @@ test('nonsense is left out of a new cluster, to the transaction', { timeout: 180
   assert.equal((await ledger.get(lastGood))?.index, (await ledger.get(lastGood + 1))?.index, 'good and bad in one entry');
 
   const since = new Date((await ledger.get(first.offset))?.timestamp ?? 0).toISOString();
-  const shown = await succeeds(wordsOf(LINES[0], { '14:00': since }), cluster.url);
+  const shown = await succeeds(wordsOf(LINES[0], { '14:00': since }), cluster);
   assert.match(shown, new RegExp(`^ +${lastGood + 1} .* nonsense `, 'm'));
   const backup = join(directory, 'backup');
-  const next = await DevCluster.prepare({ directory: join(directory, 'next'), nodes: 3, partitions: 1, basePort: 0 });
+  const next = await DevCluster.prepare({ directory: join(directory, 'next'), nodes: 3, isTls: true, partitions: 1, basePort: 0 });
   context.after(() => next.stop('SIGKILL'));
-  await succeeds(wordsOf(LINES[1], { DIR: backup, URL: cluster.url }));
+  await succeeds(wordsOf(LINES[1], { DIR: backup, URL: cluster.url }), cluster);
   const restore = (id: string, last: number) =>
     succeeds(wordsOf(LINES[2], { DIR: backup, 'node.yaml': next.configFile(id), '1234': String(last) }));
 
@@ -75,7 +75,7 @@ test('nonsense is left out of a new cluster, to the transaction', { timeout: 180
     await ready(next, { everyNode: true });
   });
 
-  await using restored = await Ledgerline.connect(next.url, { deadlineMs: READY_MS });
+  await using restored = await Ledgerline.connect(next.url, { deadlineMs: READY_MS, ...next.connectTls });
   await context.test('the new cluster has offsets, state and keys as they were then', async () => {
     assert.equal(await restored.committedOffset(), lastGood);
     const keys: string[] = [];
