@@ -26,6 +26,7 @@ import { JOINED_FILE, readJoined, writeJoined } from './identity/joined-file.ts'
 import { KEY_INDEX_DIRECTORY, STATE_DIRECTORY } from './level/directories.ts';
 import { SegmentLog } from './partition/segment-log.ts';
 import { createPartition, foreignFile, type PartitionPlace, type RecoveredPartition, recoverPartition } from './recovery/recovery.ts';
+import { ReadAheads } from './segments/read-aheads.ts';
 import { DEFAULT_SEGMENT_SIZES, type SegmentSizes } from './segments/segment.ts';
 import { parseSnapshotName } from './snapshots/snapshot-format.ts';
 import { openSnapshotStore } from './snapshots/snapshot-store.ts';
@@ -179,6 +180,7 @@ class OpenDataDirectory implements DataDirectory {
   readonly #disk: Disk;
   readonly #path: string;
   readonly #sizes: SegmentSizes;
+  readonly #readAheads = new ReadAheads();
   readonly #open = new Map<number, SegmentLog>();
   #genesisText: string | undefined;
   #joined: MembershipAt | undefined;
@@ -232,7 +234,7 @@ class OpenDataDirectory implements DataDirectory {
     const owner = { incarnation: this.identity.incarnation, partition };
     const place: PartitionPlace = { disk: this.#disk, directory: `${this.#path}/${name}`, owner, sizes: this.#sizes };
     try {
-      const log = new SegmentLog(place, await this.#recoverOrCreate(place, name));
+      const log = new SegmentLog(place, await this.#recoverOrCreate(place, name), this.#readAheads);
       this.#open.set(partition, log);
       return log;
     } catch (error) {

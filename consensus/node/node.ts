@@ -19,6 +19,7 @@ import type { DamagedCopy, EntryBody, Genesis, NodeId, Refusal, SnapshotInfo } f
 import type { NodeContext, PartitionHost } from './background/context.ts';
 import { FreeSpace } from './background/free-space.ts';
 import { FullDisks } from './background/full-disks.ts';
+import { MemoryBudget } from './background/memory-budget.ts';
 import { OutageWatch } from './background/outage-watch.ts';
 import { SharedDelay } from './background/shared-delay.ts';
 import { Ticker } from './background/ticker.ts';
@@ -135,6 +136,7 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
   async #openPartitions(options: NodeOptions): Promise<void> {
     const { genesis, openPartition, openSnapshots, seed, storage: storageOptions, trace: sink, transport, ...shared } = options;
     const trace = sink === undefined ? undefined : traceTo(sink);
+    const budget = new MemoryBudget(genesis.partitions);
     await this.#memory.open();
     for (let partition = 1; partition <= genesis.partitions; partition++) {
       const storage = await openPartition(partition);
@@ -151,6 +153,7 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
         snapshots,
         genesis,
         space: this.#space,
+        budget,
         fullDisks: this.#fullDisks,
         fitness: this.#fitness,
         storageOptions,

@@ -6,7 +6,7 @@ import { Ledger } from '../ledger/ledger.ts';
 import { configurationOf, type Membership } from '../ports/membership.ts';
 import { assert } from '../vocabulary/assert.ts';
 import { participantsOf } from '../vocabulary/configuration.ts';
-import { ENTRY_CACHE_BYTES_MAX, PENDING_READS_MAX } from '../vocabulary/limits.ts';
+import { PENDING_READS_MAX } from '../vocabulary/limits.ts';
 import type { PeerMessage } from '../vocabulary/messages.ts';
 import type { Entry, LogBase, LogPosition, NodeId, SnapshotInfo } from '../vocabulary/types.ts';
 import type { PartitionContext, PlainInput, ReplicaHost, RunningReplica } from './background/context.ts';
@@ -47,7 +47,7 @@ export class Replica implements RunningReplica {
   readonly #host: ReplicaHost;
   readonly #core: ReplicaCore;
   readonly #known: KnownCommitted;
-  readonly #cache = new EntryCache(ENTRY_CACHE_BYTES_MAX);
+  readonly #cache: EntryCache;
   readonly #writer: LogWriter;
   readonly #applier: Applier;
   readonly #taker: SnapshotTaker;
@@ -72,6 +72,7 @@ export class Replica implements RunningReplica {
     this.#host = host;
     this.#core = core;
     this.#installedMembership = context.initialMembership;
+    this.#cache = new EntryCache(context.budget.entryCaches);
     if (start.last !== undefined) this.#cache.put(start.last);
     const reader = new EntryReader(this.#cache, storage, () => void host.repaired());
     const ledger = ledgerOf(context, start);
@@ -196,9 +197,11 @@ export class Replica implements RunningReplica {
     this.#outbox.close();
     this.#answerAllLost('SHUTTING_DOWN');
     this.handover.close();
+    this.#context.budget.forget(this.partition);
     await this.#writer.close();
     await Promise.all([this.#applier.close(), this.state.close(), this.#taker.cancel()]);
     await this.restorer.close();
+    this.#cache.close();
   }
 
   // ---- Steps ----

@@ -138,8 +138,8 @@ export const TURN_TRANSACTIONS_MAX = 2 * KiB;
 export const TURN_BYTES_MAX = 1 * MiB;
 
 /**
- * Transactions of one partition that wait on the leader, appended or not: beyond them `OVERLOADED`, before anything is
- * appended.
+ * Transactions that wait on the leaders of a node, appended or not: beyond them `OVERLOADED`, before anything is
+ * appended. This and the other limits "of a node" are shared by its partitions (memory-budget.ts).
  */
 export const PENDING_TRANSACTIONS_MAX = 64 * KiB;
 /** Bytes of the same. */
@@ -147,11 +147,11 @@ export const PENDING_BYTES_MAX = 64 * MiB;
 /** Linearizable reads waiting on one partition. */
 export const PENDING_READS_MAX = 16 * KiB;
 
-/** Bytes of entries kept in memory for followers, appliers and readers at the head. */
+/** Bytes of entries that a node keeps in memory for followers, appliers and readers at the head. */
 export const ENTRY_CACHE_BYTES_MAX = 32 * MiB;
 /** Bytes of entries read at once from the log to apply or to catch up. */
 export const READ_BYTES_MAX = 1 * MiB;
-/** Bytes that wait for one write to the log; beyond them the leader refuses and a follower stops reading appends. */
+/** Bytes that wait for the logs of a node; beyond them a follower drops appends. */
 export const WRITE_QUEUE_BYTES_MAX = 64 * MiB;
 
 /**
@@ -172,7 +172,7 @@ export const ACKNOWLEDGE_SYNC_MS = 10;
 export const ACKNOWLEDGE_SYNC_BYTES = 1 * MiB;
 export const ACKNOWLEDGE_SYNC_WRITES = 64;
 
-/** Named keys kept in memory until the index holds them; beyond them applying waits for the index. */
+/** Named keys that a node keeps in memory until the index holds them; beyond them applying waits for the index. */
 export const NAMED_KEYS_PENDING_MAX = 64 * KiB;
 /** Milliseconds between two writes of the key index. */
 export const KEY_INDEX_WRITE_MS = 50;
@@ -415,7 +415,7 @@ export const SNAPSHOT_FETCH_BYTES = 1 * MiB;
 /** Bytes of changes after which the state is written, and milliseconds at the latest. */
 export const STATE_WRITE_BYTES = 4 * MiB;
 export const STATE_WRITE_MS = 50;
-/** Bytes of entries whose changes are not in the state yet; beyond them applying waits for the state. */
+/** Bytes of entries on a node whose changes are not in the state yet; beyond them applying waits for the state. */
 export const STATE_PENDING_BYTES_MAX = 16 * MiB;
 /** Bytes of transactions that are parsed for their deltas in one turn of the event loop. */
 export const STATE_PARSE_BYTES = 64 * KiB;
@@ -443,10 +443,10 @@ export const SEGMENT_FILES_OPEN_MAX = 16;
  */
 export const SEGMENT_READ_BYTES = 1 * MiB;
 /**
- * Readers of one partition for which the next bytes are read ahead: each holds `SEGMENT_READ_BYTES`, or one entry that
- * is longer.
+ * Readers of a node for which the next bytes are read ahead: each holds `SEGMENT_READ_BYTES`, or one entry that is
+ * longer.
  */
-export const READ_AHEADS_MAX = 4;
+export const READ_AHEADS_MAX = 8;
 /** Readers of one partition whose place in the log is remembered, so that reading on needs no search. */
 export const SEQUENTIAL_READERS_MAX = 32;
 /**
@@ -493,6 +493,8 @@ export const REPAIR_SPACE_RETRY_MS = 5_000;
  * that ends before.
  */
 export const REPAIR_BYTES_MAX = 256 * MiB;
+/** Bytes that a repair may hold while others run. Larger repairs run one at a time on a node. */
+export const REPAIR_SMALL_BYTES = 512 * KiB;
 /**
  * Places in which the copies of a damaged entry differ that are chosen from one by one, to put it together: a CRC tells
  * 32 of them apart, and a few hundred candidates more are tried.

@@ -11,6 +11,7 @@ import { readDamagedCopy } from '../repair/damaged-copy.ts';
 import { mergeRanges, RangeProof } from '../repair/segment-repair.ts';
 import { closed } from '../segments/frame-scan.ts';
 import type { LiveSegment, LiveSegments } from '../segments/live-segments.ts';
+import type { ReadAheads } from '../segments/read-aheads.ts';
 import { SealDigest } from '../segments/seal-digest.ts';
 import { type ScanPlace, type SegmentScan, scanSegment } from '../segments/sealing.ts';
 import { type SegmentFiles, withHeld } from '../segments/segment-files.ts';
@@ -30,11 +31,12 @@ export class LogReads {
   readonly damage: DamageList;
   readonly #segments: LiveSegments;
   readonly #files: SegmentFiles;
-  readonly #reader = new SegmentReader();
+  readonly #reader: SegmentReader;
   /** Where the last of what looks sound in damage was read: whoever asks for it asks piece by piece. */
   #lastUnproven: { readonly segment: LiveSegment; readonly place: ScanPlace } | undefined;
 
-  constructor(segments: LiveSegments, files: SegmentFiles, damage: readonly DamagedRange[]) {
+  constructor(segments: LiveSegments, files: SegmentFiles, damage: readonly DamagedRange[], readAheads: ReadAheads) {
+    this.#reader = new SegmentReader(readAheads);
     this.#segments = segments;
     this.#files = files;
     this.damage = new DamageList(damage);

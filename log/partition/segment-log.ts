@@ -26,6 +26,7 @@ import { putTogether, type Wanted } from '../repair/put-together.ts';
 import { rewriteSegment } from '../repair/segment-copy.ts';
 import { checkRepair } from '../repair/segment-repair.ts';
 import type { LiveSegment, LiveSegments } from '../segments/live-segments.ts';
+import type { ReadAheads } from '../segments/read-aheads.ts';
 import type { Segment } from '../segments/segment.ts';
 import { SegmentFiles } from '../segments/segment-files.ts';
 import { Housekeeper } from './housekeeper.ts';
@@ -54,7 +55,7 @@ export class SegmentLog implements PartitionStorage {
   #isClosed = false;
   #failure: Error | undefined;
 
-  constructor(place: PartitionPlace, recovered: RecoveredPartition) {
+  constructor(place: PartitionPlace, recovered: RecoveredPartition, readAheads: ReadAheads) {
     const { segments, hardState, current, damage, withDamagedHeader, report } = recovered;
     this.recovery = report;
     this.#place = place;
@@ -65,7 +66,7 @@ export class SegmentLog implements PartitionStorage {
     this.#hardState = { term, votedFor };
     this.#claim = claim;
     const files = new SegmentFiles(place.disk);
-    const reads = new LogReads(segments, files, damage);
+    const reads = new LogReads(segments, files, damage, readAheads);
     const failed = (error: unknown): void => {
       this.#fail('cannot seal or remove a segment', error);
     };

@@ -4,7 +4,6 @@
 import type { DiskFile } from '../../consensus/ports/disk.ts';
 import {
   ENTRY_PAYLOAD_BYTES_MAX,
-  READ_AHEADS_MAX,
   SEAL_INDEX_STEP_BYTES,
   SEGMENT_READ_BYTES,
   SEQUENTIAL_READERS_MAX,
@@ -17,6 +16,7 @@ import type { FrameHeader } from '../format/frame.ts';
 import { logEndAfter, mismatch } from '../format/log-end.ts';
 import { FrameWalk, type Step } from './frame-walk.ts';
 import type { LiveSegment } from './live-segments.ts';
+import type { ReadAheads } from './read-aheads.ts';
 import type { FramePlace, SegmentIndex } from './segment-index.ts';
 
 /** A frame is not what it should be. Which entries are damaged is found by reading the whole segment. */
@@ -63,6 +63,11 @@ interface ReaderPlace {
 export class SegmentReader {
   /** Where the entry of this index lies, for who reads on; the one used longest ago first. */
   readonly #places = new Map<number, ReaderPlace>();
+  readonly #readAheads: ReadAheads;
+
+  constructor(readAheads: ReadAheads) {
+    this.#readAheads = readAheads;
+  }
 
   /**
    * Entries from `from` on, at most up to `to`, verified, each continuing the one before: at least one, and those that
@@ -129,17 +134,18 @@ export class SegmentReader {
   #take(index: number, segment: LiveSegment): ReaderPlace | undefined {
     const place = this.#places.get(index);
     this.#places.delete(index);
+    if (place !== undefined) this.#readAheads.remove(place);
     return place?.segment === segment ? place : undefined;
   }
 
   #remember(index: number, place: ReaderPlace): void {
     // Of two readers in step the later one leaves what was read ahead for the other.
     const other = this.#take(index, place.segment);
-    this.#places.set(index, place.ahead === undefined && other !== undefined ? other : place);
+    const kept = place.ahead === undefined && other !== undefined ? other : place;
+    this.#places.set(index, kept);
+    if (kept.ahead !== undefined) this.#readAheads.add(kept);
     const [oldest] = this.#places.keys();
-    if (oldest !== undefined && this.#places.size > SEQUENTIAL_READERS_MAX) this.#places.delete(oldest);
-    const [longestAhead, ...others] = [...this.#places.values()].filter(({ ahead }) => ahead !== undefined);
-    if (longestAhead !== undefined && others.length >= READ_AHEADS_MAX) longestAhead.ahead = undefined;
+    if (oldest !== undefined && this.#places.size > SEQUENTIAL_READERS_MAX) this.#take(oldest, place.segment);
   }
 }
 

@@ -4,6 +4,7 @@ import { ClosableTimers } from '../../consensus/node/background/closable-timers.
 import type { PartitionContext, PartitionHost } from '../../consensus/node/background/context.ts';
 import type { FreeSpace } from '../../consensus/node/background/free-space.ts';
 import { FullDisks } from '../../consensus/node/background/full-disks.ts';
+import { MemoryBudget } from '../../consensus/node/background/memory-budget.ts';
 import { SharedDelay } from '../../consensus/node/background/shared-delay.ts';
 import { StorageLock } from '../../consensus/node/background/storage-lock.ts';
 import { Fitness } from '../../consensus/node/leadership/fitness.ts';
@@ -30,6 +31,7 @@ export function partitionContext(named: Partial<PartitionContext>, node: Partial
     space: { isFull: false, wrote: () => undefined, look: () => undefined } as Partial<FreeSpace> as FreeSpace,
     fullDisks: new FullDisks(named.id ?? ('n1' as NodeId), named.space ?? { isFull: false }),
     fitness: new Fitness({ isFull: () => false, isClockFar: () => false }),
+    budget: new MemoryBudget(1),
     lock: new StorageLock(),
     delay: new SharedDelay(timers, NEWS_MS_MIN),
     pauses: new ClosableTimers(timers),

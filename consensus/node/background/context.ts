@@ -24,6 +24,7 @@ import type { ClosableTimers } from './closable-timers.ts';
 import type { NodeEvent } from './events.ts';
 import type { FreeSpace } from './free-space.ts';
 import type { FullDisks } from './full-disks.ts';
+import type { MemoryBudget } from './memory-budget.ts';
 import type { SharedDelay } from './shared-delay.ts';
 import type { StorageLock } from './storage-lock.ts';
 import type { Ticker } from './ticker.ts';
@@ -66,6 +67,7 @@ export interface PartitionOptions extends NodeContext {
   /** For what may wait until it is superfluous. */
   readonly delay: SharedDelay;
   readonly space: FreeSpace;
+  readonly budget: MemoryBudget;
   readonly fullDisks: FullDisks;
   readonly fitness: Fitness;
   /**

@@ -11,8 +11,6 @@ import {
   BATCH_TRANSACTIONS_MAX,
   FEW_TRANSACTIONS,
   FEW_TRANSACTIONS_BYTES_MAX,
-  PENDING_BYTES_MAX,
-  PENDING_TRANSACTIONS_MAX,
   TURN_BYTES_MAX,
   TURN_TRANSACTIONS_MAX,
 } from '../../vocabulary/limits.ts';
@@ -61,6 +59,10 @@ export class Admission {
   constructor(context: PartitionContext, parts: AdmissionParts) {
     this.#context = context;
     this.#parts = parts;
+    const { partition, budget } = context;
+    const { core, ledger } = parts;
+    budget.pendingTransactions.track(partition, () => this.#waitingTransactions + ledger.pendingCount);
+    budget.pendingBytes.track(partition, () => this.#waitingBytes + (core.leadership === 'none' ? 0 : core.appendedBytes));
   }
 
   openStream(): SubmitStream {
@@ -131,9 +133,9 @@ export class Admission {
     if (this.#parts.core.leadership === 'none') return this.#refusal('NOT_LEADER');
     const noRoom = this.#parts.room.refusal();
     if (noRoom !== undefined) return noRoom;
-    const transactions = this.#waitingTransactions + this.#parts.ledger.pendingCount + count;
-    const allBytes = this.#waitingBytes + this.#parts.core.appendedBytes + bytes;
-    if (transactions <= PENDING_TRANSACTIONS_MAX && allBytes <= PENDING_BYTES_MAX) return undefined;
+    const { partition, budget } = this.#context;
+    const { pendingTransactions, pendingBytes } = budget;
+    if (pendingTransactions.hasRoom(partition, { more: count }) && pendingBytes.hasRoom(partition, { more: bytes })) return undefined;
     return { kind: 'refused', code: 'OVERLOADED', outcome: 'none' };
   }
 

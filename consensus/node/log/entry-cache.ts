@@ -1,18 +1,24 @@
-// The newest entries of one log in memory, durable or still being written: what followers, appliers and readers at the
-// head need. Entries leave from the front, oldest first, once they are durable and the cache is over its bytes.
-import { assert } from '../../vocabulary/assert.ts';
+// The newest entries of one log in memory, durable or still being written, for followers, appliers and readers at the
+// head. The caches of a node share one byte limit (cache-pool.ts). Only durable entries are evicted, oldest first.
+import { assert, defined } from '../../vocabulary/assert.ts';
 import { ENTRY_OVERHEAD_BYTES } from '../../vocabulary/limits.ts';
 import type { Entry } from '../../vocabulary/types.ts';
+import type { CachePool, PooledCache } from '../background/cache-pool.ts';
 
-export class EntryCache {
+export class EntryCache implements PooledCache {
   /** `entries[head]` is the oldest; slots before `head` are free. */
   #entries: (Entry | undefined)[] = [];
+  /** The pool's stamp for each slot of `#entries`. */
+  #stamps: number[] = [];
   #head = 0;
   #bytes = 0;
-  readonly #bytesMax: number;
+  /** Entries up to this index can be read from the log. */
+  #durableIndex = 0;
+  readonly #pool: CachePool;
 
-  constructor(bytesMax: number) {
-    this.#bytesMax = bytesMax;
+  constructor(pool: CachePool) {
+    this.#pool = pool;
+    pool.add(this);
   }
 
   /** Index of the oldest entry held; one past the last if there is none. */
@@ -27,28 +33,47 @@ export class EntryCache {
 
   /** Adds the entry; whatever is held at its index or above is void (a conflicting suffix). */
   put(entry: Entry): void {
-    while (this.#entries.length > this.#head && this.#last().index >= entry.index) this.#bytes -= bytesOf(this.#popLast());
-    if (this.#entries.length === this.#head) this.#clear();
+    while (this.#entries.length > this.#head && this.#last().index >= entry.index) this.#count(-bytesOf(this.#popLast()));
+    if (this.#entries.length === this.#head) this.clear();
     else assert(this.#last().index === entry.index - 1, 'cached entries are consecutive');
+    // The log still holds the overwritten entries at these indexes.
+    this.#durableIndex = Math.min(this.#durableIndex, entry.index - 1);
     this.#entries.push(entry);
-    this.#bytes += bytesOf(entry);
+    this.#stamps.push(this.#pool.stamp());
+    this.#count(bytesOf(entry));
   }
 
-  /** Forgets everything: the log starts anew. */
+  /** Drops all entries. */
   clear(): void {
-    this.#clear();
+    this.#entries = [];
+    this.#stamps = [];
+    this.#head = 0;
+    this.#count(-this.#bytes);
   }
 
-  /** Drops old entries while over the limit, but none above `durableIndex` and never the newest. */
+  /** Returns its bytes to the pool. */
+  close(): void {
+    this.clear();
+    this.#pool.remove(this);
+  }
+
+  /** Entries up to `durableIndex` may be evicted from now on, except the newest. Trims the whole pool. */
   evict(durableIndex: number): void {
-    while (this.#bytes > this.#bytesMax && this.#entries.length - this.#head > 1) {
-      const oldest = this.#entries[this.#head];
-      if (oldest === undefined || oldest.index > durableIndex) break;
-      this.#bytes -= bytesOf(oldest);
-      this.#entries[this.#head++] = undefined;
-    }
+    this.#durableIndex = durableIndex;
+    this.#pool.trim();
+  }
+
+  get evictableStamp(): number {
+    const isEvictable = this.#entries.length - this.#head > 1 && this.#firstIndex <= this.#durableIndex;
+    return (isEvictable ? this.#stamps[this.#head] : undefined) ?? Number.POSITIVE_INFINITY;
+  }
+
+  evictOldest(): void {
+    this.#count(-bytesOf(defined(this.#entries[this.#head], 'the oldest entry')));
+    this.#entries[this.#head++] = undefined;
     if (this.#head > 1024 && this.#head * 2 > this.#entries.length) {
       this.#entries = this.#entries.slice(this.#head);
+      this.#stamps = this.#stamps.slice(this.#head);
       this.#head = 0;
     }
   }
@@ -80,13 +105,13 @@ export class EntryCache {
   #popLast(): Entry {
     const entry = this.#last();
     this.#entries.pop();
+    this.#stamps.pop();
     return entry;
   }
 
-  #clear(): void {
-    this.#entries = [];
-    this.#head = 0;
-    this.#bytes = 0;
+  #count(bytes: number): void {
+    this.#bytes += bytes;
+    this.#pool.bytes += bytes;
   }
 }
 

@@ -58,6 +58,7 @@ export class LogWriter {
     this.#context = context;
     this.#onDurable = onDurable;
     this.#gathering = context.genesis.acknowledge === 'received' ? gathering : undefined;
+    context.budget.writeQueueBytes.track(context.partition, () => this.queuedBytes);
   }
 
   enqueue(write: QueuedWrite): void {

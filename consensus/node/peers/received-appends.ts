@@ -3,7 +3,6 @@
 // way: the leader sends it again.
 
 import { DamagedEntriesError } from '../../ports/errors.ts';
-import { WRITE_QUEUE_BYTES_MAX } from '../../vocabulary/limits.ts';
 import type { LogBase, NodeId } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
 import type { ReplicaCore } from '../core/replica-core.ts';
@@ -33,9 +32,9 @@ export class ReceivedAppends {
 
   /** From a peer whose identity was checked. */
   receive(from: NodeId, append: ReceivedAppend): void {
-    const { partition, space, observe } = this.#context;
+    const { partition, space, budget, observe } = this.#context;
     const { queuedBytes } = this.#parts.writer;
-    if (queuedBytes > WRITE_QUEUE_BYTES_MAX) {
+    if (!budget.writeQueueBytes.hasRoom(partition, { more: 0 })) {
       observe({ kind: 'write-queue-full', partition, bytes: queuedBytes });
       return;
     }

@@ -11,6 +11,7 @@ import {
   REPAIR_IDLE_ATTEMPTS,
   REPAIR_IDLE_RETRY_MS,
   REPAIR_RETRY_MS,
+  REPAIR_SMALL_BYTES,
   REPAIR_SPACE_RETRY_MS,
 } from '../../vocabulary/limits.ts';
 import { messageOf } from '../../vocabulary/message-of.ts';
@@ -58,6 +59,8 @@ export class Repairer implements KnownDamage {
   readonly #listener: RepairListener;
   readonly #copies: DamagedCopies;
   #running: Promise<void> | undefined;
+  /** Set while the current repair holds the node's permit for a large one. */
+  #releasePermit: (() => void) | undefined;
   /** Ranges that were told of, by their first and last index. */
   readonly #found = new Set<string>();
   /** What was said to be waited for. */
@@ -145,7 +148,7 @@ export class Repairer implements KnownDamage {
       this.#look();
       const outcomes = new Set<Outcome>();
       for (const range of [...storage.damage]) {
-        if (!pauses.isClosed) outcomes.add(await this.#repairOne(range));
+        if (!pauses.isClosed) outcomes.add(await this.#repairOne(range).finally(() => this.#returnPermit()));
       }
       if (!outcomes.has('not-asked')) this.attempts++;
       if (this.attempts % REPAIR_IDLE_ATTEMPTS === 0) this.#copies.forget();
@@ -156,6 +159,11 @@ export class Repairer implements KnownDamage {
     }
     this.#forgetFormer();
     if (!pauses.isClosed) this.#holdBack(false);
+  }
+
+  #returnPermit(): void {
+    this.#releasePermit?.();
+    this.#releasePermit = undefined;
   }
 
   async #pause(): Promise<void> {
@@ -300,6 +308,7 @@ export class Repairer implements KnownDamage {
     });
     let bytes = 0;
     for (let at = 0; range.from + bodies.length <= range.to; ) {
+      if (bytes > REPAIR_SMALL_BYTES) this.#releasePermit ??= await this.#context.budget.largeRepair.acquire();
       const peer = order[at++];
       if (peer === undefined) {
         const asked = order.filter((one): one is NodeId => one !== 'own' && !away.has(one));

@@ -8,13 +8,7 @@ import type { StateProgress } from '../../ports/state-store.ts';
 import type { Cancel } from '../../ports/timers.ts';
 import { assert } from '../../vocabulary/assert.ts';
 import { batchRows } from '../../vocabulary/batch.ts';
-import {
-  KEY_INDEX_WRITE_MS,
-  NAMED_KEYS_PENDING_MAX,
-  READ_BYTES_MAX,
-  TURN_BYTES_MAX,
-  TURN_TRANSACTIONS_MAX,
-} from '../../vocabulary/limits.ts';
+import { KEY_INDEX_WRITE_MS, READ_BYTES_MAX, TURN_BYTES_MAX, TURN_TRANSACTIONS_MAX } from '../../vocabulary/limits.ts';
 import type { Entry } from '../../vocabulary/types.ts';
 import type { PartitionContext, ReplicaHost } from '../background/context.ts';
 import type { EntryReader } from '../log/entry-reader.ts';
@@ -56,6 +50,7 @@ export class Applier {
   constructor(context: PartitionContext, start: StartingPoint, parts: ApplierParts) {
     this.#context = context;
     this.#parts = parts;
+    context.budget.namedKeys.track(context.partition, () => parts.ledger.namedKeysPending);
     this.appliedIndex = start.snapshot?.info.index ?? 0;
     this.#committedIndex = this.appliedIndex;
     this.#indexedThrough = start.indexedThrough;
@@ -199,7 +194,7 @@ export class Applier {
   }
 
   #isIndexBehind(): boolean {
-    return this.#parts.ledger.namedKeysPending >= NAMED_KEYS_PENDING_MAX;
+    return !this.#context.budget.namedKeys.hasRoom(this.#context.partition, { more: 1 });
   }
 
   /** Writes what named keys memory holds; one write at a time. */

@@ -6,7 +6,7 @@ import type { StateChange, StateProgress, StateView } from '../../ports/state-st
 import type { Cancel } from '../../ports/timers.ts';
 import { assert } from '../../vocabulary/assert.ts';
 import { transactionsWithDeltas } from '../../vocabulary/batch.ts';
-import { STATE_PARSE_BYTES, STATE_PENDING_BYTES_MAX, STATE_WRITE_BYTES, STATE_WRITE_MS } from '../../vocabulary/limits.ts';
+import { STATE_PARSE_BYTES, STATE_WRITE_BYTES, STATE_WRITE_MS } from '../../vocabulary/limits.ts';
 import type { Entry } from '../../vocabulary/types.ts';
 import { ClosedError } from '../background/closable-timers.ts';
 import type { PartitionContext } from '../background/context.ts';
@@ -50,6 +50,7 @@ export class StateApplier {
     this.#context = context;
     this.progress = progress;
     this.#taken = progress;
+    context.budget.stateBytes.track(context.partition, () => this.#pendingBytes);
   }
 
   /** Another state is being loaded. */
@@ -59,7 +60,7 @@ export class StateApplier {
 
   /** So much waits that applying has to. */
   get isBehind(): boolean {
-    return this.#pendingBytes >= STATE_PENDING_BYTES_MAX;
+    return !this.#context.budget.stateBytes.hasRoom(this.#context.partition, { more: 1 });
   }
 
   /**
@@ -164,7 +165,7 @@ export class StateApplier {
   /** Whether something has to be written now: it is time, there is much, or somebody waits for it. */
   #isWanted(): boolean {
     if (this.#isPaused) return false;
-    if (this.#isDue || this.#viewsWanted > 0 || this.#pendingBytes >= STATE_WRITE_BYTES) return true;
+    if (this.#isDue || this.#viewsWanted > 0 || this.#pendingBytes >= STATE_WRITE_BYTES || this.isBehind) return true;
     for (const { offset } of this.#waiters) if (offset <= this.#taken.offset) return true;
     return false;
   }

@@ -177,12 +177,12 @@ describe('a reader that reads on', () => {
   });
 
   test('holds memory only as long as few others do', async () => {
-    const scene = await sceneOf(alike(120, 64 * KiB));
+    const scene = await sceneOf(alike(168, 64 * KiB));
     const { reads } = scene;
     const readers = READ_AHEADS_MAX + 1;
     const bytesMax = 4 * 64 * KiB;
     // The foremost first, so that none comes to where another is.
-    const starts = Array.from({ length: readers }, (_, at) => 95 - at * 12);
+    const starts = Array.from({ length: readers }, (_, at) => 143 - at * 12);
     for (const from of starts) await readOn(scene, await readOn(scene, from, bytesMax), bytesMax);
     const nexts = starts.map((from) => from + 6);
     reads.length = 0;
@@ -191,6 +191,21 @@ describe('a reader that reads on', () => {
     assert.equal(reads.length, READ_AHEADS_MAX);
     await readOn(scene, nexts[0] ?? assert.fail(), bytesMax);
     assert.equal(reads.length, READ_AHEADS_MAX + 2, 'its own and the one ahead');
+    await scene.data.close();
+  });
+
+  test('shares that limit with the readers of other partitions', async () => {
+    const scene = await sceneOf(alike(20, 64 * KiB));
+    const bytesMax = 4 * 64 * KiB;
+    const next = await readOn(scene, await readOn(scene, 1, bytesMax), bytesMax);
+    for (let partition = 2; partition <= READ_AHEADS_MAX + 1; partition++) {
+      const other = { ...scene, log: await scene.data.openPartition(partition) };
+      await other.log.append(scene.entries);
+      await readOn(other, await readOn(other, 1, bytesMax), bytesMax);
+    }
+    scene.reads.length = 0;
+    await readOn(scene, next, bytesMax);
+    assert.equal(scene.reads.length, 2, 'its own and the one ahead');
     await scene.data.close();
   });
 

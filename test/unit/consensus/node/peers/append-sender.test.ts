@@ -1,6 +1,7 @@
 // The bytes of appends to one follower: what goes out, where it is cut, and what is never sent.
 import { deepStrictEqual, ok, strictEqual } from 'node:assert/strict';
 import { test } from 'node:test';
+import { CachePool } from '../../../../../consensus/node/background/cache-pool.ts';
 import { EntryCache } from '../../../../../consensus/node/log/entry-cache.ts';
 import { EntryReader } from '../../../../../consensus/node/log/entry-reader.ts';
 import type { LogBeginning } from '../../../../../consensus/node/log/log-beginning.ts';
@@ -51,7 +52,7 @@ class Sending {
     };
     this.sender = new AppendSender(partitionContext({ transport: { send }, timers: this.time }), {
       to: N2,
-      reader: new EntryReader(new EntryCache(1000), log, () => undefined),
+      reader: new EntryReader(new EntryCache(new CachePool(1000)), log, () => undefined),
       beginning: beginning as LogBeginning,
     });
   }

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { ClosableTimers } from '../../../../../consensus/node/background/closable-timers.ts';
 import type { PartitionContext, RunningReplica } from '../../../../../consensus/node/background/context.ts';
 import type { NodeEvent } from '../../../../../consensus/node/background/events.ts';
+import { MemoryBudget } from '../../../../../consensus/node/background/memory-budget.ts';
 import { Repairer } from '../../../../../consensus/node/repair/repairer.ts';
 import type { PartitionStorage } from '../../../../../consensus/ports/partition-storage.ts';
 import type { PeerRequests } from '../../../../../consensus/ports/peer-requests.ts';
@@ -161,6 +162,7 @@ type Peer = (from: number) => readonly EntryBody[];
 async function attempt(
   peers: readonly Peer[],
   attemptsMax = REPAIR_FUTILE_ATTEMPTS,
+  budget = new MemoryBudget(1),
 ): Promise<{ entries: readonly Entry[]; why: string; doesNobodyHave: boolean }> {
   const range: DamagedRange = { ...RANGE, from: 3, to: 8, digest: digestAfter(DIGEST, 3, 8) };
   let damage: readonly DamagedRange[] = [range];
@@ -197,6 +199,7 @@ async function attempt(
   const repairer = repairerOf({
     storage: storage as PartitionStorage,
     pauses,
+    budget,
     peers: knownPeers(...ids),
     peerRequests: peerRequests as PeerRequests,
     observe: (event) => events.push(event),
@@ -316,4 +319,21 @@ test('no more is held in memory than the limit, whatever is sent', async () => {
   assert.match(why, /too large to be repaired at once/);
   assert.equal(answers, 2);
   assert.equal((await attempt([huge, having(3, 8)])).entries.length, 6);
+});
+
+test('large repairs of different partitions run one at a time, and small ones do not wait', async () => {
+  const budget = new MemoryBudget(3);
+  const release = await budget.largeRepair.acquire();
+  let answers = 0;
+  const large: Peer = () => {
+    answers++;
+    return [{ ...BODY, payload: new Uint8Array(REPAIR_BYTES_MAX / 8) }];
+  };
+  const waiting = attempt([large], 1, budget);
+  assert.equal((await attempt([having(3, 8)], 1, budget)).entries.length, 6);
+  assert.equal(answers, 1);
+  release();
+  await waiting;
+  assert.equal(answers, 6);
+  (await budget.largeRepair.acquire())();
 });

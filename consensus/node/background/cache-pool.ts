@@ -1,0 +1,49 @@
+// One byte limit for the entry caches of all partitions. Eviction follows the order of insertion across the caches.
+// Entries are views into network buffers that partitions share, so this order also frees whole buffers.
+
+export interface PooledCache {
+  /** The `stamp` of its oldest entry; infinite if that entry must stay. */
+  readonly evictableStamp: number;
+  evictOldest(): void;
+}
+
+export class CachePool {
+  /** The sum over all caches, which keep it up to date. */
+  bytes = 0;
+  readonly #bytesMax: number;
+  readonly #caches = new Set<PooledCache>();
+  #stamp = 0;
+
+  constructor(bytesMax: number) {
+    this.#bytesMax = bytesMax;
+  }
+
+  add(cache: PooledCache): void {
+    this.#caches.add(cache);
+  }
+
+  remove(cache: PooledCache): void {
+    this.#caches.delete(cache);
+  }
+
+  /** A number that increases with each call. */
+  stamp(): number {
+    return ++this.#stamp;
+  }
+
+  /** Evicts until the pool is within its limit, or all remaining entries must stay. */
+  trim(): void {
+    while (this.bytes > this.#bytesMax) {
+      let oldest: PooledCache | undefined;
+      let oldestStamp = Number.POSITIVE_INFINITY;
+      for (const cache of this.#caches) {
+        const stamp = cache.evictableStamp;
+        if (stamp >= oldestStamp) continue;
+        oldest = cache;
+        oldestStamp = stamp;
+      }
+      if (oldest === undefined) return;
+      oldest.evictOldest();
+    }
+  }
+}

@@ -1,0 +1,84 @@
+// The memory budget of a node: the limits on queues and caches that all its partitions share. A single busy partition
+// may use all of a limit. Each component reports its own usage and decides what to do when there is no room.
+import {
+  ENTRY_CACHE_BYTES_MAX,
+  NAMED_KEYS_PENDING_MAX,
+  PENDING_BYTES_MAX,
+  PENDING_TRANSACTIONS_MAX,
+  STATE_PENDING_BYTES_MAX,
+  WRITE_QUEUE_BYTES_MAX,
+} from '../../vocabulary/limits.ts';
+import { CachePool } from './cache-pool.ts';
+
+/**
+ * A limit on the sum over all partitions. Each partition is also guaranteed an equal share, so that a busy one cannot
+ * starve the others. The sum therefore stays below twice the limit.
+ */
+export class SharedLimit {
+  readonly #max: number;
+  readonly #share: number;
+  readonly #usages = new Map<number, () => number>();
+
+  constructor(options: { readonly max: number; readonly partitions: number }) {
+    this.#max = options.max;
+    this.#share = Math.ceil(options.max / options.partitions);
+  }
+
+  /** Registers how to read the current usage of a partition, until `forget`. */
+  track(partition: number, usage: () => number): void {
+    this.#usages.set(partition, usage);
+  }
+
+  forget(partition: number): void {
+    this.#usages.delete(partition);
+  }
+
+  /** Whether the partition may use `more` in addition to what it uses now. */
+  hasRoom(partition: number, { more }: { readonly more: number }): boolean {
+    if ((this.#usages.get(partition)?.() ?? 0) + more <= this.#share) return true;
+    let total = more;
+    for (const usage of this.#usages.values()) total += usage();
+    return total <= this.#max;
+  }
+}
+
+/** A permit that one partition holds at a time. Waiters get it in order. */
+export class Permit {
+  #released: Promise<void> = Promise.resolve();
+
+  /** Resolves with the function that releases the permit. */
+  acquire(): Promise<() => void> {
+    const previous = this.#released;
+    return new Promise((acquired) => {
+      this.#released = new Promise((release) => void previous.then(() => acquired(release)));
+    });
+  }
+}
+
+export class MemoryBudget {
+  readonly entryCaches = new CachePool(ENTRY_CACHE_BYTES_MAX);
+  /** Submitted to a leader and not yet applied. */
+  readonly pendingBytes: SharedLimit;
+  readonly pendingTransactions: SharedLimit;
+  /** Not yet written to the log. */
+  readonly writeQueueBytes: SharedLimit;
+  /** Applied and not yet written to the state store or the key index. */
+  readonly stateBytes: SharedLimit;
+  readonly namedKeys: SharedLimit;
+  /** Required to hold more than `REPAIR_SMALL_BYTES` for a repair. */
+  readonly largeRepair = new Permit();
+
+  constructor(partitions: number) {
+    this.pendingBytes = new SharedLimit({ max: PENDING_BYTES_MAX, partitions });
+    this.pendingTransactions = new SharedLimit({ max: PENDING_TRANSACTIONS_MAX, partitions });
+    this.writeQueueBytes = new SharedLimit({ max: WRITE_QUEUE_BYTES_MAX, partitions });
+    this.stateBytes = new SharedLimit({ max: STATE_PENDING_BYTES_MAX, partitions });
+    this.namedKeys = new SharedLimit({ max: NAMED_KEYS_PENDING_MAX, partitions });
+  }
+
+  /** The replica of this partition has closed, and its queues no longer count. */
+  forget(partition: number): void {
+    const limits = [this.pendingBytes, this.pendingTransactions, this.writeQueueBytes, this.stateBytes, this.namedKeys];
+    for (const limit of limits) limit.forget(partition);
+  }
+}

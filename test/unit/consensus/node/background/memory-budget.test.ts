@@ -1,0 +1,40 @@
+// The limits that the partitions of a node share.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { SharedLimit } from '../../../../../consensus/node/background/memory-budget.ts';
+import { PENDING_BYTES_MAX } from '../../../../../consensus/vocabulary/limits.ts';
+import { TestCluster } from '../../../../support/node-cluster.ts';
+import { generated, submission } from '../../../../support/submissions.ts';
+
+test('one partition may use the whole limit, and every other one keeps its share', () => {
+  const limit = new SharedLimit({ max: 100, partitions: 4 });
+  const roomFor = (partition: number, amounts: readonly number[]) => amounts.map((more) => limit.hasRoom(partition, { more }));
+  assert.deepEqual(roomFor(1, [100, 101]), [true, false]);
+  limit.track(1, () => 90);
+  limit.track(2, () => 5);
+  assert.deepEqual(roomFor(1, [5, 6]), [true, false]);
+  assert.deepEqual(roomFor(2, [20, 21]), [true, false]);
+  limit.forget(1);
+  assert.deepEqual(roomFor(2, [95, 96]), [true, false]);
+});
+
+test('a node refuses submits when its partitions together hold the limit of pending bytes', async () => {
+  const cluster = await TestCluster.started(1, {}, { partitions: 4 });
+  const partitions = [1, 2, 3].map((number) => cluster.partition(cluster.host(1), number));
+  await cluster.time.until(() => partitions.every((partition) => partition.status().role === 'leader'));
+  const streams = partitions.map((partition) => partition.openSubmitStream());
+  const refusalOf = (stream: number, bytes: number): string | undefined => {
+    let code: string | undefined;
+    streams[stream]?.submit([submission({ key: generated(1), bytes: new Uint8Array(bytes) })], (_, result) => {
+      if (result.kind === 'refused') code = result.code;
+    });
+    return code;
+  };
+  assert.equal(refusalOf(0, PENDING_BYTES_MAX), undefined);
+  assert.equal(refusalOf(1, PENDING_BYTES_MAX / 2), 'OVERLOADED');
+  assert.equal(refusalOf(2, 100), undefined, 'within its share');
+  streams[0]?.close();
+  assert.equal(refusalOf(1, PENDING_BYTES_MAX / 2), undefined);
+  for (const stream of streams) stream.close();
+  await cluster.close();
+});
