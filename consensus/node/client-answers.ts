@@ -6,6 +6,7 @@ import type {
   PartitionService,
   PartitionStatus,
   ReadAt,
+  ReadScheduler,
   StateAnswer,
   StateQuery,
   StorageStatus,
@@ -25,11 +26,15 @@ const SHUTTING_DOWN: Refusal = { kind: 'refused', code: 'SHUTTING_DOWN', outcome
 /** Whoever asks goes elsewhere. */
 const NOT_TAKING_PART: Refusal = { kind: 'refused', code: 'NOT_LEADER', outcome: 'none' };
 
+type SnapshotVerdicts = Awaited<ReturnType<PartitionService['verifySnapshots']>>;
+
 export class ClientAnswers implements PartitionService {
   readonly partition: number;
   readonly #context: PartitionContext;
   readonly #partition: Partition;
   readonly #appliedListeners = new Set<() => void>();
+  #lastVerification: Promise<unknown> = Promise.resolve();
+  #nextVerification: Promise<SnapshotVerdicts> | undefined;
 
   constructor(context: PartitionContext, partition: Partition) {
     this.#context = context;
@@ -155,11 +160,11 @@ export class ClientAnswers implements PartitionService {
     return 'code' in answering ? answering : answering.logReads.readEntries(options);
   }
 
-  async readState(query: StateQuery, at: ReadAt, timeoutMs: number): Promise<StateAnswer | Refusal> {
+  async readState(query: StateQuery, at: ReadAt, timeoutMs: number, schedule?: ReadScheduler): Promise<StateAnswer | Refusal> {
     const answering = this.#answering();
     if ('code' in answering) return answering;
     try {
-      return await answering.stateReads.read(query, at, timeoutMs);
+      return await answering.stateReads.read(query, { at, timeoutMs, schedule });
     } catch (error) {
       // It may come from having ended meanwhile.
       const now = this.#answering();
@@ -187,7 +192,17 @@ export class ClientAnswers implements PartitionService {
     return this.#partition.peerAnswers.snapshotBytes(options);
   }
 
-  async verifySnapshots(): Promise<readonly { readonly index: number; readonly error: string | undefined }[]> {
+  /** One verification runs at a time. All calls that arrive during it share the next one. */
+  verifySnapshots(): Promise<SnapshotVerdicts> {
+    this.#nextVerification ??= this.#lastVerification.then(() => {
+      this.#nextVerification = undefined;
+      return this.#verifySnapshots();
+    });
+    this.#lastVerification = this.#nextVerification.catch(() => undefined);
+    return this.#nextVerification;
+  }
+
+  async #verifySnapshots(): Promise<SnapshotVerdicts> {
     const results: { index: number; error: string | undefined }[] = this.#context.snapshots
       .damaged()
       .map(({ index, why }) => ({ index, error: why }));

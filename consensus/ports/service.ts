@@ -1,5 +1,6 @@
 // What a running node offers to its servers (rpc) and its command (cmd): the driver implements it, gRPC exposes it.
 
+import { STATE_READ_VALUES_BYTES_MAX } from '../vocabulary/limits.ts';
 import type {
   Committed,
   DamagedRange,
@@ -52,6 +53,9 @@ export type ReadAt =
   | { readonly kind: 'at-least'; readonly offset: number }
   | { readonly kind: 'local' };
 
+/** Runs `read`, which needs up to `bytes` of memory, as soon as that much is available. */
+export type ReadScheduler = <T>(bytes: number, read: () => Promise<T>) => Promise<T>;
+
 export type StateQuery =
   | { readonly kind: 'get-many'; readonly keys: readonly Uint8Array[] }
   /** Pairs with `from` <= key < `to` (`undefined`: to the end), ascending by bytes, at most `limit`. */
@@ -64,6 +68,14 @@ export type StateQuery =
 export type StateAnswer =
   | { readonly kind: 'values'; readonly offset: number; readonly values: readonly (Uint8Array | undefined)[] }
   | { readonly kind: 'pairs'; readonly offset: number; readonly pairs: readonly StatePair[]; readonly more: boolean };
+
+/** The answer to a `get-many` whose values do not fit one message. */
+export const VALUES_TOO_LARGE: Refusal = {
+  kind: 'refused',
+  code: 'TOO_LARGE',
+  outcome: 'none',
+  detail: `the values have more than ${STATE_READ_VALUES_BYTES_MAX} bytes together: ask for fewer keys at once`,
+};
 
 /**
  * `changed`: by this call; else the node asked for leads already. `not-taken`: this node leads on, or again: `to` did
@@ -219,9 +231,10 @@ export interface PartitionService {
   readEntries(options: { readonly fromIndex: number; readonly bytesMax: number }): Promise<readonly Entry[] | Refusal>;
   /**
    * Reads the state that the applied deltas amount to, on any node. Waits at most `timeoutMs` for what `at` asks for,
-   * then refuses with `OVERLOADED`.
+   * then refuses with `OVERLOADED`. Refuses with `TOO_LARGE` as soon as the values exceed their limit. The read itself,
+   * but not the wait, runs in `schedule`.
    */
-  readState(query: StateQuery, at: ReadAt, timeoutMs: number): Promise<StateAnswer | Refusal>;
+  readState(query: StateQuery, at: ReadAt, timeoutMs: number, schedule?: ReadScheduler): Promise<StateAnswer | Refusal>;
   /** Proposes a snapshot-point; resolves with its index once it is committed. Leader only. */
   takeSnapshot(): Promise<{ readonly kind: 'snapshot-point'; readonly index: number } | Refusal>;
   /**

@@ -324,6 +324,17 @@ export const LEADER_QUESTIONS_MAX = 10_000;
  * That is room for 128 readers which have all stopped reading.
  */
 export const CLIENTS_HELD_BYTES_MAX = 64 * MiB;
+/** Bytes of any request except a submit. The largest useful one, a multiGet with 1,024 long keys, has 260 KiB. */
+export const CLIENT_REQUEST_BYTES_MAX = 512 * KiB;
+/**
+ * Memory that one client may occupy with received requests that wait: separately for its submits, its reading streams
+ * and its unary calls. That is enough for the default number of open calls with ordinary requests.
+ */
+export const CLIENT_WAITING_BYTES_MAX = 96 * MiB;
+/** Estimated memory of the object that represents one decoded key, filter value or transaction. */
+export const DECODED_VALUE_BYTES = 100;
+/** Bytes that the reads in progress for all clients may reserve: two of the largest multiGets, or 32 log reads. */
+export const CLIENT_READS_BYTES_MAX = 32 * MiB;
 /** Milliseconds that a client must wait after it lost calls for that: else it would do the same again at once. */
 export const CLIENT_REST_MS = 1_000;
 /**
@@ -433,6 +444,8 @@ export const STORE_LOAD_BYTES = 1 * MiB;
 export const STATE_READ_KEYS_MAX = 1 * KiB;
 export const STATE_READ_PAIRS_MAX = 10_000;
 export const STATE_READ_BYTES_MAX = 1 * MiB;
+/** Bytes of all values of a multiGet, which must fit one message. */
+export const STATE_READ_VALUES_BYTES_MAX = 8 * MiB;
 /** Bytes between two places of a sealed segment's index: reading one entry scans at most so much. */
 export const SEAL_INDEX_STEP_BYTES = 64 * KiB;
 /** Sealed segments of one partition that are kept open for reading. */

@@ -1,16 +1,19 @@
 // The single calls of the client port. Each decodes its request, asks the partition, and encodes the answer. Each
 // throws `CallFailure` if there is no answer.
 import * as client from '@ledgerline/client/internal';
-import type { MembersChange, NodeService, PartitionService } from '../../consensus/ports/service.ts';
-import { STATE_READ_KEYS_MAX, STATE_READ_PAIRS_MAX } from '../../consensus/vocabulary/limits.ts';
+import {
+  type MembersChange,
+  type NodeService,
+  type PartitionService,
+  type ReadScheduler,
+  VALUES_TOO_LARGE,
+} from '../../consensus/ports/service.ts';
+import { STATE_READ_KEYS_MAX, STATE_READ_PAIRS_MAX, STATE_READ_VALUES_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import { isAddress, isNodeId } from '../../consensus/vocabulary/node-id.ts';
 import type { NodeId, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import type { ClientCertificate } from '../tls/client-certificates.ts';
 import { CallFailure } from './call-failure.ts';
-import { greet, partitionOf } from './client-session.ts';
-
-/** Bytes of values in one answer. That leaves room for the rest of the message. */
-const ANSWER_BYTES_MAX = client.MESSAGE_BYTES_MAX - 1024 * 1024;
+import { greet, logReadBytes, partitionOf } from './client-session.ts';
 
 export async function lookUp(node: NodeService, request: Buffer): Promise<Buffer> {
   const { hello, partition, key } = client.decodeLookupRequest(request);
@@ -33,10 +36,10 @@ export async function readCommittedOffset(node: NodeService, request: Buffer): P
   return client.encodeCommittedOffsetResponse({ hello: serverHello, answer });
 }
 
-export async function digestAt(node: NodeService, request: Buffer): Promise<Buffer> {
+export async function digestAt(node: NodeService, request: Buffer, schedule: ReadScheduler): Promise<Buffer> {
   const { hello, partition, index } = client.decodeDigestAtRequest(request);
   const serverHello = greet(node, hello);
-  const digest = await partitionOf(node, partition).digestAt(index);
+  const digest = await schedule(logReadBytes(node), () => partitionOf(node, partition).digestAt(index));
   return client.encodeDigestAtResponse({ hello: serverHello, digest });
 }
 
@@ -86,33 +89,24 @@ function storageOf(partition: PartitionService): client.StorageDescription {
   return { ...storage, damage: ranges, damagedRanges: damage.length };
 }
 
-export async function readState(node: NodeService, request: Buffer): Promise<Buffer> {
-  const { hello, partition, at, query, timeoutMs } = client.decodeReadStateRequest(request);
+export async function readState(node: NodeService, request: Buffer, schedule: ReadScheduler): Promise<Buffer> {
+  const { hello, partition, at, query, timeoutMs } = client.decodeReadStateRequest(request, STATE_READ_KEYS_MAX);
   const serverHello = greet(node, hello);
   checkQuery(query);
-  const answer = await partitionOf(node, partition).readState(query, at, Math.min(timeoutMs, client.STATE_WAIT_MS_MAX));
-  return client.encodeReadStateResponse({ hello: serverHello, answer: isSendable(answer) ? answer : TOO_LARGE });
+  const answer = await partitionOf(node, partition).readState(query, at, Math.min(timeoutMs, client.STATE_WAIT_MS_MAX), schedule);
+  return client.encodeReadStateResponse({ hello: serverHello, answer: isSendable(answer) ? answer : VALUES_TOO_LARGE });
 }
 
-const TOO_LARGE: client.WireRefusal = {
-  kind: 'refused',
-  code: 'TOO_LARGE',
-  outcome: 'none',
-  detail: `the values have more than ${ANSWER_BYTES_MAX} bytes together: ask for fewer keys at once`,
-};
-
-/** The node itself limits the size of a range. The values of many keys have only this limit. */
+/** An answer that exceeds the message limit would fail in gRPC, where the client takes it for a broken node. */
 function isSendable(answer: client.ReadStateAnswer): boolean {
   if (answer.kind !== 'values') return true;
   let bytes = 0;
   for (const value of answer.values) bytes += value?.length ?? 0;
-  return bytes <= ANSWER_BYTES_MAX;
+  return bytes <= STATE_READ_VALUES_BYTES_MAX;
 }
 
 function checkQuery(query: client.WireStateQuery): void {
-  if (query.kind === 'get-many') {
-    if (query.keys.length > STATE_READ_KEYS_MAX) throw new CallFailure('INVALID', `more than ${STATE_READ_KEYS_MAX} keys in one read`);
-  } else if (query.limit < 1 || query.limit > STATE_READ_PAIRS_MAX) {
+  if (query.kind === 'range' && (query.limit < 1 || query.limit > STATE_READ_PAIRS_MAX)) {
     throw new CallFailure('INVALID', `the limit is ${query.limit}, not 1 to ${STATE_READ_PAIRS_MAX}`);
   }
 }

@@ -4,7 +4,7 @@
 import type { EventEmitter } from 'node:events';
 import type { Server, ServerCredentials, ServerDuplexStream, ServerUnaryCall, ServerWritableStream, sendUnaryData } from '@grpc/grpc-js';
 import * as client from '@ledgerline/client/internal';
-import type { NodeService, PartitionService } from '../../consensus/ports/service.ts';
+import type { NodeService, PartitionService, ReadScheduler } from '../../consensus/ports/service.ts';
 import { CLIENT_FIRST_WINDOW_BYTES, SERVER_CLOSE_MS } from '../../consensus/vocabulary/limits.ts';
 import type { ClientMeter, LogRpc, SubmitTracer } from '../events.ts';
 import { HealthService } from '../health/health.ts';
@@ -12,6 +12,7 @@ import { limitCalls } from '../limits/call-limits.ts';
 import { type ClientLimits, type ClientUse, DEFAULT_CLIENT_LIMITS } from '../limits/client-use.ts';
 import { ConnectedClients } from '../limits/connected-clients.ts';
 import { HeldMemory } from '../limits/held-memory.ts';
+import { ReadBudget } from '../limits/read-budget.ts';
 import { safeText } from '../safe-status.ts';
 import { createServer, listen, shutDown } from '../server-options.ts';
 import { CallFailure, failureOf, statusOf } from './call-failure.ts';
@@ -54,6 +55,7 @@ interface ClientAccounts {
 interface StreamOptions {
   readonly node: () => NodeService;
   readonly client: ClientUse;
+  readonly schedule: ReadScheduler;
   readonly failed: (failure: CallFailure) => void;
   readonly ended: () => void;
 }
@@ -71,6 +73,7 @@ export class ClientServer {
   readonly #tailTurns = new TailTurns();
   readonly #feeds = new Map<PartitionService, TailFeed>();
   readonly #share = new TurnShare();
+  readonly #reads = new ReadBudget();
   readonly #leaderQuestions = new LeaderQuestions();
   readonly #health = new HealthService();
   readonly #heartbeats = new Heartbeats();
@@ -94,7 +97,7 @@ export class ClientServer {
     const held = new HeldMemory(clients, log);
     const server = createServer(client.MESSAGE_BYTES_MAX, {
       windowBytes: CLIENT_FIRST_WINDOW_BYTES,
-      interceptors: [reportActs(log), limitCalls(clients, log)],
+      interceptors: [reportActs(log), limitCalls(clients, held, log)],
       watch: (http2Server) => {
         clients.watch(http2Server);
         held.watch(http2Server);
@@ -172,8 +175,8 @@ export class ClientServer {
       resolve: this.#unary('resolve', calls.resolve),
       committedOffset: this.#unary('committedOffset', calls.readCommittedOffset),
       describe: this.#unary('describe', (node, request, call) => this.#describe(node, request, call)),
-      digestAt: this.#unary('digestAt', calls.digestAt),
-      readState: this.#unary('readState', calls.readState),
+      digestAt: this.#unary('digestAt', (node, request, call) => calls.digestAt(node, request, this.#schedulerOf(call))),
+      readState: this.#unary('readState', (node, request, call) => calls.readState(node, request, this.#schedulerOf(call))),
       takeSnapshot: this.#unary('takeSnapshot', calls.takeSnapshot),
       transferLeadership: this.#unary('transferLeadership', calls.transferLeadership),
       changeMembers: this.#unary('changeMembers', calls.changeMembers),
@@ -192,9 +195,11 @@ export class ClientServer {
   #openStream<T extends Stream>(make: (options: StreamOptions) => T, call: { getPeer(): string }, name: string): void {
     let hasEnded = false;
     let stream: T | undefined;
+    const use = this.#clients.at(call.getPeer());
     stream = make({
       node: () => this.#usable(),
-      client: this.#clients.at(call.getPeer()),
+      client: use,
+      schedule: (bytes, read) => this.#reads.run(use.reads, bytes, read),
       failed: (failure) => this.#sayFailed(failure, call.getPeer(), name),
       ended: () => {
         hasEnded = true;
@@ -206,6 +211,13 @@ export class ClientServer {
     if (this.#streams.size > 1 || this.#isClosing) return;
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => this.#beat(), BUSY_BEAT_MS);
+  }
+
+  /** Skips the read of a call that was cancelled while it waited for memory. */
+  #schedulerOf(call: ServerUnaryCall<Buffer, Buffer>): ReadScheduler {
+    const { calls: rates } = this.#clients.at(call.getPeer());
+    return (bytes, read) =>
+      this.#reads.run(rates, bytes, () => (call.cancelled ? Promise.reject(new CallFailure('OVERLOADED', 'cancelled')) : read()));
   }
 
   #feedOf(partition: PartitionService): TailFeed {
@@ -226,7 +238,7 @@ export class ClientServer {
     return calls.describe(this.#usable(), request, this.#options);
   }
 
-  #unary(name: string, serve: (node: NodeService, request: Buffer, call: EventEmitter) => Buffer | Promise<Buffer>) {
+  #unary(name: string, serve: (node: NodeService, request: Buffer, call: ServerUnaryCall<Buffer, Buffer>) => Buffer | Promise<Buffer>) {
     const answer = async (call: ServerUnaryCall<Buffer, Buffer>): Promise<Buffer> => serve(this.#usable(), call.request, call);
     return (call: ServerUnaryCall<Buffer, Buffer>, callback: sendUnaryData<Buffer>): void => {
       answer(call).then(

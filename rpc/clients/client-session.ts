@@ -2,6 +2,7 @@
 // partition that exists.
 import { type ClientHello, commonProtocol, PROTOCOL_MAX, PROTOCOL_MIN, type ServerHello } from '@ledgerline/client/internal';
 import type { NodeService, PartitionService } from '../../consensus/ports/service.ts';
+import { FEW_TRANSACTIONS_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import { VERSION } from '../version.ts';
 import { CallFailure } from './call-failure.ts';
 
@@ -24,6 +25,11 @@ export function greet(node: NodeService, hello: ClientHello | undefined): Server
   }
   const incarnation = node.members().book.find(({ id }) => id === node.id)?.incarnation ?? '';
   return { cluster: clusterId, node: node.id, incarnation, protocol, version: VERSION };
+}
+
+/** What one read of the log reserves: it returns at least one entry, however large. */
+export function logReadBytes(node: NodeService): number {
+  return Math.max(FEW_TRANSACTIONS_BYTES_MAX, node.genesis.limits.transactionBytesMax);
 }
 
 /** Throws `CallFailure` with `UNKNOWN_PARTITION`. */

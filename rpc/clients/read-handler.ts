@@ -1,10 +1,11 @@
 // A stream that answers one request and then ends: the bytes of a snapshot, or a range of entries. If a reader is slow,
 // the node reads more slowly for it, and remembers only its place. read-sources.ts knows what is read.
 import type { ServerWritableStream } from '@grpc/grpc-js';
-import type { NodeService } from '../../consensus/ports/service.ts';
+import type { NodeService, ReadScheduler } from '../../consensus/ports/service.ts';
 import { BoundedWriter } from '../bounded-stream.ts';
 import type { ClientUse } from '../limits/client-use.ts';
 import { type CallFailure, failureOf, statusOf } from './call-failure.ts';
+import { logReadBytes } from './client-session.ts';
 
 /** What one stream reads. */
 export interface Reading {
@@ -23,6 +24,7 @@ export interface ReadCallOptions {
   readonly node: () => NodeService;
   readonly open: OpenReading;
   readonly client: ClientUse;
+  readonly schedule: ReadScheduler;
   readonly failed: (failure: CallFailure) => void;
   /** Called once, however the stream ended. */
   readonly ended: () => void;
@@ -85,14 +87,18 @@ export class ReadHandler {
   }
 
   async #send(): Promise<void> {
-    while (!this.#writer.isBlocked && !this.#hasEnded) {
-      const message = await this.#reading?.next();
-      if (this.#hasEnded) return;
-      if (message === undefined) {
-        this.#call.end();
-        this.#end();
-      } else this.#write(message);
-    }
+    const { node, schedule } = this.#options;
+    while (!this.#writer.isBlocked && !this.#hasEnded) await schedule(logReadBytes(node()), () => this.#sendNext());
+  }
+
+  async #sendNext(): Promise<void> {
+    if (this.#hasEnded) return;
+    const message = await this.#reading?.next();
+    if (this.#hasEnded) return;
+    if (message === undefined) {
+      this.#call.end();
+      this.#end();
+    } else this.#write(message);
   }
 
   #write(message: Buffer): void {

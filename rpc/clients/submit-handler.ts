@@ -19,6 +19,7 @@ import {
   CLIENT_MESSAGE_TRANSACTIONS_MAX,
   CLIENT_STREAM_BYTES_MAX,
   CLIENT_STREAM_TRANSACTIONS_MAX,
+  DECODED_VALUE_BYTES,
 } from '../../consensus/vocabulary/limits.ts';
 import type { Submission } from '../../consensus/vocabulary/types.ts';
 import { BoundedWriter } from '../bounded-stream.ts';
@@ -52,11 +53,15 @@ interface ReceivedMessage {
   readonly session: Session;
   readonly firstId: number;
   readonly transactions: readonly Uint8Array[];
+  /** Memory that is charged to the client until all transactions are submitted. */
+  readonly heldBytes: number;
   /** The first transaction that is not submitted yet. */
   next: number;
   /** `count` of its transactions have results: `run` begins with the first. */
   readonly answer: (run: ResultRun, count: number) => void;
 }
+
+const OVERLOADED = { kind: 'refused', code: 'OVERLOADED', outcome: 'none' } as const;
 
 export class SubmitHandler {
   readonly #call: ServerDuplexStream<Buffer, Buffer>;
@@ -65,7 +70,7 @@ export class SubmitHandler {
   #session: Session | undefined;
   #nextId = 1;
   /** Messages of which some transactions are not submitted yet. */
-  #received: ReceivedMessage[] = [];
+  readonly #received: ReceivedMessage[] = [];
   /** This turn has no room for more transactions. */
   #isWaiting = false;
   #results: ResultRun[] = [];
@@ -144,10 +149,10 @@ export class SubmitHandler {
   }
 
   #receive(session: Session, { firstId, transactions, traces }: SubmitRequest, messageBytes: number): void {
-    if (transactions.length === 0) {
-      this.#options.client.submits.countBytes(messageBytes);
-      return;
-    }
+    const { submits } = this.#options.client;
+    // The transactions count toward the rate when they are submitted, the rest of the message now.
+    submits.countBytes(transactions.reduce((rest, { length }) => rest - length, messageBytes));
+    if (transactions.length === 0) return;
     if (firstId < this.#nextId || !Number.isSafeInteger(firstId + transactions.length)) {
       throw new CallFailure('INVALID', `first_id ${firstId} after ${this.#nextId - 1}: ids of a stream start at 1 and never repeat`);
     }
@@ -177,7 +182,9 @@ export class SubmitHandler {
       this.#answered += count;
       this.#scheduleFlush();
     };
-    this.#received.push({ session, firstId, transactions, next: 0, answer });
+    const heldBytes = messageBytes + transactions.length * DECODED_VALUE_BYTES;
+    if (submits.maybeHoldRequest(heldBytes)) this.#received.push({ session, firstId, transactions, heldBytes, next: 0, answer });
+    else for (let at = 0; at < transactions.length; at++) answer({ id: firstId + at, result: OVERLOADED }, 1);
     this.#submit();
   }
 
@@ -191,7 +198,7 @@ export class SubmitHandler {
       if (message === undefined) break;
       this.#submitPiece(message);
       if (message.next === message.transactions.length) {
-        this.#received.shift();
+        this.#release(this.#received.splice(0, 1));
         continue;
       }
       this.#isWaiting = true;
@@ -282,8 +289,12 @@ export class SubmitHandler {
     this.#hasEnded = true;
     this.#session?.stream.close();
     this.#results = [];
-    this.#received = [];
+    this.#release(this.#received.splice(0));
     this.#options.ended();
+  }
+
+  #release(messages: readonly ReceivedMessage[]): void {
+    for (const { heldBytes } of messages) this.#options.client.submits.releaseRequest(heldBytes);
   }
 }
 

@@ -3,12 +3,12 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ServerWritableStream } from '@grpc/grpc-js';
 import { decodeTailRequest, encodeTailMessage, type ServerHello, type TailBatch, type TailRequest } from '@ledgerline/client/internal';
-import type { NodeService, PartitionService } from '../../consensus/ports/service.ts';
+import type { NodeService, PartitionService, ReadScheduler } from '../../consensus/ports/service.ts';
 import { TAIL_READ_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import { BoundedWriter } from '../bounded-stream.ts';
 import type { ClientUse } from '../limits/client-use.ts';
 import { CallFailure, failureOf, newestSnapshot, statusOf } from './call-failure.ts';
-import { greet, partitionOf } from './client-session.ts';
+import { greet, logReadBytes, partitionOf } from './client-session.ts';
 import { tailBatchOf } from './shared-messages.ts';
 import type { TailFeed } from './tail-feed.ts';
 import { TailSelection } from './tail-selection.ts';
@@ -17,6 +17,7 @@ export interface TailCallOptions {
   readonly node: () => NodeService;
   readonly feed: (partition: PartitionService) => TailFeed;
   readonly client: ClientUse;
+  readonly schedule: ReadScheduler;
   readonly failed: (failure: CallFailure) => void;
   /** Called once, however the stream ended. */
   readonly ended: () => void;
@@ -30,6 +31,7 @@ export class TailHandler {
   #feed: TailFeed | undefined;
   /** `undefined`: the reader wants everything. */
   #selection: TailSelection | undefined;
+  #readBytes = 0;
   #nextOffset = 1;
   /** Where `#nextOffset` is to be looked for, once something was read. */
   #nextIndex: number | undefined;
@@ -88,6 +90,7 @@ export class TailHandler {
     const feed = this.#options.feed(partition);
     this.#partition = partition;
     this.#feed = feed;
+    this.#readBytes = logReadBytes(node);
     this.#nextOffset = request.fromOffset;
     this.#toOffset = request.toOffset;
     if (request.filter !== undefined) this.#selection = new TailSelection(request.filter, request.toOffset);
@@ -123,22 +126,9 @@ export class TailHandler {
         if (!this.#wroteSinceBeat) this.#sendSelected(this.#selection?.takeUntold() ?? []);
         return;
       }
-      const firstOffset = partition.firstOffset();
-      if (this.#nextOffset < firstOffset) {
-        const text = `offsets below ${firstOffset} were compacted: start from the state, or read from ${firstOffset}`;
-        throw new CallFailure('COMPACTED', text, { offset: firstOffset, snapshot: newestSnapshot(partition) });
-      }
-      const range = { fromOffset: this.#nextOffset, fromIndex: this.#nextIndex, bytesMax: TAIL_READ_BYTES_MAX };
-      const entries = await feed.read(range);
-      const last = entries.at(-1);
-      if (last === undefined) return;
-      if (this.#hasEnded) return;
-      if (this.#selection === undefined) this.#write(feed.encode(entries));
-      else this.#sendSelected(this.#selection.select(entries.map(tailBatchOf)));
-      this.#nextOffset = last.firstOffset + last.count;
-      this.#nextIndex = last.index + 1;
+      if (!(await this.#options.schedule(this.#readBytes, () => this.#maybeSendNext(partition, feed)))) return;
       this.#hasMore = true;
-      if (this.#toOffset !== undefined && this.#nextOffset > this.#toOffset) {
+      if (this.#toOffset !== undefined && this.#nextOffset > this.#toOffset && !this.#hasEnded) {
         this.#sendSelected(this.#selection?.takeUntold() ?? []);
         this.#call.end();
         this.#end();
@@ -146,6 +136,24 @@ export class TailHandler {
       // Nothing else holds up a reader that wants little: the others get their time in between.
       if (this.#selection !== undefined) await nextTurn();
     }
+  }
+
+  /** Reads and sends the next entries. Returns whether there were any. */
+  async #maybeSendNext(partition: PartitionService, feed: TailFeed): Promise<boolean> {
+    if (this.#hasEnded) return false;
+    const firstOffset = partition.firstOffset();
+    if (this.#nextOffset < firstOffset) {
+      const text = `offsets below ${firstOffset} were compacted: start from the state, or read from ${firstOffset}`;
+      throw new CallFailure('COMPACTED', text, { offset: firstOffset, snapshot: newestSnapshot(partition) });
+    }
+    const entries = await feed.read({ fromOffset: this.#nextOffset, fromIndex: this.#nextIndex, bytesMax: TAIL_READ_BYTES_MAX });
+    const last = entries.at(-1);
+    if (last === undefined || this.#hasEnded) return false;
+    if (this.#selection === undefined) this.#write(feed.encode(entries));
+    else this.#sendSelected(this.#selection.select(entries.map(tailBatchOf)));
+    this.#nextOffset = last.firstOffset + last.count;
+    this.#nextIndex = last.index + 1;
+    return true;
   }
 
   #sendSelected(batches: readonly TailBatch[]): void {

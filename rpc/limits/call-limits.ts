@@ -1,23 +1,27 @@
-// Counts the open calls of each client, and what they are sent. Refuses a call above the limit before anything of it is
-// read, and lets the calls of a client wait that has used up its rate.
+// The interceptor that applies a client's limits to each of its calls: the number of open calls, the size of a request,
+// the memory of its open requests, and its rates.
 import { Metadata, ServerInterceptingCall, type ServerInterceptor, status as Status } from '@grpc/grpc-js';
-import { CODE_TRAILER } from '@ledgerline/client/internal';
+import { CODE_TRAILER, MESSAGE_BYTES_MAX } from '@ledgerline/client/internal';
+import { CLIENT_REQUEST_BYTES_MAX, DECODED_VALUE_BYTES, STATE_READ_KEYS_MAX } from '../../consensus/vocabulary/limits.ts';
 import type { LogRpc } from '../events.ts';
 import { safeText, setTrailer } from '../safe-status.ts';
 import type { ClientUse, Rates } from './client-use.ts';
 import type { ConnectedClients } from './connected-clients.ts';
-import { Unpacking } from './unpacking.ts';
+import type { HeldMemory } from './held-memory.ts';
+import { IncomingMessages } from './incoming-messages.ts';
 
-export function limitCalls(clients: ConnectedClients, log: LogRpc): ServerInterceptor {
-  const unpacking = new Unpacking();
+export function limitCalls(clients: ConnectedClients, held: HeldMemory, log: LogRpc): ServerInterceptor {
+  const incoming = new IncomingMessages();
   return ({ path }, call) => {
-    unpacking.guard(call);
     const remote = call.getPeer();
     const client = clients.at(remote);
     const rates = client.ratesOf(path);
-    let isCounted = false;
-    const refuse = (): void => {
-      const detail = safeText(`'${client.name}' has ${client.streams} open calls, and may have no more: see limits.streams`);
+    const isSubmit = rates === client.submits;
+    incoming.limit(call, isSubmit ? MESSAGE_BYTES_MAX : CLIENT_REQUEST_BYTES_MAX);
+    let isOpen = false;
+    let requestBytes = 0;
+    const refuse = (reason: string): void => {
+      const detail = safeText(`'${client.name}' ${reason}`);
       log({ kind: 'client-refused', remote, call: path.slice(path.lastIndexOf('/') + 1), code: 'OVERLOADED', detail });
       const metadata = new Metadata();
       setTrailer(metadata, CODE_TRAILER, 'OVERLOADED');
@@ -28,29 +32,51 @@ export function limitCalls(clients: ConnectedClients, log: LogRpc): ServerInterc
         next({
           onReceiveMetadata: (metadata, proceed) => {
             if (client.streams >= clients.limits.streams) {
-              refuse();
+              refuse(`has ${client.streams} open calls, and may have no more: see limits.streams`);
               return;
             }
             client.streams++;
-            isCounted = true;
+            isOpen = true;
             inTime(client, rates, () => proceed(metadata));
           },
-          // grpc-js says this of every call that is over, however it ended.
+          onReceiveMessage: (message: Uint8Array, proceed) => {
+            held.count(message.length);
+            // The submit handler accounts for its own messages. Every other call keeps its request until it ends.
+            if (isOpen && !isSubmit) {
+              const bytes = decodedBytesMax(message);
+              if (!rates.maybeHoldRequest(bytes)) {
+                refuse('holds too much memory with the requests of its open calls: make fewer calls at once');
+                return;
+              }
+              requestBytes += bytes;
+            }
+            proceed(message);
+          },
+          // grpc-js calls this for every call that has ended, whatever the cause.
           onCancel: () => {
-            if (isCounted) client.streams--;
+            if (!isOpen) return;
+            isOpen = false;
+            client.streams--;
+            rates.releaseRequest(requestBytes);
           },
         }),
       sendMessage: (message: Uint8Array, next) => {
         rates.countBytes(message.length);
         next(message);
+        held.count(message.length);
       },
     });
   };
 }
 
+/** A request with its decoded values. A value takes at least 2 bytes, and no request has more than a multiGet. */
+function decodedBytesMax({ length }: Uint8Array): number {
+  return length + Math.min(Math.ceil(length / 2), STATE_READ_KEYS_MAX) * DECODED_VALUE_BYTES;
+}
+
 /**
- * Until then nothing of the call is read. A stream begins at once, however much is to be paid for: it waits when there
- * is something to send, and its client would take one that says nothing for lost.
+ * Delays a unary call until the client's rate allows it; nothing of it is read meanwhile. A stream starts at once and
+ * is throttled when it sends, because a client treats a silent stream as broken.
  */
 function inTime({ calls }: ClientUse, rates: Rates, begin: () => void): void {
   const waitMs = rates === calls ? calls.waitMs() : rates.restMs();

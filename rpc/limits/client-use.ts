@@ -1,7 +1,7 @@
 // What one client uses of a node: connections, open calls, requests and bytes a second. A client is the name in its
 // certificate, or its address where there is no TLS, however many processes that is.
 import { ledgerService } from '@ledgerline/client/internal';
-import { CLIENT_CALLS_MAX, CLIENT_CONNECTIONS_MAX } from '../../consensus/vocabulary/limits.ts';
+import { CLIENT_CALLS_MAX, CLIENT_CONNECTIONS_MAX, CLIENT_WAITING_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import { Allowance } from './allowance.ts';
 
 /** What each client may use. Rates may be `Number.POSITIVE_INFINITY`. */
@@ -40,6 +40,7 @@ export class Rates {
   readonly #requests: Allowance;
   readonly #bytes: Allowance;
   #restsUntil = 0;
+  #requestBytes = 0;
 
   constructor({ requestsPerSecond, bytesPerSecond }: ClientLimits, now: () => number, onSlowed: (by: SlowedBy, now: number) => void) {
     this.#now = now;
@@ -57,6 +58,17 @@ export class Rates {
   /** Of this client, or to it. */
   countBytes(bytes: number): void {
     if (this.#isPaced) this.#bytes.take(bytes, this.#now());
+  }
+
+  /** Accounts for the memory of a received request until `releaseRequest`. Returns false if it exceeds the limit. */
+  maybeHoldRequest(bytes: number): boolean {
+    if (this.#requestBytes + bytes > CLIENT_WAITING_BYTES_MAX) return false;
+    this.#requestBytes += bytes;
+    return true;
+  }
+
+  releaseRequest(bytes: number): void {
+    this.#requestBytes -= bytes;
   }
 
   /** It may do nothing more for so many milliseconds. */

@@ -67,6 +67,8 @@ export class HeldMemory {
   readonly #trusted = new WeakSet<Http2Session>();
   /** Of all unfinished messages. */
   #unfinished = 0;
+  /** Bytes of messages received or sent since the last check. */
+  #unchecked = 0;
 
   constructor(clients: ConnectedClients, log: LogRpc) {
     this.#clients = clients;
@@ -83,6 +85,12 @@ export class HeldMemory {
       stream.on('data', (bytes: Buffer) => this.#receive(call, bytes.length, stream.session));
       stream.once('close', () => this.#forget(call));
     });
+  }
+
+  /** Reports a message that was received or sent. A burst is checked as it grows, not only at the next heartbeat. */
+  count(bytes: number): void {
+    this.#unchecked += bytes;
+    if (this.#unchecked >= CLIENTS_HELD_BYTES_MAX / 4) this.look();
   }
 
   #receive(call: Held, bytes: number, session: Http2Session | undefined): void {
@@ -111,6 +119,7 @@ export class HeldMemory {
    * free.
    */
   look(): void {
+    this.#unchecked = 0;
     const holders = new Map<ClientUse, Holder>();
     let total = 0;
     for (const call of this.#calls) {

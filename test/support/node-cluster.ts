@@ -19,7 +19,7 @@ import { MemoryKeyIndex, MemorySnapshots, MemoryStateStore } from './memory-stor
 import { VirtualTime } from './virtual-time.ts';
 
 const LIMITS = { transactionBytesMax: 4096, locksMax: 8, lockRows: 64, recentKeys: 10_000 };
-type GenesisChoices = Partial<Pick<Genesis, 'acknowledge' | 'partitions'>>;
+type GenesisChoices = Partial<Pick<Genesis, 'acknowledge' | 'partitions' | 'limits'>>;
 const utf8 = (text: string) => new Uint8Array(Buffer.from(text));
 
 /** What a node keeps of one partition. */

@@ -13,10 +13,12 @@ import {
   serverHelloOf,
 } from './codec-parts.ts';
 import type { ReadStateAnswer, ReadStateRequest, ReadStateResponse, WireReadAt, WireStateQuery } from './messages.ts';
-import { checkUint, checkUint32, WireError } from './wire.ts';
+import { checkUint, checkUint32, tag, WIRE_BYTES, WireError, WireReader } from './wire.ts';
 
 const v1 = ledgerline.client.v1;
 const NOTHING = new Uint8Array(0);
+const GET_MANY_TAG = tag(6, WIRE_BYTES);
+const KEYS_TAG = tag(1, WIRE_BYTES);
 
 export function encodeReadStateRequest(request: ReadStateRequest): Buffer {
   return finished(
@@ -43,7 +45,9 @@ function queryFields(
   return { range: { from: query.from, limit, ...(query.to === undefined ? {} : { to: query.to }) } };
 }
 
-export function decodeReadStateRequest(bytes: Uint8Array): ReadStateRequest {
+/** Throws WireError if the request has more than `keysMax` keys, before it allocates any of them. */
+export function decodeReadStateRequest(bytes: Uint8Array, keysMax: number = Number.POSITIVE_INFINITY): ReadStateRequest {
+  if (keyCount(bytes) > keysMax) throw new WireError(`more than ${keysMax} keys in one read`);
   const message = decoded('ReadStateRequest', () => v1.ReadStateRequest.decode(bytes));
   return {
     hello: clientHelloOf(message.hello),
@@ -52,6 +56,24 @@ export function decodeReadStateRequest(bytes: Uint8Array): ReadStateRequest {
     query: queryOf(message),
     timeoutMs: message.timeoutMs,
   };
+}
+
+/** In all occurrences of `get_many`. */
+function keyCount(bytes: Uint8Array): number {
+  let count = 0;
+  for (const request = new WireReader(bytes); !request.isAtEnd; ) {
+    const fieldTag = request.varint();
+    if (fieldTag !== GET_MANY_TAG) {
+      request.skip(fieldTag);
+      continue;
+    }
+    for (const getMany = request.field(); !getMany.isAtEnd; ) {
+      const innerTag = getMany.varint();
+      if (innerTag === KEYS_TAG) count++;
+      getMany.skip(innerTag);
+    }
+  }
+  return count;
 }
 
 function atOf(message: ledgerline.client.v1.ReadStateRequest.$Properties): WireReadAt {

@@ -2,9 +2,16 @@
 // from one view, which says of exactly which offset it is.
 
 import { NoSpaceError } from '../../ports/errors.ts';
-import type { PartitionService, ReadAt, StateAnswer, StateQuery } from '../../ports/service.ts';
+import {
+  type PartitionService,
+  type ReadAt,
+  type ReadScheduler,
+  type StateAnswer,
+  type StateQuery,
+  VALUES_TOO_LARGE,
+} from '../../ports/service.ts';
 import type { StateView } from '../../ports/state-store.ts';
-import { STATE_READ_BYTES_MAX, STATE_READ_PAIRS_MAX } from '../../vocabulary/limits.ts';
+import { STATE_READ_BYTES_MAX, STATE_READ_PAIRS_MAX, STATE_READ_VALUES_BYTES_MAX, STATE_VALUE_BYTES_MAX } from '../../vocabulary/limits.ts';
 import type { Refusal } from '../../vocabulary/types.ts';
 import type { PartitionContext, RunningReplica } from '../background/context.ts';
 import { Deadline } from '../background/deadline.ts';
@@ -12,6 +19,15 @@ import { Deadline } from '../background/deadline.ts';
 const OVERLOADED: Refusal = { kind: 'refused', code: 'OVERLOADED', outcome: 'none' };
 /** Milliseconds before somebody is asked again who leads: a few heartbeats. */
 const LEADER_RETRY_MS = 100;
+
+/** Keys of a multiGet that are read at once. Their sizes are unknown beforehand, so this bounds the overshoot. */
+const KEYS_AT_ONCE = STATE_READ_VALUES_BYTES_MAX / STATE_VALUE_BYTES_MAX;
+
+interface ReadOptions {
+  readonly at: ReadAt;
+  readonly timeoutMs: number;
+  readonly schedule: ReadScheduler | undefined;
+}
 
 export class StateReads {
   readonly #context: PartitionContext;
@@ -26,7 +42,7 @@ export class StateReads {
   }
 
   /** See `PartitionService.readState`. */
-  async read(query: StateQuery, at: ReadAt, timeoutMs: number): Promise<StateAnswer | Refusal> {
+  async read(query: StateQuery, { at, timeoutMs, schedule = (_, read) => read() }: ReadOptions): Promise<StateAnswer | Refusal> {
     const { stateStore, partition, timers } = this.#context;
     const { state } = this.#replica;
     const deadline = new Deadline(timers, timeoutMs);
@@ -37,7 +53,10 @@ export class StateReads {
       const view = await stateStore.view(partition);
       try {
         // Meanwhile another state may have begun to be loaded.
-        return state.isPaused || view.progress.offset < offset ? OVERLOADED : await answer(query, view);
+        if (state.isPaused || view.progress.offset < offset) return OVERLOADED;
+        if (query.kind === 'range') return await schedule(STATE_READ_BYTES_MAX + STATE_VALUE_BYTES_MAX, () => readRange(query, view));
+        // Up to the limit, plus the step that exceeds it.
+        return await schedule(Math.min(query.keys.length, 2 * KEYS_AT_ONCE) * STATE_VALUE_BYTES_MAX, () => readValues(query.keys, view));
       } finally {
         await view.close();
       }
@@ -79,9 +98,23 @@ export class StateReads {
   }
 }
 
-async function answer(query: StateQuery, view: StateView): Promise<StateAnswer> {
+async function readValues(keys: readonly Uint8Array[], view: StateView): Promise<StateAnswer | Refusal> {
+  const values: (Uint8Array | undefined)[] = [];
+  let bytes = 0;
+  while (values.length < keys.length) {
+    // The step shrinks as the values approach the limit, but not so far that small values need many steps.
+    const count = Math.max(KEYS_AT_ONCE / 4, KEYS_AT_ONCE - Math.floor(bytes / STATE_VALUE_BYTES_MAX));
+    for (const value of await view.getMany(keys.slice(values.length, values.length + count))) {
+      values.push(value);
+      bytes += value?.length ?? 0;
+    }
+    if (bytes > STATE_READ_VALUES_BYTES_MAX) return VALUES_TOO_LARGE;
+  }
+  return { kind: 'values', offset: view.progress.offset, values };
+}
+
+async function readRange(query: Extract<StateQuery, { kind: 'range' }>, view: StateView): Promise<StateAnswer> {
   const { offset } = view.progress;
-  if (query.kind === 'get-many') return { kind: 'values', offset, values: await view.getMany(query.keys) };
   const { from, to } = query;
   const limit = Math.min(query.limit, STATE_READ_PAIRS_MAX);
   // One more than wanted tells whether the limit cut it off; the bytes may do so before.

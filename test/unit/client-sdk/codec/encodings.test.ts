@@ -98,6 +98,12 @@ describe('a request', () => {
     assert.throws(() => decode(`${headers(200)}${headers(57)}ff`), /more than 256 values/);
   });
 
+  test('is refused if it has too many keys, counted over all parts', () => {
+    const request = (keys: number) => Buffer.from(`2a00${'32030a0161'.repeat(keys)}`, 'hex');
+    assert.equal(codec.decodeReadStateRequest(request(3), 3).query.kind, 'get-many');
+    assert.throws(() => codec.decodeReadStateRequest(request(4), 3), /more than 3 keys/);
+  });
+
   test('is refused if its hello exceeds 16 KiB', () => {
     assert.equal(decode('0a021001'.repeat(8_192)).hello?.protocolMin, 1);
     assert.throws(() => decode('0a021001'.repeat(8_193)), /the hello has more than/);

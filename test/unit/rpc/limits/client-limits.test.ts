@@ -6,7 +6,8 @@ import { type TestContext, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { Ledgerline } from '@ledgerline/client';
 import * as sdk from '@ledgerline/client/internal';
-import { METADATA_BYTES_MAX } from '../../../../consensus/vocabulary/limits.ts';
+import { encodeBatch } from '../../../../consensus/vocabulary/batch.ts';
+import { CLIENT_REQUEST_BYTES_MAX, CLIENT_WAITING_BYTES_MAX, METADATA_BYTES_MAX } from '../../../../consensus/vocabulary/limits.ts';
 import {
   bigEntry,
   HELLO,
@@ -136,6 +137,90 @@ test('packed messages are served, and those that are too large once they are unp
     return call.answered;
   });
   assert.deepEqual(await Promise.all(calls), ['8', 'served']);
+});
+
+test('a request other than a submit is refused above 512 KiB: at its length prefix, and during decompression', async (t) => {
+  const world = await worldOf(t);
+  const session = await connectFrom(t, world, '127.0.0.2');
+  const request = sdk.encodeDescribeRequest({ hello: HELLO });
+  const padded = (bytes: number): Buffer => {
+    const head = Buffer.of(0x7a, 0, 0, 0);
+    const padding = bytes - request.length - head.length;
+    sdk.writeVarint(head, 1, padding);
+    return Buffer.concat([request, head, Buffer.alloc(padding)]);
+  };
+  const statusOf = (frame: Buffer, encoding: string): Promise<unknown> => {
+    const call = callOver(session, { ':path': sdk.ledgerService.describe.path, 'grpc-encoding': encoding });
+    call.stream.end(frame);
+    return call.answered;
+  };
+  assert.equal(await statusOf(frameOf(padded(CLIENT_REQUEST_BYTES_MAX), 0), 'identity'), 'served');
+  assert.equal(await statusOf(frameOf(padded(CLIENT_REQUEST_BYTES_MAX + 1), 0).subarray(0, 5), 'identity'), '8');
+  assert.equal(await statusOf(frameOf(gzipSync(padded(CLIENT_REQUEST_BYTES_MAX)), 1), 'gzip'), 'served');
+  assert.equal(await statusOf(frameOf(gzipSync(padded(CLIENT_REQUEST_BYTES_MAX + 1)), 1), 'gzip'), '8');
+});
+
+test('requests of open calls are refused when they hold too much memory, and accepted again when calls end', async (t) => {
+  const world = await worldOf(t);
+  const filter = { types: [], headers: [], lockPrefixes: [Buffer.alloc(500_000)] };
+  const tails = [];
+  for (;;) {
+    const tail = openTail(world, { filter });
+    const failure = await Promise.race([tail.ended, tail.next(1).catch(() => tail.ended)]);
+    if (failure !== undefined) {
+      assert.equal(failure.code, 'OVERLOADED');
+      break;
+    }
+    assert.ok(tails.push(tail) * 500_000 <= CLIENT_WAITING_BYTES_MAX);
+  }
+  for (const { call } of tails) call.cancel();
+  await until(() => world.server.openStreams().length === 0, 'the calls have ended');
+  const again = openTail(world, { filter });
+  await again.next(1);
+  again.call.cancel();
+});
+
+test('submit messages that wait for the rate are refused as not written when they hold too much memory', async (t) => {
+  const world = await worldOf(t, { limits: { requestsPerSecond: 0.01 } });
+  const message = submitRequest(1, [transactionOf(1), transactionOf(2), transactionOf(3, { data: Buffer.alloc(8 * 1024 * 1024) })]);
+  const streams: ReturnType<typeof openSubmit>[] = [];
+  for (let count = 0; count < 12; count++) {
+    const stream = openSubmit(world);
+    streams.push(stream);
+    stream.call.write(message);
+    await stream.next(1);
+  }
+  const refusals = () => streams.flatMap(({ messages }) => resultsOf(messages)).filter(({ result }) => result.kind === 'refused');
+  await until(() => refusals().length > 0, 'the last message is refused');
+  assert.deepEqual(
+    refusals(),
+    [1, 2, 3].map((id) => ({ id, result: { kind: 'refused', code: 'OVERLOADED', outcome: 'none' } })),
+  );
+  for (const { call } of streams) call.cancel();
+});
+
+test('no more log reads run at once than fit the budget, and all tails are served', async (t) => {
+  const world = await worldOf(t);
+  const count = 100;
+  const payload = encodeBatch([sdk.parseEnvelope(transactionOf(1), { transactionBytesMax: 1_000, locksMax: 1 })]);
+  world.partition.entries.push(...Array.from({ length: count }, (_, at) => ({ ...bigEntry(at + 1), payload })));
+  world.partition.appliedOffset = count;
+  const readApplied = world.partition.readApplied.bind(world.partition);
+  let started = 0;
+  let release = (): void => undefined;
+  const released = new Promise<void>((resolve) => {
+    release = resolve;
+  });
+  world.partition.readApplied = async (range) => {
+    started++;
+    await released;
+    return readApplied(range);
+  };
+  const tails = Array.from({ length: count }, (_, at) => openTail(world, { fromOffset: at + 1, toOffset: at + 1 }));
+  await Promise.all(tails.map((tail) => tail.next(1)));
+  assert.equal(started, 32);
+  release();
+  assert.deepEqual(await Promise.all(tails.map(({ ended }) => ended)), Array(count).fill(undefined));
 });
 
 test('a call with too many metadata is refused', async (t) => {

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { TestCluster, valuesOf } from '../../../../support/node-cluster.ts';
+import { ROOMY } from '../../../../support/submissions.ts';
 
 test('puts and deletes of committed transactions are in the state of every node, in their order', async () => {
   const cluster = await TestCluster.started(3);
@@ -79,6 +80,36 @@ test('a linearizable read without a leader is refused, a local one is not', asyn
   const linearizable = await cluster.resolved(cluster.partition(host).readState(query, { kind: 'linearizable' }, 500));
   assert.equal(linearizable.kind === 'refused' && linearizable.code, 'NOT_LEADER');
   assert.deepEqual(valuesOf(await cluster.resolved(cluster.partition(host).readState(query, { kind: 'local' }, 500))), ['1']);
+  await cluster.close();
+});
+
+test('a multiGet stops reading as soon as its values exceed 8 MiB', async () => {
+  const cluster = await TestCluster.started(1, {}, { limits: { ...ROOMY, transactionBytesMax: 1024 * 1024 } });
+  const host = cluster.host(1);
+  const offset = await cluster.commit([['put', 'k', 'x'.repeat(512 * 1024)]]);
+  const openView = host.state.view.bind(host.state);
+  let keysRead = 0;
+  host.state.view = async () => {
+    const view = await openView();
+    const getMany: typeof view.getMany = (keys) => {
+      keysRead += keys.length;
+      return view.getMany(keys);
+    };
+    return { ...view, getMany };
+  };
+  const read = (keys: readonly string[]) => {
+    const query = { kind: 'get-many', keys: keys.map((key) => new Uint8Array(Buffer.from(key))) } as const;
+    return cluster.resolved(cluster.partition(host).readState(query, { kind: 'at-least', offset }, 100));
+  };
+  const refused = await read(Array(1_024).fill('k'));
+  assert.deepEqual([refused.kind === 'refused' && refused.code, keysRead], ['TOO_LARGE', 20]);
+  const keys = Array.from({ length: 1_024 }, (_, at) => (at % 64 === 5 ? 'k' : 'absent'));
+  const answer = await read(keys);
+  assert.ok(answer.kind === 'values');
+  assert.deepEqual(
+    answer.values.map((value) => (value === undefined ? 'absent' : 'k')),
+    keys,
+  );
   await cluster.close();
 });
 

@@ -1,0 +1,69 @@
+// The order in which reads start when they compete for memory.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { CLIENT_READS_BYTES_MAX } from '../../../../consensus/vocabulary/limits.ts';
+import { ClientUse, DEFAULT_CLIENT_LIMITS, type Rates } from '../../../../rpc/limits/client-use.ts';
+import { ReadBudget } from '../../../../rpc/limits/read-budget.ts';
+
+/** Reads that run until the test finishes them. `share` is a fraction of the budget. */
+function manualReads() {
+  const budget = new ReadBudget();
+  const finishers = new Map<string, () => void>();
+  return {
+    started: () => [...finishers.keys()].join(' '),
+    request(name: string, client: Rates, share: number): void {
+      void budget.run(client, share * CLIENT_READS_BYTES_MAX, () => new Promise<void>((finish) => finishers.set(name, finish)));
+    },
+    async finish(name: string): Promise<void> {
+      (finishers.get(name) ?? assert.fail(`${name} has not started`))();
+      await nextTurn();
+    },
+  };
+}
+
+test('clients that wait for memory are served round-robin', async () => {
+  const reads = manualReads();
+  const [a, b] = [new ClientUse('a').calls, new ClientUse('b').calls];
+  for (const name of ['a1', 'a2', 'a3', 'a4', 'a5']) reads.request(name, a, 0.5);
+  reads.request('b1', b, 0.5);
+  assert.equal(reads.started(), 'a1 a2');
+  for (const name of ['a1', 'a2', 'a3']) await reads.finish(name);
+  assert.equal(reads.started(), 'a1 a2 a3 b1 a4');
+});
+
+test('a read larger than the budget runs alone, and smaller ones do not overtake it', async () => {
+  const reads = manualReads();
+  reads.request('first', new ClientUse('a').calls, 0.1);
+  reads.request('large', new ClientUse('b').calls, 2);
+  reads.request('small', new ClientUse('c').calls, 0.1);
+  await reads.finish('first');
+  assert.equal(reads.started(), 'first large');
+  await reads.finish('large');
+  assert.equal(reads.started(), 'first large small');
+});
+
+test('a failed read releases its memory', async () => {
+  const budget = new ReadBudget();
+  const { calls } = new ClientUse('a');
+  const failed = budget.run(calls, CLIENT_READS_BYTES_MAX, () => Promise.reject(new Error('disk')));
+  const next = budget.run(calls, CLIENT_READS_BYTES_MAX, async () => 'read');
+  await assert.rejects(failed, /disk/);
+  assert.equal(await next, 'read');
+});
+
+test('the reads of a suspended client start when its suspension ends, and do not delay others', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  let now = 0;
+  const reads = manualReads();
+  const suspended = new ClientUse('a', DEFAULT_CLIENT_LIMITS, { now: () => now }).reads;
+  suspended.rest(1_000);
+  reads.request('suspended', suspended, 0.1);
+  reads.request('other', new ClientUse('b').reads, 0.1);
+  await nextTurn();
+  assert.equal(reads.started(), 'other');
+  now = 1_000;
+  t.mock.timers.tick(1_000);
+  await nextTurn();
+  assert.equal(reads.started(), 'other suspended');
+});
