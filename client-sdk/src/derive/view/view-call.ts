@@ -19,6 +19,8 @@ export type Phase = 'cluster' | 'store' | 'tables' | 'search' | 'query';
 export interface Shortfall {
   readonly message: string;
   readonly hint: string;
+  /** The call waits for a whole build, so a faster cluster or store would not have helped. */
+  readonly needsBuild?: boolean;
 }
 
 export interface ViewCallOptions {
@@ -31,8 +33,9 @@ export interface ViewCallOptions {
 
 export class ViewCall {
   readonly scope: CallScope;
-  /** Set before the phase `tables` is entered. */
+  /** What the call last waited for in the phase `tables`. */
   shortfall: Shortfall = { message: 'was not new enough in time', hint: AGAIN };
+  readonly #startedAt = performance.now();
   readonly #options: ViewCallOptions;
   readonly #spentMs: Record<Phase, number> = { cluster: 0, store: 0, tables: 0, search: 0, query: 0 };
   #phase: Phase = 'store';
@@ -59,9 +62,16 @@ export class ViewCall {
     if (error.code === 'ABORTED' || error.code === 'CLOSED') return error;
     const { lastFailure } = this.scope;
     if (LedgerlineError.is(lastFailure)) return lastFailure;
+    const now = performance.now();
+    const isStuck = now - this.#enteredAt > Math.max(POLL_MS_MAX, (now - this.#startedAt) / 2);
+    const isPolling = this.#phase !== 'query' && lastFailure === undefined && !isStuck;
     this.enter(this.#phase);
     const [phase, spentMs] = (Object.entries(this.#spentMs) as [Phase, number][]).reduce((most, one) => (one[1] > most[1] ? one : most));
     const ms = Math.round(spentMs);
+    const cluster = this.#clusterFailure(ms);
+    // Committed transactions can be read without a leader, so only the phase `cluster` depends on a quorum.
+    const isCutOff = cluster.code !== 'DEADLINE' && cluster.code !== 'NO_QUORUM';
+    if (this.shortfall.needsBuild === true && isPolling && !isCutOff) return this.#tablesFailure();
     const { who } = this.#options;
     const failed = lastFailure === undefined ? undefined : `kept failing for ${ms} ms: ${messageOf(lastFailure)}`;
     const late = (message: string, hint: string) => new LedgerlineError('DEADLINE', `${who}: ${message}`, { hint, cause: lastFailure });
@@ -71,9 +81,7 @@ export class ViewCall {
         `the query ${failed ?? `ran for ${ms} ms, and the deadline passed`}`,
         failed === undefined ? 'make the function passed to `read` or `transact` faster, or raise `deadlineMs`' : 'see `cause`',
       );
-    const cluster = this.#clusterFailure(ms);
-    // Committed transactions can be read without a leader, so only the phase `cluster` depends on a quorum.
-    if (phase === 'cluster' || (cluster.code !== 'DEADLINE' && cluster.code !== 'NO_QUORUM')) return cluster;
+    if (phase === 'cluster' || isCutOff) return cluster;
     if (phase === 'tables') return this.#tablesFailure();
     return late(`the tables may have been built with other \`types\`, and searching the log for missing transactions took ${ms} ms`, AGAIN);
   }
@@ -92,7 +100,7 @@ export class ViewCall {
     const runningMs = running === undefined ? 0 : Date.now() - running.since;
     const late = (why: string, next: string) =>
       new LedgerlineError('DEADLINE', `${this.#options.who} ${message}${why}`, { hint: next, cause: trouble });
-    if (running !== undefined && runningMs > this.#spentMs.tables / 2)
+    if (running !== undefined && runningMs > Math.max(POLL_MS_MAX, this.#spentMs.tables / 2))
       return late(
         `; ${describeCall(running)} has been running for ${runningMs} ms`,
         `check \`${running.callback}\` for slow queries and locks`,

@@ -156,7 +156,7 @@ export class LedgerView<Db> implements View<Db>, HasRows {
         reported = { build, applied, total };
         reportAt = performance.now() + REPORT_MS;
         const hint = 'the build continues: call `rebuild()` again to wait for it, unless `view.status()` shows that it has finished';
-        call.shortfall = { message: `is still being rebuilt: ${applied} of ${total} offsets are applied`, hint };
+        call.shortfall = { message: `is still being rebuilt: ${applied} of ${total} offsets are applied`, hint, needsBuild: true };
       }
       await this.#retry(call, 'tables', () => this.#nextPoll());
     }
@@ -272,8 +272,9 @@ export class LedgerView<Db> implements View<Db>, HasRows {
   }
 
   #shortfallOf(progress: Progress | undefined, wanted: Wanted, missing: Missing | undefined): Shortfall {
-    if (missing !== undefined) return { message: `cannot be read yet: its tables ${describeMissing(missing)}`, hint: TYPES_HINT };
-    if (progress === undefined) return { message: 'has not finished its first build', hint: BUILDING_HINT };
+    if (missing !== undefined)
+      return { message: `cannot be read yet: its tables ${describeMissing(missing)}`, hint: TYPES_HINT, needsBuild: true };
+    if (progress === undefined) return { message: 'has not finished its first build', hint: BUILDING_HINT, needsBuild: true };
     const offsets = this.#offsetsOf(progress);
     const behind = [...wanted].find(([partition, offset]) => (offsets.get(partition) ?? 0) < offset);
     const detail =
