@@ -9,6 +9,7 @@ import { statusJson } from '../../client/status.ts';
 import { inventoryJson } from '../../log/log-ls.ts';
 import { membersJson } from '../../members/members-text.ts';
 import { CONFIG_VARIABLES, type ServerConfig } from '../../serve/server-config.ts';
+import { redactedUrl } from '../../shared/redact.ts';
 import type { Diagnosis } from '../finding.ts';
 
 /** Bytes of the end of a node's log. */
@@ -16,13 +17,19 @@ const LOG_BYTES_MAX = 2 * 1024 ** 2;
 const METRICS_MS = 5_000;
 const JSON_SPACES = 2;
 
-/** Variables whose values are no secrets. Of others only the names are told. */
+/** Variables whose values are no secrets. Of the others, the bundle has only the names. */
 const TOLD_VARIABLES: readonly string[] = [
   ...Object.keys(CONFIG_VARIABLES),
   'LEDGERLINE_URL',
   'LEDGERLINE_TIMEOUT',
   'LEDGERLINE_OUTPUT',
   'LEDGERLINE_CONFIG',
+  'OTEL_SDK_DISABLED',
+  'OTEL_SERVICE_NAME',
+  'OTEL_TRACES_EXPORTER',
+  'OTEL_TRACES_SAMPLER',
+  'OTEL_EXPORTER_OTLP_PROTOCOL',
+  'OTEL_EXPORTER_OTLP_TRACES_PROTOCOL',
 ];
 
 /** What the parts are made of. Each throws if it is not known, and says why. */
@@ -46,8 +53,8 @@ export const PARTS: readonly Part[] = [
   { name: 'status.json', about: 'what `ledgerline status` says of all nodes', read: ({ status }) => json(statusJson(status())) },
   { name: 'members.json', about: 'the members and their addresses', read: ({ members }) => json(membersJson(members())) },
   { name: 'machine.json', about: 'versions, processors and memory', read: () => json(machine()) },
-  { name: 'environment.json', about: 'the variables LEDGERLINE_*', read: ({ env }) => json(variables(env)) },
-  { name: 'configuration.json', about: 'the configuration as the node reads it', read: ({ config }) => json(config()) },
+  { name: 'environment.json', about: 'the variables LEDGERLINE_* and OTEL_*', read: ({ env }) => json(variables(env)) },
+  { name: 'configuration.json', about: 'the configuration as the node reads it', read: ({ config }) => json(shown(config())) },
   { name: 'data-directory.json', about: 'names and sizes of the files of the log, without entries', read: ({ config }) => files(config()) },
   { name: 'metrics.txt', about: 'the metrics of the node', read: ({ config }) => metrics(config()) },
   { name: 'node.log', about: 'the end of the log of the node', read: ({ config }) => endOfLog(config()) },
@@ -70,8 +77,17 @@ function machine(): unknown {
 }
 
 function variables(env: NodeJS.ProcessEnv): unknown {
-  const ours = Object.entries(env).filter(([name]) => name.startsWith('LEDGERLINE_'));
-  return Object.fromEntries(ours.map(([name, value]) => [name, TOLD_VARIABLES.includes(name) ? value : '(left out)']));
+  const shownValue = (name: string, value: string): string => {
+    if (name.endsWith('_ENDPOINT')) return redactedUrl(value);
+    return TOLD_VARIABLES.includes(name) ? value : '(left out)';
+  };
+  const ours = Object.entries(env).filter(([name]) => /^(?:LEDGERLINE|OTEL)_/.test(name));
+  return Object.fromEntries(ours.map(([name, value]) => [name, shownValue(name, value ?? '')]));
+}
+
+function shown(config: ServerConfig): ServerConfig {
+  const { endpoint } = config.tracing;
+  return endpoint === undefined ? config : { ...config, tracing: { endpoint: redactedUrl(endpoint) } };
 }
 
 async function files({ node }: ServerConfig): Promise<string> {

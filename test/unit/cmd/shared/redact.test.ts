@@ -1,7 +1,7 @@
 // Which secrets are taken out of texts, and what is left alone.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { redacted } from '../../../../cmd/shared/redact.ts';
+import { redacted, redactedUrl } from '../../../../cmd/shared/redact.ts';
 
 const KEY = '-----BEGIN EC PRIVATE KEY-----\nMHcCAQEEIplanted\nAwEHoUQ=\n-----END EC PRIVATE KEY-----';
 
@@ -31,4 +31,32 @@ test('certificates, addresses and sentences stay', () => {
     '{"path":"/etc/n1.key"}',
   ])
     assert.equal(redacted(text), text);
+});
+
+test('credentials in queries, headers and unescaped passwords, and JSON stays valid', () => {
+  for (const text of [
+    'https://collector/v1/traces?api_key=planted',
+    'https://collector/v1/traces?a=1&anything=planted#planted',
+    'https://ann:planted@collector/v1/traces?x=planted',
+    'postgres://ann:p@planted/planted@db/x',
+    'collector:4318/v1/traces?dd-key=planted',
+    'Authorization: Basic planted==',
+    'authorization=Bearer%20planted,x-api-key=planted',
+    'rejected Bearer planted',
+  ]) {
+    const { text: shown, next } = JSON.parse(redacted(JSON.stringify({ text, next: 1 })));
+    assert.doesNotMatch(shown, /planted/);
+    assert.deepEqual([next, redacted(shown)], [1, shown]);
+  }
+});
+
+test('of the URL of a collector only the address and the standard path remain', () => {
+  for (const [url, shown] of [
+    ['http://collector:4318/v1/traces', 'http://collector:4318/v1/traces'],
+    ['https://ann:planted@collector/planted/v1/traces?planted', 'https://(left out)@collector/(left out)?(left out)'],
+    ['https://ann:123/planted@collector', 'https://(left out)'],
+    ['planted', '(left out)'],
+  ] as const) {
+    assert.equal(redacted(redactedUrl(url)), shown);
+  }
 });
