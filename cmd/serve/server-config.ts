@@ -7,18 +7,19 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { TlsOptions } from '@ledgerline/client';
-import { parse, YAMLParseError } from 'yaml';
 import * as z from 'zod';
 import { DEFAULT_STORAGE_OPTIONS, type StorageOptions } from '../../consensus/ports/storage-options.ts';
-import { DEFAULT_CLUSTER_LIMITS, KEY_BYTES_MAX, MEMBERS_MAX, PARTITIONS_MAX } from '../../consensus/vocabulary/limits.ts';
+import { DEFAULT_CLUSTER_LIMITS, MEMBERS_MAX, PARTITIONS_MAX } from '../../consensus/vocabulary/limits.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { isAddress, isNodeId } from '../../consensus/vocabulary/node-id.ts';
 import type { ClusterLimits, NodeId } from '../../consensus/vocabulary/types.ts';
 import { type ClientLimits, DEFAULT_CLIENT_LIMITS } from '../../rpc/limits/client-use.ts';
-import { CommandError, EXIT } from '../shared/exit.ts';
+import { CommandError } from '../shared/exit.ts';
 import { pathOf } from '../shared/paths.ts';
 import { decodeText } from '../shared/text-encoding.ts';
 import { parseBytes, parseMilliseconds } from '../shared/units.ts';
+import { causesIn } from './config-causes.ts';
+import { configError, issueText, parseDocument } from './config-document.ts';
 import { joiningAt, type Place, placeOf, placesSchema } from './places.ts';
 
 export const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;
@@ -83,7 +84,7 @@ export interface ServerConfig {
   readonly limits: ClientLimits;
   /** host:port for /metrics, /livez, /readyz and /caught-up. `undefined`: there are none. */
   readonly metrics: { readonly listen?: string | undefined };
-  /** The URL to which the node sends its spans. `undefined`: it makes none. */
+  /** The URL to which the node sends its spans. `undefined`: the OTEL_* variables decide (tracing-settings.ts). */
   readonly tracing: { readonly endpoint?: string | undefined };
 }
 
@@ -239,11 +240,31 @@ export async function loadConfig(file: string, env: NodeJS.ProcessEnv): Promise<
 
 /** As `loadConfig`, for a text that the caller has read. */
 export function parseConfig(text: string, options: { readonly file: string; readonly env: NodeJS.ProcessEnv }): ServerConfig {
-  const { file, env } = options;
-  const document = parseDocument(text, file);
+  try {
+    return configOf(parseDocument(text, options.file), options);
+  } catch (error) {
+    const causes = error instanceof CommandError ? causesIn(text, options.file) : [];
+    throw causes.length === 0 ? error : configError([...causes, messageOf(error)].join('\n'), error);
+  }
+}
+
+/**
+ * A section whose keys are all commented out is null in YAML, and counts as absent. Not so `tls`, because a mistake in
+ * its indentation must not turn TLS off.
+ */
+function dropEmptySections(document: Record<string, unknown>): void {
+  for (const name of ['listen', 'storage', 'log', 'audit', 'limits', 'metrics', 'tracing'])
+    if (document[name] === null) delete document[name];
+  const { cluster } = document;
+  if (typeof cluster === 'object' && cluster !== null && 'limits' in cluster && cluster.limits === null) delete cluster.limits;
+}
+
+function configOf(document: Record<string, unknown>, { file, env }: Parameters<typeof parseConfig>[1]): ServerConfig {
+  dropEmptySections(document);
   const origins = applyVariables(document, env);
   const result = schema.safeParse(document);
-  if (!result.success) throw configError(result.error.issues.map((issue) => issueText(issue, { file, document, origins })).join('\n'));
+  if (!result.success)
+    throw configError(result.error.issues.map((issue) => issueText(issue, { file, schema, document, origins })).join('\n'));
   const { node, listen, storage, tls, log, audit, limits, metrics, tracing } = result.data;
   const place = placeIn(result.data, file);
   const cluster = clusterOf(result.data.cluster, { file, place });
@@ -360,20 +381,6 @@ function endpoint(key: keyof Endpoints, value: string | undefined, file: string)
   throw configError(`${file}: listen.${key}: expected host:port, since cluster.join does not say what this node binds, found nothing`);
 }
 
-function parseDocument(text: string, file: string): Record<string, unknown> {
-  let document: unknown;
-  try {
-    document = parse(text);
-  } catch (cause) {
-    const place = cause instanceof YAMLParseError ? `:${cause.linePos?.[0].line ?? 1}` : '';
-    throw configError(`${file}${place}: not YAML or JSON: ${messageOf(cause).split('\n')[0] ?? ''}`, cause);
-  }
-  if (typeof document !== 'object' || document === null || Array.isArray(document)) {
-    throw configError(`${file}: expected the keys node and cluster, found ${document === null ? 'nothing' : typeof document}`);
-  }
-  return document as Record<string, unknown>;
-}
-
 /** Replaces keys of the document by variables. Returns which key came from which variable. */
 function applyVariables(document: Record<string, unknown>, env: NodeJS.ProcessEnv): ReadonlyMap<string, string> {
   const origins = new Map<string, string>();
@@ -387,39 +394,6 @@ function applyVariables(document: Record<string, unknown>, env: NodeJS.ProcessEn
   return origins;
 }
 
-interface IssueContext {
-  readonly file: string;
-  readonly document: unknown;
-  readonly origins: ReadonlyMap<string, string>;
-}
-
-function issueText(issue: z.core.$ZodIssue, context: IssueContext): string {
-  // If a value may have several forms, the error of the form that was meant says more.
-  const branches = issue.code === 'invalid_union' ? issue.errors : [];
-  const meant = branches.find((issues) => issues.length === 1 && issues[0]?.code === 'custom')?.[0];
-  if (meant !== undefined) return issueText({ ...meant, path: [...issue.path, ...meant.path] }, context);
-  const key = issue.path.join('.');
-  const place = context.origins.get(key) ?? context.file;
-  if (issue.code === 'unrecognized_keys') {
-    const known =
-      key === ''
-        ? 'node, listen, cluster, storage, tls, log, audit, limits, metrics, tracing'
-        : 'the keys of the documented example deploy/node.yaml';
-    const names = issue.keys.map((name) => (key === '' ? name : `${key}.${name}`)).join(', ');
-    return `${place}: ${names}: unknown key; expected ${known}`;
-  }
-  const expected = issue.code === 'invalid_type' && issue.expected === 'object' ? 'expected a section with keys' : issue.message;
-  return `${place}: ${key}: ${expected}, found ${found(context.document, issue.path)}`;
-}
-
-function found(document: unknown, path: readonly PropertyKey[]): string {
-  let value: unknown = document;
-  for (const step of path) value = typeof value === 'object' && value !== null ? Reflect.get(value, step) : undefined;
-  if (value === undefined) return 'nothing';
-  const text = JSON.stringify(value);
-  return text.length > KEY_BYTES_MAX ? `${text.slice(0, KEY_BYTES_MAX)}…` : text;
-}
-
 function checkMembers(members: readonly InitialMember[], file: string): void {
   const seen = new Map<string, string>();
   for (const [position, member] of members.entries()) {
@@ -431,13 +405,4 @@ function checkMembers(members: readonly InitialMember[], file: string): void {
       seen.set(value, key);
     }
   }
-}
-
-function configError(message: string, cause?: unknown): CommandError {
-  return new CommandError(message, {
-    exit: EXIT.usage,
-    code: 'CONFIG',
-    hint: 'correct the key that is named; deploy/node.yaml shows and explains every key',
-    cause,
-  });
 }
