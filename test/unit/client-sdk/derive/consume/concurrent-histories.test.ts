@@ -125,7 +125,10 @@ class History {
     const running = new Map<Entry, AbortSignal>();
     let fate: 'crash' | 'close' | 'stop' | undefined;
     const handle = async ({ partition, offset }: CommittedTransaction, { signal }: Handling): Promise<void> => {
-      const entry = this.#checkStart({ partition, offset, concurrency }, running);
+      const entry = this.#entries.find((one) => one.partition === partition && one.offset === offset);
+      assert.ok(entry !== undefined);
+      // The previous release continues before a dead letter is stored, so only its records are checked.
+      if (release === undefined) this.#checkStart(entry, concurrency, running);
       running.set(entry, signal);
       try {
         if (random.chance(0.01)) fate ??= 'close';
@@ -167,17 +170,14 @@ class History {
   }
 
   /** `running`: the calls of this instance. Those that were aborted no longer count. */
-  #checkStart(call: { partition: number; offset: number; concurrency: number }, running: ReadonlyMap<Entry, AbortSignal>): Entry {
-    const { partition, offset, concurrency } = call;
-    const entries = this.#entries.filter((one) => one.partition === partition);
-    const entry = entries[offset - 1];
-    assert.ok(entry !== undefined);
-    const overtaken = entries.slice(0, offset - 1).find((one) => one.key === entry.key && !isSettled(one));
+  #checkStart(entry: Entry, concurrency: number, running: ReadonlyMap<Entry, AbortSignal>): void {
+    const { partition, offset } = entry;
+    const earlier = this.#entries.filter((one) => one.partition === partition && one.offset < offset);
+    const overtaken = earlier.find((one) => one.key === entry.key && !isSettled(one));
     if (overtaken !== undefined) this.violations.push(`${partition}/${offset} overtook offset ${overtaken.offset} of its key`);
     const others = [...running].filter(([one, { aborted }]) => one.partition === partition && !aborted);
     if (others.some(([{ key }]) => key === entry.key)) this.violations.push(`two calls at once for the key of ${partition}/${offset}`);
     if (others.length >= concurrency) this.violations.push(`more than ${concurrency} calls at once`);
-    return entry;
   }
 }
 
