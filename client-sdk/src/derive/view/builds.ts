@@ -92,7 +92,7 @@ export class Builds<Db> {
     return (await this.record())?.last === coverage.last;
   }
 
-  /** How far a build is; empty if it does not exist, or no longer. */
+  /** The progress and failure of a build; empty if it does not exist. */
   async momentOf(build: number, who: string): Promise<BuildMoment> {
     const space = this.spaceOf(build);
     for (let failures = 0; await this.#exists(space); ) {
@@ -112,11 +112,11 @@ export class Builds<Db> {
     return (await this.#store.spaces(space)).includes(space);
   }
 
-  /** Removes builds that neither serve nor will. */
+  /** Drops the builds that the record no longer names. */
   async sweep(signal: AbortSignal): Promise<void> {
-    // In this order: a build that is found here was in the record before it was made, and is never named again.
+    // List first: a build is named in the record before it is created, and never again once it is removed.
     const found = await this.#store.spaces(`${this.#name}_`);
-    // Not by a read: a pool may send that to a replica, which may not know the newest build yet.
+    // A write, because a pool may send a read to a replica that does not know the newest build yet.
     const { serving, building } = await this.change((now) => now, signal);
     for (const space of found) {
       const build = Number(space.slice(this.#name.length + 1));

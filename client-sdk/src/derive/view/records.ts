@@ -19,7 +19,7 @@ const VERSION = 1;
 const PROGRESS = 'progress';
 const FAILURE = 'failure';
 const ASIDE = 'aside/';
-/** So that the texts of offsets are in their order. */
+/** Offsets are padded so that their keys sort numerically. */
 const OFFSET_DIGITS = 16;
 
 /** Transaction types in ascending order; `undefined`: all. */
@@ -35,9 +35,9 @@ export interface Coverage {
 export interface ViewRecord {
   readonly serving?: number | undefined;
   readonly building?: number | undefined;
-  /** Numbers are never used again: an instance that was stopped for long may still write to its build. */
+  /** Numbers are never reused: an instance that was paused may still write to its old build. */
   readonly last: number;
-  /** Which transactions the newest build is made of; `undefined`: all. */
+  /** The types of the newest build. */
   readonly types?: Types;
   /** Of the serving build; see coverage.ts. */
   readonly coverage?: Coverage | undefined;
@@ -48,7 +48,7 @@ export type PartitionProgress =
   | { readonly kind: 'log'; readonly offset: number; readonly place?: string | undefined }
   /** Being read from the state: the next key, in hexadecimal, and the offsets of the first page and the last one. */
   | { readonly kind: 'state'; readonly from: string; readonly first?: number | undefined; readonly last?: number | undefined }
-  /** The state is read. What changed meanwhile is put over it, from `next` up to `last`. Then the tables are exact. */
+  /** The state is loaded. The changes from `next` to `last` are applied to it, which makes the tables exact. */
   | { readonly kind: 'changes'; readonly next: number; readonly last: number };
 
 export interface Progress {
@@ -62,10 +62,10 @@ export interface Progress {
 /** The offset that the tables must have of each of these partitions. */
 export type Wanted = ReadonlyMap<number, number>;
 
-/** What a build says of itself in one moment. */
+/** The records of a build in one snapshot. */
 export interface BuildMoment {
   readonly progress: Progress | undefined;
-  /** Why nobody gets on. */
+  /** Why the build cannot continue. */
   readonly failure: Error | undefined;
 }
 
@@ -92,7 +92,7 @@ export async function setProgress(records: Records, text: string): Promise<void>
 }
 
 interface Failure {
-  /** The progress from which it does not go on. With any other the failure is over. */
+  /** The progress at which the build failed. The failure is void with any other. */
   readonly at: string;
   readonly message: string;
   readonly code?: ErrorCode | undefined;
