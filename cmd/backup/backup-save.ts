@@ -2,16 +2,14 @@
 // adds what is new. After an interruption it continues.
 
 import { randomBytes } from 'node:crypto';
-import { mkdir } from 'node:fs/promises';
-import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { gapsBetween } from '../../log/backup/generations.ts';
 import { type BackupManifest, readManifest } from '../../log/backup/manifest.ts';
 import { type ClusterSource, type SaveEvent, saveBackup } from '../../log/backup/saving.ts';
-import { nodeDisk } from '../../log/disk/node-disk.ts';
 import { readOnlyDisk } from '../../log/inspect/read-only-disk.ts';
 import type { ClientFlags } from '../shared/client-settings.ts';
 import { type ClientContext, type Context, withClient } from '../shared/context.ts';
+import { DirectoryOwner } from '../shared/directory-owner.ts';
 import { CommandError, describeError, EXIT, type ExitCode } from '../shared/exit.ts';
 import { asCommandError } from '../shared/log-errors.ts';
 import { pathOf } from '../shared/paths.ts';
@@ -72,29 +70,27 @@ async function fillBackup(
   cluster: ClusterSource,
   watched: Watched,
 ): Promise<{ readonly manifest: BackupManifest; readonly added: number }> {
-  await mkdir(dirname(path), { recursive: true });
   const begunAt = Date.now();
   const source = await withGoals(cluster);
+  const owner = await DirectoryOwner.prepare(path, { inherits: false });
   const total = source.goals.reduce((sum, { offset }) => sum + offset, 0);
   const progress = await maybeProgress(watched, { label: 'saving', total, unit: 'transactions' });
   const watch = new SaveWatch(watched, { progress, total });
   try {
     const manifest = await saveBackup({
-      disk: nodeDisk(),
+      disk: owner.disk(),
       path,
       source,
       newIncarnation: () => randomBytes(16).toString('hex'),
       now: () => begunAt,
-      lock: async (dataPath) => {
-        const lock = await lockDirectory(dataPath);
-        return () => lock.close();
-      },
+      lock: async (dataPath) => (await owner.lock(() => lockDirectory(dataPath))).release,
       pause: () => delay(PAUSE_MS, undefined, { signal: watched.signal }),
       onEvent: (event) => watch.take(event),
     });
     return { manifest, added: watch.added };
   } finally {
     progress.stop();
+    if (owner.warning !== undefined) watched.render.note(owner.warning);
     if (watched.signal.aborted) watched.render.note(GOES_ON);
   }
 }

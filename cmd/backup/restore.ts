@@ -2,19 +2,18 @@
 // restored from the same backup form a new cluster with its history.
 
 import { randomBytes } from 'node:crypto';
-import { mkdir, readdir } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { readdir, stat } from 'node:fs/promises';
 import type { KeyIndex } from '../../consensus/ports/key-index.ts';
 import { historyDigest } from '../../log/backup/manifest.ts';
 import type { BackupSource } from '../../log/backup/reading.ts';
 import { restoreBackup } from '../../log/backup/restoring.ts';
-import { nodeDisk } from '../../log/disk/node-disk.ts';
 import { hasCode } from '../../log/format/errors.ts';
 import { RESTORED_FROM_FILE } from '../../log/identity/backup-markers-file.ts';
 import { KEY_INDEX_DIRECTORY } from '../../log/level/directories.ts';
 import { type FormingCluster, loadConfig, type ServerConfig } from '../serve/server-config.ts';
 import { outputFormat } from '../shared/client-settings.ts';
 import type { Context } from '../shared/context.ts';
+import { DirectoryOwner } from '../shared/directory-owner.ts';
 import { CommandError, EXIT, type ExitCode } from '../shared/exit.ts';
 import { asCommandError } from '../shared/log-errors.ts';
 import { maybeProgress } from '../shared/progress.ts';
@@ -51,7 +50,9 @@ export async function runRestore(args: RestoreArguments, context: Context): Prom
     progress.update(done);
   };
   try {
-    await restoreInto(source, { id, data, onProgress });
+    const warning = (await restoreInto(source, { id, data, onProgress })) ?? (await rootWarning(data));
+    progress.stop();
+    if (warning !== undefined) render.note(warning);
   } finally {
     progress.stop();
     if (context.signal.aborted) render.note(GOES_ON);
@@ -75,7 +76,7 @@ export async function runRestore(args: RestoreArguments, context: Context): Prom
   return EXIT.ok;
 }
 
-/** Fills the data directory of a node, under its lock. */
+/** Fills the data directory of a node, under its lock. Returns a warning if its owner cannot read the files. */
 export async function restoreInto(
   source: BackupSource,
   target: {
@@ -84,20 +85,27 @@ export async function restoreInto(
     readonly onProgress: (bytes: number) => void;
     readonly onEntry?: Parameters<typeof restoreBackup>[2]['onEntry'];
   },
-): Promise<void> {
+): Promise<string | undefined> {
   const { id, data, onProgress, onEntry } = target;
-  await mkdir(dirname(data), { recursive: true });
+  const owner = await DirectoryOwner.prepare(data, { inherits: true });
   await asCommandError(async () => {
-    const keyIndex = await lockDirectory(data);
+    const { store: keyIndex, release } = await owner.lock(() => lockDirectory(data));
     try {
       await checkFresh(source, { keyIndex, data });
       const newIncarnation = (): string => randomBytes(16).toString('hex');
       const observer = { onProgress, ...(onEntry === undefined ? {} : { onEntry }) };
-      await restoreBackup(source, { disk: nodeDisk(), path: data, nodeId: id, newIncarnation }, observer);
+      await restoreBackup(source, { disk: owner.disk(), path: data, nodeId: id, newIncarnation }, observer);
     } finally {
-      await keyIndex.close();
+      await release();
     }
   });
+  return owner.warning;
+}
+
+/** Nothing says as which user the node runs if its directory belongs to root. */
+async function rootWarning(data: string): Promise<string | undefined> {
+  if (process.geteuid?.() !== 0 || (await stat(data)).uid !== 0) return undefined;
+  return `${data} belongs to root. If the node runs as another user, run: ${shellLine(['chown', '-R', 'USER:', data])}`;
 }
 
 /** The lock may be older than the restore. Then its key index is of another history, and the node would believe it. */

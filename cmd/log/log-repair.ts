@@ -6,7 +6,6 @@ import { Ledgerline } from '@ledgerline/client';
 import type { PartitionStorage } from '../../consensus/ports/partition-storage.ts';
 import type { DamagedRange, Entry } from '../../consensus/vocabulary/types.ts';
 import { openDataDirectory } from '../../log/data-directory.ts';
-import { nodeDisk } from '../../log/disk/node-disk.ts';
 import { LogError } from '../../log/format/errors.ts';
 import { type Finding, isDamage } from '../../log/inspect/finding.ts';
 import type { Inventory } from '../../log/inspect/inventory.ts';
@@ -15,6 +14,7 @@ import { KEY_INDEX_DIRECTORY } from '../../log/level/directories.ts';
 import { LevelStore } from '../../log/level/level-store.ts';
 import { type ClientFlags, clientSettings, DEFAULT_TIMEOUT, parseDuration } from '../shared/client-settings.ts';
 import type { Context } from '../shared/context.ts';
+import { DirectoryOwner } from '../shared/directory-owner.ts';
 import { CommandError, describeError, EXIT, type ExitCode } from '../shared/exit.ts';
 import { asCommandError } from '../shared/log-errors.ts';
 import { findingJson, findingText } from './log-finding.ts';
@@ -101,12 +101,13 @@ async function repair(log: OpenLog, inventory: Inventory, source: Source): Promi
   const { path, partition: only } = log;
   const nodeId = inventory.identity?.nodeId;
   if (nodeId === undefined) throw new RangeError('a directory without identity was refused before');
-  const lock = await LevelStore.open({ what: 'key index', path: `${path}/${KEY_INDEX_DIRECTORY}` });
+  const owner = await DirectoryOwner.prepare(path, { inherits: false });
+  const lock = await owner.lock(() => LevelStore.open({ what: 'key index', path: `${path}/${KEY_INDEX_DIRECTORY}` }));
   try {
     const newIncarnation = (): string => {
       throw new RangeError('the directory has an identity');
     };
-    const directory = await openDataDirectory({ disk: nodeDisk(), path, nodeId, newIncarnation });
+    const directory = await openDataDirectory({ disk: owner.disk(), path, nodeId, newIncarnation });
     try {
       const outcomes: Outcome[] = [];
       for (const { partition } of inventory.partitions) {
@@ -118,7 +119,8 @@ async function repair(log: OpenLog, inventory: Inventory, source: Source): Promi
       await directory.close();
     }
   } finally {
-    await lock.close();
+    await lock.release();
+    if (owner.warning !== undefined) log.render.note(owner.warning);
   }
 }
 
