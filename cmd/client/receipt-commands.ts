@@ -15,7 +15,7 @@ export function addReceiptCommands(parser: Argv, { context, done }: CommandHost)
       receipt
         .command(
           'save <place> <file>',
-          'Save a transaction with the log from it to a digest that an auditor holds; all transactions between are in it',
+          'Save a proof of a transaction for an auditor; it also discloses other transactions, and prints how many',
           (command) =>
             command
               .positional('place', { type: 'string', demandOption: true, describe: 'Its place, as submit and tail -o json show it' })

@@ -1,8 +1,9 @@
 // `ledgerline receipt`: saves a transaction with the entries that lead from it to a digest, and verifies such a file
 // without a cluster.
 import { readFile, writeFile } from 'node:fs/promises';
+import { inspect } from 'node:util';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { type CommittedTransaction, LedgerlineError } from '@ledgerline/client';
+import { type CommittedTransaction, LedgerlineError, verifyReceipt } from '@ledgerline/client';
 import { type HistoryEnd, heldEnd, parseHeldDigest, readReceipt } from '@ledgerline/client/internal';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { type ClientFlags, outputFormat } from '../shared/client-settings.ts';
@@ -32,9 +33,10 @@ export async function runReceiptSave({ place, file, digest, ...flags }: ReceiptS
     const bytes = file.endsWith('.gz') ? gzipSync(text) : Buffer.from(text);
     // A receipt that somebody keeps is not replaced.
     await writeFile(path, bytes, { flag: 'wx' });
-    const { from, to } = rangeOf(readReceipt(text).ends);
-    const json = { file, bytes: bytes.length, from: from.index, to: to.index, digest: to.digest };
-    render.document(json, () => `${file}: ${bytesAmount(bytes.length)}, ${rangeText({ from, to })}`);
+    const { ends, discloses } = readReceipt(text);
+    const { from, to } = rangeOf(ends);
+    const json = { file, bytes: bytes.length, from: from.index, to: to.index, digest: to.digest, discloses };
+    render.document(json, () => `${file}: ${bytesAmount(bytes.length)}, ${disclosureText(discloses)}\n${rangeText({ from, to })}`);
     return EXIT.ok;
   });
 }
@@ -51,16 +53,20 @@ export async function runReceiptVerify({ file, digest, output }: ReceiptVerifyAr
   const held = digest === undefined ? undefined : parseHeldDigest(digest);
   const limit = { what: 'receipt', bytesMax: TEXT_BYTES_MAX, hint: 'check what is piped in' };
   const bytes = file === '-' ? Buffer.from(await readStandardInput(context.signal, limit)) : await readFile(pathOf(file));
-  const receipt = asDamage(() => readReceipt(unpacked(bytes).toString()));
-  if (held === undefined) {
+  const text = asDamage(() => unpacked(bytes).toString());
+  const receipt = asDamage(() => readReceipt(text));
+  if (digest === undefined || held === undefined) {
     const { from, to } = rangeOf(receipt.ends);
     render.document({ proven: false, from: from.index, to: to.index, digest: to.digest }, () => `not damaged: ${rangeText({ from, to })}`);
     render.note('This proves nothing yet: anybody can write such a file. Give a digest that you hold from elsewhere with --digest.');
     return EXIT.failed;
   }
   const { index } = asDamage(() => heldEnd(receipt, held));
-  const json = `{"proven":true,"index":${index},"transaction":${transactionJson(receipt.transaction)}}`;
-  render.jsonDocument(json, () => provenText(receipt.transaction, index));
+  const transaction = verifyReceipt(text, digest);
+  // The payload's own JSON keeps every digit of a bigint.
+  const payload = transaction.payload === undefined ? '' : `,"payload":${payloadText(transaction)}`;
+  const json = `{"proven":true,"index":${index},"transaction":${transactionJson(transaction)}${payload}}`;
+  render.jsonDocument(json, () => provenText(transaction, index));
   return EXIT.ok;
 }
 
@@ -91,8 +97,20 @@ function rangeText({ from, to }: ReturnType<typeof rangeOf>): string {
   return `it leads from the transaction in entry ${from.index} to entry ${to.index}, which has the digest\n${to.digest}`;
 }
 
-function provenText(transaction: CommittedTransaction, index: number): string {
-  const { offset, type, key, timestamp, data, deltas, isVoid } = transaction;
+function disclosureText({ fromOffset, toOffset, otherTransactions }: ReturnType<typeof readReceipt>['discloses']): string {
+  const what = 'in full: type, idempotency key, locks, payload and state changes';
+  if (otherTransactions === 0) return `discloses this transaction and no other, ${what}`;
+  const others = otherTransactions === 1 ? '1 OTHER TRANSACTION' : `${otherTransactions} OTHER TRANSACTIONS`;
+  return `DISCLOSES ${others} (offsets ${fromOffset} to ${toOffset}) ${what}.\nGive it only to a reader who may see all of them.`;
+}
+
+function payloadText({ deltas: [first], data }: CommittedTransaction): string {
+  return Buffer.from(first?.kind === 'record' ? first.data : data).toString();
+}
+
+function provenText(transaction: ReturnType<typeof verifyReceipt>, index: number): string {
+  const { offset, type, key, timestamp, data, deltas, isVoid, payload } = transaction;
+  const whole = { depth: null, maxArrayLength: null, maxStringLength: null, breakLength: Number.POSITIVE_INFINITY, compact: true };
   const content = deltas.length > 0 ? deltas.map(deltaText) : [`data ${dataText(data)}`];
   return [
     `PROVEN: the log that has your digest at entry ${index} holds this transaction:`,
@@ -100,6 +118,7 @@ function provenText(transaction: CommittedTransaction, index: number): string {
     `  type    ${type}`,
     `  key     ${keyText(key)}`,
     `  time    ${new Date(timestamp).toISOString()}`,
+    ...(payload === undefined ? [] : [`  payload ${inspect(payload, whole)}`]),
     ...(isVoid ? ['  It pays nothing: it settles that nothing was ever committed under this key.'] : content.map((line) => `  ${line}`)),
   ]
     .map(escapedLine) // No data can look like another line.

@@ -2,12 +2,15 @@
 // and held against the digest of an auditor here, without a cluster. docs/receipts.md has the format.
 import { createHash } from 'node:crypto';
 import type { CommittedTransaction } from '../api/api.ts';
+import type { PayloadTypes, TypedTransaction } from '../api/api-payload.ts';
 import type { LogEntry } from '../api/api-storage.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { ENTRY_TYPES } from '../codec/codec-snapshots.ts';
 import { splitTransactions } from '../codec/stream-codec.ts';
 import { WireError } from '../codec/wire.ts';
 import { type Place, parsePlace, shortenedDigest } from '../input/place.ts';
+import { decodeJson, encodeJson } from '../payload/json.ts';
+import { Payloads } from '../payload/payloads.ts';
 import { committedTransaction } from './committed-transaction.ts';
 
 const TITLE = 'ledgerline receipt 1';
@@ -36,6 +39,19 @@ export interface Receipt {
   readonly transaction: CommittedTransaction;
   /** For each entry, the first of which holds the transaction. The digests are computed. */
   readonly ends: readonly [HistoryEnd, ...HistoryEnd[]];
+  /** The transactions that any reader of the file can decode in full, its own included. The range is inclusive. */
+  readonly discloses: { readonly fromOffset: number; readonly toOffset: number; readonly otherTransactions: number };
+}
+
+/** A proven transaction, read without schemas. */
+export interface ProvenTransaction extends CommittedTransaction {
+  /** The payload as it was committed, with its `bigint`s and without transforms. `undefined` if there is none. */
+  readonly payload: unknown;
+}
+
+export interface VerifyReceiptOptions<Types> {
+  /** The schemas by transaction type, as for `connect`. */
+  readonly types: Types;
 }
 
 /** Reads 64 hexadecimal digits, or a place. Throws INVALID. */
@@ -76,17 +92,21 @@ export function readReceipt(text: string): Receipt {
   let digest: Uint8Array = Buffer.from(after, 'hex');
   let first: { readonly link: Link; readonly digest: Uint8Array } | undefined;
   const ends: HistoryEnd[] = [];
+  let count = 0;
   for (const line of entryLines) {
     const link = readLink(fieldOf(line, 'entry'));
     if (link.index !== place.index + ends.length) throw unsound(`entry ${link.index} is where ${place.index + ends.length} belongs`);
     digest = sha256(DOMAIN, digest, link.bytes);
     first ??= { link, digest };
+    count += link.count;
     ends.push({ index: link.index, digest: Buffer.from(digest).toString('hex') });
   }
   const [end, ...later] = ends;
   if (first === undefined || end === undefined) throw unsound('it has no entry');
   if (shortenedDigest(first.digest) !== place.digest) throw unsound('its first entry is not the one that its place names');
-  return { transaction: transactionIn(first.link, place, fieldOf(placeLine, 'place')), ends: [end, ...later] };
+  const fromOffset = first.link.firstOffset;
+  const discloses = { fromOffset, toOffset: fromOffset + count - 1, otherTransactions: count - 1 };
+  return { transaction: transactionIn(first.link, place, fieldOf(placeLine, 'place')), ends: [end, ...later], discloses };
 }
 
 /** The end that the auditor knows. Throws OTHER_HISTORY if the receipt does not lead there. */
@@ -104,15 +124,39 @@ export function notHeld({ digits }: HeldDigest, { from, to }: { readonly from: n
 }
 
 /**
- * Checks a receipt against a chain digest that the caller holds, or a place, and returns the transaction. It is then in
- * the log that has this digest. Needs no cluster. Throws LedgerlineError: INVALID if the file is damaged, OTHER_HISTORY
- * if it does not lead to the digest.
+ * Checks a receipt against a chain digest or a place that the caller holds, and returns the transaction, which is then
+ * proven to be in the log with that digest. Needs no cluster. With `types`, `payload` is parsed by its schema.
+ * Throws LedgerlineError: INVALID if the file is damaged or `types` lacks the type, OTHER_HISTORY if it does not lead
+ * to the digest.
  */
-export function verifyReceipt(receipt: string, digest: string): CommittedTransaction {
+export function verifyReceipt<Types extends PayloadTypes>(
+  receipt: string,
+  digest: string,
+  options: VerifyReceiptOptions<Types>,
+): TypedTransaction<Types, keyof Types>;
+export function verifyReceipt(receipt: string, digest: string): ProvenTransaction;
+export function verifyReceipt(receipt: string, digest: string, options?: VerifyReceiptOptions<PayloadTypes>): CommittedTransaction {
   const held = parseHeldDigest(digest);
   const read = readReceipt(receipt);
   heldEnd(read, held);
-  return read.transaction;
+  const { transaction } = read;
+  // Not enumerable, like the payload of a transaction from a tail.
+  if (options?.types === undefined) return Object.defineProperty(transaction, 'payload', { value: writtenPayload(transaction) });
+  const payloads = new Payloads(options.types);
+  if (!payloads.has(transaction.type)) throw invalid(`the receipt is valid, but its type ${transaction.type} is not among \`types\``);
+  payloads.attach(transaction);
+  return transaction;
+}
+
+/** Only JSON that the client itself would write counts: other JSON may hold numbers that parsing would round. */
+function writtenPayload({ deltas: [first], data }: CommittedTransaction): unknown {
+  const bytes = Buffer.from(first?.kind === 'record' ? first.data : data);
+  try {
+    const payload = decodeJson(bytes.toString());
+    return bytes.equals(Buffer.from(encodeJson(payload))) ? payload : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 /** The lines between title and checksum. Mail may have changed the ends of lines. */

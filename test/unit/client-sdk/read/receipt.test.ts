@@ -4,10 +4,12 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, test } from 'node:test';
-import { LedgerlineError, type SubmitReceipt, verifyReceipt } from '@ledgerline/client';
+import { after, describe, test } from 'node:test';
+import { Ledgerline, LedgerlineError, type SubmitReceipt, verifyReceipt } from '@ledgerline/client';
 import { readReceipt } from '@ledgerline/client/internal';
 import { type MemoryLedger, memoryLedger } from '@ledgerline/client/testing';
+import { z } from 'zod';
+import { commandHere, temporaryDirectory } from '../../../support/processes.ts';
 import { Random } from '../../../support/random.ts';
 import { eachWithCluster, failureOf, type SdkWorld } from '../../../support/sdk-world.ts';
 
@@ -30,6 +32,35 @@ function isProven(receipt: string, digest: string): boolean {
     return false;
   }
 }
+
+test('a proven transaction has its payload, with and without schemas, and a receipt knows what it discloses', async () => {
+  await using testing = await memoryLedger();
+  const types = { 'pay.v1': z.object({ buyer: z.string().transform((name) => name.toUpperCase()), cents: z.bigint() }) };
+  await using ledger = await Ledgerline.connect(testing.url, { types });
+  const cents = 2n ** 70n;
+  const paid = await Promise.all([
+    ledger.submit({ type: 'pay.v1', payload: { buyer: 'alice', cents } }),
+    ledger.submit({ type: 'pay.v1', payload: { buyer: 'bob', cents }, deltas: [{ put: 'bob', value: '1' }] }),
+    ledger.submit({ type: 'raw', data: '{"cents":12345678901234567890}' }),
+  ]);
+  const places = paid.map(({ place }) => place ?? '');
+  const receipts = await Promise.all(places.map((place) => ledger.receipt(place)));
+  assert.deepEqual(
+    receipts.map((receipt, at) => verifyReceipt(receipt, places[at] ?? '').payload),
+    [{ buyer: 'alice', cents }, { buyer: 'bob', cents }, undefined],
+  );
+  const [, receipt = '', raw = ''] = receipts;
+  assert.equal(verifyReceipt(receipt, places[1] ?? '', { types }).payload.buyer, 'BOB');
+  assert.throws(() => verifyReceipt(raw, places[2] ?? '', { types }), { code: 'INVALID', message: /raw is not among/ });
+  assert.deepEqual(readReceipt(receipt).discloses, { fromOffset: 1, toOffset: 3, otherTransactions: 2 });
+
+  const file = join(await temporaryDirectory({ after }), 'receipt');
+  const saved = await commandHere(['receipt', 'save', places[1] ?? '', file], { url: testing.url });
+  assert.match(saved.out, /DISCLOSES 2 OTHER TRANSACTIONS \(offsets 1 to 3\)/);
+  const verify = (...flags: string[]) => commandHere(['receipt', 'verify', file, '--digest', places[1] ?? '', ...flags]);
+  assert.ok((await verify()).out.includes(`payload { buyer: 'bob', cents: ${cents}n }`));
+  assert.deepEqual(JSON.parse((await verify('-o', 'json')).out).payload, { buyer: 'bob', cents: { $bigint: String(cents) } });
+});
 
 test('a receipt proves a transaction by its own place, a later place, and the digest of the status', async () => {
   await using testing = await memoryLedger();
