@@ -15,7 +15,7 @@ export {
   wrongNode,
 } from './cluster/tls.ts';
 export { isIssuedBy, loadTls } from './cluster/tls-files.ts';
-export { parseUrl } from './cluster/url.ts';
+export { parseTarget, parseUrl } from './cluster/url.ts';
 export * from './codec/codec.ts';
 export * from './codec/codec-leadership.ts';
 export {

@@ -31,7 +31,7 @@ import { Cluster } from './cluster/cluster.ts';
 import { firstContact } from './cluster/first-contact.ts';
 import { callLeader } from './cluster/leader-call.ts';
 import { TlsIdentity } from './cluster/tls.ts';
-import { parseUrl } from './cluster/url.ts';
+import { parseTarget } from './cluster/url.ts';
 import { decodeTransferLeadershipResponse, encodeTransferLeadershipRequest } from './codec/codec-leadership.ts';
 import { KeyGenerator } from './codec/generated-key.ts';
 import { LogConsumer } from './derive/consume/consumer.ts';
@@ -112,9 +112,10 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     if (Buffer.byteLength(name) > NAME_BYTES_MAX) throw invalid(`the name has more than ${NAME_BYTES_MAX} bytes`);
     const payloads = new Payloads(options.types ?? {});
     const tracer = checkTracer(options.tracer);
-    const addresses = parseUrl(url);
+    const { addresses, onlyGivenAddresses } = parseTarget(url, options);
     const defaultDeadlineMs = checkDeadline(options.defaultDeadlineMs ?? DEFAULT_DEADLINE_MS);
-    const cluster = new Cluster(addresses, name, options.tls === undefined ? undefined : await TlsIdentity.open(options.tls));
+    const tls = options.tls === undefined ? undefined : await TlsIdentity.open(options.tls);
+    const cluster = new Cluster(addresses, name, tls, { onlyGivenAddresses });
     const context = clientContext(cluster, { payloads, defaultDeadlineMs, tracer });
     try {
       await withScope(context, { ...options, partition: 0 }, (scope) => firstContact(cluster, scope));
@@ -441,7 +442,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
       const { signal } = scope;
       const committedOffset = (partition: number) =>
         this.committedOffset({ partition, signal, deadlineMs: Math.min(scope.remainingMs, STATUS_READ_MS) }).catch(() => undefined);
-      const status = await clusterStatus({ cluster: this.#context.cluster, signal, committedOffset });
+      const status = await clusterStatus({ cluster: this.#context.cluster, scope, committedOffset });
       scope.check();
       return status;
     });

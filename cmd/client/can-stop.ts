@@ -5,6 +5,7 @@ import type { ClusterMembers, ClusterStatus, NodeStatus, PartitionMembers } from
 import type { ClientFlags } from '../shared/client-settings.ts';
 import { type Context, withClient } from '../shared/context.ts';
 import { CommandError, EXIT, type ExitCode } from '../shared/exit.ts';
+import { BLOCKED } from './status.ts';
 
 /**
  * Under load a follower always lacks the newest entries. It counts if within so many milliseconds it has applied what
@@ -92,10 +93,10 @@ function hindranceOf(options: {
   readonly goal: number;
 }): StopHindrance[] {
   const { node, partition, membership, goal } = options;
-  const { partition: number, leader, committed, nodes } = partition;
+  const { partition: number, leader, committed, blocked, nodes } = partition;
   const lagOf = (id: string): number | null => {
     const found = nodes.find((one) => one.id === id);
-    const isCutOff = membership.progress.some((one) => one.id === id && !one.isActive);
+    const isCutOff = found?.isCutOff || membership.progress.some((one) => one.id === id && !one.isActive);
     return found?.storage === undefined || isCutOff ? null : Math.max(0, goal - found.applied);
   };
   const isFull = (id: string): boolean => nodes.find((one) => one.id === id)?.storage?.isFull === true;
@@ -106,17 +107,19 @@ function hindranceOf(options: {
     const left = others.length - missing.length;
     const needed = Math.floor(voters.length / 2) + 1;
     if (voters.length === 0 || left >= needed) continue;
-    const why = missing.length === 0 ? '' : `: ${missing.map(missingText).join(', ')}`;
+    const why = missing.length === 0 ? '' : `: ${missing.map((voter) => missingText(voter, nodes)).join(', ')}`;
     const reason = `without ${node} there would be ${left} of ${voters.length} voters, and ${needed} are needed${why}`;
     return [{ partition: number, missing, reason }];
   }
   if (leader === '' || committed === undefined) return [{ partition: number, missing: [], reason: 'it has no leader now' }];
+  if (blocked !== undefined) return [{ partition: number, missing: [], reason: `it commits nothing: ${BLOCKED[blocked]}` }];
   const canLead = nodes.some((one) => one.id !== node && membership.voters.includes(one.id) && lagOf(one.id) === 0 && isFitToLead(one));
   if (canLead) return [];
   return [{ partition: number, missing: [], reason: `no node but ${node} can lead: ledgerline status says what is wrong with the others` }];
 }
 
-function missingText({ id, lag, isFull }: MissingVoter): string {
+function missingText({ id, lag, isFull }: MissingVoter, nodes: readonly NodeStatus[]): string {
+  if (nodes.some((node) => node.id === id && node.isCutOff)) return `${id} does not answer its leader`;
   if (lag === null) return `${id} does not answer`;
   if (isFull) return `the disk of ${id} is full`;
   return `${id} lacks ${lag} ${lag === 1 ? 'entry' : 'entries'}`;

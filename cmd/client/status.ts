@@ -60,17 +60,18 @@ function lagOf({ applied, storage }: NodeStatus, nodes: readonly NodeStatus[]): 
 
 /**
  * `{cluster, acknowledge, partitions: [{partition, leader, term, committed, digestIndex, joint, nodes}], attention}`;
- * `null` for what is not known or not there. `clocks` is there only when one is wrong.
+ * `null` for what is not known or not there. `clocks`, `blocked` and `isCutOff` are there only if they apply.
  */
 export function statusJson(status: ClusterStatus): unknown {
   return {
     cluster: status.cluster,
     acknowledge: status.acknowledge,
-    partitions: status.partitions.map(({ partition, leader, term, committed, digestIndex, joint, nodes }) => ({
+    partitions: status.partitions.map(({ partition, leader, term, committed, blocked, digestIndex, joint, nodes }) => ({
       partition,
       leader: leader === '' ? null : leader,
       term,
       committed: committed ?? null,
+      ...(blocked === undefined ? {} : { blocked }),
       digestIndex,
       joint: joint ?? null,
       nodes: nodes.map((node) => nodeJson(node, nodes)),
@@ -81,17 +82,19 @@ export function statusJson(status: ClusterStatus): unknown {
 }
 
 function nodeJson(node: NodeStatus, nodes: readonly NodeStatus[]): unknown {
-  const { id, version, isProtected, role, last, applied, digest, storage } = node;
+  const { id, version, isProtected, role, last, applied, digest, storage, isCutOff } = node;
   const lag = lagOf(node, nodes);
   const disk = storage === undefined ? null : { ...storage, claim: storage.claim ?? null };
-  return { id, version: version ?? null, isProtected: isProtected ?? null, role, last, applied, lag, digest, storage: disk };
+  const contact = isCutOff ? { isCutOff } : {};
+  return { id, version: version ?? null, isProtected: isProtected ?? null, role, last, applied, lag, digest, storage: disk, ...contact };
 }
 
 export function statusText(status: ClusterStatus): string {
   const lines = [`cluster ${status.cluster}${versionText(status)}`, ...unprotectedText(status)];
-  for (const { partition, leader, term, committed, digestIndex, joint, nodes } of status.partitions) {
+  for (const { partition, leader, term, committed, blocked, digestIndex, joint, nodes } of status.partitions) {
     const known = committed === undefined ? 'unknown, no quorum' : String(committed);
     lines.push('', `partition ${partition}   leader ${leader === '' ? 'none' : leader}   term ${term}   committed offset ${known}`);
+    if (blocked !== undefined) lines.push(`NOTHING COMMITS: ${BLOCKED[blocked]}`);
     if (joint !== undefined) lines.push(`joint membership: from ${joint.outgoing.join(', ')} to ${joint.voters.join(', ')}`);
     lines.push(
       tableText({
@@ -147,6 +150,8 @@ type Topic =
   | 'acknowledge'
   | 'entries-lost'
   | 'unreachable'
+  | 'cut-off'
+  | 'blocked'
   | 'damage'
   | 'unclear-end'
   | 'disk-full'
@@ -177,7 +182,9 @@ export function concernsOf(status: ClusterStatus): Concern[] {
     const { partition, nodes, digestIndex } = each;
     const where = status.partitions.length > 1 ? `, partition ${partition}` : '';
     say('entries-lost', ...lostEntries(each));
-    for (const node of nodes) found.push(...nodeConcerns(node, `${node.id}${where}`));
+    // Full disks are reported with their nodes.
+    if (each.blocked === 'not-acknowledged') say('blocked', `partition ${partition} commits nothing: ${BLOCKED[each.blocked]}`);
+    for (const node of nodes) found.push(...nodeConcerns(node, { name: `${node.id}${where}`, leader: each.leader }));
     const digests = new Set(nodes.map(({ digest }) => digest).filter((digest) => digest !== ''));
     if (digests.size > 1)
       say(
@@ -189,13 +196,20 @@ export function concernsOf(status: ClusterStatus): Concern[] {
   return found;
 }
 
-function nodeConcerns(node: NodeStatus, name: string): Concern[] {
-  const { storage } = node;
+/** Why a partition with a leader commits nothing. */
+export const BLOCKED = {
+  'no-space': 'too few voters have free disk space',
+  'not-acknowledged': 'the disks of a majority do not acknowledge writes',
+} as const;
+
+function nodeConcerns(node: NodeStatus, { name, leader }: { readonly name: string; readonly leader: string }): Concern[] {
+  const { id, storage, refusal } = node;
   if (storage === undefined) {
-    const { id, refusal } = node;
-    return [{ topic: 'unreachable', words: refusal === undefined ? `${id}: unreachable` : `${id}: cannot be asked: ${refusal}` }];
+    if (refusal !== undefined) return [{ topic: 'unreachable', words: `${id}: cannot be asked: ${refusal}` }];
+    return [{ topic: 'unreachable', words: id === leader ? `${name}: leads, but cannot be reached from here` : `${id}: unreachable` }];
   }
   const found: Concern[] = [];
+  if (node.isCutOff) found.push({ topic: 'cut-off', words: `${name}: cut off from the leader, so it does not count towards the quorum` });
   const lost = storage.damage.filter((range) => range.lost !== undefined).length;
   const first = storage.damage.find((range) => range.lost === undefined);
   if (first !== undefined) {

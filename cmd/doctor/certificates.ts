@@ -36,11 +36,12 @@ export async function certificateFindings({ config, now }: Machine): Promise<rea
 }
 
 /** Checks the files of this client, the chains that the nodes present, and the clients that the nodes report. */
-export async function clusterCertificateFindings({ members, status, tls, now }: Cluster): Promise<readonly Finding[]> {
+export async function clusterCertificateFindings({ members, onlyAddresses, status, tls, now }: Cluster): Promise<readonly Finding[]> {
   if (tls === undefined) return [ok('there is no TLS')];
   const identity = await TlsIdentity.open(tls);
   try {
-    const paths = await Promise.all(members.members.map(({ clientAddress }) => pathAt(clientAddress, identity)));
+    const addresses = onlyAddresses ?? members.members.map(({ clientAddress }) => clientAddress);
+    const paths = await Promise.all(addresses.map((address) => pathAt(address, identity)));
     const nodes = paths.flatMap((path) => (path === undefined ? [] : endFindings(path, now())));
     return [...(await fileFindings(tls, identity.options, now())), ...nodes, ...clientFindings(status, now())];
   } finally {

@@ -24,6 +24,8 @@ const BY_TOPIC: Readonly<Record<Concern['topic'], ((words: string) => Finding) |
   'states-differ': (words) => fail(words, DAMAGE),
   'histories-differ': (words) => fail(words, DAMAGE),
   unreachable: undefined,
+  'cut-off': undefined,
+  blocked: undefined,
   clock: undefined,
 };
 

@@ -1,33 +1,73 @@
-// The nodes of a cluster: whether they answer, lead and keep up, and how many may fail.
+// Checks of the nodes of a cluster: whether they answer, reach each other, commit and keep up, and how many may fail.
+import type { ClusterStatus, NodeStatus } from '@ledgerline/client';
+import { BLOCKED } from '../client/status.ts';
 import type { Cluster } from './cluster.ts';
 import { voterFindings } from './configuration.ts';
-import { type Finding, fail, ok, orOk, warn } from './finding.ts';
+import { type Finding, fail, orOk, warn } from './finding.ts';
 
 /** As the alert for followers has it. */
 const LAG_ENTRIES_MAX = 10_000;
 
+const RUNBOOK = 'docs/operating/runbook.md';
+const PEERS_CURE = `check the peer ports, firewalls and certificates; the logs of the nodes name the cause: ${RUNBOOK}`;
+const BLOCKED_CURES = {
+  'no-space': 'free disk space, and start the nodes that are down: docs/operating/full-disk.md',
+  'not-acknowledged': 'check the disks; the `outage` line in the log of the leader names the nodes: docs/operating/logs.md',
+} as const;
+
 export function answerFindings({ status }: Pick<Cluster, 'status'>): readonly Finding[] {
   const nodes = status.partitions[0]?.nodes ?? [];
-  const silent = nodes.filter(({ storage }) => storage === undefined);
-  const cure = 'start it, and see why it ended: docs/operating/runbook.md';
-  return orOk(
-    silent.map(({ id, refusal }) =>
-      refusal === undefined ? fail(`${id} does not answer`, cure) : fail(`${id} cannot be asked: ${refusal}`, 'docs/operating/tls.md'),
-    ),
-    `${nodes.map(({ id }) => id).join(', ')} answer`,
-  );
+  const cutOff = nodes.flatMap(({ id }) => {
+    const partitions = status.partitions.filter((partition) => partition.nodes.some((node) => node.id === id && node.isCutOff));
+    return partitions.length === 0 ? [] : [fail(`${id} answers, but is cut off from the leader of ${listed(partitions)}`, PEERS_CURE)];
+  });
+  const leaders = status.partitions.map(({ leader }) => leader);
+  const silent = nodes.filter(({ storage }) => storage === undefined).map((node) => silentFinding(node, leaders));
+  return orOk([...silent, ...cutOff], `${nodes.map(({ id }) => id).join(', ')} answer`);
+}
+
+function silentFinding({ id, refusal }: NodeStatus, leaders: readonly string[]): Finding {
+  if (refusal !== undefined)
+    return fail(`${id} cannot be asked: ${refusal}`, isStarting(refusal) ? 'read its log' : 'docs/operating/tls.md');
+  if (!leaders.includes(id)) return fail(`${id} does not answer`, `start it, and see why it ended: ${RUNBOOK}`);
+  return fail(`${id} leads, but cannot be reached from here`, 'check its client address: docs/operating/load-balancer.md');
+}
+
+function isStarting(refusal: string): boolean {
+  return refusal.includes('does not serve clients yet');
+}
+
+function listed(partitions: ClusterStatus['partitions']): string {
+  return `partition ${partitions.map(({ partition }) => partition).join(', ')}`;
 }
 
 export function leaderFindings({ status }: Pick<Cluster, 'status'>): readonly Finding[] {
-  const without = status.partitions.filter(({ committed }) => committed === undefined).map(({ partition }) => partition);
-  if (without.length === 0) return [ok('every partition has a leader, and commits')];
-  return [fail(`nothing commits in partition ${without.join(', ')}`, 'start the nodes that do not answer: docs/operating/runbook.md')];
+  const leaderless = status.partitions.filter(({ committed, blocked }) => committed === undefined && blocked === undefined);
+  const allAnswer = leaderless.every(({ nodes }) => nodes.every(({ storage }) => storage !== undefined));
+  const cure = allAnswer ? PEERS_CURE : `start the nodes that do not answer: ${RUNBOOK}`;
+  const found = leaderless.length === 0 ? [] : [fail(`nothing commits in ${listed(leaderless)}`, cure)];
+  for (const reason of ['no-space', 'not-acknowledged'] as const) {
+    const partitions = status.partitions.filter(({ blocked }) => blocked === reason);
+    if (partitions.length > 0) found.push(fail(`nothing commits in ${listed(partitions)}: ${BLOCKED[reason]}`, BLOCKED_CURES[reason]));
+  }
+  return orOk(found, 'every partition has a leader, and commits');
 }
 
-/** Of each partition: they differ only while members change. */
-export function votersFindings({ members }: Pick<Cluster, 'members'>): readonly Finding[] {
+/** How many more voters may fail, given those that already do not count. Other checks report these. */
+export function votersFindings({ members, status }: Pick<Cluster, 'members'> & Partial<Pick<Cluster, 'status'>>): readonly Finding[] {
   const { voters } = members.intended;
-  return orOk(voterFindings(voters.length, 'the cluster has'), `${voters.length} voters: ${(voters.length - 1) / 2} may fail`);
+  const nodes = status?.partitions.flatMap((partition) => partition.nodes) ?? [];
+  const missing = voters.filter((voter) => nodes.some((node) => node.id === voter && !isContributing(node)));
+  const available = voters.length - missing.length;
+  const spare = available - (Math.floor(voters.length / 2) + 1);
+  const margin = spare < 0 ? 'see the other checks' : `${spare === 0 ? 'no' : spare} more may fail`;
+  const says =
+    missing.length === 0 ? `${voters.length} voters: ${spare} may fail` : `${voters.length} voters, ${available} available: ${margin}`;
+  return orOk(voterFindings(voters.length, 'the cluster has'), says);
+}
+
+function isContributing({ storage, isCutOff }: NodeStatus): boolean {
+  return storage !== undefined && !storage.isFull && !isCutOff;
 }
 
 export function lagFindings({ status }: Pick<Cluster, 'status'>): readonly Finding[] {

@@ -51,12 +51,13 @@ function listen(server: Server, address: string): Promise<void> {
 
 /** Never rejects. */
 async function answer(metrics: NodeMetrics, { method, url = '/' }: IncomingMessage): Promise<Answer> {
-  if (method !== 'GET' && method !== 'HEAD') return said(405, 'only GET and HEAD are answered here');
   const [path] = url.split('?');
+  // Probes take any method, because load balancers differ: HAProxy sends OPTIONS by default.
   if (path === '/livez') return said(200, 'ok');
   if (path === '/readyz') return okUnless(metrics.whyNotReady());
   if (path === '/caught-up') return okUnless(await metrics.whyNotCaughtUp());
   if (path !== '/metrics') return said(404, 'there are /metrics, /livez, /readyz and /caught-up');
+  if (method !== 'GET' && method !== 'HEAD') return said(405, 'only GET and HEAD are answered here');
   try {
     return { status: 200, type: metrics.registry.contentType, text: await metrics.text() };
   } catch (error) {

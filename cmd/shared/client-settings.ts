@@ -26,6 +26,7 @@ export interface ClientSettings {
 /** The values typed as flags, `undefined` where the flag was not given. */
 export interface ClientFlags {
   readonly url?: string | undefined;
+  readonly onlyGivenAddresses?: boolean | undefined;
   readonly timeout?: string | undefined;
   readonly output?: string | undefined;
   readonly config?: string | undefined;
@@ -52,8 +53,9 @@ export async function clientSettings(flags: ClientFlags, env: NodeJS.ProcessEnv)
   };
   const output = pick('output', 'table');
   const timeout = pick('timeout', DEFAULT_TIMEOUT);
+  const url = pick('url', DEFAULT_URL).value;
   return {
-    url: pick('url', DEFAULT_URL).value,
+    url: flags.onlyGivenAddresses === true ? `${url}${url.includes('?') ? '&' : '?'}onlyGivenAddresses=true` : url,
     timeoutMs: parseDuration(timeout.value, timeout.origin),
     output: parseOutput(output.value, output.origin),
     ...tlsSettings(flags, env, file),

@@ -13,6 +13,7 @@ export interface CommandHost {
 
 export const SHARED = {
   url: { type: 'string', requiresArg: true, describe: `The cluster (LEDGERLINE_URL; default ${DEFAULT_URL})` },
+  'only-given-addresses': { type: 'boolean', describe: 'Connect only to the addresses of the URL, as behind a load balancer' },
   timeout: {
     type: 'string',
     requiresArg: true,

@@ -78,6 +78,8 @@ export class FakeNode {
   isCutOff = false;
   /** How far this node has applied the log; `undefined`: all of it. */
   appliedMax: number | undefined;
+  /** Entries at the end of its log that are not committed. */
+  uncommitted = 0;
   submitScript: SubmitScript = () => undefined;
   /** How long the answer to a message is held back, by the number of submits so far, milliseconds. */
   submitHoldMs: (submits: number) => number = () => 0;
@@ -276,7 +278,7 @@ export class FakeNode {
         role: this.cluster.leader === this.id ? ('leader' as const) : ('follower' as const),
         term: this.cluster.term,
         leader: this.cluster.leader || undefined,
-        lastIndex: this.applied(position + 1),
+        lastIndex: this.applied(position + 1) + this.uncommitted,
         commitIndex: this.applied(position + 1),
         appliedIndex: this.applied(position + 1),
         appliedOffset: this.applied(position + 1),

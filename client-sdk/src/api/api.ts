@@ -167,6 +167,8 @@ export interface NodeStatus {
   readonly expiringClients?: readonly { readonly name: string; readonly expiresAt: number }[];
   /** The node runs, but refuses this client, or this client does not trust it: why. Only when unreachable. */
   readonly refusal?: string;
+  /** The node answers this client, but has no contact with the leader: it does not count towards the quorum. */
+  readonly isCutOff?: true;
 }
 
 export interface ClusterStatus {
@@ -183,6 +185,11 @@ export interface ClusterStatus {
     readonly term: number;
     /** By ReadIndex; `undefined` without a quorum. */
     readonly committed: number | undefined;
+    /**
+     * Present if the partition has a leader but cannot commit. `no-space`: too few voters have free disk space.
+     * `not-acknowledged`: entries have waited for more than a second for the disks of a majority.
+     */
+    readonly blocked?: 'no-space' | 'not-acknowledged';
     readonly digestIndex: number;
     /** While the membership is joint: the outgoing voters and the new ones. Otherwise `undefined`. */
     readonly joint: { readonly outgoing: readonly string[]; readonly voters: readonly string[] } | undefined;
@@ -219,6 +226,11 @@ export interface ConnectOptions<Types extends PayloadTypes = NoTypes> extends Ca
    * are submitted, and when they are read.
    */
   readonly types?: Types | undefined;
+  /**
+   * Connect only to the addresses of the URL, never to those that the nodes advertise. The same as
+   * `?onlyGivenAddresses=true` in the URL. Default: false.
+   */
+  readonly onlyGivenAddresses?: boolean | undefined;
   /** For a cluster with TLS. */
   readonly tls?: TlsOptions | undefined;
   /** Makes a span of each submit: `trace.getTracer('my-service')` of `@opentelemetry/api`. Default: none are made. */

@@ -58,7 +58,10 @@ const MEANINGS: Readonly<Record<ErrorCode, Meaning>> = {
   DEADLINE: { retryable: true, hint: 'try again under the same key, or raise `deadlineMs`' },
   ABORTED: { retryable: true, hint: 'the signal of the call was aborted' },
   CLOSED: { retryable: false, hint: 'the client was closed' },
-  WRONG_CLUSTER: { retryable: false, hint: 'the addresses of the connect URL belong to different clusters' },
+  WRONG_CLUSTER: {
+    retryable: false,
+    hint: 'if the cluster was restored from a backup or created again, restart this service or connect again, and check which recent transactions the new log has; otherwise correct the connect URL',
+  },
   FORBIDDEN: {
     // A running client takes up new files by itself.
     retryable: true,

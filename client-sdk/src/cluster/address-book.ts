@@ -1,5 +1,6 @@
 // Node ids and their addresses: those that the newest description of the members names, and those where nodes have
-// identified themselves. Members come and go while a client runs. cluster.ts owns the connections.
+// identified themselves. Members come and go while a client runs. routes.ts owns the connections, and writes
+// the address of a node behind a load balancer as `host:port/node`.
 import type { WireMember } from '../codec/messages-members.ts';
 
 export class AddressBook {
@@ -42,6 +43,15 @@ export class AddressBook {
   /** The address where the node identified itself, else the one that it advertises. */
   addressOf(node: string): string | undefined {
     return this.#identified.get(node) ?? this.#members.get(node)?.clientAddress;
+  }
+
+  identifiedAt(node: string): string | undefined {
+    return this.#identified.get(node);
+  }
+
+  /** `undefined` if the node is no member. */
+  advertisedBy(node: string): string | undefined {
+    return this.#members.get(node)?.clientAddress;
   }
 
   /** Where members have identified themselves, one address each. A removed node that still runs is not among them. */

@@ -4,7 +4,7 @@
 import { ChannelCredentials, type ChannelOptions, Client, connectivityState, status } from '@grpc/grpc-js';
 
 /** Calls and streams on one connection: nodes allow 256, proxies often 100. */
-const CALLS_MAX = 100;
+export const CALLS_MAX = 100;
 /** Connections for one purpose. Further calls wait for a free place. */
 const CHANNELS_MAX = 32;
 /** Milliseconds in which a connection must open: enough to send a lost packet again, twice. */
@@ -30,7 +30,7 @@ interface Channel {
 export interface Place {
   readonly client: Client;
   /** To be called with each message. */
-  heard(): void;
+  heard(message?: Uint8Array): void;
   /** The call is over, with this code of gRPC. Once. */
   leave(code: status): void;
 }
@@ -60,6 +60,12 @@ export class Channels {
     return this.#channels.size;
   }
 
+  /** Whether the next call goes over a connection that is already open. */
+  get isConnected(): boolean {
+    for (const channel of this.#channels) if (!channel.isLeft) return isConnected(channel);
+    return false;
+  }
+
   /** Throws after `close`, as grpc-js does. */
   take(): Place {
     if (this.#isClosed) throw new Error('the connection was closed');
@@ -75,7 +81,9 @@ export class Channels {
         channel.calls--;
         const isCut = code === status.CANCELLED || code === status.DEADLINE_EXCEEDED;
         const silentMs = this.#now() - Math.max(startedAt, channel.heardAt);
-        if (isCut && silentMs >= SILENCE_MS && isConnected(channel)) channel.isLeft = true;
+        // The node does not serve, or is of another cluster. Behind a load balancer a new connection may reach another.
+        const isWrongNode = code === status.UNAVAILABLE || code === status.FAILED_PRECONDITION;
+        if ((isWrongNode || (isCut && silentMs >= SILENCE_MS)) && isConnected(channel)) channel.isLeft = true;
         this.#maybeClose(channel);
       },
     };

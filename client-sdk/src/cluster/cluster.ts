@@ -1,7 +1,6 @@
-// What the client knows of the cluster: the endpoints and who answered there, members, limits, the leader of each
-// partition, and committed offsets. It learns from every answer. The calls and streams decide what to do with it.
+// What the client knows of the cluster: its id and limits, the leader of each partition, and committed offsets. It
+// learns from every response. routes.ts owns the connections.
 
-import type { ChannelCredentials } from '@grpc/grpc-js';
 import type { ClusterLimits } from '../api/api.ts';
 import { tell } from '../api/api-events.ts';
 import { LedgerlineError } from '../api/errors.ts';
@@ -9,9 +8,10 @@ import { decodeDescribeResponse, encodeDescribeRequest } from '../codec/codec.ts
 import { type ClientHello, commonProtocol, PROTOCOL_MAX, PROTOCOL_MIN, type ServerHello } from '../codec/hello.ts';
 import type { DescribeResponse, WantedLeader } from '../codec/messages.ts';
 import { WireError } from '../codec/wire.ts';
-import { AddressBook } from './address-book.ts';
-import { NodeConnection, TransportError, transportError } from './connection.ts';
-import { dialCredentials, handshakeFailure, type TlsIdentity } from './tls.ts';
+import { type NodeConnection, transportError } from './connection.ts';
+import { Routes } from './routes.ts';
+import { dialCredentials, type TlsIdentity } from './tls.ts';
+import { leaderOutOfReach, noNodeAnswers, refusalAt, type Trouble } from './trouble.ts';
 
 /** If a node does not describe itself within so many milliseconds, it counts as paused or gone. */
 export const ATTEMPT_MS = 1_000;
@@ -27,6 +27,13 @@ const LEADER_QUESTIONS_MAX = 4;
  * one by one, and no call would fail in the meantime. To add a node and let it catch up takes longer than this.
  */
 const REFRESH_MS = 2_000;
+/**
+ * If another cluster answers at only some addresses while the others are down, an address may just have been reused.
+ * After this many milliseconds the cluster counts as replaced all the same.
+ */
+const REPLACED_MS = 10_000;
+/** Rounds of `describeAll`: known connections, advertised addresses, load balancers, and nodes that these name. */
+const DESCRIBE_ROUNDS_MAX = 4;
 
 interface Leader {
   readonly node: string;
@@ -35,24 +42,10 @@ interface Leader {
   isSuspect: boolean;
 }
 
-/** What went wrong in the last search for a leader. It explains why a call waited in vain. */
-export interface Trouble {
-  readonly code: 'UNREACHABLE' | 'FORBIDDEN' | 'OVERLOADED' | 'NO_QUORUM' | 'DEADLINE';
-  readonly message: string;
-  /** `undefined`: that of the code. */
-  readonly hint?: string;
-}
-
-const OUT_OF_REACH_HINT = 'add an address of that node to the connect URL that this machine can reach';
-const UNTRUSTED_HINT = 'look at the certificate of that node, at `tls.ca` of this client, and at the clocks of both';
-
 export class Cluster {
   readonly #client: string;
-  readonly #seeds: readonly string[];
   readonly #tls: TlsIdentity | undefined;
-  readonly #credentials: ChannelCredentials | undefined;
-  readonly #connections = new Map<string, NodeConnection>();
-  readonly #book = new AddressBook();
+  readonly #routes: Routes;
   readonly #leaders = new Map<number, Leader>();
   readonly #applied = new Map<number, number>();
   /** Those under way to each node, by the partition whose leader they look for; 0: none. */
@@ -63,17 +56,15 @@ export class Cluster {
   #partitions = 0;
   #limits: ClusterLimits | undefined;
   #lastFailure: unknown;
-  /** The last one of each address. */
-  readonly #failures = new WeakMap<NodeConnection, unknown>();
   #isClosed = false;
   #refreshing: NodeJS.Timeout | undefined;
   #refreshes = 0;
 
   /** Closes `tls` when it closes. */
-  constructor(addresses: readonly string[], client: string, tls?: TlsIdentity) {
-    this.#seeds = addresses;
+  constructor(addresses: readonly string[], client: string, tls?: TlsIdentity, { onlyGivenAddresses = false } = {}) {
     this.#tls = tls;
-    this.#credentials = tls === undefined ? undefined : dialCredentials(tls);
+    const credentials = tls === undefined ? undefined : dialCredentials(tls);
+    this.#routes = new Routes({ addresses, onlyGivenAddresses }, credentials, () => encodeDescribeRequest({ hello: this.hello() }));
     this.#client = client;
   }
 
@@ -99,7 +90,7 @@ export class Cluster {
 
   /** Ids of the members, sorted. */
   get members(): string[] {
-    return this.#book.ids;
+    return this.#routes.members;
   }
 
   hello(): ClientHello {
@@ -112,7 +103,7 @@ export class Cluster {
   learnHello(connection: NodeConnection, hello: ServerHello | undefined): ServerHello {
     if (hello === undefined || hello.cluster === '' || hello.node === '') throw new WireError('the node did not introduce itself');
     if (this.#id !== undefined && hello.cluster !== this.#id) {
-      connection.isForeign = true;
+      connection.foreignSince ??= performance.now();
       throw new LedgerlineError('WRONG_CLUSTER', `${connection.address} belongs to cluster ${hello.cluster}, not to ${this.#id}`);
     }
     if (commonProtocol({ protocolMin: hello.protocol, protocolMax: hello.protocol }) === undefined) {
@@ -121,8 +112,9 @@ export class Cluster {
     this.#id = hello.cluster;
     connection.node = hello.node;
     connection.isFailing = false;
-    this.#failures.delete(connection);
-    this.#book.identify(hello.node, connection.address, this.#isUsable);
+    connection.failure = undefined;
+    connection.foreignSince = undefined;
+    this.#routes.identify(hello.node, connection);
     return hello;
   }
 
@@ -140,8 +132,7 @@ export class Cluster {
     this.#limits = description.limits;
     this.#partitions = description.partitions.length;
     const first = description.partitions.find(({ partition }) => partition === 1);
-    this.#book.learn(description.members, first?.appliedIndex ?? 0);
-    this.#dropUnused();
+    this.#routes.learnMembers(description.members, first?.appliedIndex ?? 0);
     for (const { partition, role, term, appliedOffset } of description.partitions) {
       this.learnApplied(partition, appliedOffset);
       if (role === 'leader') this.#learnLeader(partition, { node, term });
@@ -177,58 +168,54 @@ export class Cluster {
     const known = this.#leaders.get(partition);
     const isNews = hint !== undefined && hint !== node && (known === undefined || known.node === node);
     if (isNews) this.#setLeader(partition, { node: hint, term: known?.term ?? 0 });
-    else this.#unlearnLeader(partition, node);
+    else if (known !== undefined && hint !== known.node && this.connectionTo(known.node)?.wanted !== undefined) {
+      // A load balancer delivered a call for the leader to another node, and that node follows a different leader.
+      known.isSuspect = true;
+    } else this.#unlearnLeader(partition, node);
   }
 
   /** The connection to the leader, as far as it is known. */
   leader(partition: number): NodeConnection | undefined {
     const known = this.#leaders.get(partition);
-    return known === undefined || known.isSuspect ? undefined : this.connectionTo(known.node);
+    if (known === undefined || known.isSuspect) return undefined;
+    const connection = this.connectionTo(known.node);
+    // Behind a load balancer the node has to be found first, which `findLeader` does.
+    return connection?.wanted === undefined || this.#routes.isReached(known.node) ? connection : undefined;
   }
 
-  /** The connection to a node by id: where it identified itself, else where it says it is. */
+  /** The connection to a node by id: where it has answered, else where it may be. `undefined` for an unknown node. */
   connectionTo(node: string): NodeConnection | undefined {
-    const address = this.#book.addressOf(node);
-    return address === undefined ? undefined : this.#connection(address);
+    return this.#routes.to(node);
   }
 
   /**
-   * Connections to all endpoints worth asking: the addresses of the connect URL, and every member that is not one of
-   * them.
+   * Looks for a node that has not answered yet, or whose connection has failed. Resolves when it has answered or all
+   * attempts have failed. Never rejects.
    */
+  async reach(node: string): Promise<void> {
+    const asked = new Set<NodeConnection>();
+    const pending: Promise<unknown>[] = [];
+    for (let round = 0; round < DESCRIBE_ROUNDS_MAX && !this.#routes.isReached(node) && !this.#isClosed; round++) {
+      const fresh = this.endpoints().filter((connection) => !asked.has(connection));
+      if (fresh.length === 0) break;
+      for (const connection of fresh) asked.add(connection);
+      const probes = fresh.map((connection) => this.#probe(connection).then(() => this.#routes.isReached(node) || undefined));
+      pending.push(...probes);
+      await firstDefined(probes);
+    }
+    // A node that was added a moment ago is unknown until a slow member lists it.
+    if (this.connectionTo(node) === undefined) await Promise.all(pending);
+  }
+
+  /** The connections that are worth a call. Those that lead to another cluster are left to `refresh`. */
   endpoints(): NodeConnection[] {
-    const addresses = new Set([...this.#seeds, ...this.#book.addresses(this.#isUsable)]);
-    return [...addresses].map((address) => this.#connection(address)).filter((connection) => !connection.isForeign);
+    return this.#routes.all().filter(({ foreignSince, wanted }) => foreignSince === undefined || wanted !== undefined);
   }
 
   /** One connection for each member that has answered before. Those that fail now come last. */
   nodes(): NodeConnection[] {
-    const connections = this.#book.identifiedAddresses().map((address) => this.#connection(address));
+    const connections = this.#routes.identified();
     return [...connections.filter(({ isFailing }) => !isFailing), ...connections.filter(({ isFailing }) => isFailing)];
-  }
-
-  readonly #isUsable = (address: string): boolean => this.#connections.get(address)?.isFailing === false;
-
-  /**
-   * Closes connections to addresses that belong to no member. It keeps those that still answer: calls may be under way
-   * there.
-   */
-  #dropUnused(): void {
-    for (const [address, connection] of this.#connections) {
-      if (!connection.isFailing || this.#seeds.includes(address) || this.#book.isUsed(address)) continue;
-      this.#connections.delete(address);
-      connection.close();
-    }
-  }
-
-  #connection(address: string): NodeConnection {
-    let connection = this.#connections.get(address);
-    if (connection === undefined) {
-      if (this.#isClosed) throw new LedgerlineError('CLOSED', 'the client was closed');
-      connection = new NodeConnection(address, this.#credentials);
-      this.#connections.set(address, connection);
-    }
-    return connection;
   }
 
   /**
@@ -238,7 +225,9 @@ export class Cluster {
   async describe(connection: NodeConnection, leaderOf?: WantedLeader): Promise<DescribeResponse> {
     try {
       const request = encodeDescribeRequest({ hello: this.hello(), leaderOf });
-      const answer = await connection.unary('describe', request, { timeoutMs: ATTEMPT_MS });
+      // Behind a load balancer the time includes the search for the node.
+      const timeoutMs = connection.wanted === undefined ? ATTEMPT_MS : 2 * ATTEMPT_MS;
+      const answer = await connection.unary('describe', request, { timeoutMs });
       const description = decodeDescribeResponse(answer);
       const { node } = this.learnHello(connection, description.hello);
       this.#learnDescription(description, node);
@@ -251,14 +240,33 @@ export class Cluster {
     }
   }
 
-  /** Remembers why a node could not be used. A node of another cluster is never asked again. */
+  /** Records why a node could not be used. */
   noteFailure(connection: NodeConnection, cause: unknown): void {
-    connection.isFailing = true;
-    const { code, message } = transportError(connection.address, cause);
-    if (code === 'WRONG_CLUSTER') connection.isForeign = true;
+    const { code, message } = cause instanceof LedgerlineError ? cause : transportError(connection.address, cause);
     const isClear = code === 'WRONG_CLUSTER' || code === 'VERSION_SKEW' || code === 'FORBIDDEN';
-    this.#lastFailure = isClear ? new LedgerlineError(code, message, { cause }) : cause;
-    this.#failures.set(connection, this.#lastFailure);
+    this.#lastFailure = isClear && !(cause instanceof LedgerlineError) ? new LedgerlineError(code, message, { cause }) : cause;
+    connection.isFailing = true;
+    connection.failure = this.#lastFailure;
+    connection.foreignSince = code === 'WRONG_CLUSTER' ? (connection.foreignSince ?? performance.now()) : undefined;
+  }
+
+  /**
+   * The error for every call once no node of this cluster answers and another cluster has taken over its addresses,
+   * as after a restore. The client never switches by itself: its offsets and keys belong to the old history.
+   */
+  replaced(): LedgerlineError | undefined {
+    if (this.#isClosed || this.#routes.identified().some(({ isFailing }) => !isFailing)) return undefined;
+    const all = this.#routes.all();
+    const foreign = all.filter(({ foreignSince }) => foreignSince !== undefined);
+    const [first] = foreign;
+    if (first === undefined || all.some(({ isFailing }) => !isFailing)) return undefined;
+    const isCertain =
+      foreign.length > all.length / 2 ||
+      this.#routes.given().every((connection) => foreign.includes(connection)) ||
+      foreign.some(({ foreignSince = 0 }) => performance.now() - foreignSince > REPLACED_MS);
+    if (!isCertain) return undefined;
+    const message = `another cluster now answers at ${first.address}, and no node of cluster ${this.id} does: it was restored from a backup or replaced`;
+    return new LedgerlineError('WRONG_CLUSTER', message, { cause: first.failure });
   }
 
   /**
@@ -302,10 +310,10 @@ export class Cluster {
    */
   async describeAll(): Promise<(DescribeResponse | undefined)[]> {
     const asked = new Map<NodeConnection, Promise<DescribeResponse | undefined>>();
-    for (let round = 0; round < 2 && !this.#isClosed; round++) {
-      for (const connection of this.endpoints()) {
-        if (!asked.has(connection)) asked.set(connection, quiet(this.describe(connection)));
-      }
+    for (let round = 0; round < DESCRIBE_ROUNDS_MAX && !this.#isClosed; round++) {
+      const fresh = this.endpoints().filter((connection) => !asked.has(connection));
+      if (fresh.length === 0) break;
+      for (const connection of fresh) asked.set(connection, quiet(this.describe(connection)));
       await Promise.all(asked.values());
     }
     return Promise.all(asked.values());
@@ -328,7 +336,7 @@ export class Cluster {
     const nodes = this.nodes().filter(({ isFailing }) => !isFailing);
     const node = nodes[this.#refreshes++ % Math.max(1, nodes.length)];
     const description = node === undefined ? undefined : await this.#probe(node);
-    if (description === undefined) await Promise.all(this.probe());
+    if (description === undefined && !this.#isClosed) await Promise.all(this.#routes.all().map((connection) => this.#probe(connection)));
   }
 
   /**
@@ -336,12 +344,11 @@ export class Cluster {
    * leader.
    */
   trouble(partition: number, ms: number, node?: string): Trouble {
+    const replaced = this.replaced();
+    if (replaced !== undefined) return { code: 'WRONG_CLUSTER', message: replaced.message };
     if (node !== undefined) return this.#troubleOf(node, ms);
-    const isSilent = this.#limits === undefined || this.endpoints().every(({ isFailing }) => isFailing);
-    if (isSilent) {
-      const message = `no node answered within ${ms} ms`;
-      return refusalIn(this.lastFailure, message) ?? { code: 'UNREACHABLE', message };
-    }
+    const all = this.#routes.all();
+    if (this.#limits === undefined || all.every(({ isFailing }) => isFailing)) return noNodeAnswers(all, ms);
     if (this.leader(partition) !== undefined) return { code: 'DEADLINE', message: `partition ${partition} gave no answer within ${ms} ms` };
     return this.#leaderOutOfReach(partition) ?? { code: 'NO_QUORUM', message: `partition ${partition} had no leader within ${ms} ms` };
   }
@@ -350,14 +357,14 @@ export class Cluster {
     const connection = this.connectionTo(node);
     if (!connection?.isFailing) return { code: 'DEADLINE', message: `${node} gave no answer within ${ms} ms` };
     const message = `${node} cannot be reached at ${connection.address}`;
-    const refusal = refusalIn(this.#failures.get(connection), message);
+    const refusal = refusalAt(connection, message);
     return refusal ?? { code: 'UNREACHABLE', message, hint: `start ${node}, or ask another node` };
   }
 
   /** Why a node that runs cannot be used by this client, mostly for a certificate. `undefined`: that is not known. */
   refusalBy(node: string): string | undefined {
     const connection = this.connectionTo(node);
-    return connection?.isFailing ? refusalIn(this.#failures.get(connection), 'it is not trusted')?.message : undefined;
+    return connection === undefined ? undefined : refusalAt(connection, 'it is not trusted')?.message;
   }
 
   /**
@@ -369,9 +376,7 @@ export class Cluster {
       if (connection.isFailing) continue;
       const leader = this.#described.get(connection)?.find((description) => description.partition === partition)?.leader;
       const away = leader === undefined ? undefined : this.connectionTo(leader);
-      if (!away?.isFailing) continue;
-      const message = `${leader} leads, but cannot be reached from here at ${away.address}`;
-      return refusalIn(this.#failures.get(away), message) ?? { code: 'UNREACHABLE', message, hint: OUT_OF_REACH_HINT };
+      if (leader !== undefined && away !== undefined && !this.#routes.isReached(leader)) return leaderOutOfReach(leader, away);
     }
     return undefined;
   }
@@ -380,20 +385,8 @@ export class Cluster {
     this.#isClosed = true;
     this.#tls?.close();
     clearInterval(this.#refreshing);
-    for (const connection of this.#connections.values()) connection.close();
+    this.#routes.close();
   }
-}
-
-/**
- * If a node refused this client, since it uses more than it may, or if a certificate is why a node could not be used.
- * The node refused that of this client, or the handshake failed: then the node is another one than expected, or its
- * authority is.
- */
-function refusalIn(failure: unknown, message: string): Trouble | undefined {
-  if (failure instanceof LedgerlineError && failure.code === 'FORBIDDEN') return { code: 'FORBIDDEN', message: failure.message };
-  if (failure instanceof TransportError && failure.code === 'OVERLOADED') return { code: 'OVERLOADED', message: failure.message };
-  const why = failure instanceof TransportError ? handshakeFailure(failure.message) : undefined;
-  return why === undefined ? undefined : { code: 'UNREACHABLE', message: `${message}: ${why}`, hint: UNTRUSTED_HINT };
 }
 
 /** The description, or `undefined` if it failed. Never rejects. */

@@ -27,7 +27,7 @@ import { DownloadChannel } from './download-channel.ts';
 import { holdOneMessage } from './hold-one-message.ts';
 import { ANY_NODE } from './tls.ts';
 
-const CHANNEL_OPTIONS: ChannelOptions = {
+export const CHANNEL_OPTIONS: ChannelOptions = {
   'grpc-node.flow_control_window': FLOW_CONTROL_WINDOW_BYTES,
   'grpc.max_receive_message_length': MESSAGE_BYTES_MAX,
   'grpc.max_send_message_length': MESSAGE_BYTES_MAX,
@@ -67,6 +67,8 @@ export class TransportError extends Error {
   readonly isInvalid: boolean;
   /** Nothing came within the time of the call. */
   readonly isTimeout: boolean;
+  /** The connection failed, or the node does not serve now. */
+  readonly isUnavailable: boolean;
 
   constructor(address: string, message: string, details: { readonly error?: unknown } = {}) {
     super(`${address}: ${message}`, details.error === undefined ? undefined : { cause: details.error });
@@ -79,6 +81,7 @@ export class TransportError extends Error {
     const snapshot = { index: numberIn(metadata, SNAPSHOT_INDEX_TRAILER), offset: numberIn(metadata, SNAPSHOT_OFFSET_TRAILER) };
     this.snapshot = isPlace(snapshot) ? snapshot : undefined;
     this.isInvalid = isServiceError(error) && error.code === status.INVALID_ARGUMENT;
+    this.isUnavailable = isServiceError(error) && error.code === status.UNAVAILABLE;
     this.isTimeout = isServiceError(error) && error.code === status.DEADLINE_EXCEEDED;
   }
 }
@@ -145,14 +148,33 @@ export interface Download {
   bytesReceived(): number;
 }
 
+export interface UnaryOptions {
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The way to one node behind a load balancer; balancer.ts implements it. */
+export interface Via {
+  readonly node: string;
+  readonly balancer: {
+    unary(node: string, method: UnaryMethod, request: Buffer, options: UnaryOptions): Promise<Buffer>;
+    take(node: string): Place;
+  };
+}
+
 export class NodeConnection {
   readonly address: string;
-  /** Id of the node that answered last at this address. */
+  /** Milliseconds on the monotonic clock. */
+  readonly createdAt = performance.now();
+  /** Id of the node that answered last on this connection. */
   node: string | undefined;
   /** The last call failed without an answer. */
   isFailing = false;
-  /** A member of another cluster answered here, so this address is not asked again. */
-  isForeign = false;
+  /** Why it is failing. */
+  failure: unknown;
+  /** Since when a node of another cluster answers here, milliseconds on the monotonic clock. */
+  foreignSince: number | undefined;
+  readonly #via: Via | undefined;
   readonly #calls: Channels;
   /** Long streams have connections of their own. However many there are, no submit waits for them. */
   readonly #readings: Channels;
@@ -161,61 +183,52 @@ export class NodeConnection {
   #idleDownloadChannel: DownloadChannel | undefined;
   #isClosed = false;
 
-  /** Without credentials there is no TLS. */
-  constructor(address: string, credentials?: ChannelCredentials) {
+  /** Without credentials there is no TLS. Without `via` calls go to whichever node answers at the address. */
+  constructor(address: string, credentials?: ChannelCredentials, via?: Via) {
     this.address = address;
     this.#credentials = credentials;
+    this.#via = via;
     this.#calls = new Channels(address, CHANNEL_OPTIONS, undefined, credentials);
     this.#readings = new Channels(address, CHANNEL_OPTIONS, undefined, credentials);
   }
 
+  /** The node that this connection searches for behind a load balancer; `undefined` for a direct connection. */
+  get wanted(): string | undefined {
+    return this.#via?.node;
+  }
+
   /** One call. Rejects with TransportError, also when the signal is aborted or `timeoutMs` pass. */
-  unary(
-    method: UnaryMethod,
-    request: Buffer,
-    options: { readonly timeoutMs: number; readonly signal?: AbortSignal | undefined },
-  ): Promise<Buffer> {
-    const { path, requestSerialize } = ledgerService[method];
-    const { timeoutMs, signal } = options;
-    return new Promise((resolve, reject) => {
-      if (signal?.aborted) {
-        reject(new TransportError(this.address, 'the call was aborted', { error: signal.reason }));
-        return;
-      }
-      const callOptions = { deadline: Date.now() + Math.max(1, timeoutMs) };
-      const place = this.#calls.take();
-      const onAnswer = (error: ServiceError | null, response?: Buffer): void => {
-        place.leave(error?.code ?? status.OK);
-        signal?.removeEventListener('abort', onAbort);
-        if (error === null && response !== undefined) {
-          this.isFailing = false;
-          resolve(response);
-        } else {
-          if (!signal?.aborted) this.isFailing = true;
-          reject(transportError(this.address, error));
-        }
-      };
-      const call = place.client.makeUnaryRequest(path, requestSerialize, heardBy(place), request, new Metadata(), callOptions, onAnswer);
-      const onAbort = (): void => call.cancel();
-      signal?.addEventListener('abort', onAbort);
-    });
+  async unary(method: UnaryMethod, request: Buffer, options: UnaryOptions): Promise<Buffer> {
+    const { address } = this;
+    const { signal } = options;
+    if (signal?.aborted) throw new TransportError(address, 'the call was aborted', { error: signal.reason });
+    try {
+      const response = await (this.#via?.balancer.unary(this.#via.node, method, request, options) ??
+        sendUnary(this.#calls.take(), { address, method, request, ...options }));
+      this.isFailing = false;
+      return response;
+    } catch (error) {
+      if (!signal?.aborted) this.isFailing = true;
+      throw error;
+    }
   }
 
   openSubmit(): ClientDuplexStream<Buffer, Buffer> {
     const { path, requestSerialize } = ledgerService.submit;
-    const place = this.#calls.take();
+    const place = this.#take(this.#calls);
     return leaving(place, place.client.makeBidiStreamRequest(path, requestSerialize, heardBy(place)));
   }
 
   openReading(method: 'tail', request: Buffer): ClientReadableStream<Buffer> {
     const { path, requestSerialize } = ledgerService[method];
-    const place = this.#readings.take();
+    const place = this.#take(this.#readings);
     return leaving(place, place.client.makeServerStreamRequest(path, requestSerialize, heardBy(place), request));
   }
 
   /** Uses a connection exclusively. `windowBytes` replaces the default flow-control window. Throws after `close`. */
   openDownload(method: DownloadMethod, request: Buffer, windowBytes = FLOW_CONTROL_WINDOW_BYTES): Download {
     if (this.#isClosed) throw new Error('the connection was closed');
+    if (this.#via !== undefined) return downloadOn(this.#take(this.#readings), method, request);
     const isReusable = windowBytes === FLOW_CONTROL_WINDOW_BYTES;
     const idle = isReusable ? this.#idleDownloadChannel : undefined;
     if (idle !== undefined) this.#idleDownloadChannel = undefined;
@@ -232,6 +245,10 @@ export class NodeConnection {
     return { stream, bytesReceived: () => channel.bytesReceived };
   }
 
+  #take(direct: Channels): Place {
+    return this.#via?.balancer.take(this.#via.node) ?? direct.take();
+  }
+
   close(): void {
     this.#isClosed = true;
     this.#idleDownloadChannel?.client.close();
@@ -240,10 +257,45 @@ export class NodeConnection {
   }
 }
 
+/** Sends one call on `place`, and releases the place. Rejects with TransportError. */
+export function sendUnary(
+  place: Place,
+  call: UnaryOptions & { readonly address: string; readonly method: UnaryMethod; readonly request: Buffer },
+): Promise<Buffer> {
+  const { address, method, request, timeoutMs, signal } = call;
+  const { path, requestSerialize } = ledgerService[method];
+  return new Promise((resolve, reject) => {
+    const options = { deadline: Date.now() + Math.max(1, timeoutMs) };
+    const onAnswer = (error: ServiceError | null, response?: Buffer): void => {
+      place.leave(error?.code ?? status.OK);
+      signal?.removeEventListener('abort', onAbort);
+      if (error === null && response !== undefined) resolve(response);
+      else reject(transportError(address, error));
+    };
+    const sent = place.client.makeUnaryRequest(path, requestSerialize, heardBy(place), request, new Metadata(), options, onAnswer);
+    const onAbort = (): void => sent.cancel();
+    if (signal?.aborted) onAbort();
+    else signal?.addEventListener('abort', onAbort);
+  });
+}
+
+/** Behind a load balancer a new connection could reach any node, so a download shares the one to its node. */
+function downloadOn(place: Place, method: DownloadMethod, request: Buffer): Download {
+  const { path, requestSerialize } = ledgerService[method];
+  let bytesReceived = 0;
+  const count = (bytes: Buffer): Buffer => {
+    bytesReceived += bytes.length;
+    place.heard(bytes);
+    return bytes;
+  };
+  const stream = leaving(place, place.client.makeServerStreamRequest(path, requestSerialize, count, request));
+  return { stream, bytesReceived: () => bytesReceived };
+}
+
 /** Returns the bytes as they are. Every message goes through it. */
 function heardBy(place: Place): (bytes: Buffer) => Buffer {
   return (bytes) => {
-    place.heard();
+    place.heard(bytes);
     return bytes;
   };
 }

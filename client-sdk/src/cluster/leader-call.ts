@@ -71,6 +71,8 @@ export async function callNode<T extends Kinded>(
     // A search for the leader may last longer than the call.
     const connection = await Promise.race([choose(), aborted(scope.signal)]);
     scope.check();
+    const replaced = cluster.replaced();
+    if (replaced !== undefined) throw scope.failure(replaced.code, replaced.message);
     if (connection === undefined) continue;
     const answer = await attempt(cluster, { scope, connection, call, patience: Math.min(failures + 1, PATIENCE_MAX) });
     if (answer !== undefined) return answer;
@@ -104,7 +106,8 @@ async function attempt<T extends Kinded>(cluster: Cluster, options: Attempt<T>):
     if (answer.outcome === 'none') scope.isUnsettled = wasUnsettled;
     return isFinal(cluster, answer, { partition: scope.partition, node }) ? answer : undefined;
   } catch (cause) {
-    if (isForbidden(cause)) scope.isUnsettled = wasUnsettled;
+    const isOfOtherCluster = cause instanceof TransportError && cause.code === 'WRONG_CLUSTER';
+    if (isForbidden(cause) || isOfOtherCluster) scope.isUnsettled = wasUnsettled;
     if (isForbidden(cause) && PRIVILEGED.includes(call.method)) throw scope.failure('FORBIDDEN', cause.message);
     scope.check();
     scope.lastFailure = cause;

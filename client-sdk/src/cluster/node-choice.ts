@@ -15,12 +15,14 @@ export class NodeChoice {
     this.#node = node;
   }
 
-  /** The node to ask next; `undefined` while none answers. Rejects with UNKNOWN_NODE. */
+  /** The node to ask next; `undefined` while none answers. Rejects with UNKNOWN_NODE or WRONG_CLUSTER. */
   async next(): Promise<NodeConnection | undefined> {
     const cluster = this.#cluster;
     const node = this.#node;
-    const isKnown = node === undefined ? cluster.nodes().some(({ isFailing }) => !isFailing) : cluster.connectionTo(node) !== undefined;
-    if (!isKnown) await Promise.all(cluster.probe());
+    if (node !== undefined) await cluster.reach(node);
+    else if (cluster.nodes().every(({ isFailing }) => isFailing)) await Promise.all(cluster.probe());
+    const replaced = cluster.replaced();
+    if (replaced !== undefined) throw replaced;
     if (node !== undefined) {
       const connection = cluster.connectionTo(node);
       if (connection !== undefined) return connection;

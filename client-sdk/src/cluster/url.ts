@@ -1,4 +1,4 @@
-// The connect URL: `ledgerline://host:port,host:port`.
+// The connect URL: `ledgerline://host:port,host:port?onlyGivenAddresses=true`.
 
 import { invalid } from '../api/errors.ts';
 import { shown } from '../input/arguments.ts';
@@ -6,13 +6,39 @@ import { shown } from '../input/arguments.ts';
 const SCHEME = 'ledgerline://';
 const PORT_MAX = 65_535;
 
-/** The addresses, host:port each, in their order and without repeats. Throws INVALID. */
-export function parseUrl(url: string): string[] {
+/** Where a client may connect. */
+export interface ConnectTarget {
+  /** host:port each, in their order and without repeats. */
+  readonly addresses: readonly string[];
+  /** The addresses that the nodes advertise are not dialed. */
+  readonly onlyGivenAddresses: boolean;
+}
+
+/** `onlyGivenAddresses` applies if the URL or the options ask for it. Throws INVALID. */
+export function parseTarget(url: string, options: { readonly onlyGivenAddresses?: boolean | undefined } = {}): ConnectTarget {
   if (typeof url !== 'string' || !url.startsWith(SCHEME))
     throw invalid(`the connect URL is ${shown(withoutNames(url))}; expected ${SCHEME}host:port,host:port`);
-  const list = url.slice(SCHEME.length).replace(/\/$/, '');
-  const addresses = list.split(',').map((address) => checkAddress(address.trim(), url));
-  return [...new Set(addresses)];
+  const { onlyGivenAddresses = false } = options;
+  if (typeof onlyGivenAddresses !== 'boolean') throw invalid(`onlyGivenAddresses is ${shown(onlyGivenAddresses)}, not true or false`);
+  const [list = '', ...query] = url.slice(SCHEME.length).split('?');
+  const addresses = list.replace(/\/$/, '').split(',');
+  return {
+    addresses: [...new Set(addresses.map((address) => checkAddress(address.trim(), `${SCHEME}${list}`)))],
+    onlyGivenAddresses: isRestrictedBy(query.join('?')) || onlyGivenAddresses,
+  };
+}
+
+/** The addresses of a connect URL. Throws INVALID. */
+export function parseUrl(url: string): string[] {
+  return [...parseTarget(url).addresses];
+}
+
+/** The error does not quote the query: it may hold a secret that was meant for another URL. */
+function isRestrictedBy(query: string): boolean {
+  const parameters = [...new URLSearchParams(query)];
+  if (parameters.some(([name, value]) => name !== 'onlyGivenAddresses' || (value !== 'true' && value !== 'false')))
+    throw invalid('the connect URL has an unknown parameter or value; expected ?onlyGivenAddresses=true or ?onlyGivenAddresses=false');
+  return parameters.some(([, value]) => value === 'true');
 }
 
 function checkAddress(address: string, url: string): string {

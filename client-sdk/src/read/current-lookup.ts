@@ -3,31 +3,40 @@
 import type { LookupAnswer } from '../api/api.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import type { NodeConnection } from '../cluster/connection.ts';
-import { callNode } from '../cluster/leader-call.ts';
+import { callLeader } from '../cluster/leader-call.ts';
 import { decodeCommittedOffsetResponse, decodeLookupResponse, encodeCommittedOffsetRequest, encodeLookupRequest } from '../codec/codec.ts';
+import type { ServerHello } from '../codec/hello.ts';
 import type { WireKey } from '../codec/messages.ts';
 import { refusalError } from '../submit/submit-call.ts';
 
 export async function currentLookup(cluster: Cluster, scope: CallScope, key: WireKey): Promise<LookupAnswer> {
   const { partition } = scope;
-  let asked: NodeConnection | undefined;
-  const choose = async (): Promise<NodeConnection | undefined> => {
-    asked = await cluster.findLeader(partition);
-    return asked;
-  };
+  // Behind a load balancer, two calls to one address can reach different nodes.
+  let responder: string | undefined;
+  const noting =
+    <T extends { readonly hello: ServerHello | undefined }>(decode: (bytes: Buffer) => T) =>
+    (bytes: Buffer): T => {
+      const response = decode(bytes);
+      responder = response.hello?.node;
+      return response;
+    };
   const offsetRequest = () => encodeCommittedOffsetRequest({ hello: cluster.hello(), partition });
-  const offsetCall = { method: 'committedOffset', request: offsetRequest, decode: decodeCommittedOffsetResponse, writes: false } as const;
+  const offsetCall = {
+    method: 'committedOffset',
+    request: offsetRequest,
+    decode: noting(decodeCommittedOffsetResponse),
+    writes: false,
+  } as const;
   const lookupRequest = () => encodeLookupRequest({ hello: cluster.hello(), partition, key });
-  const lookupCall = { method: 'lookup', request: lookupRequest, decode: decodeLookupResponse, writes: false } as const;
+  const lookupCall = { method: 'lookup', request: lookupRequest, decode: noting(decodeLookupResponse), writes: false } as const;
   for (let failures = 0; ; failures++) {
     if (failures > 0) await scope.backoff(failures);
-    const end = await callNode(cluster, scope, offsetCall, choose);
+    const end = await callLeader(cluster, scope, offsetCall);
     if (end.kind === 'refused') throw refusalError(scope, end);
-    const [leader, attempts] = [asked, scope.attempts];
-    const answer = await callNode(cluster, scope, lookupCall, choose);
+    const [leader, attempts] = [responder, scope.attempts];
+    const answer = await callLeader(cluster, scope, lookupCall);
     if (answer.kind === 'refused') throw refusalError(scope, answer);
     // Only the node that has just proved it knows that there is nothing. After a failed attempt it may have restarted.
-    if (answer.kind === 'committed' || (asked === leader && scope.attempts === attempts + 1)) return answer;
+    if (answer.kind === 'committed' || (responder === leader && scope.attempts === attempts + 1)) return answer;
   }
 }

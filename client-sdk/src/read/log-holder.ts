@@ -21,7 +21,7 @@ export async function findHolder(
   wanted: { readonly offset: number } | { readonly index: number },
 ): Promise<LogHolder> {
   const beginnings = new Map<string, number>();
-  for (const description of await Promise.all(cluster.probe())) {
+  for (const description of await cluster.describeAll()) {
     const found = description?.partitions.find((candidate) => candidate.partition === partition);
     if (description?.hello === undefined || found === undefined) continue;
     beginnings.set(description.hello.node, 'offset' in wanted ? found.firstOffset : found.storage.firstIndex);

@@ -46,7 +46,7 @@ export async function clusterMembers(context: ClientContext, options: CallOption
     scope.check();
     const answers = described.filter((answer) => answer !== undefined);
     const authority = viewOf(answers, FIRST_PARTITION)?.answer;
-    if (authority === undefined) throw scope.failure('UNREACHABLE', 'no node answered');
+    if (authority === undefined) throw cluster.replaced() ?? scope.failure('UNREACHABLE', 'no node answered');
     const intended = sorted(authority.intended);
     const members = authority.members.map((member) => ({ ...member })).sort((left, right) => (left.id < right.id ? -1 : 1));
     const partitions = authority.partitions.flatMap(({ partition }) => {

@@ -1,32 +1,82 @@
-// The cluster as its nodes describe it at one moment: who leads, how far each node is, and whether their histories
-// agree.
+// Builds `status()` from the descriptions of all nodes: who leads, how far each node is, and whether their histories
+// agree. partition-health.ts decides what a partition can do.
 import type { ClusterStatus, NodeStatus } from '../api/api.ts';
 import type { ClockDifference, ClockStatus } from '../api/api-clocks.ts';
+import { sleep } from '../cluster/backoff.ts';
+import type { CallScope } from '../cluster/call-scope.ts';
 import { ATTEMPT_MS, type Cluster } from '../cluster/cluster.ts';
 import { decodeDigestAtResponse, encodeDigestAtRequest } from '../codec/codec.ts';
+import { decodeReadStateResponse, encodeReadStateRequest } from '../codec/codec-state.ts';
 import { versionField } from '../codec/hello.ts';
 import type { DescribeResponse, PartitionDescription } from '../codec/messages.ts';
 import type { WireMembership } from '../codec/messages-members.ts';
+import { cutOffNodes, isOutOfSpace, isStalled, leaderOf, type PartitionView, viewOf } from './partition-health.ts';
+
+/** A node that looks cut off is asked again for this many milliseconds: after an election, followers need a moment. */
+const CUT_OFF_MS = 500;
+/** A partition is stalled if it has uncommitted entries and commits none for this many milliseconds. */
+const STALL_MS = 1_500;
+const POLL_MS = 50;
+
+/** By node id. */
+type Descriptions = ReadonlyMap<string, DescribeResponse>;
 
 export interface StatusOptions {
   readonly cluster: Cluster;
-  readonly signal: AbortSignal;
+  readonly scope: CallScope;
   /** By ReadIndex; `undefined` without a quorum. Never rejects. */
   readonly committedOffset: (partition: number) => Promise<number | undefined>;
 }
 
-/** Asks all nodes. Those that do not answer within a second are `unreachable`. */
+/** Asks all nodes. Those that do not answer within a second are `unreachable`. Rejects with WRONG_CLUSTER. */
 export async function clusterStatus(options: StatusOptions): Promise<ClusterStatus> {
   const { cluster } = options;
-  const descriptions = new Map<string, DescribeResponse>();
-  for (const description of await cluster.describeAll()) {
-    if (description?.hello !== undefined) descriptions.set(description.hello.node, description);
-  }
+  const first = byNode(await cluster.describeAll());
+  const replaced = cluster.replaced();
+  if (replaced !== undefined) throw replaced;
   const numbers = Array.from({ length: cluster.partitions }, (_, position) => position + 1);
-  const partitions = await Promise.all(numbers.map((partition) => partitionStatus(partition, descriptions, options)));
+  const { descriptions, stalled } = await confirmed(first, numbers, options);
+  const partitions = await Promise.all(
+    numbers.map((partition) => partitionStatus({ partition, descriptions, isStalled: stalled.includes(partition) }, options)),
+  );
   const isRelaxed = [...descriptions.values()].some(({ acknowledge }) => acknowledge === 'received');
   const clocks = mergedClocks([...descriptions.values()].map((description) => description.clocks));
   return { cluster: cluster.id, acknowledge: isRelaxed ? 'received' : 'durable', partitions, ...(clocks === undefined ? {} : { clocks }) };
+}
+
+function byNode(descriptions: readonly (DescribeResponse | undefined)[]): Descriptions {
+  return new Map(descriptions.flatMap((one) => (one?.hello === undefined ? [] : [[one.hello.node, one]])));
+}
+
+/**
+ * One observation cannot tell a fault from a write in flight or an election that has just ended. So the nodes are asked
+ * again while something looks wrong, for at most a third of the time that the call has left.
+ */
+async function confirmed(first: Descriptions, partitions: readonly number[], { cluster, scope }: StatusOptions) {
+  const startedAt = performance.now();
+  const budgetMs = scope.remainingMs / 3;
+  let descriptions = first;
+  let stalled = partitions;
+  for (;;) {
+    const now = descriptions;
+    stalled = stalled.filter((partition) => isStalled(viewOf(first, partition), viewOf(now, partition)));
+    const elapsedMs = performance.now() - startedAt;
+    const looksCutOff = elapsedMs < CUT_OFF_MS && partitions.some((partition) => cutOffNodes(viewOf(now, partition)).length > 0);
+    if (elapsedMs >= STALL_MS) return { descriptions, stalled };
+    if ((stalled.length === 0 && !looksCutOff) || elapsedMs >= budgetMs || scope.isOver) return { descriptions, stalled: [] };
+    await sleep(POLL_MS, scope.signal);
+    descriptions = byNode(await Promise.all([...now.keys()].map((node) => describeNode(cluster, node))));
+  }
+}
+
+/** `undefined` if it does not answer. */
+async function describeNode(cluster: Cluster, node: string): Promise<DescribeResponse | undefined> {
+  try {
+    const connection = cluster.connectionTo(node);
+    return connection === undefined ? undefined : await cluster.describe(connection);
+  } catch {
+    return undefined;
+  }
 }
 
 /**
@@ -46,27 +96,68 @@ function mergedClocks(said: readonly (ClockStatus | undefined)[]): ClockStatus |
   return { differences: [...wrong.values(), ...unclear.values()], ahead: [...ahead.values()] };
 }
 
-async function partitionStatus(partition: number, descriptions: ReadonlyMap<string, DescribeResponse>, options: StatusOptions) {
-  const seen = new Map<string, PartitionDescription>();
-  for (const [node, { partitions }] of descriptions) {
-    const description = partitions.find((candidate) => candidate.partition === partition);
-    if (description !== undefined) seen.set(node, description);
-  }
-  const digestIndex = seen.size === 0 ? 0 : Math.min(...[...seen.values()].map(({ appliedIndex }) => appliedIndex));
-  const leader = leaderOf(seen);
-  const membership = newestMembership(seen, leader.id);
+async function partitionStatus(
+  found: { readonly partition: number; readonly descriptions: Descriptions; readonly isStalled: boolean },
+  options: StatusOptions,
+): Promise<ClusterStatus['partitions'][number]> {
+  const { partition, descriptions } = found;
+  const view = viewOf(descriptions, partition);
+  const digestIndex = view.size === 0 ? 0 : Math.min(...[...view.values()].map(({ appliedIndex }) => appliedIndex));
+  const membership = newestMembership(view, leaderOf(view).id);
   const isJoint = membership !== undefined && membership.outgoing.length > 0;
   const nodeOptions = { partition, digestIndex, membership, ...options };
-  const [committed, ...nodes] = await Promise.all([
-    options.committedOffset(partition),
+  const [{ leader, term, committed }, ...described] = await Promise.all([
+    leadership(partition, view, options),
     ...options.cluster.members.map(async (id) => ({
-      ...(await nodeStatus(id, seen.get(id), nodeOptions)),
+      ...(await nodeStatus(id, view.get(id), nodeOptions)),
       ...versionField(descriptions.get(id)?.hello?.version),
       ...protectionField(descriptions.get(id)),
     })),
   ]);
+  // Without a quorum there is no leader to be cut off from.
+  const cutOff = committed === undefined ? [] : cutOffNodes(view);
+  const nodes = described.map((node): NodeStatus => (cutOff.includes(node.id) ? { ...node, isCutOff: true } : node));
   const joint = isJoint ? { outgoing: membership.outgoing, voters: membership.voters } : undefined;
-  return { partition, leader: leader.id, term: leader.term, committed, digestIndex, joint, nodes };
+  const status = { partition, leader, term, committed, digestIndex, joint, nodes };
+  if (membership !== undefined && committed !== undefined && isOutOfSpace(view, membership)) return { ...status, blocked: 'no-space' };
+  return found.isStalled ? { ...status, blocked: 'not-acknowledged' } : status;
+}
+
+interface Leadership {
+  readonly leader: string;
+  readonly term: number;
+  readonly committed: number | undefined;
+}
+
+/** If the leader is out of this client's reach, a follower can still prove that there is a quorum. */
+async function leadership(partition: number, view: PartitionView, options: StatusOptions): Promise<Leadership> {
+  const { id, term } = leaderOf(view);
+  const [follower] = id === '' ? [...view].flatMap(([node, { leader }]) => (leader === undefined || view.has(leader) ? [] : [node])) : [];
+  const proof = follower === undefined ? undefined : leadershipAt(follower, partition, options);
+  const committed = await options.committedOffset(partition);
+  return (await proof) ?? { leader: id, term, committed };
+}
+
+/** By a linearizable read, for which the follower gets the read index from its leader. Never rejects. */
+async function leadershipAt(follower: string, partition: number, { cluster, scope }: StatusOptions): Promise<Leadership | undefined> {
+  try {
+    const query = { kind: 'get-many', keys: [] } as const;
+    const request = encodeReadStateRequest({
+      hello: cluster.hello(),
+      partition,
+      at: { kind: 'linearizable' },
+      query,
+      timeoutMs: ATTEMPT_MS,
+    });
+    const response = await cluster.connectionTo(follower)?.unary('readState', request, { timeoutMs: ATTEMPT_MS, signal: scope.signal });
+    const answer = response === undefined ? undefined : decodeReadStateResponse(response).answer;
+    if (answer === undefined || answer.kind === 'refused') return undefined;
+    // The read may have waited for an election.
+    const now = (await describeNode(cluster, follower))?.partitions.find((one) => one.partition === partition);
+    return now?.leader === undefined ? undefined : { leader: now.leader, term: now.term, committed: answer.offset };
+  } catch {
+    return undefined;
+  }
 }
 
 type TlsFields = Pick<DescribeResponse, 'isProtected' | 'expiringClients'>;
@@ -75,19 +166,8 @@ function protectionField({ isProtected, expiringClients }: TlsFields = {}): TlsF
   return { ...(isProtected === undefined ? {} : { isProtected }), ...(expiringClients === undefined ? {} : { expiringClients }) };
 }
 
-/** The node that says it leads in the highest term. If there is none: the highest term that any node named. */
-function leaderOf(seen: ReadonlyMap<string, PartitionDescription>): { readonly id: string; readonly term: number } {
-  let leader = { id: '', term: 0 };
-  let highest = 0;
-  for (const [id, { role, term }] of seen) {
-    highest = Math.max(highest, term);
-    if (role === 'leader' && term >= leader.term) leader = { id, term };
-  }
-  return leader.id === '' ? { id: '', term: highest } : leader;
-}
-
 /** The membership in force on the leader, else the newest one that is known. */
-function newestMembership(seen: ReadonlyMap<string, PartitionDescription>, leader: string): WireMembership | undefined {
+function newestMembership(seen: PartitionView, leader: string): WireMembership | undefined {
   const [newest] = [...seen.values()].map(({ membership }) => membership).sort((left, right) => right.index - left.index);
   return seen.get(leader)?.membership ?? newest;
 }
@@ -112,7 +192,8 @@ async function nodeStatus(id: string, description: PartitionDescription | undefi
 
 /** Hexadecimal; `''` if there is none. Never rejects. */
 async function digestAt(id: string, options: DigestOptions): Promise<string> {
-  const { cluster, signal, partition, digestIndex } = options;
+  const { cluster, partition, digestIndex } = options;
+  const { signal } = options.scope;
   const connection = cluster.connectionTo(id);
   if (connection === undefined || digestIndex === 0) return '';
   try {

@@ -348,7 +348,7 @@ export class TailReader implements TailStreamEvents, Abortable {
   /** Tries again later, for ever, unless no attempt can succeed. */
   #reconnect(cause: unknown): void {
     if (this.#isOver) return;
-    const failure = this.#terminal(cause);
+    const failure = this.#options.context.cluster.replaced() ?? this.#terminal(cause);
     if (failure === undefined) this.#retry(cause, undefined);
     else this.#fail(failure);
   }

@@ -255,7 +255,10 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
       if (this.#failures > 1) await new Promise<void>((resolve) => this.#after(backoffMs(this.#failures - 1), resolve));
       const leader = await this.#context.cluster.findLeader(this.partition);
       if (this.#isClosed) break;
-      if (leader === undefined) this.#failures++;
+      const replaced = this.#context.cluster.replaced();
+      if (replaced !== undefined)
+        for (const call of this.#open()) this.#fail(call, call.error(replaced.code, replaced.message, replaced.cause));
+      else if (leader === undefined) this.#failures++;
       else this.#openStream(leader);
     }
     this.#isEstablishing = false;

@@ -44,6 +44,15 @@ test('entries are not mistaken for offsets of transactions, and of an unreachabl
   );
 });
 
+test('a cut-off voter, a leader out of reach and a stalled partition need attention', () => {
+  assert.match(attention(statusOf([nodeOf('n1'), { ...nodeOf('n2'), isCutOff: true }])).join(), /^n2: cut off from the leader/);
+  const away: NodeStatus = { ...nodeOf('n1'), role: 'unreachable', storage: undefined };
+  assert.deepEqual(attention(statusOf([away, nodeOf('n2')])), ['n1: leads, but cannot be reached from here']);
+  const well = statusOf([nodeOf('n1')]);
+  const stalled = { ...well, partitions: well.partitions.map((one) => ({ ...one, blocked: 'not-acknowledged' as const })) };
+  assert.match(attention(stalled).join(), /^partition 1 commits nothing: the disks of a majority/);
+});
+
 test('the first line names the version of the nodes, and that of each while they differ', () => {
   const firstLine = (...versions: (string | undefined)[]) => {
     const nodes = versions.map((version, at) => ({ ...nodeOf(`n${at + 1}`), ...(version === undefined ? {} : { version }) }));

@@ -79,6 +79,20 @@ test('each thing that is wrong has its check', async () => {
   assert.match((await concerns({ nodes: [{}, {}] })).join(), /^WARN voters: the cluster has 2 voters, and survives the loss of none/);
 });
 
+test('a voter that is cut off fails the check, and counts against the voters that may fail', async () => {
+  const nodes = [{}, {}, { isCutOff: true }] as const;
+  assert.deepEqual(await concerns({ nodes }), ['FAIL nodes: n3 answers, but is cut off from the leader of partition 1']);
+  const found = await examineCluster(async () => clusterWith({ nodes }), { signal: new AbortController().signal });
+  assert.equal(found.find(({ check }) => check === 'voters')?.says, '3 voters, 2 available: no more may fail');
+});
+
+test('a partition that has a leader but cannot commit fails the check', async () => {
+  for (const blocked of ['no-space', 'not-acknowledged'] as const) {
+    const partitions = clusterWith().status.partitions.map((partition) => ({ ...partition, blocked }));
+    assert.match((await concerns({ status: { partitions } })).join(), /^FAIL leaders: nothing commits in partition 1: .*disk/);
+  }
+});
+
 test('a cluster that does not answer is a finding, with the next step', async () => {
   const never = async (): Promise<Cluster> => {
     throw Object.assign(new Error('no node answered'), { code: 'UNREACHABLE', hint: 'start one' });

@@ -46,6 +46,14 @@ test('a node is alive before it serves, ready while it knows all leaders, and no
   assert.deepEqual(await linesOf(metrics, 'ledgerline_has_leader'), []);
 });
 
+test('probes give the same status to every method that a load balancer may use', async (t) => {
+  const { ask } = await serve(t, new NodeMetrics('n1'));
+  for (const method of ['GET', 'HEAD', 'OPTIONS', 'POST']) {
+    const statuses = await Promise.all(['/livez', '/readyz', '/caught-up'].map(async (path) => (await ask(path, method))[0]));
+    assert.deepEqual(statuses, [200, 503, 503], method);
+  }
+});
+
 test('what is not there is refused', async (t) => {
   const { ask, port } = await serve(t, new NodeMetrics('n1'));
   assert.equal((await ask('/'))[0], 404);

@@ -1,0 +1,63 @@
+// What a partition can do, judged from the descriptions of its nodes: who leads, who takes part, and whether it
+// commits. Pure functions; status.ts asks the nodes.
+import type { DescribeResponse, PartitionDescription } from '../codec/messages.ts';
+import type { WireMembership } from '../codec/messages-members.ts';
+
+/** One partition as each node that answered describes it, by node id. */
+export type PartitionView = ReadonlyMap<string, PartitionDescription>;
+
+export function viewOf(descriptions: ReadonlyMap<string, DescribeResponse>, partition: number): PartitionView {
+  const view = new Map<string, PartitionDescription>();
+  for (const [node, { partitions }] of descriptions) {
+    const description = partitions.find((candidate) => candidate.partition === partition);
+    if (description !== undefined) view.set(node, description);
+  }
+  return view;
+}
+
+/** The node that claims to lead in the highest term. If there is none: `''`, and the highest term of any node. */
+export function leaderOf(view: PartitionView): { readonly id: string; readonly term: number } {
+  let leader = { id: '', term: 0 };
+  let highest = 0;
+  for (const [id, { role, term }] of view) {
+    highest = Math.max(highest, term);
+    if (role === 'leader' && term >= leader.term) leader = { id, term };
+  }
+  return leader.id === '' ? { id: '', term: highest } : leader;
+}
+
+/** The leader and the followers that it has heard from within an election timeout. Empty if no leader answered. */
+function activeNodes(view: PartitionView): string[] {
+  const { id } = leaderOf(view);
+  const followers = view.get(id)?.followers;
+  return followers === undefined ? [] : [id, ...followers.filter(({ isActive }) => isActive).map((follower) => follower.id)];
+}
+
+/** The nodes that answered but do not hear the leader, or are not heard by it. A link can fail in one direction. */
+export function cutOffNodes(view: PartitionView): string[] {
+  const { id: leader } = leaderOf(view);
+  const followers = view.get(leader)?.followers;
+  if (followers !== undefined)
+    return followers.filter(({ id, isActive }) => view.has(id) && (!isActive || view.get(id)?.leader !== leader)).map(({ id }) => id);
+  // The leader did not answer this client. If some nodes follow one, those that know none are cut off from it.
+  const leaderless = [...view].filter(([, description]) => description.leader === undefined).map(([id]) => id);
+  return leaderless.length < view.size ? leaderless : [];
+}
+
+/** Whether full disks leave no majority of voters that can append entries. A joint membership needs two majorities. */
+export function isOutOfSpace(view: PartitionView, { voters, outgoing }: WireMembership): boolean {
+  const isFull = (id: string): boolean => view.get(id)?.storage.isFull === true;
+  const active = activeNodes(view);
+  // Without the leader's report, a node that did not answer may well take part.
+  const canAppend = (id: string): boolean => !isFull(id) && (active.length === 0 || active.includes(id));
+  return [voters, outgoing].some((set) => set.some(isFull) && set.filter(canAppend).length <= set.length / 2);
+}
+
+/** Whether the leader had uncommitted entries `before`, still leads, and has committed nothing since. */
+export function isStalled(before: PartitionView, now: PartitionView): boolean {
+  const { id, term } = leaderOf(before);
+  const [was, is] = [before.get(id), now.get(id)];
+  return (
+    was !== undefined && is?.role === 'leader' && is.term === term && was.lastIndex > was.commitIndex && is.commitIndex === was.commitIndex
+  );
+}

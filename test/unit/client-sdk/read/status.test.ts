@@ -1,0 +1,78 @@
+// `status()` reports what a partition can do, not only which nodes answer.
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { ServerCredentials } from '@grpc/grpc-js';
+import { Ledgerline } from '@ledgerline/client';
+import { ClientServer } from '../../../../rpc/clients/client-server.ts';
+import { SOUND } from '../../../support/fake-log.ts';
+import type { FakeCluster } from '../../../support/fake-server.ts';
+import { eachWithCluster, failureOf } from '../../../support/sdk-world.ts';
+
+describe('status', () => {
+  let cluster: FakeCluster;
+  let ledger: Ledgerline;
+
+  eachWithCluster((world) => {
+    ({ cluster, ledger } = world);
+  });
+
+  const partition = async (client = ledger) => (await client.status()).partitions[0] ?? assert.fail();
+  const leaderMisses = (silent: () => string): void => {
+    cluster.node('n1').membershipScript = () => ({
+      followers: ['n2', 'n3'].map((id) => ({ id, matchIndex: 0, isActive: id !== silent() })),
+    });
+  };
+  const fill = (id: string): void => {
+    cluster.node(id).storage = { ...SOUND, isFull: true };
+  };
+
+  test('a voter that answers the client but not its leader is cut off', async () => {
+    leaderMisses(() => 'n3');
+    assert.deepEqual(
+      (await partition()).nodes.map(({ isCutOff }) => isCutOff),
+      [undefined, undefined, true],
+    );
+  });
+
+  test('a voter that is silent only for a moment is not', async () => {
+    await ledger.status();
+    const { hellos } = cluster.node('n1');
+    leaderMisses(() => (cluster.node('n1').hellos <= hellos + 1 ? 'n3' : ''));
+    assert.ok((await partition()).nodes.every(({ isCutOff }) => isCutOff === undefined));
+  });
+
+  test('one full disk of three blocks nothing, and two do', async () => {
+    fill('n2');
+    assert.equal((await partition()).blocked, undefined);
+    fill('n3');
+    assert.equal((await partition()).blocked, 'no-space');
+  });
+
+  test('a full disk and a node that is down block the partition together', async () => {
+    fill('n2');
+    cluster.node('n3').stop();
+    leaderMisses(() => 'n3');
+    assert.equal((await partition()).blocked, 'no-space');
+  });
+
+  test('entries that stay uncommitted block the partition', async () => {
+    cluster.node('n1').uncommitted = 1;
+    assert.equal((await partition()).blocked, 'not-acknowledged');
+  });
+
+  test('a follower proves the quorum when the leader is out of reach', async () => {
+    await ledger.submit({ type: 'pay.v1', data: 'x' });
+    await using far = await Ledgerline.connect(`ledgerline://${cluster.node('n2').address}?onlyGivenAddresses=true`);
+    const { leader, committed, nodes } = await partition(far);
+    assert.deepEqual([leader, committed, nodes[0]?.role], ['n1', 1, 'unreachable']);
+  });
+});
+
+test('a node that is waiting to form a cluster is reported as such, also beside one that is down', async (t) => {
+  const credentials = ServerCredentials.createInsecure();
+  const server = await ClientServer.listen({ address: '127.0.0.1:0', credentials, log: () => undefined, waitingFor: () => 'n2, n3' });
+  t.after(() => server.close());
+  const error = await failureOf(Ledgerline.connect(`ledgerline://127.0.0.1:1,127.0.0.1:${server.port}`, { deadlineMs: 1_500 }));
+  assert.equal(error.code, 'UNREACHABLE');
+  assert.match(error.message, /is running but does not serve clients yet: it is waiting for n2, n3$/);
+});
