@@ -24,6 +24,41 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: the node at {{ $labels.instance }} does not answer"
           description: "The last line of its log says why it ended: docs/operating/runbook.md, a node ended."
+      # With service discovery, a pod that is deleted or cannot be scheduled has no `up` series at all.
+      - alert: LedgerlineClusterGone
+        expr: >-
+          (group by (job) (max_over_time(up{job=~"ledgerline.*"}[1d])) unless group by (job) (up{job=~"ledgerline.*"}))
+          or on () absent(up{job=~"ledgerline.*"})
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ or $labels.job "ledgerline" }}: Prometheus finds no node to scrape'
+          description: "Check that the pods or machines exist, and the service discovery: docs/operating/runbook.md, nothing commits."
+      - alert: LedgerlineNodeMissing
+        expr: >-
+          group by (job, follower) (ledgerline_follower_active == 0)
+          and on (job) (max by (job) (ledgerline_voters) > count by (job) (up{job=~"ledgerline.*"}))
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }}: {{ $labels.follower }} does not answer its leader, and is no longer a scrape target"
+          description: "Check why its pod or machine is gone: docs/operating/runbook.md, a node ended."
+      - alert: LedgerlineNodeCutOff
+        expr: >-
+          group by (job, node) (label_replace(ledgerline_follower_active == 0, "node", "$1", "follower", "(.+)"))
+          and on (job, node) ledgerline_has_leader
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }}: {{ $labels.node }} runs, but is cut off from its leader"
+          description: "Check the peer ports, firewalls and certificates, and stop no other node: docs/operating/doctor.md."
+      - alert: LedgerlineNotServing
+        expr: ledgerline_ready == 0 unless on (job, node) ledgerline_has_leader
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }}: {{ $labels.node }} runs, but has not formed or joined a cluster, or recovered its log"
+          description: "Its log names what it is waiting for: docs/operating/logs.md."
       - alert: LedgerlineRestarts
         expr: changes(process_start_time_seconds{job=~"ledgerline.*"}[30m]) > 3
         labels: { severity: critical }

@@ -20,11 +20,25 @@ interface Alert {
 const { groups } = parse(readFileSync(FILE, 'utf8')) as { groups: readonly { readonly rules: readonly Alert[] }[] };
 const alerts = groups.flatMap(({ rules }) => rules);
 
-/** For each alert a metric: its values, minute by minute for two hours, when all is well, and when it has to fire. */
-const CASES: Readonly<Record<string, readonly [metric: string, well: string, ill: string]>> = {
+const ONE_OF_THREE_INACTIVE = [
+  'ledgerline_voters{job="ledgerline"} 3',
+  'ledgerline_follower_active{job="ledgerline",follower="n3"} 0',
+  'up{job="ledgerline",instance="n1"} 1',
+  'up{job="ledgerline",instance="n2"} 1',
+];
+
+/**
+ * For each alert a metric: its values, minute by minute for two hours, when all is well, and when it has to fire. Then
+ * other series with their constant values.
+ */
+const CASES: Readonly<Record<string, readonly [metric: string, well: string, ill: string, ...steady: string[]]>> = {
   LedgerlineNoLeader: ['ledgerline_has_leader{partition="1"}', '1x120', '1 0x119'],
   LedgerlineNothingCommits: ['ledgerline_outage{why="not-acknowledged"}', '_x120', '1x120'],
   LedgerlineNodeDown: ['up{job="ledgerline"}', '1x120', '1 0x119'],
+  LedgerlineClusterGone: ['up{job="ledgerline"}', '1x120', '1x10 stale'],
+  LedgerlineNodeMissing: ['up{job="ledgerline"}', '1x120', '1x10 stale', ...ONE_OF_THREE_INACTIVE],
+  LedgerlineNodeCutOff: ['ledgerline_follower_active{node="n1",follower="n3"}', '1x120', '1 0x119', 'ledgerline_has_leader{node="n3"} 0'],
+  LedgerlineNotServing: ['ledgerline_has_leader{node="n1"}', '0x120', '_x120', 'ledgerline_ready{node="n1"} 0'],
   LedgerlineRestarts: ['process_start_time_seconds{job="ledgerline"}', '5x90 6x6 7x6 8x16', '5x90 6x6 7x6 8x6 9x9'],
   LedgerlineRolledBack: ['ledgerline_rolled_back_nodes_total', '1x120', '0x60 1x60'],
   LedgerlineEntriesLost: ['ledgerline_lost_ranges', '0x120', '0 1x119'],
@@ -78,12 +92,13 @@ test('each alert fires when it should, and only then', (t) => {
   }
   const directory = mkdtempSync(join(tmpdir(), 'alerts-'));
   t.after(() => rmSync(directory, { recursive: true }));
-  const tests = Object.entries(CASES).flatMap(([alert, [metric, well, ill]]) =>
+  const tests = Object.entries(CASES).flatMap(([alert, [metric, well, ill, ...steady]]) =>
     [well, ill].map((values) => ({
       interval: '1m',
       // Beside the bucket that is tried: all syncs.
       input_series: [
         { series: metric, values },
+        ...steady.map((line) => line.split(' ')).map(([series, value]) => ({ series, values: `${value}x120` })),
         ...(metric.includes('_bucket') ? ['0.5', '+Inf'] : []).map((le) => ({ series: metric.replace('0.25', le), values: '0+100x120' })),
       ],
       promql_expr_test: [

@@ -46,6 +46,36 @@ test('the dashboard asks for metrics that a node has, each as its kind wants it'
   assert.equal(promtool(t, 'check', 'rules', join(directory, 'rules.yaml')), '');
 });
 
+test('the tiles count nodes that are down or have vanished, and their partitions', (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'dashboard-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const [runs, vanishes] = ['1x30', '1x10 stale'];
+  const scenario = (nodes: readonly string[], expected: readonly [leaderless: number, silent: number]) => ({
+    interval: '1m',
+    input_series: nodes.flatMap((up, node) => [
+      { series: `up{job="ledgerline",instance="${node}"}`, values: up },
+      { series: `ledgerline_voters{job="ledgerline",instance="${node}"}`, values: up === runs ? '3x30' : '3x10 stale' },
+      ...[1, 2].map((partition) => ({
+        series: `ledgerline_has_leader{job="ledgerline",instance="${node}",partition="${partition}"}`,
+        values: up === runs ? runs : vanishes,
+      })),
+    ]),
+    promql_expr_test: expected.map((value, tile) => ({
+      expr: targets[tile]?.expr.replaceAll('$job', 'ledgerline'),
+      eval_time: '25m',
+      exp_samples: [{ labels: '{}', value }],
+    })),
+  });
+  const tests = [
+    scenario([runs, runs, runs], [0, 0]),
+    scenario([runs, runs, vanishes], [0, 1]),
+    scenario([vanishes, vanishes, vanishes], [2, 3]),
+    scenario(Array(3).fill('1x10 0x20'), [2, 3]),
+  ];
+  writeFileSync(join(directory, 'tests.yaml'), stringify({ tests }));
+  assert.equal(promtool(t, 'test', 'rules', join(directory, 'tests.yaml')), '');
+});
+
 test('no panel lies on another one', () => {
   const cells = panels.flatMap(({ gridPos: { x, y, w, h } }) =>
     Array.from({ length: w * h }, (_, at) => `${x + (at % w)},${y + Math.floor(at / w)}`),
