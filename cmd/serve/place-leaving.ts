@@ -1,6 +1,7 @@
 // Whether a stopping pod of a StatefulSet will come back. If the set was scaled down, its node leaves first.
 // Only the set can tell that from a restart, so it is asked, with the pod's own account.
 import { readFile } from 'node:fs/promises';
+import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type ConnectOptions, Ledgerline, LedgerlineError } from '@ledgerline/client';
@@ -74,7 +75,7 @@ async function leave(ledger: Ledgerline, id: string, end: AbortSignal): Promise<
   }
 }
 
-interface Account {
+export interface Account {
   readonly token: string;
   readonly ca: string;
   readonly namespace: string;
@@ -92,27 +93,31 @@ async function accountOf(): Promise<Account | undefined> {
   }
 }
 
-/** How many pods the StatefulSet is to have. Rejects if it is not there any more. */
-function replicasOf(
+/** The `replicas` of the StatefulSet. Every failure of the API is a rejection: nothing throws in an event listener. */
+export async function replicasOf(
   set: string,
   { host, port, token, ca, namespace }: Account & { readonly host: string; readonly port: string },
 ): Promise<number> {
-  const path = `/apis/apps/v1/namespaces/${namespace}/statefulsets/${set}`;
-  const headers = { authorization: `Bearer ${token}`, accept: 'application/json' };
-  return new Promise((resolve, reject) => {
-    const asked = request({ host, port, path, headers, ca, signal: AbortSignal.timeout(ASK_MS) }, (response) => {
-      let text = '';
-      response.setEncoding('utf8').on('data', (chunk: string) => {
-        text += chunk;
-        if (text.length > BYTES_MAX) asked.destroy(new Error('the answer about the StatefulSet is too long'));
-      });
-      response.on('error', reject).on('end', () => {
-        if (response.statusCode !== 200) reject(new Error(`the StatefulSet ${set} cannot be read: status ${response.statusCode}`));
-        else resolve(replicasIn(text));
-      });
-    });
-    asked.on('error', reject).end();
+  const path = `/apis/apps/v1/namespaces/${namespace.trim()}/statefulsets/${set}`;
+  const headers = { authorization: `Bearer ${token.trim()}`, accept: 'application/json' };
+  const signal = AbortSignal.timeout(ASK_MS);
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    const asked = request({ host, port, path, headers, ca, signal, agent: false }, resolve);
+    // A connection that is upgraded instead of answered closes without a response or an error.
+    asked.on('error', reject).on('close', () => reject(new Error('the Kubernetes API closed the connection without a response')));
+    asked.end();
   });
+  try {
+    if (response.statusCode !== 200) throw new Error(`the StatefulSet ${set} cannot be read: status ${response.statusCode}`);
+    let text = '';
+    for await (const chunk of response.setEncoding('utf8')) {
+      text += chunk;
+      if (text.length > BYTES_MAX) throw new Error('the answer about the StatefulSet is too long');
+    }
+    return replicasIn(text);
+  } finally {
+    response.destroy();
+  }
 }
 
 /** Of a StatefulSet as JSON. Throws if it does not say, or is being deleted: then nobody knows what comes after. */

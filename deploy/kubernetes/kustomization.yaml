@@ -6,6 +6,6 @@ images:
   # Where you pushed the image of deploy/Dockerfile.
   - { name: ledgerline, newName: ledgerline, newTag: 0.1.0 }
 configMapGenerator:
-  # A changed file restarts one pod after the other. Its name is no other object's, or Kustomize changes that in the role.
+  # A changed file makes a new revision of the pods. The name must be unique, or Kustomize also rewrites it in the role.
   - name: ledgerline-node
     files: [node.yaml]

@@ -7,8 +7,11 @@ metadata:
 spec:
   serviceName: ledgerline
   replicas: 3
-  # No node is ready before a majority runs. An update still goes from pod to pod, and waits for each.
+  # No node is ready before a majority runs, so OrderedReady could neither form a cluster nor restart one.
   podManagementPolicy: Parallel
+  # With Parallel, RollingUpdate stops a ready pod even while another one is down, and ignores the disruption budget.
+  # deploy/kubernetes-rollout.sh replaces the pods instead. The null clears the field of an existing StatefulSet.
+  updateStrategy: { type: OnDelete, rollingUpdate: null }
   selector:
     matchLabels: { app.kubernetes.io/name: ledgerline }
   template:
@@ -69,8 +72,9 @@ spec:
           # It has everything that is committed, so that the next pod may be stopped.
           readinessProbe:
             httpGet: { port: metrics, path: /caught-up }
-            periodSeconds: 5
+            periodSeconds: 2
             timeoutSeconds: 2
+            failureThreshold: 2
           resources:
             requests: { cpu: 500m, memory: 1Gi }
           securityContext:

@@ -129,7 +129,7 @@ function placeOf(id: string): string {
 }
 
 async function rolledOut(): Promise<void> {
-  await kubectl('rollout', 'status', 'statefulset/ledgerline', `--timeout=${STEP_MS / 1000}s`);
+  await kubernetes.run('env', `TIMEOUT_SECONDS=${STEP_MS / 1000}`, 'sh', join('deploy', 'kubernetes-rollout.sh'));
 }
 
 async function loseVolume(pod: string): Promise<void> {

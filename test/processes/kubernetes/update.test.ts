@@ -1,0 +1,68 @@
+// Updates of the manifests against the real API server, StatefulSet controller and disruption controller.
+import assert from 'node:assert/strict';
+import { appendFileSync, cpSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { missingControlPlane, startControlPlane } from '../../support/control-plane.ts';
+import { SETTLE_MS, until } from '../../support/processes.ts';
+
+interface Pod {
+  readonly metadata: { readonly name: string; readonly uid: string };
+}
+
+/** The StatefulSet of earlier releases had the default strategy. */
+const RELEASED = `patches:
+  - { target: { kind: StatefulSet }, patch: '[{ "op": "remove", "path": "/spec/updateStrategy" }]' }
+`;
+
+test('an update never stops a ready pod while another one is not ready', { skip: missingControlPlane() }, async (t) => {
+  const { directory, run } = await startControlPlane(t);
+  const kubectl = async (...args: string[]): Promise<string> => {
+    const { code, text } = await run('kubectl', args);
+    assert.equal(code, 0, text);
+    return text;
+  };
+  const uids = async (): Promise<string[]> =>
+    (JSON.parse(await kubectl('get', 'pods', '-o', 'json')).items as Pod[]).map(({ metadata }) => metadata.uid);
+  const setReady = (pod: number, status: 'True' | 'False') => {
+    const patch = JSON.stringify({ status: { phase: 'Running', conditions: [{ type: 'Ready', status }] } });
+    return kubectl('patch', 'pod', `ledgerline-${pod}`, '--subresource=status', '-p', patch);
+  };
+  const [released, current] = [join(directory, 'released'), join(directory, 'current')];
+  for (const folder of [released, current]) cpSync('deploy/kubernetes', folder, { recursive: true });
+  appendFileSync(join(released, 'kustomization.yaml'), RELEASED);
+  appendFileSync(join(current, 'node.yaml'), 'log: { level: debug }\n');
+
+  await kubectl('apply', '-k', released);
+  await until('three pods exist', async () => (await uids()).length === 3, SETTLE_MS);
+  await Promise.all([setReady(0, 'False'), setReady(1, 'True'), setReady(2, 'True')]);
+  const before = await uids();
+
+  await kubectl('apply', '-k', current);
+  assert.match(await kubectl('apply', '-k', current, '--server-side', '--dry-run=server'), /statefulset/);
+  await kubectl('wait', 'statefulset/ledgerline', '--for=jsonpath={.status.observedGeneration}=2');
+  assert.deepEqual(await uids(), before, 'applying the manifests to an existing deployment stops no pod');
+
+  const rollout = (seconds: number) => run('sh', ['deploy/kubernetes-rollout.sh'], { TIMEOUT_SECONDS: String(seconds) });
+  const replaced = async (): Promise<number[]> => {
+    const now = await uids();
+    return now.length === 3 ? [0, 1, 2].filter((pod) => now[pod] !== before[pod]) : [];
+  };
+  await kubectl('wait', 'poddisruptionbudget/ledgerline', '--for=jsonpath={.status.currentHealthy}=2');
+  const stuck = await rollout(2);
+  assert.equal(stuck.code, 1);
+  assert.match(stuck.text, /evicted ledgerline-0\n.*no progress/s);
+  assert.deepEqual((await uids()).slice(-2), before.slice(1), 'the rollout stops at a pod that does not become ready');
+
+  const resumed = rollout(SETTLE_MS / 1000);
+  for (const [pod, expected] of [
+    [0, '0'],
+    [2, '0,2'],
+    [1, '0,1,2'],
+  ] as const) {
+    await until(`exactly pods ${expected} are replaced`, async () => (await replaced()).join() === expected, SETTLE_MS);
+    await setReady(pod, 'True');
+  }
+  const { code, text } = await resumed;
+  assert.equal(code, 0, text);
+});

@@ -1,0 +1,91 @@
+// A real Kubernetes control plane on loopback, without kubelets: pods are only objects, and the test sets their status.
+import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { freePorts } from '../../cmd/dev/dev-cluster.ts';
+import { type Ending, SETTLE_MS, temporaryDirectory, until } from './processes.ts';
+
+const PROGRAMS = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl', 'openssl'];
+
+export interface ControlPlane {
+  readonly directory: string;
+  /** Runs a program with the kubeconfig of this control plane. */
+  run(program: string, args: readonly string[], env?: NodeJS.ProcessEnv): Promise<{ readonly code: number; readonly text: string }>;
+}
+
+/** The reason to skip a test, or false. */
+export function missingControlPlane(): string | false {
+  const missing = PROGRAMS.filter((program) => spawnSync('sh', ['-c', `command -v ${program}`]).status !== 0);
+  return missing.length > 0 && `not in the PATH: ${missing.join(', ')}`;
+}
+
+/** With the StatefulSet and disruption controllers. */
+export async function startControlPlane(ending: Ending): Promise<ControlPlane> {
+  const stops: (() => Promise<unknown>)[] = [];
+  ending.after(async () => void (await Promise.all(stops.map((stop) => stop()))));
+  const directory = await temporaryDirectory(ending);
+  const env = { PATH: process.env.PATH, HOME: directory, KUBECONFIG: join(directory, 'kubeconfig') };
+  const start = (program: string, args: readonly string[]): void => {
+    const child = spawn(program, args, { cwd: directory, env, stdio: 'ignore' });
+    const exited = once(child, 'exit');
+    stops.push(() => {
+      child.kill('SIGKILL');
+      return exited;
+    });
+  };
+  const run: ControlPlane['run'] = (program, args, more = {}) =>
+    new Promise((resolve) => {
+      execFile(program, args, { env: { ...env, ...more } }, (error, out, err) =>
+        resolve({ code: error === null ? 0 : Number(error.code), text: `${out}${err}` }),
+      );
+    });
+
+  const [client, peer, api] = await freePorts(3);
+  const request = 'req -x509 -newkey rsa:2048 -nodes -subj /CN=api -addext subjectAltName=IP:127.0.0.1 -keyout api.key -out api.crt';
+  execFileSync('openssl', request.split(' '), { cwd: directory, stdio: 'ignore' });
+  const token = randomUUID();
+  writeFileSync(join(directory, 'tokens.csv'), `${token},admin,1,system:masters\n`);
+  const kubeconfig = {
+    apiVersion: 'v1',
+    kind: 'Config',
+    'current-context': 'test',
+    clusters: [{ name: 'test', cluster: { server: `https://127.0.0.1:${api}`, 'certificate-authority': 'api.crt' } }],
+    users: [{ name: 'test', user: { token } }],
+    contexts: [{ name: 'test', context: { cluster: 'test', user: 'test' } }],
+  };
+  writeFileSync(env.KUBECONFIG, JSON.stringify(kubeconfig));
+  const [clientUrl, peerUrl] = [`http://127.0.0.1:${client}`, `http://127.0.0.1:${peer}`];
+  start('etcd', [
+    '--data-dir=etcd',
+    '--unsafe-no-fsync',
+    `--listen-client-urls=${clientUrl}`,
+    `--advertise-client-urls=${clientUrl}`,
+    `--listen-peer-urls=${peerUrl}`,
+    `--initial-advertise-peer-urls=${peerUrl}`,
+    `--initial-cluster=default=${peerUrl}`,
+  ]);
+  start('kube-apiserver', [
+    `--etcd-servers=${clientUrl}`,
+    '--bind-address=127.0.0.1',
+    '--advertise-address=127.0.0.1',
+    '--endpoint-reconciler-type=none',
+    `--secure-port=${api}`,
+    '--tls-cert-file=api.crt',
+    '--tls-private-key-file=api.key',
+    '--token-auth-file=tokens.csv',
+    '--service-cluster-ip-range=10.98.0.0/24',
+    '--service-account-issuer=test',
+    '--service-account-key-file=api.key',
+    '--service-account-signing-key-file=api.key',
+  ]);
+  await until('the API server answers', async () => (await run('kubectl', ['get', 'namespace', 'default'])).code === 0, SETTLE_MS);
+  start('kube-controller-manager', [
+    '--kubeconfig=kubeconfig',
+    '--controllers=statefulset,disruption',
+    '--secure-port=0',
+    '--leader-elect=false',
+  ]);
+  return { directory, run };
+}
