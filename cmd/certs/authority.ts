@@ -80,7 +80,7 @@ async function makeAuthority(directory: string): Promise<void> {
   const certificate = await X509CertificateGenerator.createSelfSigned(
     {
       serialNumber,
-      // Of two authorities with one name OpenSSL asks only the first.
+      // The name is unique, because OpenSSL tries only the first of two CAs with one name.
       name: [{ CN: [`${AUTHORITY_NAME} ${serialNumber.slice(-8)}`] }],
       notBefore: new Date(now - EARLIER_MS),
       notAfter: new Date(now + CA_DAYS * DAY_MS),
@@ -97,7 +97,7 @@ async function makeAuthority(directory: string): Promise<void> {
   await mkdir(directory, { recursive: true });
   await writeNew(join(directory, 'ca.key'), await pemOfKey(keys.privateKey), 0o600);
   await writeNew(join(directory, 'ca.crt'), pemOf(certificate), 0o644);
-  // Still empty: so nodes can name the file from the beginning.
+  // An empty CRL, so that nodes can be configured with it from the start.
   await revoke(directory, []);
 }
 
@@ -115,7 +115,7 @@ export async function issue(directory: string, wanted: Wanted, { isNew }: { read
       subject: [{ O: [organizationOf(wanted.role)] }, { CN: [wanted.name] }],
       issuer: authority.certificate.subjectName,
       notBefore: new Date(now - EARLIER_MS),
-      // After the end of its authority nobody takes it.
+      // It is not valid after its CA has expired.
       notAfter: new Date(Math.min(now + wanted.days * DAY_MS, authority.certificate.notAfter.getTime())),
       signingAlgorithm: SIGNING,
       publicKey: keys.publicKey,

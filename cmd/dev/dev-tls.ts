@@ -1,9 +1,9 @@
-// The certificates of a cluster for development: where they are, who makes them, and how its nodes do not take those of
-// a client for their own.
+// Creates the certificates of a development cluster, and keeps the TLS variables of a client out of the environment of
+// its nodes.
 import { join } from 'node:path';
 import type { TlsOptions } from '@ledgerline/client';
 
-/** As long as anybody uses a directory. */
+/** Longer than any development directory is used. */
 const DAYS = 3_650;
 /** In a terminal these name the files of a client. A node would take them before those of its configuration. */
 const CLIENT_VARIABLES = ['LEDGERLINE_TLS_CA', 'LEDGERLINE_TLS_CERTIFICATE', 'LEDGERLINE_TLS_KEY', 'LEDGERLINE_TLS_PASSPHRASE_FILE'];

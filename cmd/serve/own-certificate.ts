@@ -15,6 +15,10 @@ import type { ServerConfig } from './server-config.ts';
 
 type TlsSection = NonNullable<ServerConfig['tls']>;
 
+const CERTIFICATE_HINT =
+  'a node needs O=ledgerline-node, its id as CN or DNS name, and a valid chain to tls.ca: see docs/operating/tls.md; LEDGERLINE_TLS_CERTIFICATE overrides the configuration';
+const CRL_HINT = 'use the current CRL of each CA, and add the CA of a CRL to tls.ca if it is missing: see docs/operating/tls.md';
+
 export interface OwnTls {
   readonly options: SecureContextOptions;
   readonly revoked: RevokedList;
@@ -36,7 +40,7 @@ export async function checkOwnTls(tls: TlsSection, node: ServerConfig['node']): 
   return { options, revoked, crlFault: faults[0] };
 }
 
-/** As `checkOwnTls`, but also throws if others would refuse this node or if a CRL is unusable. */
+/** As `checkOwnTls`, but also throws if others would refuse this node or if a configured CRL is unusable. */
 export async function inspectOwnTls(
   tls: TlsSection,
   node: ServerConfig['node'],
@@ -46,8 +50,8 @@ export async function inspectOwnTls(
   const { options, revoked, crlFault } = own;
   const fault = await ownFault(options, (certificate, issuer) => revoked.has(certificate, issuer));
   if (fault !== undefined) throw tlsError(`other nodes will refuse this one: ${fault}`);
-  if (crlFault !== undefined) throw tlsError(`tls.revoked: ${crlFault}`);
-  const warnings = revoked.warnings(now);
+  if (crlFault !== undefined && tls.revoked !== undefined) throw tlsError(`tls.revoked: ${crlFault}`, CRL_HINT);
+  const warnings = [...(crlFault === undefined ? [] : [crlFault]), ...revoked.warnings(now)];
   if (revoked.isEmpty && ownPath(options).some((certificate) => nameOf(certificate).startsWith(AUTHORITY_NAME)))
     warnings.push(`this node has no CRL, so \`ledgerline certs revoke\` has no effect: copy ${REVOKED_FILE} to ${revoked.file}`);
   return { ...own, warnings };
@@ -61,7 +65,7 @@ export function openRevoked(
 ): Promise<RevokedList> {
   const file = tls.revoked ?? join(dirname(tls.ca), REVOKED_FILE);
   return RevokedList.open(file, { ca: crlSigners(options), isOptional: tls.revoked === undefined, ...events }).catch((cause: unknown) => {
-    throw tlsError(`tls.revoked: ${messageOf(cause)}`);
+    throw tlsError(`tls.revoked: ${messageOf(cause)}`, CRL_HINT);
   });
 }
 
@@ -77,8 +81,6 @@ export function wrongOwner({ cert }: SecureContextOptions, { id }: ServerConfig[
   return wrongNode(certificate) ?? (identifies(certificate, id) ? undefined : other);
 }
 
-function tlsError(message: string): CommandError {
-  const hint =
-    'a node needs O=ledgerline-node, its id as CN or DNS name, and a valid chain to tls.ca: see docs/operating/tls.md; LEDGERLINE_TLS_CERTIFICATE overrides the configuration';
+function tlsError(message: string, hint = CERTIFICATE_HINT): CommandError {
   return new CommandError(message, { exit: EXIT.usage, code: 'TLS', hint });
 }

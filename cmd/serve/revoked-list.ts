@@ -44,9 +44,9 @@ export class RevokedList {
     return list;
   }
 
-  /** No CRL is loaded. */
+  /** No CRL of a known CA is loaded. */
   get isEmpty(): boolean {
-    return this.#lists.length === 0;
+    return !this.#lists.some((list) => this.#isOfKnownAuthority(list));
   }
 
   /** The file, or a CRL in it, could not be used when it was read last. */
@@ -111,7 +111,7 @@ export class RevokedList {
       }
       return this.#faults.join('; ');
     } catch (cause) {
-      return this.#options.isOptional === true && this.isEmpty && hasCode(cause, 'ENOENT') ? '' : messageOf(cause);
+      return this.#options.isOptional === true && this.#lists.length === 0 && hasCode(cause, 'ENOENT') ? '' : messageOf(cause);
     }
   }
 
@@ -135,11 +135,10 @@ export class RevokedList {
       if (!this.#isOfKnownAuthority(list) && this.#authorities.some((authority) => list.names(authority)))
         faults.push(`${start} is not signed by the CA of that name: replace it or remove it`);
     }
-    if (!lists.some((list) => this.#isOfKnownAuthority(list))) {
-      const issuers = lists.map(({ issuer }) => issuer).join(' and of ');
-      return faults.length > 0 ? faults : [`${this.file} has a list of ${issuers}, which is no authority in tls.ca`];
-    }
-    const isReplaced = (old: Crl): boolean => lists.some((list) => list.issuer === old.issuer && this.#isOfKnownAuthority(list));
+    if (faults.length === 0 && !lists.some((list) => this.#isOfKnownAuthority(list)))
+      faults.push(`${this.file} has a list of ${lists.map(({ issuer }) => issuer).join(' and of ')}, which is no authority in tls.ca`);
+    const isReplaced = (old: Crl): boolean =>
+      lists.some((list) => list.issuer === old.issuer && (this.#isOfKnownAuthority(list) || !this.#isOfKnownAuthority(old)));
     this.#lists = [...lists, ...(faults.length === 0 ? [] : this.#lists.filter((old) => !isReplaced(old)))];
     return faults;
   }

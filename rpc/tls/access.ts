@@ -1,7 +1,6 @@
-// Who may make which call at a port with TLS. The subject of a certificate says who it is for (CN) and what that may do
-// (O=ledgerline-ROLE). Every connection is let in, and each of its calls is answered: so a client that is refused
-// learns why. Nothing of a refused call is read. Its connection takes no more calls, for its certificate was judged
-// when it opened: the next call is judged by the certificates and the clock of that moment.
+// Authorizes each call at a port with TLS by the role in the caller's certificate. Every connection is accepted and its
+// calls are refused one by one, unread, so that the client learns the reason. After a refusal the connection takes no
+// more calls: the next call opens a new one, which is verified with the files and the clock of that moment.
 import { Metadata, ServerInterceptingCall, type ServerInterceptor, status as Status } from '@grpc/grpc-js';
 import { CODE_TRAILER } from '@ledgerline/client/internal';
 import type { LogRpc } from '../events.ts';
@@ -20,7 +19,7 @@ export interface Access {
  */
 export function accessBy(roles: ReadonlyMap<string, Role>, log: LogRpc, connections = new Connections()): Access {
   const interceptor: ServerInterceptor = ({ path }, call) => {
-    // grpc-js names only callers whose certificate is valid. The others are to learn what is wrong with theirs.
+    // grpc-js exposes only valid certificates, and the refusal has to describe an invalid one.
     const { session, caller } = connections.at(call.getConnectionInfo()) ?? { caller: { why: 'the connection is closed' } };
     const name = path.slice(path.lastIndexOf('/') + 1);
     const why = refusalOf(caller, { name, least: roles.get(path) ?? 'node' });
@@ -32,7 +31,7 @@ export function accessBy(roles: ReadonlyMap<string, Role>, log: LogRpc, connecti
       const known = 'why' in caller ? {} : { who: caller.name, role: caller.role };
       log({ kind: 'client-refused', ...known, remote: call.getPeer(), call: name, code: 'FORBIDDEN', detail: details });
       call.sendStatus({ code: Status.PERMISSION_DENIED, details, metadata });
-      // What is under way on it goes on.
+      // Calls in flight continue.
       session?.close();
     };
     return new ServerInterceptingCall(call, { start: (next) => next({ onReceiveMetadata: refuse }) });

@@ -1,6 +1,6 @@
-// What the owner of a certificate may do: the role in its subject, as O=ledgerline-ROLE.
+// The roles that a certificate can have in its subject, as O=ledgerline-ROLE.
 
-/** Each may do what those before it may. */
+/** Each role includes the permissions of those before it. */
 export const ROLES = ['reader', 'writer', 'admin', 'node'] as const;
 export type Role = (typeof ROLES)[number];
 

@@ -1,5 +1,5 @@
-// How a port of a node has TLS 1.3: it asks everybody for a certificate. connections.ts reads it, and access.ts says
-// what its owner may do.
+// The TLS 1.3 credentials of a port. It requests a certificate from every caller; connections.ts verifies it, and
+// access.ts authorizes the calls.
 import { constants } from 'node:crypto';
 import type { Http2Server } from 'node:http2';
 import type { Socket } from 'node:net';
@@ -11,7 +11,7 @@ import { PortCredentials } from '../server-options.ts';
 import type { Access } from './access.ts';
 import { openDoor } from './door.ts';
 
-/** The only way to tell grpc-js the least version of TLS, and to let in who has no certificate. */
+/** grpc-js has no other way to set the minimum TLS version, or to accept a caller without a certificate. */
 class TlsServerCredentials extends PortCredentials {
   readonly #access: Access;
   readonly #isPlainAccepted: boolean;

@@ -102,4 +102,6 @@ test('--check-config fails on files that other nodes would refuse, and warns bef
   const ours = { ca: pki.write('copied.crt', pki.read('certs/ca.crt')), certificate: 'certs/n1.crt', key: 'certs/n1.key' };
   assert.match(await check(ours), /^0 .*has no CRL, so `ledgerline certs revoke` has no effect/);
   assert.equal(await check({ ...ours, ca: 'certs/ca.crt' }), '0 ');
+  pki.write('certs/crl.pem', pki.crl('other'));
+  assert.match(await check({ ...ours, ca: 'certs/ca.crt' }), /^0 .*no authority in tls\.ca/, 'the file is not in the configuration');
 });
