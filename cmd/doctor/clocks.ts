@@ -1,6 +1,6 @@
 // Clocks: this machine beside the nodes that answer, and what the nodes say of each other.
 import { ChannelCredentials, Client, type Metadata, type ServiceError } from '@grpc/grpc-js';
-import { ANY_NODE, dialCredentials, TlsIdentity } from '@ledgerline/client/internal';
+import { dialCredentials, TlsIdentity } from '@ledgerline/client/internal';
 import { CLOCK_TOLERANCE_MS } from '../../consensus/vocabulary/limits.ts';
 import { healthService } from '../../rpc/health/health.ts';
 import { clockAttention } from '../client/clock-text.ts';
@@ -38,7 +38,7 @@ export async function machineClockFindings({ config, now }: Machine): Promise<re
  * else it answers.
  */
 function aheadOf(address: string, credentials: ChannelCredentials, now: () => number): Promise<number | undefined> {
-  const client = new Client(address, credentials, { 'grpc.enable_http_proxy': 0, 'grpc.ssl_target_name_override': ANY_NODE });
+  const client = new Client(address, credentials, { 'grpc.enable_http_proxy': 0 });
   const askedAt = now();
   return new Promise<number | undefined>((resolve) => {
     const take = (metadata: Metadata): void => {

@@ -1,6 +1,5 @@
 // One question to a node's grpc.health.v1 service, for health checks. What the answers mean is in `health.ts`.
 import { type ChannelCredentials, Client, type ServiceError, status } from '@grpc/grpc-js';
-import { ANY_NODE } from '@ledgerline/client/internal';
 import { grpc } from '#gen/health.js';
 import { healthService } from './health.ts';
 
@@ -33,7 +32,6 @@ export function askHealth(question: HealthQuestion): Promise<HealthAnswer> {
   const client = new Client(question.address, question.credentials, {
     'grpc.enable_http_proxy': 0,
     'grpc.enable_retries': 0,
-    'grpc.ssl_target_name_override': ANY_NODE,
   });
   const { path, requestSerialize, responseDeserialize } = healthService.check;
   return new Promise<HealthAnswer>((resolve) => {
