@@ -13,6 +13,7 @@ export type {
   Lock,
   LockMode,
   LookupAnswer,
+  LookupOptions,
   NodeStatus,
   PartitionOptions,
   ReadOptions,

@@ -9,6 +9,7 @@ import type {
   ConnectOptions,
   KeyInput,
   LookupAnswer,
+  LookupOptions,
   PartitionOptions,
   ReadOptions,
   RepeatInput,
@@ -95,7 +96,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
       payloads: context.payloads,
       state: (options) => this.state(options),
       get: (offset, options) => this.get(offset, options),
-      lookup: (key, options) => this.#keyCalls.linearizableLookup(key, options),
+      lookup: (key, options) => this.lookup(key, { ...options, linearizable: true }),
     };
   }
 
@@ -423,7 +424,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
    * Returns whether a transaction is committed under a key. A string is a named key. `not-yet` is no guarantee: the
    * transaction may be in flight. If neither the key nor the options name a partition, all partitions are searched.
    */
-  lookup(key: string | KeyInput, options: PartitionOptions = {}): Promise<LookupAnswer> {
+  lookup(key: string | KeyInput, options: LookupOptions = {}): Promise<LookupAnswer> {
     return this.#keyCalls.lookup(key, options);
   }
 

@@ -25,6 +25,16 @@ const IMPORT = {
     requiresArg: true,
     describe: 'Line of the CSV header (default: the first with the key column); 0: none, the columns are column 1, column 2 ...',
   },
+  records: {
+    type: 'string',
+    requiresArg: true,
+    describe: 'Path of the JSON list that holds the records, e.g. data; . for the top level (default: detected)',
+  },
+  'summary-rows': {
+    type: 'string',
+    requiresArg: true,
+    describe: 'Totals and balances in CSV: skip, or keep as payments (default: skip them, and exit with 1)',
+  },
   'deltas-field': {
     type: 'string',
     requiresArg: true,

@@ -11,17 +11,20 @@ export interface Fingerprint {
   /** Equal for equal content. */
   readonly content: string;
   readonly line: number;
+  /** Position among the records of the line. */
+  readonly nth: number;
   /** Rows with the same key and the same content are the same payment. */
   readonly mayRepeat: boolean;
 }
 
-/** Of 16 KiB each: a file of 100 million rows has 200,000 in a bucket. */
+/** Of 18 KiB each: a file of 100 million rows has 200,000 in a bucket. */
 const BUCKETS = 512;
-const BUCKET_BYTES = 16_384;
 const KEY_BYTES = 16;
 const CONTENT_BYTES = 9;
 const LINE_BYTES = 6;
-const BYTES = KEY_BYTES + CONTENT_BYTES + LINE_BYTES + 1;
+const NTH_BYTES = 4;
+const BYTES = KEY_BYTES + CONTENT_BYTES + LINE_BYTES + NTH_BYTES + 1;
+const BUCKET_BYTES = 512 * BYTES;
 
 interface Bucket {
   readonly newest: Buffer;
@@ -35,7 +38,7 @@ export class Fingerprints {
   readonly #buckets = new Map<number, Bucket>();
   #fileBytes = 0;
 
-  add({ key, content, line, mayRepeat }: Fingerprint): void {
+  add({ key, content, line, nth, mayRepeat }: Fingerprint): void {
     const digest = hash('sha256', key, 'buffer');
     const number = digest.readUInt16BE(0) % BUCKETS;
     let bucket = this.#buckets.get(number);
@@ -52,6 +55,7 @@ export class Fingerprints {
     digest.copy(bucket.newest, bucket.length, 0, KEY_BYTES);
     hash('sha256', content, 'buffer').copy(bucket.newest, bucket.length + KEY_BYTES, 0, CONTENT_BYTES);
     bucket.newest.writeUIntBE(line, bucket.length + KEY_BYTES + CONTENT_BYTES, LINE_BYTES);
+    bucket.newest.writeUIntBE(nth, bucket.length + KEY_BYTES + CONTENT_BYTES + LINE_BYTES, NTH_BYTES);
     bucket.newest.writeUInt8(mayRepeat ? 1 : 0, bucket.length + BYTES - 1);
     bucket.length += BYTES;
   }
@@ -83,6 +87,7 @@ function fingerprintsOf(block: Buffer): Fingerprint[] {
       key: block.toString('latin1', start, start + KEY_BYTES),
       content: block.toString('latin1', start + KEY_BYTES, end),
       line: block.readUIntBE(end, LINE_BYTES),
+      nth: block.readUIntBE(end + LINE_BYTES, NTH_BYTES),
       mayRepeat: block.readUInt8(start + BYTES - 1) === 1,
     };
   });

@@ -4,6 +4,8 @@ import { hash } from 'node:crypto';
 import { type Field, fieldValues } from './field-path.ts';
 import type { ImportRecord } from './import-records.ts';
 
+/** White space, and the invisible characters that come with text copied from web pages. */
+const PADDING = /[\s\u200b\u200e\u200f\u2060]/;
 /** `1.23457E+19`: a spreadsheet saves a long id like this. */
 const SHORTENED = /^[+-]?\d(?:[.,]\d+)?E\+\d{2,}$/i;
 
@@ -18,16 +20,34 @@ export class ShortenedIdError extends RangeError {
   }
 }
 
-/** The texts that the key is made of. Throws a `RangeError` that says why the line is bad. */
+/** The strings that the key is made of, without padding. Throws a `RangeError` that explains why the line is bad. */
 export function keyParts(record: ImportRecord, fields: readonly Field[]): string[] {
+  const parts = untrimmedKeyParts(record, fields).map(trimmed);
+  const shortened = parts.find((part) => SHORTENED.test(part));
+  if (shortened !== undefined) throw new ShortenedIdError(shortened);
+  return parts;
+}
+
+/** The key fields as written. Throws a `RangeError`. */
+export function untrimmedKeyParts(record: ImportRecord, fields: readonly Field[]): string[] {
   return fields.map((field) => {
     const { name } = field;
     const values = fieldValues(record.value, field);
     if (values.length !== 1) throw new RangeError(`${values.length === 0 ? 'no' : 'more than one'} field '${name}' to take the key from`);
-    const text = fieldText(values[0], { record, field, position: 0, what: `the key in '${name}'` });
-    if (SHORTENED.test(text)) throw new ShortenedIdError(text);
-    return text;
+    return fieldText(values[0], { record, field, position: 0, what: `the key in '${name}'` });
   });
+}
+
+/** Valid JSON with every string trimmed. Two records that are equal in this form are the same payment. */
+export function withoutPadding(json: string): string {
+  return json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"/g, (token) => JSON.stringify(trimmed(JSON.parse(token) as string)));
+}
+
+function trimmed(text: string): string {
+  let [start, end] = [0, text.length];
+  while (start < end && PADDING.test(text.charAt(start))) start++;
+  while (end > start && PADDING.test(text.charAt(end - 1))) end--;
+  return text.slice(start, end);
 }
 
 /**

@@ -1,7 +1,7 @@
 // The settings of `ledgerline import`, and how a record becomes a transaction: its key, its locks and its data.
 
 import type { TransactionInput } from '@ledgerline/client';
-import { TYPE_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
+import { KEY_BYTES_MAX, TYPE_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { type ClientFlags, parseWhole } from '../shared/client-settings.ts';
 import { parseDeltas } from '../shared/delta-json.ts';
@@ -12,9 +12,12 @@ import { fieldText, keyOf, keyParts } from './import-key.ts';
 import { IMPORT_FORMATS, parseDelimiter, parseEncoding, type Reading, type ReadingOptions } from './import-reading.ts';
 import type { ImportRecord } from './import-records.ts';
 import { EQUAL_ROWS, type EqualRows } from './import-survey.ts';
+import { TOP_LEVEL } from './records-path.ts';
 
 /** At most so many transactions may be under way. That limits memory here and queues on the nodes. */
 const WINDOW_MAX = 16_384;
+/** What to do with totals and balances: omit them, or commit them like payments. */
+const SUMMARY_ROWS = ['skip', 'keep'] as const;
 
 export interface ImportArguments extends ClientFlags {
   readonly file: string;
@@ -22,6 +25,8 @@ export interface ImportArguments extends ClientFlags {
   readonly encoding?: string | undefined;
   readonly delimiter?: string | undefined;
   readonly headerLine?: string | undefined;
+  readonly records?: string | undefined;
+  readonly summaryRows?: string | undefined;
   readonly keyField: readonly string[];
   readonly equalRows?: string | undefined;
   readonly lockField: readonly string[];
@@ -44,6 +49,8 @@ export interface ImportPlan {
   readonly type: string;
   readonly header: number;
   readonly skipBad: boolean;
+  /** Otherwise a summary row, which is never committed, makes the import fail at its end. */
+  readonly skipSummaries: boolean;
   readonly window: number;
   readonly partition: number;
 }
@@ -64,6 +71,7 @@ export function parseImport(args: ImportArguments): ImportPlan {
     type: args.type,
     header: args.header === undefined ? 0 : parseWhole(args.header, { name: '--header', min: 0, max: 0xffff_ffff }),
     skipBad: args.skipBad,
+    skipSummaries: args.skipBad || args.summaryRows === 'skip',
     window: parseWhole(args.window, { name: '--window', min: 1, max: WINDOW_MAX }),
     partition: parsePartition(args.partition),
   };
@@ -77,6 +85,8 @@ export function parseReading(args: ImportArguments): ReadingOptions {
     encoding: encoding === undefined ? undefined : parseEncoding(encoding),
     delimiter: delimiter === undefined ? undefined : parseDelimiter(delimiter),
     headerLine: headerLine === undefined ? undefined : parseWhole(headerLine, { name: '--header-line', min: 0, max: 1_000_000 }),
+    records: args.records === undefined || args.records === TOP_LEVEL ? args.records : parseName(args.records, '--records').name,
+    keepSummaries: args.summaryRows !== undefined && oneOf(args.summaryRows, SUMMARY_ROWS, '--summary-rows') === 'keep',
     keyFields: args.keyField,
     otherFields: deltasField === undefined ? lockField : [...lockField, deltasField],
     skipBad,
@@ -121,8 +131,8 @@ export function planFor(reading: Reading, plan: ImportPlan): ImportPlan {
 export function transactionOf(record: ImportRecord, plan: ImportPlan, count = 1): TransactionInput {
   const key = keyOf(keyParts(record, plan.keyFields), count);
   const keyBytes = Buffer.byteLength(key);
-  if (keyBytes < 1 || keyBytes > 64) {
-    throw new RangeError(`the key in '${plan.keyFields[0]?.name}' has ${keyBytes} bytes, and a key has 1 to 64`);
+  if (keyBytes < 1 || keyBytes > KEY_BYTES_MAX) {
+    throw new RangeError(`the key in '${plan.keyFields[0]?.name}' has ${keyBytes} bytes, and a key has 1 to ${KEY_BYTES_MAX}`);
   }
   const names = new Set<string>();
   for (const field of plan.lockFields) {

@@ -5,13 +5,18 @@
 import { usageError } from '../shared/exit.ts';
 import { decoded, encodingNamed, settleEncoding, type TextEncoding, UTF_8 } from '../shared/text-encoding.ts';
 import { type CsvLayout, findLayout } from './csv-layout.ts';
+import { findRecordsPath, TOP_LEVEL } from './records-path.ts';
 
 export const IMPORT_FORMATS = ['ndjson', 'json', 'csv'] as const;
 export type ImportFormat = (typeof IMPORT_FORMATS)[number];
 
-export type Reading = { readonly encoding: TextEncoding } & (
-  | { readonly format: 'ndjson' | 'json' }
-  | { readonly format: 'csv'; readonly layout: CsvLayout }
+export type Reading = {
+  readonly encoding: TextEncoding;
+} & /** `records`: the path of the list that holds the records, unless they are at the top level. */
+(
+  | { readonly format: 'ndjson' | 'json'; readonly records?: string | undefined }
+  /** `keyFields`: for the detection of summary rows. Without it, every row is a record. */
+  | { readonly format: 'csv'; readonly layout: CsvLayout; readonly keyFields?: readonly string[] | undefined }
 );
 
 /** What a person said about the file. */
@@ -20,6 +25,8 @@ export interface ReadingOptions {
   readonly encoding: TextEncoding | undefined;
   readonly delimiter: string | undefined;
   readonly headerLine: number | undefined;
+  readonly records: string | undefined;
+  readonly keepSummaries: boolean;
   readonly keyFields: readonly string[];
   readonly otherFields: readonly string[];
   /** Skip lines that are not UTF-8, if other lines are. */
@@ -69,9 +76,17 @@ export async function settleReading(file: Bytes, options: ReadingOptions): Promi
   const encoding = options.encoding ?? (await encodingOf(file, options));
   const { text, isWhole } = await headOf(decoded(file.read(), encoding));
   const format = options.format ?? formatOf(text, file.name);
-  if (format !== 'csv') return { encoding, format };
   const { keyFields, otherFields, delimiter: separator, headerLine } = options;
-  return { encoding, format, layout: findLayout(text, { file: file.name, isWhole, keyFields, otherFields, separator, headerLine }) };
+  if (format !== 'csv') {
+    const isDeclaredNdjson = options.format === 'ndjson' || /\.(?:ndjson|jsonl)(?:\.gz)?$/i.test(file.name);
+    const records =
+      options.records ??
+      (await findRecordsPath(decoded(file.read(), encoding), { file: file.name, keyFields, otherFields, isDeclaredNdjson }));
+    return { encoding, format, records: records === TOP_LEVEL ? undefined : records };
+  }
+  if (options.records !== undefined) throw usageError(`${file.name}: --records selects a list in JSON, and this is CSV`, 'omit the flag');
+  const layout = findLayout(text, { file: file.name, isWhole, keyFields, otherFields, separator, headerLine });
+  return { encoding, format, layout, keyFields: options.keepSummaries ? undefined : keyFields };
 }
 
 async function encodingOf(file: Bytes, { skipBad }: ReadingOptions): Promise<TextEncoding> {
@@ -127,6 +142,7 @@ function isJsonText(line: string): boolean {
 /** How the file is read, for a human: `CSV, semicolons, Windows-1252, header in line 4`. */
 export function readingText(reading: Reading): string {
   const encoding = reading.encoding.label;
+  if (reading.format !== 'csv' && reading.records !== undefined) return `JSON, ${encoding}, records in '${reading.records}'`;
   if (reading.format !== 'csv') return `${reading.format.toUpperCase()}, ${encoding}`;
   const { separator, headerLine } = reading.layout;
   const name = { ',': 'commas', ';': 'semicolons', '\t': 'tabs', '|': 'pipes', ' ': 'blanks' }[separator] ?? `'${separator}' between cells`;

@@ -5,8 +5,11 @@ import { decoded, UTF_8 } from '../shared/text-encoding.ts';
 import { withoutWhiteSpace } from '../shared/transaction-json.ts';
 import { type Column, type CsvLayout, isBlank } from './csv-layout.ts';
 import { BrokenRowError, type CsvRow, CsvRows } from './csv-rows.ts';
+import { positionsOf } from './field-path.ts';
 import type { Reading } from './import-reading.ts';
-import { JsonTexts } from './json-texts.ts';
+import { JsonLists } from './json-lists.ts';
+import { type JsonText, JsonTexts } from './json-texts.ts';
+import { summaryOf } from './summary-rows.ts';
 
 /** Bytes of one line: no cluster accepts a larger transaction. */
 const LINE_BYTES_MAX = 4 * 1024 * 1024;
@@ -15,6 +18,8 @@ export interface ImportRecord {
   readonly kind: 'record';
   /** From 1. */
   readonly line: number;
+  /** How many records start before this one in the same line, as in minified JSON. Default: 0. */
+  readonly nth?: number;
   readonly value: unknown;
   /** What goes into the log. For JSON it is the text as it is written, so that no digit of an amount changes. */
   readonly data: string;
@@ -26,6 +31,8 @@ export interface BadLine {
   readonly reason: string;
   /** Nothing after this line can be read. So `--skip-bad` cannot skip it. */
   readonly isLast?: true;
+  /** A total or a balance. It does not stop the import. */
+  readonly isSummary?: true;
 }
 
 export type ImportLine = ImportRecord | BadLine;
@@ -42,8 +49,9 @@ interface RecordReader<Part> {
 export async function* importRecords(chunks: AsyncIterable<Buffer>, reading: Reading): AsyncGenerator<readonly ImportLine[]> {
   const { encoding } = reading;
   if (reading.format === 'csv')
-    yield* recordsOf(fromLine(decoded(chunks, encoding), reading.layout.headerLine), new CsvRecords(reading.layout), '');
-  else if (reading.format === 'json') yield* recordsOf(decoded(chunks, encoding), new JsonRecords(), '');
+    yield* recordsOf(fromLine(decoded(chunks, encoding), reading.layout.headerLine), new CsvRecords(reading.layout, reading.keyFields), '');
+  else if (reading.format === 'json' || reading.records !== undefined)
+    yield* recordsOf(decoded(chunks, encoding), new JsonRecords(reading.records), '');
   else yield* recordsOf(encoding.name === UTF_8.name ? chunks : inUtf8(decoded(chunks, encoding)), new NdjsonRecords(), Buffer.alloc(0));
 }
 
@@ -126,14 +134,35 @@ function jsonRecord(data: string, line: number): ImportLine {
   }
 }
 
-/** A list of objects, or objects over several lines. Each is stored on one line. */
+/** A list of objects, objects over several lines, or the elements of a list inside them. Each is stored on one line. */
 class JsonRecords implements RecordReader<string> {
+  readonly #path: string | undefined;
   readonly #objects = new JsonTexts();
+  readonly #lists = new JsonLists();
+  #last = { line: 0, nth: 0 };
+
+  constructor(path: string | undefined) {
+    this.#path = path;
+  }
 
   *push(text: string, end: { readonly isEnd: boolean }): Generator<ImportLine> {
-    for (const { text: object, line } of this.#objects.push(text, end)) {
+    for (const { text: object, line } of this.#path === undefined ? this.#objects.push(text, end) : this.#elements(text, end, this.#path)) {
+      this.#last = { line, nth: line === this.#last.line ? this.#last.nth + 1 : 0 };
       const record = jsonRecord(object, line);
-      yield record.kind === 'record' && /[\r\n]/.test(object) ? { ...record, data: withoutWhiteSpace(object) } : record;
+      yield record.kind === 'bad' ? record : { ...record, ...this.#last, data: /[\r\n]/.test(object) ? withoutWhiteSpace(object) : object };
+    }
+  }
+
+  *#elements(text: string, end: { readonly isEnd: boolean }, path: string): Generator<JsonText> {
+    for (const part of this.#lists.push(text, end)) {
+      if (part.kind === 'element') {
+        if (part.path === path) yield part;
+        continue;
+      }
+      const envelope = jsonRecord(part.text, part.line);
+      if (envelope.kind === 'bad') throw new BrokenRowError(part.line, envelope.reason);
+      const others = part.lists.length === 0 ? 'none' : part.lists.map((list) => `'${list}'`).join(', ');
+      if (!part.lists.includes(path)) throw new BrokenRowError(part.line, `the object has no list '${path}'; it has ${others}`);
     }
   }
 }
@@ -145,12 +174,16 @@ class CsvRecords implements RecordReader<string> {
   readonly #names: ReadonlySet<string>;
   /** Lines of titles above the header. */
   readonly #height: number;
+  /** `undefined`: summary rows are not detected. */
+  readonly #keyColumns: readonly Column[] | undefined;
   #columns: readonly Column[];
   /** The newest rows. If another header follows, they are its titles. */
   #waiting: CsvRow[] = [];
 
-  constructor(layout: CsvLayout) {
+  constructor(layout: CsvLayout, keyFields: readonly string[] | undefined) {
     this.#layout = layout;
+    const names = layout.header.length === 0 ? layout.columns.map(({ name }) => name) : layout.header;
+    this.#keyColumns = keyFields?.flatMap((field) => layout.columns[field === '*' ? 0 : (positionsOf(names, field)[0] ?? -1)] ?? []);
     this.#rows = new CsvRows(layout.separator, Math.max(layout.headerLine, 1));
     this.#names = new Set(layout.header.map((name) => name.trim()).filter((name) => name !== ''));
     this.#height = Math.max(0, ...layout.titles.keys());
@@ -161,13 +194,13 @@ class CsvRecords implements RecordReader<string> {
     for (const row of this.#rows.push(text, { isEnd })) {
       if (isBlank(row)) continue;
       if (this.#isHeader(row)) {
-        for (const before of withoutTitles(this.#waiting, row.line, this.#layout)) yield csvRecord(before, this.#columns);
+        for (const before of withoutTitles(this.#waiting, row.line, this.#layout)) yield this.#record(before);
         this.#columns = columnsAgain(row, this.#layout);
         this.#waiting = [];
         continue;
       }
       if (this.#height === 0) {
-        yield csvRecord(row, this.#columns);
+        yield this.#record(row);
         continue;
       }
       this.#waiting.push(row);
@@ -185,9 +218,16 @@ class CsvRecords implements RecordReader<string> {
     return known * 2 > this.#names.size && known > 0;
   }
 
+  #record(row: CsvRow): ImportLine {
+    const keyPositions = this.#keyColumns?.map((column) => this.#columns.indexOf(column));
+    const summary = keyPositions && summaryOf(row.cells, keyPositions);
+    if (summary === undefined) return csvRecord(row, this.#columns);
+    return { kind: 'bad', line: row.line, reason: `a summary row (${summary}), not a payment`, isSummary: true };
+  }
+
   *#release(line: number): Generator<ImportLine> {
     const count = this.#waiting.findIndex((row) => row.line > line);
-    for (const row of this.#waiting.splice(0, count === -1 ? this.#waiting.length : count)) yield csvRecord(row, this.#columns);
+    for (const row of this.#waiting.splice(0, count === -1 ? this.#waiting.length : count)) yield this.#record(row);
   }
 }
 
@@ -204,20 +244,10 @@ function withoutTitles(rows: readonly CsvRow[], headerLine: number, { titles }: 
   );
 }
 
-/** A sum below the payments is not a payment. */
-const TOTAL =
-  /^(?:(?:grand |sub-?)?totals?|totale?|totaal|sum|summe|summa|suma|somme|gesamt(?:summe|betrag)?|i alt|yhteensä)(?: [^\d]*)?:?$/i;
-
-function isTotal(cells: readonly string[]): boolean {
-  const first = cells.find((cell) => cell.trim() !== '')?.trim() ?? '';
-  return TOTAL.test(first) && cells.filter((cell) => cell.trim() !== '').length * 2 <= cells.length;
-}
-
 function csvRecord({ cells, line }: CsvRow, columns: readonly Column[]): ImportLine {
   if (cells.length < columns.length || (cells.length > columns.length && !isBlank({ cells: cells.slice(columns.length) }))) {
     return { kind: 'bad', line, reason: `${cells.length} fields where the header has ${columns.length}` };
   }
-  if (isTotal(cells)) return { kind: 'bad', line, reason: 'a total, and no payment' };
   const value: Record<string, string> = {};
   for (const [at, { name, isNamed }] of columns.entries()) {
     const cell = cells[at] ?? '';

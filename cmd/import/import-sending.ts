@@ -1,10 +1,12 @@
 // Sends the records of an import in the order of the file, with a limited number under way. Stops at the first failure,
 // and waits for everything that was sent.
-import type { TransactionInput } from '@ledgerline/client';
+import { type CommittedTransaction, LedgerlineError, type SubmitReceipt, type TransactionInput } from '@ledgerline/client';
 import type { ClientContext } from '../shared/context.ts';
 import { CommandError, describeError, EXIT } from '../shared/exit.ts';
+import { earlierKeys } from './earlier-keys.ts';
+import { withoutPadding } from './import-key.ts';
 import { type ImportPlan, transactionOf } from './import-plan.ts';
-import type { ImportLine, ImportRecord } from './import-records.ts';
+import type { BadLine, ImportLine, ImportRecord } from './import-records.ts';
 import type { RowCounts } from './import-survey.ts';
 
 /**
@@ -22,6 +24,8 @@ export interface ImportTotals {
   /** How many of the two above were not durable yet when they were acknowledged. */
   notDurable: number;
   bad: number;
+  /** Totals and balances, which are not committed. With `--skip-bad` they count as `bad` instead. */
+  summaries: number;
 }
 
 interface ImporterWorld {
@@ -46,6 +50,7 @@ export class Importer {
    * script must not miss it. If there is none: that of the lowest line.
    */
   #failure: { readonly line: number; readonly error: CommandError } | undefined;
+  #firstSummary: string | undefined;
 
   constructor(plan: ImportPlan, world: ImporterWorld) {
     this.#plan = plan;
@@ -55,11 +60,20 @@ export class Importer {
   async run(records: AsyncIterable<readonly ImportLine[]>): Promise<void> {
     try {
       for await (const items of records) {
+        const { client, counts, committedBefore } = this.#world;
+        const earlier = await earlierKeys(items, {
+          ledger: client.ledger,
+          signal: client.signal,
+          plan: this.#plan,
+          counts,
+          committedBefore,
+        });
         for (const item of items) {
           if (this.#failure !== undefined) break;
           this.#world.client.signal.throwIfAborted();
-          if (item.kind === 'bad') this.#handleBad(item.line, item);
-          else await this.#handleRecord(item);
+          if (item.kind === 'record') await this.#handleRecord(item, earlier.get(item));
+          else if (item.isSummary && !this.#plan.skipBad) this.#handleSummary(item);
+          else this.#handleBad(item.line, item);
         }
         if (this.#failure !== undefined) break;
       }
@@ -68,12 +82,28 @@ export class Importer {
       while (this.#underWay.size > 0) await Promise.all(this.#underWay);
     }
     if (this.#failure !== undefined) throw this.#failure.error;
+    if (this.#firstSummary !== undefined && !this.#plan.skipSummaries) {
+      const hint =
+        'all other rows are committed. Confirm with --summary-rows skip, or import such rows as payments with --summary-rows keep';
+      throw new CommandError(this.#firstSummary, { exit: EXIT.failed, code: 'BAD_LINE', hint });
+    }
   }
 
-  async #handleRecord(item: ImportRecord): Promise<void> {
+  #handleSummary({ line, reason }: BadLine): void {
+    const { totals, client, file } = this.#world;
+    const message = `${file}: line ${line}: ${reason}`;
+    this.#firstSummary ??= message;
+    totals.summaries++;
+    if (totals.summaries <= NAMED_BAD_LINES_MAX) client.render.note(`skipped ${message}`);
+    if (totals.summaries === NAMED_BAD_LINES_MAX) client.render.note('further summary rows are only counted');
+  }
+
+  /** `earlierKey`: an earlier import committed the record under this key. */
+  async #handleRecord(item: ImportRecord, earlierKey: string | undefined): Promise<void> {
     let input: TransactionInput;
     try {
-      input = transactionOf(item, this.#plan, this.#world.counts.get(item.line));
+      input = transactionOf(item, this.#plan, this.#world.counts.of(item));
+      if (earlierKey !== undefined) input = { ...input, key: earlierKey };
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
       this.#handleBad(item.line, { reason: error.message });
@@ -96,10 +126,10 @@ export class Importer {
 
   /** Never rejects: a failure is kept for `run`. */
   async #send(line: number, input: TransactionInput): Promise<void> {
-    const { client, totals } = this.#world;
+    const { totals } = this.#world;
     totals.submitted++;
     try {
-      const receipt = await client.ledger.submit(input, { signal: client.signal });
+      const receipt = await this.#submit(input);
       // If an answer is lost, the same transaction is sent again. So a repeat counts as a duplicate only if it was
       // committed before this import.
       if (receipt.duplicate && receipt.offset <= this.#world.committedBefore) totals.duplicates++;
@@ -107,6 +137,23 @@ export class Importer {
       if (!receipt.durable) totals.notDurable++;
     } catch (error) {
       this.#handleRefusal(line, error);
+    }
+  }
+
+  /** A transaction that differs from the committed one only in white space around its values is a duplicate. */
+  async #submit(input: TransactionInput): Promise<Pick<SubmitReceipt, 'offset' | 'duplicate' | 'durable'>> {
+    const { ledger, signal } = this.#world.client;
+    try {
+      return await ledger.submit(input, { signal });
+    } catch (error) {
+      if (!LedgerlineError.is(error) || error.code !== 'KEY_REUSED' || error.offset === undefined) throw error;
+      // If the committed transaction cannot be read or is not JSON, the conflict stands.
+      const isSame = await ledger
+        .get(error.offset, { partition: this.#plan.partition, signal })
+        .then((first) => first !== undefined && isSameButPadding(input, first))
+        .catch(() => false);
+      if (!isSame) throw error;
+      return { offset: error.offset, duplicate: true, durable: true };
     }
   }
 
@@ -152,4 +199,11 @@ export class Importer {
     const isFirst = before === undefined || (isUnknown === (before.error.exit === EXIT.outcomeUnknown) ? line < before.line : isUnknown);
     if (isFirst) this.#failure = { line, error };
   }
+}
+
+function isSameButPadding({ type, header, data }: TransactionInput, first: CommittedTransaction): boolean {
+  if (typeof data !== 'string' || type !== first.type || header !== first.header) return false;
+  const committed = Buffer.from(first.data).toString();
+  // Identical data was refused for another difference, such as its locks.
+  return committed !== data && withoutPadding(committed) === withoutPadding(data);
 }

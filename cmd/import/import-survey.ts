@@ -4,8 +4,8 @@
 import { CommandError, EXIT } from '../shared/exit.ts';
 import type { Field } from './field-path.ts';
 import { type Fingerprint, Fingerprints } from './fingerprints.ts';
-import { keyOf, keyParts, ShortenedIdError } from './import-key.ts';
-import type { BadLine, ImportLine } from './import-records.ts';
+import { keyOf, keyParts, ShortenedIdError, withoutPadding } from './import-key.ts';
+import type { BadLine, ImportLine, ImportRecord } from './import-records.ts';
 
 /**
  * What equal rows with equal keys mean: one payment that is written twice, or several payments. Several payments get a
@@ -14,8 +14,32 @@ import type { BadLine, ImportLine } from './import-records.ts';
 export const EQUAL_ROWS = ['once', 'count'] as const;
 export type EqualRows = (typeof EQUAL_ROWS)[number];
 
-/** For each repeated row its count, by line, from 2. */
-export type RowCounts = ReadonlyMap<number, number>;
+type Position = Pick<ImportRecord, 'line' | 'nth'>;
+
+/** The number of each record among equal ones, from 1. */
+export class RowCounts {
+  readonly #byRecord = new Map<string, number>();
+  readonly #byLine = new Map<number, number>();
+
+  /** How many records repeat an earlier one. */
+  get size(): number {
+    return this.#byRecord.size;
+  }
+
+  set({ line, nth = 0 }: Position, count: number): void {
+    this.#byRecord.set(`${line}:${nth}`, count);
+    this.#byLine.set(line, count);
+  }
+
+  of({ line, nth = 0 }: Position): number {
+    return this.#byRecord.get(`${line}:${nth}`) ?? 1;
+  }
+
+  /** The number that version 0.1 gave to every record of this line. */
+  ofLine(line: number): number {
+    return this.#byLine.get(line) ?? 1;
+  }
+}
 
 export interface SurveyOptions {
   /** For messages. */
@@ -39,7 +63,7 @@ const ROUNDED = /^\d{15}0+$/;
 
 /** Two lines with one key. */
 interface Pair {
-  readonly first: number;
+  readonly first: Position;
   readonly second: number;
   readonly isEqual: boolean;
 }
@@ -56,7 +80,9 @@ export async function surveyImport(records: () => AsyncIterable<readonly ImportL
       }
       try {
         const key = keyOf(keyParts(item, options.keyFields), 1);
-        fingerprints.add({ key, content: item.data, line: item.line, mayRepeat: mayRepeat(key, options) });
+        // Counts are part of keys, so they depend on the exact content, as they did in version 0.1.
+        const content = options.equalRows === 'count' ? item.data : withoutPadding(item.data);
+        fingerprints.add({ key, content, line: item.line, nth: item.nth ?? 0, mayRepeat: mayRepeat(key, options) });
       } catch (error) {
         // Other bad lines are named later, when they are to be sent.
         if (!(error instanceof RangeError)) throw error;
@@ -79,7 +105,7 @@ function mayRepeat(key: string, { equalRows, keyFields }: SurveyOptions): boolea
 
 /** The first row that repeats a key although it must not, and the counts of those that may. */
 function compare(fingerprints: Fingerprints, options: SurveyOptions): { readonly counts: RowCounts; readonly pair: Pair | undefined } {
-  const counts = new Map<number, number>();
+  const counts = new RowCounts();
   let pair: Pair | undefined;
   for (const rows of fingerprints.buckets()) {
     const seen = new Map<string, { readonly row: Fingerprint; count: number }>();
@@ -91,10 +117,10 @@ function compare(fingerprints: Fingerprints, options: SurveyOptions): { readonly
       }
       const isEqual = row.content === before.row.content;
       if (isEqual) before.count++;
-      if (isEqual && options.equalRows === 'count') counts.set(row.line, before.count);
+      if (isEqual && options.equalRows === 'count') counts.set(row, before.count);
       // The cluster refuses a key that is taken with other content. So this is handled like a bad line.
       else if ((isEqual ? !row.mayRepeat : !options.skipBad) && (pair === undefined || row.line < pair.second))
-        pair = { first: before.row.line, second: row.line, isEqual };
+        pair = { first: before.row, second: row.line, isEqual };
     }
     if (counts.size > COUNTED_ROWS_MAX)
       throw refusal(`${options.file}: more than ${COUNTED_ROWS_MAX} rows come again`, 'import it in parts');
@@ -104,18 +130,18 @@ function compare(fingerprints: Fingerprints, options: SurveyOptions): { readonly
 
 async function keyAt(
   records: AsyncIterable<readonly ImportLine[]>,
-  line: number,
+  { line, nth }: Position,
   { keyFields }: SurveyOptions,
 ): Promise<readonly string[]> {
   for await (const items of records) {
-    const found = items.find((item) => item.kind === 'record' && item.line === line);
+    const found = items.find((item) => item.kind === 'record' && item.line === line && (item.nth ?? 0) === nth);
     if (found?.kind === 'record') return keyParts(found, keyFields);
   }
   return [];
 }
 
 function equalKeys({ first, second, isEqual }: Pair, { file, key }: SurveyOptions & { readonly key: readonly string[] }): CommandError {
-  const message = `${file}: lines ${first} and ${second} have the same key '${key.join(' ')}'${isEqual ? '' : ', and differ'}`;
+  const message = `${file}: lines ${first.line} and ${second} have the same key '${key.join(' ')}'${isEqual ? '' : ', and differ'}`;
   if (key.some((part) => ROUNDED.test(part))) {
     return refusal(
       `${message}: a spreadsheet keeps only 15 digits of a number`,

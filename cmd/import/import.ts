@@ -69,7 +69,7 @@ async function send(
 ): Promise<ExitCode> {
   return withClient(context, args, async (client) => {
     const started = performance.now();
-    const totals: ImportTotals = { submitted: 0, committed: 0, duplicates: 0, notDurable: 0, bad: 0 };
+    const totals: ImportTotals = { submitted: 0, committed: 0, duplicates: 0, notDurable: 0, bad: 0, summaries: 0 };
     const progress = await maybeProgress(client, { label: 'import', total: source.bytes, unit: 'bytes' });
     let failure: unknown;
     try {
@@ -82,12 +82,17 @@ async function send(
       progress.stop();
     }
     const seconds = Math.round(performance.now() - started) / 1000;
-    const { submitted, committed, duplicates, notDurable, bad } = totals;
-    const exceptions = { ...(notDurable > 0 ? { notDurable } : {}), ...(plan.skipBad ? { bad } : {}) };
+    const { submitted, committed, duplicates, notDurable, bad, summaries } = totals;
+    const exceptions = {
+      ...(notDurable > 0 ? { notDurable } : {}),
+      ...(plan.skipBad ? { bad } : {}),
+      ...(summaries > 0 ? { summaries } : {}),
+    };
     client.render.document({ submitted, committed, duplicates, seconds, ...exceptions }, () => {
       const skipped = bad === 0 || !plan.skipBad ? '' : `, ${bad} bad lines skipped`;
+      const omitted = summaries === 0 ? '' : `, ${summaries} summary rows skipped`;
       const early = notDurable === 0 ? '' : `, ${notDurable} of them ACCEPTED and NOT DURABLE yet when they were acknowledged`;
-      return `submitted ${submitted}: ${committed} committed, ${duplicates} duplicates${early}${skipped}, ${seconds} s`;
+      return `submitted ${submitted}: ${committed} committed, ${duplicates} duplicates${early}${skipped}${omitted}, ${seconds} s`;
     });
     if (failure !== undefined) throw failure;
     return EXIT.ok;

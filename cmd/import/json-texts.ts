@@ -8,7 +8,7 @@ import { BrokenRowError } from './csv-rows.ts';
  * Characters of one object. No cluster accepts a larger transaction. But white space between members does not count
  * there.
  */
-const OBJECT_CHARACTERS_MAX = 16 * 1024 * 1024;
+export const OBJECT_CHARACTERS_MAX = 16 * 1024 * 1024;
 
 export interface JsonText {
   readonly text: string;
@@ -52,7 +52,7 @@ export class JsonTexts {
 }
 
 /** The end of the object with which the text begins. `undefined` if the object is not complete. */
-function objectEnd(text: string): number | undefined {
+export function objectEnd(text: string): number | undefined {
   let depth = 0;
   for (const { 0: token, index } of text.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"|["{}[\]]/gs)) {
     if (token === '"') return undefined;

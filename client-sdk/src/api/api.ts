@@ -243,6 +243,14 @@ export interface PartitionOptions extends CallOptions {
   readonly partition?: number | undefined;
 }
 
+export interface LookupOptions extends PartitionOptions {
+  /**
+   * The result reflects every transaction that was acknowledged before the call. It costs another round trip, and
+   * needs a quorum. By default the leader responds from what it has applied, which may lag after a failover.
+   */
+  readonly linearizable?: boolean | undefined;
+}
+
 export interface ReadOptions extends PartitionOptions {
   /**
    * Ask exactly this node for what it has. That needs no quorum, but more may be committed. Default: everything that

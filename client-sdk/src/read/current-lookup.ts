@@ -1,4 +1,4 @@
-// Looks up a named key with all that was acknowledged before the call. A node answers a lookup from what it has
+// Looks up a key with all that was acknowledged before the call. A node answers a lookup from what it has
 // applied, also one that lags or has just begun to lead. So the leader first proves that it has everything.
 import type { LookupAnswer } from '../api/api.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
@@ -6,10 +6,10 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { callLeader } from '../cluster/leader-call.ts';
 import { decodeCommittedOffsetResponse, decodeLookupResponse, encodeCommittedOffsetRequest, encodeLookupRequest } from '../codec/codec.ts';
 import type { ServerHello } from '../codec/hello.ts';
-import type { WireKey } from '../codec/messages.ts';
+import type { WireKey, WireRefusal } from '../codec/messages.ts';
 import { refusalError } from '../submit/submit-call.ts';
 
-export async function currentLookup(cluster: Cluster, scope: CallScope, key: WireKey): Promise<LookupAnswer> {
+export async function currentLookup(cluster: Cluster, scope: CallScope, key: WireKey): Promise<LookupAnswer | WireRefusal> {
   const { partition } = scope;
   // Behind a load balancer, two calls to one address can reach different nodes.
   let responder: string | undefined;
@@ -35,8 +35,7 @@ export async function currentLookup(cluster: Cluster, scope: CallScope, key: Wir
     if (end.kind === 'refused') throw refusalError(scope, end);
     const [leader, attempts] = [responder, scope.attempts];
     const answer = await callLeader(cluster, scope, lookupCall);
-    if (answer.kind === 'refused') throw refusalError(scope, answer);
     // Only the node that has just proved it knows that there is nothing. After a failed attempt it may have restarted.
-    if (answer.kind === 'committed' || (responder === leader && scope.attempts === attempts + 1)) return answer;
+    if (answer.kind !== 'not-yet' || (responder === leader && scope.attempts === attempts + 1)) return answer;
   }
 }

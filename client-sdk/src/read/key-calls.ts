@@ -1,6 +1,6 @@
 // The public `lookup` and `resolve`: checks the key, chooses its partition or all of them, and keeps the outcome of an
 // error `unknown` while an earlier call under the key is in doubt. The requests are in key-fates.ts.
-import type { KeyInput, LookupAnswer, PartitionOptions, ResolveAnswer } from '../api/api.ts';
+import type { KeyInput, LookupAnswer, LookupOptions, PartitionOptions, ResolveAnswer } from '../api/api.ts';
 import { asUnknown, LedgerlineError } from '../api/errors.ts';
 import { type CallScope, type ClientContext, checkDeadline, withScope } from '../cluster/call-scope.ts';
 import { birthOf } from '../codec/generated-key.ts';
@@ -9,7 +9,6 @@ import { checkOptions } from '../input/arguments.ts';
 import { maybeBareKey, placedKey } from '../input/keys.ts';
 import type { UnsettledKeys } from '../submit/unsettled-keys.ts';
 import { type BareKeyCalls, lookupEverywhere, resolveEverywhere } from './bare-key.ts';
-import { currentLookup } from './current-lookup.ts';
 import { endOfLog } from './end-of-log.ts';
 import type { KeyFates } from './key-fates.ts';
 
@@ -30,10 +29,10 @@ export class KeyCalls {
     this.#parts = parts;
   }
 
-  async lookup(key: string | KeyInput, options: PartitionOptions): Promise<LookupAnswer> {
+  async lookup(key: string | KeyInput, options: LookupOptions): Promise<LookupAnswer> {
     const bare = this.#maybeBare(key, options);
     if (bare !== undefined) return lookupEverywhere(bare);
-    return this.#inPartition(key, options, (scope, wire) => this.#parts.fates.lookup(scope, wire));
+    return this.#inPartition(key, options, (scope, wire) => this.#parts.fates.lookup(scope, wire, options));
   }
 
   async resolve(key: string | KeyInput, options: PartitionOptions): Promise<ResolveAnswer> {
@@ -44,11 +43,6 @@ export class KeyCalls {
       this.#parts.unsettledKeys(scope.partition)?.note(scope.key, 'committed');
       return answer;
     });
-  }
-
-  /** Looks up a named key in one partition. The result reflects everything acknowledged before the call. */
-  linearizableLookup(key: KeyInput, options: PartitionOptions): Promise<LookupAnswer> {
-    return this.#inPartition(key, options, (scope, wire) => currentLookup(this.#context.cluster, scope, wire));
   }
 
   #maybeBare(given: string | KeyInput, options: PartitionOptions): BareKeyCalls | undefined {
@@ -65,8 +59,7 @@ export class KeyCalls {
     return {
       key,
       partitions,
-      // A generated key may have expired, and then only the plain lookup searches the log for it.
-      lookup: (partition) => ('named' in key ? this.linearizableLookup(key, to(partition)) : this.lookup(key, to(partition))),
+      lookup: (partition) => this.lookup(key, { ...to(partition), linearizable: true }),
       resolve: (partition) => this.resolve(key, to(partition)),
       mayBelongTo: async (partition) =>
         'named' in key ||

@@ -1,6 +1,6 @@
 // What became of a key, or is to become of it: asked of the leader, and looked for in the log if the cluster has
 // forgotten it.
-import type { CommittedTransaction, LookupAnswer, ResolveAnswer } from '../api/api.ts';
+import type { CommittedTransaction, LookupAnswer, LookupOptions, ResolveAnswer } from '../api/api.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { type CallScope, type ClientContext, withScope } from '../cluster/call-scope.ts';
 import { callLeader } from '../cluster/leader-call.ts';
@@ -8,6 +8,7 @@ import { decodeLookupResponse, decodeResolveResponse, encodeLookupRequest, encod
 import type { WireKey } from '../codec/messages.ts';
 import { type KeySearchOptions, type KeySearchResult, searchKey } from '../submit/expired-key.ts';
 import { refusalError } from '../submit/submit-call.ts';
+import { currentLookup } from './current-lookup.ts';
 import { endOfLog } from './end-of-log.ts';
 
 /** Reads a range of the log, within the time of a call. */
@@ -22,10 +23,12 @@ export class KeyFates {
     this.#read = read;
   }
 
-  async lookup(scope: CallScope, key: WireKey): Promise<LookupAnswer> {
+  async lookup(scope: CallScope, key: WireKey, { linearizable }: LookupOptions): Promise<LookupAnswer> {
     const { cluster } = this.#context;
     const request = () => encodeLookupRequest({ hello: cluster.hello(), partition: scope.partition, key });
-    const answer = await callLeader(cluster, scope, { method: 'lookup', request, decode: decodeLookupResponse, writes: false });
+    const answer = await (linearizable === true
+      ? currentLookup(cluster, scope, key)
+      : callLeader(cluster, scope, { method: 'lookup', request, decode: decodeLookupResponse, writes: false }));
     if (answer.kind !== 'refused') return answer;
     if (answer.code !== 'KEY_EXPIRED' || key.kind === 'named') throw refusalError(scope, answer);
     const found = await this.#searchIn(scope, key.bytes);

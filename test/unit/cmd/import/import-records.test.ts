@@ -89,8 +89,8 @@ test('a total below the payments is a bad line; a payment that is called so is n
   const header = 'id;date;amount;text\n';
   assert.deepEqual(await lines(`${header}a;1.3.;5;Total\nTotal;;5;\n;Summe:;5;\n`), [
     'a {"id":"a","date":"1.3.","amount":"5","text":"Total"}',
-    '3! a total, and no payment',
-    '4! a total, and no payment',
+    "3! a summary row ('Total'), not a payment",
+    "4! a summary row ('Summe:'), not a payment",
   ]);
   assert.deepEqual(await lines(`${header}Total;1.3.;5;\nTotal-7;;5;\n`), [
     'Total {"id":"Total","date":"1.3.","amount":"5","text":""}',

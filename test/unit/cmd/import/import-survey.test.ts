@@ -63,7 +63,8 @@ test('ids that a spreadsheet shortened are refused, alone and in pairs', async (
 test('the rows of a key stay together and in order when they spill into the file', async () => {
   await using fingerprints = new Fingerprints();
   const count = 2_000;
-  for (let line = 1; line <= count; line++) fingerprints.add({ key: `k${line % 2}`, content: `${line}`, line, mayRepeat: line === 2 });
+  for (let line = 1; line <= count; line++)
+    fingerprints.add({ key: `k${line % 2}`, content: `${line}`, line, nth: 0, mayRepeat: line === 2 });
   const rows = [...fingerprints.buckets()].flat();
   for (const parity of [0, 1]) {
     const key = rows.find(({ line }) => line % 2 === parity)?.key;

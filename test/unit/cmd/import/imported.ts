@@ -40,7 +40,7 @@ export async function imported(
 function lineOf(item: ImportLine, plan: ImportPlan, counts: RowCounts): string {
   if (item.kind === 'bad') return `${item.line}! ${item.reason}`;
   try {
-    const { key, data } = transactionOf(item, plan, counts.get(item.line));
+    const { key, data } = transactionOf(item, plan, counts.of(item));
     return `${key} ${data}`;
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;

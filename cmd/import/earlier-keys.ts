@@ -1,0 +1,52 @@
+// Finds the records that version 0.1 committed under a different idempotency key than they get today, so that
+// importing such a file again adds nothing.
+import type { Ledgerline } from '@ledgerline/client';
+import { KEY_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
+import { keyOf, keyParts, untrimmedKeyParts } from './import-key.ts';
+import type { ImportPlan } from './import-plan.ts';
+import type { ImportLine, ImportRecord } from './import-records.ts';
+import type { RowCounts } from './import-survey.ts';
+
+const LOOKUPS_IN_FLIGHT_MAX = 64;
+
+export interface EarlierKeyOptions {
+  readonly ledger: Pick<Ledgerline, 'lookup'>;
+  readonly signal: AbortSignal;
+  readonly plan: ImportPlan;
+  readonly counts: RowCounts;
+  /** The committed offset of the partition when the import began. */
+  readonly committedBefore: number;
+}
+
+/** Returns the earlier key of each record that is already in the log under it. */
+export async function earlierKeys(items: readonly ImportLine[], options: EarlierKeyOptions): Promise<ReadonlyMap<ImportRecord, string>> {
+  const { ledger, signal, plan, committedBefore } = options;
+  const found = new Map<ImportRecord, string>();
+  if (committedBefore === 0) return found;
+  const records = items.values();
+  const work = async (): Promise<void> => {
+    for (const record of records) {
+      if (record.kind !== 'record') continue;
+      const key = maybeEarlierKey(record, options);
+      if (key === undefined) continue;
+      // A stale `not-yet` would commit the payment a second time.
+      const answer = await ledger.lookup(key, { partition: plan.partition, signal, linearizable: true });
+      if (answer.kind === 'committed' && answer.offset <= committedBefore) found.set(record, key);
+    }
+  };
+  await Promise.all(Array.from({ length: LOOKUPS_IN_FLIGHT_MAX }, work));
+  return found;
+}
+
+/** Version 0.1 kept white space around ids, and gave all records of one line the same count. */
+function maybeEarlierKey(record: ImportRecord, { plan, counts }: EarlierKeyOptions): string | undefined {
+  try {
+    const earlier = keyOf(untrimmedKeyParts(record, plan.keyFields), counts.ofLine(record.line));
+    const isUsable = earlier !== '' && Buffer.byteLength(earlier) <= KEY_BYTES_MAX;
+    return isUsable && earlier !== keyOf(keyParts(record, plan.keyFields), counts.of(record)) ? earlier : undefined;
+  } catch (error) {
+    // The record has no key. It is reported when it is to be sent.
+    if (error instanceof RangeError) return undefined;
+    throw error;
+  }
+}
