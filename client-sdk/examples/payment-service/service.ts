@@ -7,23 +7,27 @@ import pg from 'pg';
 import { z } from 'zod';
 
 const { LEDGERLINE_URL = 'ledgerline://127.0.0.1:7401', DATABASE_URL, WEBHOOK_URL, PORT = '8080' } = process.env;
+const BODY_CHARACTERS_MAX = 4096;
 
 const account = z.string().regex(/^[a-z0-9-]{1,40}$/);
-// A JSON number above 2^53 was rounded before anybody could look at it: such amounts come as text.
+// `JSON.parse` rounds numbers above 2^53, so larger amounts must be strings.
 const digits = z.union([z.int(), z.string().regex(/^\d+$/), z.bigint()]);
 const cents = digits.transform(BigInt).pipe(z.bigint().positive());
 const transfer = z.object({ from: account, to: account, cents }).refine(({ from, to }) => from !== to, 'both accounts are the same');
 const deposit = z.object({ to: account, cents });
 
 const ledger = await Ledgerline.connect(LEDGERLINE_URL, { types: { 'deposit.v1': deposit, 'transfer.v1': transfer } });
-const store = postgresStore({ pool: new pg.Pool({ connectionString: DATABASE_URL }) });
+const pool = new pg.Pool({ connectionString: DATABASE_URL });
+// An idle connection fails when PostgreSQL restarts. Without a listener, that would crash the process.
+pool.on('error', (error) => console.error('lost a database connection:', error.message));
+const store = postgresStore({ pool });
 
-/** Money moves only if there is enough, whoever else moves money at the same time. */
+/** The balance check holds under concurrent payments: if a balance changes before the commit, the function reruns. */
 function pay(key: string, payload: z.infer<typeof transfer>) {
   return ledger.transact({ type: 'transfer.v1', key, request: payload }, async (decision) => {
     const [from, to] = await Promise.all([decision.text(payload.from), decision.text(payload.to)]);
-    if (from === undefined || to === undefined) return 'no such account';
-    if (BigInt(from) < payload.cents) return 'too little money';
+    if (from === undefined || to === undefined) return decision.refuse('no such account');
+    if (BigInt(from) < payload.cents) return decision.refuse('too little money');
     decision.payload(payload);
     decision.put(payload.from, `${BigInt(from) - payload.cents}`).put(payload.to, `${BigInt(to) + payload.cents}`);
     return 'paid';
@@ -39,7 +43,7 @@ function payIn(key: string, payload: z.infer<typeof deposit>) {
   });
 }
 
-/** Every movement of every account, each once. */
+/** A projection of the log: one row for each credit and debit. */
 const statements = ledger.view({
   name: 'statements',
   store,
@@ -72,29 +76,46 @@ if (WEBHOOK_URL !== undefined) {
   webhooks.ended.catch((error: unknown) => console.error('no more webhooks until a restart:', error));
 }
 
-/** What each path answers. The caller names its request: asked again, it gets the first answer. */
-async function answer(request: IncomingMessage): Promise<{ readonly status: number; readonly body: unknown }> {
-  const [, path, name = ''] = new URL(request.url ?? '/', 'http://service').pathname.split('/');
+interface Reply {
+  readonly status: number;
+  readonly body: unknown;
+}
+
+/** A retry with the same `Idempotency-Key` gets the reply of the first request. */
+async function handle(request: IncomingMessage): Promise<Reply> {
+  const [, path, name = ''] = (request.url ?? '').split(/[/?]/);
   if (request.method === 'GET' && path === 'accounts') {
     const movements = 'SELECT cents::text, at FROM movements WHERE account = $1 ORDER BY id';
-    const { rows } = await statements.read((db) => db.query(movements, [name]));
+    const owner = account.parse(name);
+    const { rows } = await statements.read((db) => db.query(movements, [owner]));
     return rows.length === 0 ? { status: 404, body: 'no such account' } : { status: 200, body: rows };
   }
+  if (request.method !== 'POST' || (path !== 'deposits' && path !== 'transfers')) return { status: 404, body: 'no such endpoint' };
   const key = request.headers['idempotency-key'];
-  if (request.method !== 'POST' || typeof key !== 'string') return { status: 400, body: 'send a POST with an Idempotency-Key' };
-  const asked: unknown = JSON.parse(Buffer.concat(await request.toArray()).toString());
+  if (typeof key !== 'string' || !/^[ -~]{1,64}$/.test(key))
+    return { status: 400, body: 'send an Idempotency-Key of 1 to 64 ASCII characters' };
+  let body = '';
+  for await (const chunk of request.setEncoding('utf8')) if (body.length <= BODY_CHARACTERS_MAX) body += chunk;
+  if (body.length > BODY_CHARACTERS_MAX) return { status: 413, body: 'the request is too large' };
+  const asked: unknown = JSON.parse(body);
   const { value } = path === 'deposits' ? await payIn(key, deposit.parse(asked)) : await pay(key, transfer.parse(asked));
   return { status: value === 'paid' ? 200 : 409, body: value };
 }
 
+/** A 4xx is final. After a 5xx the payment may have been made, and only a retry with the same key is safe. */
+function replyTo(error: unknown): Reply {
+  if (error instanceof SyntaxError || error instanceof z.ZodError) return { status: 400, body: error.message };
+  if (LedgerlineError.is(error) && error.outcome === 'none' && error.key !== undefined) {
+    if (error.code === 'KEY_REUSED') return { status: 422, body: 'this Idempotency-Key was used for a different request' };
+    if (error.code === 'VOID') return { status: 410, body: 'this Idempotency-Key was cancelled, and nothing was paid' };
+    if (error.code === 'COMPACTED') return { status: 410, body: 'this request was already processed; check the statement' };
+  }
+  console.error(error);
+  return { status: LedgerlineError.is(error) && error.retryable ? 503 : 500, body: 'retry with the same Idempotency-Key' };
+}
+
 const server = createServer(async (request, response) => {
-  const { status, body } = await answer(request).catch((error: unknown) => {
-    if (error instanceof SyntaxError || error instanceof z.ZodError) return { status: 400, body: error.message };
-    // Nothing is decided, or nobody knows yet: the same request again, under the same key, is safe.
-    if (LedgerlineError.is(error) && error.retryable) return { status: 503, body: 'try again with the same Idempotency-Key' };
-    console.error(error);
-    return { status: 500, body: 'try again with the same Idempotency-Key' };
-  });
+  const { status, body } = await handle(request).catch(replyTo);
   response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
 });
 server.listen(Number(PORT), '127.0.0.1', () => console.log('listening on', server.address()));

@@ -9,7 +9,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type DevCluster, startDevCluster } from '@ledgerline/client/testing';
+import { type DevCluster, memoryLedger, startDevCluster } from '@ledgerline/client/testing';
 import { seeded } from '../../support/log-fixture.ts';
 import { NO_POSTGRES, TestPostgres } from '../../support/postgres.ts';
 import { Endings, until } from '../../support/processes.ts';
@@ -163,6 +163,46 @@ describe('the payment service', { skip: NO_POSTGRES }, () => {
     await until('every transfer is told', () => told.size >= paid.length);
     const bodies = paid.map(({ request: { body } }) => JSON.stringify({ ...body, cents: `${body.cents}` }));
     assert.deepEqual([...told.values()].sort(), bodies.sort());
+  });
+
+  test('answers bad requests with a 4xx, and takes payments while PostgreSQL is down', async () => {
+    const [testing, postgres] = await Promise.all([memoryLedger(), TestPostgres.start(endings)]);
+    endings.after(() => testing.close());
+    const { host, user, database } = postgres.address;
+    const service = new Instance({
+      ...process.env,
+      PGHOST: host,
+      PGUSER: user,
+      PGDATABASE: database,
+      PORT: '0',
+      LEDGERLINE_URL: testing.url,
+    });
+    endings.after(() => service.kill());
+    await service.start();
+    const post = async (key: string, body: unknown, path = '/deposits') =>
+      (await service.ask(path, { method: 'POST', headers: { 'idempotency-key': key }, body: JSON.stringify(body) }))?.status;
+    const hasLines = (count: number) => async () =>
+      ((await service.ask('/accounts/carol'))?.body as unknown[] | undefined)?.length === count;
+    const deposit = { to: 'carol', cents: 500 };
+
+    assert.equal(await post('d1', deposit), 200);
+    await testing.ledger.resolve('cancelled');
+    const statuses = [
+      await post('d1', { ...deposit, cents: 501 }),
+      await post('cancelled', deposit),
+      await post('k'.repeat(65), deposit),
+      await post('d2', { ...deposit, cents: -1 }),
+      await post('d2', { ...deposit, note: 'x'.repeat(5000) }),
+      await post('d2', deposit, '/refunds'),
+      (await service.ask('/accounts/%00'))?.status,
+    ];
+    assert.deepEqual(statuses, [422, 410, 400, 400, 413, 404, 400]);
+    await until('the statement has the deposit', hasLines(1));
+
+    await postgres.crash();
+    assert.equal(await post('d2', deposit), 200);
+    await postgres.restart();
+    await until('the statement has both deposits', hasLines(2));
   });
 });
 
