@@ -12,8 +12,7 @@ export type ImportFormat = (typeof IMPORT_FORMATS)[number];
 
 export type Reading = {
   readonly encoding: TextEncoding;
-} & /** `records`: the path of the list that holds the records, unless they are at the top level. */
-(
+} /** `records`: the path of the list that holds the records, unless they are at the top level. */ & (
   | { readonly format: 'ndjson' | 'json'; readonly records?: string | undefined }
   /** `keyFields`: for the detection of summary rows. Without it, every row is a record. */
   | { readonly format: 'csv'; readonly layout: CsvLayout; readonly keyFields?: readonly string[] | undefined }

@@ -1,0 +1,118 @@
+// Lists the names that programs and operators depend on, one a line, from the source tree of any version.
+// `node build/test/rules/public-surface.js COMMIT` prints the fixture of a release. The types are compared in
+// released-types.ts.
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { build } from 'esbuild';
+import protobuf from 'protobufjs';
+import * as z from 'zod';
+import { RELEASES, releasedVersion } from '../support/released.ts';
+
+export interface Version {
+  readonly root: string;
+  /** The output of `ledgerline WORDS --help`. */
+  help(words: readonly string[]): string | Promise<string>;
+}
+
+/** Kind, file, and a pattern whose first group is the name. Rules keep both pages equal to the code. */
+const NAMES_IN_FILES = [
+  ['metric', 'docs/operating/metrics.md', /\*\*`(ledgerline_\w+)/g],
+  ['log event', 'docs/operating/logs.md', /\*\*`([\w-]+)`\*\*/g],
+  ['alert', 'deploy/monitoring/alerts.yaml', /alert: (\w+)/g],
+  ['diagnostics channel', 'client-sdk/src/api/api-events.ts', /'(ledgerline:[\w-]+)'/g],
+] as const;
+
+export async function surfaceOf(version: Version): Promise<string[]> {
+  const { root } = version;
+  const read = (path: string): string => (existsSync(join(root, path)) ? readFileSync(join(root, path), 'utf8') : '');
+  const commandFiles = readdirSync(join(root, 'cmd'), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.ts'))
+    .map((name) => join('cmd', name));
+  const configFile = commandFiles.find((path) => read(path).includes('\nconst schema = z.strictObject({\n  node:'));
+  if (configFile === undefined) throw new Error(`${root}: no file of cmd declares the schema of the node configuration`);
+  const lines = [
+    ...(await commandsOf(version, [])),
+    ...keysOf(await configSchemaOf(join(root, configFile)), 'configuration '),
+    ...commandFiles.flatMap((path) => (read(path).match(/\bLEDGERLINE_[A-Z_]*[A-Z]\b/g) ?? []).map((name) => `variable ${name}`)),
+    ...['client-sdk/client.proto', 'rpc/peer.proto'].flatMap((path) => protocolOf(protobuf.parse(read(path), { keepCase: true }).root)),
+    ...NAMES_IN_FILES.flatMap(([kind, path, pattern]) => [...read(path).matchAll(pattern)].map(([, name]) => `${kind} ${name}`)),
+    ...['package.json', 'client-sdk/package.json'].flatMap((path) => {
+      const { name, exports } = JSON.parse(read(path)) as { name: string; exports: object };
+      return Object.keys(exports).map((entry) => `module ${name}${entry.slice(1)}`);
+    }),
+  ];
+  return [...new Set(lines)].sort();
+}
+
+async function commandsOf(version: Version, words: readonly string[]): Promise<string[]> {
+  const help = await version.help(words);
+  const command = ['ledgerline', ...words].join(' ');
+  const flags = [...help.matchAll(/^ {2}(?:(-\w), | {0,4})(--[\w-]+)/gm)].flatMap(([, ...names]) =>
+    names.filter((name) => name !== undefined),
+  );
+  const lines = [`command ${command}`, ...flags.map((flag) => `command ${command} ${flag}`)];
+  const subcommands = /^Commands:\n(.*?)\n\n/ms.exec(help)?.[1] ?? '';
+  for (const [, word = ''] of subcommands.matchAll(new RegExp(`^ {2}${command} ([a-z][\\w-]*)`, 'gm')))
+    lines.push(...(await commandsOf(version, [...words, word])));
+  return lines;
+}
+
+interface JsonSchema {
+  readonly properties?: Readonly<Record<string, JsonSchema>>;
+  readonly items?: JsonSchema;
+  readonly anyOf?: readonly JsonSchema[];
+  readonly enum?: readonly unknown[];
+  readonly const?: unknown;
+}
+
+/** The schema is private to its module, so the module is bundled with an extra export. */
+async function configSchemaOf(file: string): Promise<JsonSchema> {
+  const directory = mkdtempSync(join(process.cwd(), 'build', 'surface-'));
+  try {
+    const outfile = join(directory, 'config.js');
+    const contents = `${readFileSync(file, 'utf8')}\nexport { schema as probed };`;
+    const stdin = { contents, loader: 'ts', resolveDir: join(file, '..') } as const;
+    await build({ stdin, outfile, bundle: true, format: 'esm', platform: 'node', packages: 'external', logLevel: 'error' });
+    const { probed } = (await import(pathToFileURL(outfile).href)) as { probed: z.ZodType };
+    return z.toJSONSchema(probed, { io: 'input', unrepresentable: 'any' }) as JsonSchema;
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+}
+
+function keysOf(schema: JsonSchema, path: string): string[] {
+  const values = schema.enum ?? (schema.const === undefined ? [] : [schema.const]);
+  return [
+    ...values.map((value) => `${path.slice(0, -1)} = ${value}`),
+    ...[...(schema.anyOf ?? []), ...(schema.items === undefined ? [] : [schema.items])].flatMap((part) => keysOf(part, path)),
+    ...Object.entries(schema.properties ?? {}).flatMap(([key, value]) => [`${path}${key}`, ...keysOf(value, `${path}${key}.`)]),
+  ];
+}
+
+function protocolOf(node: protobuf.ReflectionObject): string[] {
+  const name = `protocol ${node.fullName.slice(1)}`;
+  const nested = node instanceof protobuf.Namespace ? node.nestedArray.flatMap(protocolOf) : [];
+  if (node instanceof protobuf.Enum) return Object.entries(node.values).map(([value, number]) => `${name}.${value} = ${number}`);
+  if (node instanceof protobuf.Type)
+    return [
+      ...nested,
+      ...node.fieldsArray.map((field) => `${name}.${field.name} = ${field.id} ${field.type}${field.repeated ? '[]' : ''}`),
+    ];
+  if (!(node instanceof protobuf.Service)) return nested;
+  const side = (type: string, isStream: boolean | undefined): string => `${isStream ? 'stream ' : ''}${type}`;
+  return node.methodsArray.map(
+    (method) =>
+      `${name}.${method.name}(${side(method.requestType, method.requestStream)}) ${side(method.responseType, method.responseStream)}`,
+  );
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  const commit = RELEASES.find((release) => release === process.argv[2]);
+  const released = commit && (await releasedVersion(commit));
+  if (released === undefined) throw new Error(`name a release that is in this checkout's history: ${RELEASES.join(' or ')}`);
+  const help = (words: readonly string[]): string =>
+    execFileSync(process.execPath, [released.main, ...words, '--help'], { encoding: 'utf8' });
+  console.log((await surfaceOf({ root: join(released.directory, 'source'), help })).join('\n'));
+}
