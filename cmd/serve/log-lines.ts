@@ -24,6 +24,7 @@ const PROCESS_LINES = {
   'signal-ignored': ['info', 'nothing to do: SIGHUP opens the file of the log again'],
   'trace-failed': ['warn', 'the file of --trace cannot be written: no more steps are recorded'],
   'tracing-failed': ['warn', 'the collector of `tracing.endpoint` takes no spans: they are dropped until it does'],
+  'tracing-setting-ignored': ['warn', 'an OTEL_* variable has a value that the node cannot use'],
   'tracing-recovered': ['info', 'the collector of `tracing.endpoint` takes spans again'],
   'acknowledge-received': [
     'warn',

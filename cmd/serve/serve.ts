@@ -5,7 +5,6 @@ import { deltasOf } from '@ledgerline/client/internal';
 import { Node, type NodeOptions } from '../../consensus/node/node.ts';
 import type { KeyIndex } from '../../consensus/ports/key-index.ts';
 import type { StateStore } from '../../consensus/ports/state-store.ts';
-import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { Genesis } from '../../consensus/vocabulary/types.ts';
 import { type DataDirectory, openDataDirectory } from '../../log/data-directory.ts';
 import { nodeDisk } from '../../log/disk/node-disk.ts';
@@ -24,6 +23,7 @@ import { CommandError, describeError, EXIT, type ExitCode } from '../shared/exit
 import { parentGone } from '../shared/parent-gone.ts';
 import { pathOf } from '../shared/paths.ts';
 import type { NodeTracing } from '../tracing/node-tracing.ts';
+import { tracingSettings } from '../tracing/tracing-settings.ts';
 import { closeInTime } from './close-in-time.ts';
 import { FreeSpace } from './free-bytes.ts';
 import { collectLessOften } from './garbage.ts';
@@ -101,7 +101,7 @@ async function run(args: ServeArguments, context: Context): Promise<ExitCode> {
   try {
     const trace = openTrace(args.trace, log, opened);
     const metrics = await openMetrics(config);
-    const tracing = await openTracing(config, log, opened);
+    const tracing = await openTracing(config, { log, opened, env: context.env });
     await serve(config, { log, signal, env: context.env, opened, exitNow, trace, audit, metrics, tracing });
     return EXIT.ok;
   } catch (error) {
@@ -137,13 +137,18 @@ async function openMetrics({ node, metrics }: ServerConfig): Promise<NodeMetrics
   return new NodeMetrics(node.id);
 }
 
-async function openTracing({ node, tracing }: ServerConfig, log: Log, opened: Closing[]): Promise<NodeTracing | undefined> {
-  if (tracing.endpoint === undefined) return undefined;
+async function openTracing(
+  { node, tracing }: ServerConfig,
+  { log, opened, env }: Pick<ServeWorld, 'log' | 'opened' | 'env'>,
+): Promise<NodeTracing | undefined> {
+  const { target, warnings } = tracingSettings(tracing.endpoint, env);
+  if (warnings.length > 0) log('tracing-setting-ignored', { error: warnings.join('; ') });
+  if (target === undefined) return undefined;
   const { NodeTracing } = await import('../tracing/node-tracing.ts');
   const open = new NodeTracing({
     node: node.id,
-    endpoint: tracing.endpoint,
-    failed: (error) => log('tracing-failed', { error: messageOf(error) }),
+    ...target,
+    failed: (error) => log('tracing-failed', { error }),
     recovered: () => log('tracing-recovered'),
   });
   opened.push(() => closeInTime(() => open.close(), TRACING_CLOSE_MS));

@@ -1,29 +1,39 @@
-// The spans of a node: one for each transaction whose client records a span, and in it one for each step on the way to
-// the answer. They are made when the answer leaves, from times that were taken before. The SDK of OpenTelemetry sends
-// them to the collector, and drops them if that does not keep up: no transaction waits for it.
+// The spans of a node: one for each transaction whose client records a span, with a child for each step. They are
+// created when the response is sent, from times taken earlier. The OpenTelemetry SDK exports them and drops them if the
+// collector is too slow, so no transaction waits. The SDK reads its OTEL_* variables from `process.env`.
 import { performance } from 'node:perf_hooks';
 import type { WireResult } from '@ledgerline/client/internal';
 import { type Context, ROOT_CONTEXT, SpanKind, SpanStatusCode, TraceFlags, type Tracer, trace } from '@opentelemetry/api';
-import { type ExportResult, ExportResultCode, parseTraceParent } from '@opentelemetry/core';
-import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http';
-import { resourceFromAttributes } from '@opentelemetry/resources';
-import { AlwaysOnSampler, BasicTracerProvider, BatchSpanProcessor, type SpanExporter } from '@opentelemetry/sdk-trace-base';
+import { type ExportResult, ExportResultCode, getNumberFromEnv, parseTraceParent } from '@opentelemetry/core';
+import { OTLPTraceExporter as GrpcExporter } from '@opentelemetry/exporter-trace-otlp-grpc';
+import { OTLPTraceExporter as JsonExporter } from '@opentelemetry/exporter-trace-otlp-http';
+import { OTLPTraceExporter as ProtobufExporter } from '@opentelemetry/exporter-trace-otlp-proto';
+import { defaultResource, detectResources, envDetector, resourceFromAttributes } from '@opentelemetry/resources';
+import { BasicTracerProvider, BatchSpanProcessor, type SpanExporter } from '@opentelemetry/sdk-trace-base';
+import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { SubmitTracer } from '../../rpc/events.ts';
 import { VERSION } from '../../rpc/version.ts';
 import { EntryClock, type EntryTimes } from './entry-times.ts';
+import type { OtlpProtocol } from './tracing-settings.ts';
 
 /** Spans that wait for the collector. Further ones are dropped. */
 const WAITING_MAX = 16 * 1024;
 /** How long spans wait for others, so that they are sent together. */
 const GATHERING_MS = 1_000;
+/** Shorter parts of headers and URLs are not treated as secrets: they would match ordinary words. */
+const SECRET_LENGTH_MIN = 6;
+
+const EXPORTERS = { 'http/json': JsonExporter, 'http/protobuf': ProtobufExporter, grpc: GrpcExporter } as const;
 
 export interface NodeTracingOptions {
   /** Id of this node. */
   readonly node: string;
-  /** The URL that takes OTLP over HTTP. */
+  /** The collector's URL. */
   readonly endpoint: string;
-  /** The collector takes no spans: told once, until it does. */
-  readonly failed: (error: unknown) => void;
+  /** Default: `http/json`. */
+  readonly protocol?: OtlpProtocol;
+  /** Exports began to fail. The reason contains no credentials. */
+  readonly failed: (reason: string) => void;
   readonly recovered: () => void;
 }
 
@@ -32,13 +42,20 @@ export class NodeTracing implements SubmitTracer {
   readonly #provider: BasicTracerProvider;
   readonly #tracer: Tracer;
 
-  constructor({ node, endpoint, failed, recovered }: NodeTracingOptions) {
-    const exporter = toldExporter(new OTLPTraceExporter({ url: endpoint }), failed, recovered);
+  constructor({ node, endpoint, protocol = 'http/json', failed, recovered }: NodeTracingOptions) {
+    const report = (error: unknown): void => failed(withoutCredentials(messageOf(error), endpoint));
+    const exporter = monitored(new EXPORTERS[protocol]({ url: endpoint }), report, recovered);
+    const own = resourceFromAttributes({ 'service.name': 'ledgerline', 'service.version': VERSION, 'service.instance.id': node });
+    const batching = {
+      maxQueueSize: numberFromEnv('OTEL_BSP_MAX_QUEUE_SIZE', { min: 1 }) ?? WAITING_MAX,
+      scheduledDelayMillis: numberFromEnv('OTEL_BSP_SCHEDULE_DELAY', { min: 0 }) ?? GATHERING_MS,
+    };
+    // The default sampler follows the client's decision. OTEL_TRACES_SAMPLER can drop more.
     this.#provider = new BasicTracerProvider({
-      // The client has decided.
-      sampler: new AlwaysOnSampler(),
-      resource: resourceFromAttributes({ 'service.name': 'ledgerline', 'service.version': VERSION, 'service.instance.id': node }),
-      spanProcessors: [new BatchSpanProcessor(exporter, { maxQueueSize: WAITING_MAX, scheduledDelayMillis: GATHERING_MS })],
+      resource: defaultResource()
+        .merge(own)
+        .merge(detectResources({ detectors: [envDetector] })),
+      spanProcessors: [new BatchSpanProcessor(exporter, batching)],
     });
     this.#tracer = this.#provider.getTracer('ledgerline', VERSION);
   }
@@ -83,6 +100,12 @@ export class NodeTracing implements SubmitTracer {
   }
 }
 
+/** `undefined` if the variable is unset or invalid. */
+function numberFromEnv(name: string, { min }: { readonly min: number }): number | undefined {
+  const value = getNumberFromEnv(name);
+  return value !== undefined && value >= min ? value : undefined;
+}
+
 interface Answered {
   readonly partition: number;
   /** Milliseconds on the monotonic clock, as `answered`. */
@@ -110,8 +133,17 @@ function stepsOf({ appended, writing, synced, committed }: EntryTimes, received:
   return steps;
 }
 
-/** `exporter`, which tells when it begins to fail, and when it works again. */
-function toldExporter(exporter: SpanExporter, failed: (error: unknown) => void, recovered: () => void): SpanExporter {
+/** Errors of the HTTP client and of the collector may quote the URL or a header. */
+function withoutCredentials(message: string, endpoint: string): string {
+  const { OTEL_EXPORTER_OTLP_HEADERS, OTEL_EXPORTER_OTLP_TRACES_HEADERS } = process.env;
+  const beyondHost = endpoint.replace(/^\w+:\/\/([^/]*@)?[^/?#]*/, '$1').replace('/v1/traces', '');
+  const parts = [OTEL_EXPORTER_OTLP_HEADERS, OTEL_EXPORTER_OTLP_TRACES_HEADERS, beyondHost].join().split(/%[\da-f]{2}|[^\w.~-]/i);
+  const secrets = parts.filter(({ length }) => length >= SECRET_LENGTH_MIN).sort((a, b) => b.length - a.length);
+  return secrets.reduce((rest, secret) => rest.replaceAll(secret, '(left out)'), message);
+}
+
+/** Wraps `exporter` to report when it begins to fail, and when it recovers. */
+function monitored(exporter: SpanExporter, failed: (error: unknown) => void, recovered: () => void): SpanExporter {
   let isFailing = false;
   const tell = ({ code, error }: ExportResult): void => {
     const fails = code === ExportResultCode.FAILED;
