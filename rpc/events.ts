@@ -39,6 +39,10 @@ export interface ActDetails {
   readonly index?: number;
   readonly fromIndex?: number;
   readonly offset?: number;
+  readonly fromOffset?: number;
+  readonly toOffset?: number;
+  /** Sent to the client since the previous report of the same call. */
+  readonly bytes?: number;
   readonly change?: 'add' | 'promote' | 'update' | 'remove' | 'replace';
   readonly member?: string;
   /** The node that replaces it. */
@@ -55,8 +59,16 @@ export interface ActDetails {
 export interface ClientAct extends CallerFields, ActDetails {
   readonly kind: 'client-acted';
   readonly remote: string;
-  readonly act: 'change-members' | 'take-snapshot' | 'transfer-leadership' | 'settle-key' | 'read-entries' | 'read-snapshot';
-  readonly outcome: 'done' | 'unchanged' | 'begun' | 'refused' | 'unknown';
+  readonly act:
+    | 'change-members'
+    | 'take-snapshot'
+    | 'transfer-leadership'
+    | 'settle-key'
+    | 'read-entries'
+    | 'read-snapshot'
+    | 'read-log'
+    | 'read-state';
+  readonly outcome: 'done' | 'unchanged' | 'begun' | 'sent' | 'refused' | 'unknown';
   readonly reason?: string;
 }
 

@@ -5,7 +5,7 @@ import type { AuditRecord } from './audit-line.ts';
 type Fields = Readonly<Record<string, unknown>>;
 
 /** Each is counted by itself: many strangers who are refused hide no refusal of a known client. */
-export type Group = 'acts' | 'refusals' | 'strangers';
+export type Group = 'acts' | 'reads' | 'refusals' | 'strangers';
 
 export interface Audited {
   readonly record: AuditRecord;
@@ -40,6 +40,7 @@ const CHANGES: readonly unknown[] = ['change-members', 'transfer-leadership', 't
 function actOf({ act, ...fields }: Fields): Audited {
   const record = { event: String(act), ...(fields as Omit<AuditRecord, 'event'>) };
   if (fields.outcome === 'done' && CHANGES.includes(act)) return { record };
+  if (act === 'read-log' || act === 'read-state') return { record, counted: { group: 'reads', cause: causeOf([act, fields.who], fields) } };
   const cause = causeOf([act, fields.who, fields.change, fields.member, fields.outcome], fields);
   return { record, counted: { group: 'acts', cause } };
 }

@@ -1,8 +1,10 @@
 // The audit log of a running node. It hears every event that the node logs, writes down those for which somebody has to
 // answer, and says in the log of the node where it ends.
+import type { ClientAct } from '../../rpc/events.ts';
 import { AuditFile } from './audit-file.ts';
 import type { AuditPlace, AuditRecord } from './audit-line.ts';
 import { auditedOf, type Group } from './audited.ts';
+import { ReadTally } from './read-tally.ts';
 import { Tally } from './tally.ts';
 
 /** Milliseconds from a line to its `audit-end` in the log of the node. More lines come with it. */
@@ -20,7 +22,12 @@ export interface NodeAuditOptions {
 export class NodeAudit {
   readonly #options: NodeAuditOptions;
   readonly #file: AuditFile | undefined;
-  readonly #tallies: Readonly<Record<Group, Tally>> = { acts: new Tally(), refusals: new Tally(), strangers: new Tally() };
+  readonly #tallies: Readonly<Record<Group, Tally | ReadTally>> = {
+    acts: new Tally(),
+    reads: new ReadTally(),
+    refusals: new Tally(),
+    strangers: new Tally(),
+  };
   /** What happened before `begin`; `undefined` after it. */
   #early: AuditRecord[] | undefined = [];
   #hour: NodeJS.Timeout | undefined;
@@ -46,6 +53,11 @@ export class NodeAudit {
 
   get missing(): number {
     return this.#file?.missing ?? 0;
+  }
+
+  /** Takes the bulk reads of clients. `undefined` without an audit log, so that reads are not watched at all. */
+  get onBulkRead(): ((read: ClientAct) => void) | undefined {
+    return this.#file === undefined ? undefined : ({ kind, ...fields }) => this.hear(kind, fields);
   }
 
   /** Takes an event of the node's log. Never throws. */

@@ -320,6 +320,7 @@ async function listen(config: ServerConfig, introducer: FormingDriver, world: Se
     address,
     meter: metrics?.meter,
     tracer: tracing,
+    onBulkRead: world.audit.onBulkRead,
     limits: config.limits,
   });
   opened.push(() => client.close());

@@ -1,10 +1,17 @@
-// What a client does that somebody may have to answer for: it changes the cluster, settles keys, or copies the data. An
-// act is told once it is answered, with what was asked and what came of it. Keys and payloads are left out.
+// Reports the client calls that belong in the audit log: changes to the cluster, resolved keys and copies of the data.
+// A call is reported when it is answered, with its request and outcome. Keys and payloads are left out.
 import type { PeerCertificate } from 'node:tls';
-import { type Metadata, ServerInterceptingCall, type ServerInterceptor, status as Status } from '@grpc/grpc-js';
+import {
+  type Metadata,
+  ServerInterceptingCall,
+  type ServerInterceptingCallInterface,
+  type ServerInterceptor,
+  status as Status,
+} from '@grpc/grpc-js';
 import * as client from '@ledgerline/client/internal';
 import type { ActDetails, CallerFields, ClientAct, LogRpc } from '../events.ts';
 import { roleAmong } from '../tls/roles.ts';
+import { BULK_READS, watchBulkRead } from './bulk-reads.ts';
 
 type Answer =
   | client.ChangeMembersAnswer
@@ -72,14 +79,18 @@ const ACTS_BY_PATH = new Map(
   }),
 );
 
-/** Tells of the acts at a port. What access.ts refuses does not come so far. */
-export function reportActs(log: LogRpc): ServerInterceptor {
+/** Reports the calls at a port, except those that access.ts has refused. Bulk reads go to `onBulkRead`. */
+export function reportActs(log: LogRpc, onBulkRead: ((read: ClientAct) => void) | undefined): ServerInterceptor {
   return ({ path }, call) => {
     const of = ACTS_BY_PATH.get(path);
+    const bulkRead = BULK_READS.get(path);
+    if (bulkRead !== undefined && onBulkRead !== undefined) {
+      const reader = callerOf(call);
+      return watchBulkRead(call, bulkRead, (read) => onBulkRead({ kind: 'client-acted', ...reader, ...read }));
+    }
     // All other calls go on without a further layer.
     if (of === undefined) return call as ServerInterceptingCall;
-    // A client that is gone before its answer is still the one who did it.
-    const caller = { ...callerFields(call.getAuthContext().sslPeerCertificate), remote: call.getPeer() };
+    const caller = callerOf(call);
     let request: Buffer | undefined;
     const say = (came: Came | undefined): void => {
       if (request === undefined) return;
@@ -115,7 +126,12 @@ function askedOf({ asked }: ActOfCall, request: Buffer): ActDetails {
   }
 }
 
-/** Without TLS nobody can prove who he is. */
+/** Taken when the call starts: the client may be gone before the answer. */
+function callerOf(call: ServerInterceptingCallInterface): CallerFields & { readonly remote: string } {
+  return { ...callerFields(call.getAuthContext().sslPeerCertificate), remote: call.getPeer() };
+}
+
+/** Without TLS a client has no identity. */
 function callerFields(certificate: PeerCertificate | undefined): CallerFields {
   if (certificate === undefined) return { role: 'unprotected' };
   return { who: client.commonNameOf(certificate), role: roleAmong(client.organizationsOf(certificate)) };

@@ -6,7 +6,7 @@ import type { Server, ServerCredentials, ServerDuplexStream, ServerUnaryCall, Se
 import * as client from '@ledgerline/client/internal';
 import type { NodeService, PartitionService, ReadScheduler } from '../../consensus/ports/service.ts';
 import { CLIENT_FIRST_WINDOW_BYTES, SERVER_CLOSE_MS } from '../../consensus/vocabulary/limits.ts';
-import type { ClientMeter, LogRpc, SubmitTracer } from '../events.ts';
+import type { ClientAct, ClientMeter, LogRpc, SubmitTracer } from '../events.ts';
 import { HealthService } from '../health/health.ts';
 import { limitCalls } from '../limits/call-limits.ts';
 import { type ClientLimits, type ClientUse, DEFAULT_CLIENT_LIMITS } from '../limits/client-use.ts';
@@ -36,6 +36,8 @@ export interface ClientServerOptions extends calls.TlsStatus {
   readonly log: LogRpc;
   /** What this node waits for while it has not formed. Clients that call too early are told. */
   readonly waitingFor: () => string;
+  /** For the audit log. Tails and range reads are too frequent for the node's log. Must not throw. */
+  readonly onBulkRead?: ((read: ClientAct) => void) | undefined;
   readonly meter?: ClientMeter | undefined;
   readonly tracer?: SubmitTracer | undefined;
   /** What each client may use. */
@@ -97,7 +99,7 @@ export class ClientServer {
     const held = new HeldMemory(clients, log);
     const server = createServer(client.MESSAGE_BYTES_MAX, {
       windowBytes: CLIENT_FIRST_WINDOW_BYTES,
-      interceptors: [reportActs(log), limitCalls(clients, held, log)],
+      interceptors: [reportActs(log, options.onBulkRead), limitCalls(clients, held, log)],
       watch: (http2Server) => {
         clients.watch(http2Server);
         held.watch(http2Server);

@@ -59,6 +59,36 @@ test('changes are all written, and what is refused again and again is counted', 
   assert.equal(lines.find(({ event }) => event === 'certificates')?.fingerprint, 'AB:CD');
 });
 
+test('bulk reads are summed up per client, and a client on many hosts hides no other', async (t) => {
+  const path = join(await temporaryDirectory({ after: (run) => t.after(run) }), 'audit.log');
+  const audit = new NodeAudit({ path, node: 'n1', say: () => undefined });
+  audit.begin();
+  const read = (who: string, remote: string, bytes: number): void => {
+    const call = { act: 'read-log', who, role: 'reader', remote, partition: 1, fromOffset: 1 };
+    audit.hear('client-acted', { ...call, outcome: 'begun' });
+    audit.hear('client-acted', { ...call, outcome: 'sent', bytes });
+  };
+  for (let host = 0; host < 1_000; host++) read('fleet', `10.0.${host >> 8}.${host & 255}:1`, 1);
+  for (const [port, bytes] of [10, 5_000_000, 10].entries()) read('reports', `10.1.0.1:${port}`, bytes);
+  await audit.close();
+  const lines = (await readFile(path, 'utf8'))
+    .trimEnd()
+    .split('\n')
+    .map((line) => JSON.parse(line) as Record<string, unknown>);
+  assert.deepEqual(
+    lines.filter(({ who }) => who === 'reports').map(({ event, outcome, reads, bytes }) => [event, outcome, reads, bytes]),
+    [
+      ['read-log', 'begun', undefined, undefined],
+      ['read-log', 'sent', 3, 5_000_020],
+    ],
+  );
+  assert.equal(
+    lines.reduce((sum, { who, bytes = 0 }) => sum + (who === 'fleet' ? Number(bytes) : 0), 0),
+    1_000,
+  );
+  assert.ok(lines.length < 500, `${lines.length} lines`);
+});
+
 test('a node that never had its data directory for itself writes nothing', async (t) => {
   const path = join(await temporaryDirectory({ after: (run) => t.after(run) }), 'audit.log');
   const audit = new NodeAudit({ path, node: 'n1', say: () => assert.fail() });
