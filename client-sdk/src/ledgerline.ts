@@ -115,11 +115,12 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     const tracer = checkTracer(options.tracer);
     const { addresses, onlyGivenAddresses } = parseTarget(url, options);
     const defaultDeadlineMs = checkDeadline(options.defaultDeadlineMs ?? DEFAULT_DEADLINE_MS);
+    const { deadlineMs, signal } = options;
     const tls = options.tls === undefined ? undefined : await TlsIdentity.open(options.tls);
     const cluster = new Cluster(addresses, name, tls, { onlyGivenAddresses });
     const context = clientContext(cluster, { payloads, defaultDeadlineMs, tracer });
     try {
-      await withScope(context, { ...options, partition: 0 }, (scope) => firstContact(cluster, scope));
+      await withScope(context, { deadlineMs, signal, partition: 0 }, (scope) => firstContact(cluster, scope));
     } catch (cause) {
       context.ticker.clear();
       cluster.close();

@@ -1,5 +1,4 @@
-// One call that is not a submit: its deadline, its signal, its attempts, and the error at its end. `withScope` opens
-// and closes it.
+// The deadline, signal, attempts and final error of one call other than a submit. `withScope` opens and closes it.
 
 import { setMaxListeners } from 'node:events';
 import type { CallOptions, ErrorCode, KeyInput } from '../api/api.ts';
@@ -15,7 +14,7 @@ import { Ticker, type Timed } from './ticker.ts';
 
 const DEADLINE_MS_MAX = 2 ** 31 - 1;
 /** The hint after the deadline of a call that has no key. */
-const READ_AGAIN = 'try again, or raise `deadlineMs`';
+export const READ_AGAIN = 'try again, or raise `deadlineMs`';
 
 /** What all calls of one client share. */
 export interface ClientContext {
@@ -69,7 +68,7 @@ export class CallScope implements Timed, Abortable {
   /** What went wrong last. */
   lastFailure: unknown;
   /** The last attempt was refused by a node that was too busy at that moment. */
-  lastBusy: { readonly code: 'OVERLOADED' | 'NO_SPACE'; readonly message: string } | undefined;
+  lastBusy: { readonly code: 'OVERLOADED' | 'NO_SPACE'; readonly message: string; readonly hint?: string | undefined } | undefined;
   /** What to do when the outcome is unknown. `undefined`: the hint for a transaction. */
   unknownHint: string | undefined;
   readonly partition: number;
@@ -105,6 +104,11 @@ export class CallScope implements Timed, Abortable {
 
   get isOver(): boolean {
     return this.#end !== undefined;
+  }
+
+  /** The call ended because its deadline passed. */
+  get hasExpired(): boolean {
+    return this.#end?.code === 'DEADLINE';
   }
 
   get remainingMs(): number {
@@ -162,8 +166,12 @@ export class CallScope implements Timed, Abortable {
     if (end === undefined || code !== undefined) return new LedgerlineError(code ?? 'UNREACHABLE', message ?? 'the call failed', details);
     if (end.code === 'ABORTED') return new LedgerlineError('ABORTED', 'the call was aborted by its signal', details);
     if (end.code === 'CLOSED') return new LedgerlineError('CLOSED', 'the client was closed', details);
-    if (this.lastBusy !== undefined) return new LedgerlineError(this.lastBusy.code, this.lastBusy.message, details);
+    if (this.lastBusy !== undefined)
+      return new LedgerlineError(this.lastBusy.code, this.lastBusy.message, { ...details, hint: this.lastBusy.hint });
     const { code: trouble, message: why, hint } = this.#context.cluster.trouble(this.partition, this.#deadlineMs, this.#node);
+    // A call to the whole cluster, such as `status`, needs no leader.
+    if (trouble === 'NO_QUORUM' && this.partition === 0)
+      return new LedgerlineError('DEADLINE', `not every node answered within ${this.#deadlineMs} ms`, { ...details, hint: READ_AGAIN });
     const again = trouble === 'DEADLINE' && this.key === undefined ? READ_AGAIN : undefined;
     return new LedgerlineError(trouble, why, { ...details, hint: hint ?? again });
   }

@@ -65,8 +65,6 @@ export class TransportError extends Error {
   readonly snapshot: SnapshotPlace | undefined;
   /** The node could not read the message. */
   readonly isInvalid: boolean;
-  /** Nothing came within the time of the call. */
-  readonly isTimeout: boolean;
   /** The connection failed, or the node does not serve now. */
   readonly isUnavailable: boolean;
 
@@ -82,7 +80,6 @@ export class TransportError extends Error {
     this.snapshot = isPlace(snapshot) ? snapshot : undefined;
     this.isInvalid = isServiceError(error) && error.code === status.INVALID_ARGUMENT;
     this.isUnavailable = isServiceError(error) && error.code === status.UNAVAILABLE;
-    this.isTimeout = isServiceError(error) && error.code === status.DEADLINE_EXCEEDED;
   }
 }
 

@@ -5,7 +5,7 @@ import { invalid, LedgerlineError } from '../api/errors.ts';
 import type { ServerHello } from '../codec/hello.ts';
 import type { WireRefusal } from '../codec/messages.ts';
 import { aborted } from './backoff.ts';
-import type { CallScope } from './call-scope.ts';
+import { type CallScope, READ_AGAIN } from './call-scope.ts';
 import { ATTEMPT_MS, type Cluster } from './cluster.ts';
 import { isForbidden, type NodeConnection, TransportError, type UnaryMethod } from './connection.ts';
 
@@ -19,6 +19,8 @@ const PATIENCE_MAX = 4;
  * were cut off, nobody would know whether it wrote something.
  */
 const LAST_ATTEMPT_MS = 100;
+/** An attempt that would time out this close to the deadline, in milliseconds, runs until the deadline instead. */
+const FINAL_STRETCH_MS = 250;
 
 /**
  * Not for every client: another attempt would be refused, too. Whoever was let in may make all other calls, at any
@@ -40,6 +42,8 @@ export interface LeaderCall<T> {
   readonly attemptMs?: number;
   /** What the error says of a node that did not answer in time. Default: `could not answer in time`. */
   readonly busy?: string;
+  /** The hint of that error. */
+  readonly busyHint?: string | undefined;
   /** Of a call that writes: whether this answer says that the attempt wrote nothing. */
   readonly wroteNothing?: (answer: T) => boolean;
 }
@@ -73,7 +77,11 @@ export async function callNode<T extends Kinded>(
     scope.check();
     const replaced = cluster.replaced();
     if (replaced !== undefined) throw scope.failure(replaced.code, replaced.message);
-    if (connection === undefined) continue;
+    if (connection === undefined) {
+      // The node that was busy is gone, so its refusal no longer explains the delay.
+      scope.lastBusy = undefined;
+      continue;
+    }
     const answer = await attempt(cluster, { scope, connection, call, patience: Math.min(failures + 1, PATIENCE_MAX) });
     if (answer !== undefined) return answer;
   }
@@ -92,7 +100,10 @@ async function attempt<T extends Kinded>(cluster: Cluster, options: Attempt<T>):
   const wasUnsettled = scope.isUnsettled;
   scope.attempts++;
   scope.isUnsettled ||= call.writes;
-  const timeoutMs = call.isLong ? scope.remainingMs : Math.min(scope.remainingMs, (call.attemptMs ?? ATTEMPT_MS) * patience);
+  const patienceMs = (call.attemptMs ?? ATTEMPT_MS) * patience;
+  // The scope's signal ends the last attempt. A timeout would mark a healthy node as failing, for all calls.
+  const isLast = call.isLong || scope.remainingMs < patienceMs + FINAL_STRETCH_MS;
+  const timeoutMs = isLast ? scope.remainingMs + ATTEMPT_MS : patienceMs;
   try {
     const { hello, answer } = call.decode(await connection.unary(call.method, call.request(), { timeoutMs, signal: scope.signal }));
     const { node } = cluster.learnHello(connection, hello);
@@ -102,29 +113,30 @@ async function attempt<T extends Kinded>(cluster: Cluster, options: Attempt<T>):
       if (call.wroteNothing?.(answer)) scope.isUnsettled = wasUnsettled;
       return answer;
     }
-    scope.lastBusy = busyOf(answer, node, call.busy);
+    scope.lastBusy = busyOf(answer, node, call);
     if (answer.outcome === 'none') scope.isUnsettled = wasUnsettled;
     return isFinal(cluster, answer, { partition: scope.partition, node }) ? answer : undefined;
   } catch (cause) {
     const isOfOtherCluster = cause instanceof TransportError && cause.code === 'WRONG_CLUSTER';
     if (isForbidden(cause) || isOfOtherCluster) scope.isUnsettled = wasUnsettled;
     if (isForbidden(cause) && PRIVILEGED.includes(call.method)) throw scope.failure('FORBIDDEN', cause.message);
+    // The node may hang. Probes find that out, and find its successor, even if every call has a short deadline.
+    if (scope.hasExpired) cluster.probe();
     scope.check();
     scope.lastFailure = cause;
+    scope.lastBusy = undefined;
     cluster.suspect(scope.partition, connection);
-    // The call ended during this attempt. That says nothing about the node: what it said before is the reason.
-    const isCutOff = timeoutMs < ATTEMPT_MS;
-    if (!isCutOff) scope.lastBusy = undefined;
-    if (!isCutOff || !(cause instanceof TransportError && cause.isTimeout)) cluster.noteFailure(connection, cause);
+    cluster.noteFailure(connection, cause);
     if (cause instanceof LedgerlineError && cause.code === 'VERSION_SKEW') throw cause;
     if (cause instanceof TransportError && cause.isInvalid) throw invalid(cause.message);
     return undefined;
   }
 }
 
-function busyOf({ code, detail }: WireRefusal, node: string, busy = 'could not answer in time'): CallScope['lastBusy'] {
-  if (code !== 'OVERLOADED' && code !== 'NO_SPACE') return undefined;
-  return { code, message: detail ?? (code === 'NO_SPACE' ? `the disk of ${node} is full` : `${node} ${busy}`) };
+function busyOf({ code, detail }: WireRefusal, node: string, call: Pick<LeaderCall<unknown>, 'busy' | 'busyHint'>): CallScope['lastBusy'] {
+  if (code === 'NO_SPACE') return { code, message: detail ?? `the disk of ${node} is full` };
+  if (code !== 'OVERLOADED') return undefined;
+  return { code, message: detail ?? `${node} ${call.busy ?? 'could not answer in time'}`, hint: call.busyHint ?? READ_AGAIN };
 }
 
 function isRefusal(answer: Kinded): answer is WireRefusal {

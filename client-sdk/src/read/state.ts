@@ -76,11 +76,14 @@ export class PartitionState {
     const { cluster } = this.#context;
     const { partition } = scope;
     const { query, at, node } = what;
-    const request = () => encodeReadStateRequest({ hello: cluster.hello(), partition, at, query, timeoutMs: WAIT_MS });
+    // A node that lacks the offset must report that before the deadline, or it looks like a node that hangs.
+    const waitMs = () => (at.kind === 'at-least' ? Math.min(WAIT_MS, Math.ceil(scope.remainingMs / 2)) : WAIT_MS);
+    const request = () => encodeReadStateRequest({ hello: cluster.hello(), partition, at, query, timeoutMs: waitMs() });
     const choice = new NodeChoice(cluster, node);
     const choose = () => (node === undefined && at.kind === 'linearizable' ? cluster.findLeader(partition) : choice.next());
     const busy = at.kind === 'at-least' ? `has not applied offset ${at.offset} yet` : 'has not applied yet what is committed';
-    const call = { method: 'readState', request, decode: decodeReadStateResponse, writes: false, node, busy } as const;
+    const busyHint = at.kind === 'at-least' ? 'check that `at` is an offset of this partition, or try again later' : undefined;
+    const call = { method: 'readState', request, decode: decodeReadStateResponse, writes: false, node, busy, busyHint } as const;
     const answer = await callNode(cluster, scope, call, choose);
     if (answer.kind === 'refused') throw refusalError(scope, answer);
     cluster.learnApplied(partition, answer.offset);

@@ -81,7 +81,7 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
   #isFlushPlanned = false;
   #isEstablishing = false;
   /** Why nothing is sent at the moment. */
-  #pause: Pick<WireRefusal, 'code' | 'detail'> | undefined;
+  #pause: WireRefusal | undefined;
   #isClosed = false;
   /** How often in a row a stream failed, or a node said that it does not lead. */
   #failures = 0;
@@ -136,15 +136,15 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
       this.#context.ticker.add(call, Math.min(LAST_ANSWER_MS, deadlineMs));
       return;
     }
-    const busy = isInFlight ? undefined : (refusal ?? this.#pause);
-    if (busy?.code === 'NO_SPACE' || busy?.code === 'OVERLOADED') {
-      this.#fail(call, call.error(busy.code, busyText(busy, deadlineMs)));
-      return;
-    }
     const { cluster } = this.#context;
     const { code, message, hint } = cluster.trouble(this.partition, deadlineMs);
-    const cause = this.#lastFailure ?? cluster.lastFailure;
-    this.#fail(call, call.error(code, message, cause, hint));
+    // A refusal explains the delay only if the leader has not been lost since.
+    const isLeaderLost = code !== 'DEADLINE' && this.#pause === undefined;
+    const last = isInFlight || isLeaderLost ? undefined : (refusal ?? this.#pause);
+    if (last?.code === 'NO_SPACE' || last?.code === 'OVERLOADED') this.#fail(call, call.error(last.code, busyText(last, deadlineMs)));
+    else if (last?.code === 'SEEN_AHEAD' && (call.seen ?? 0) > cluster.appliedOffset(this.partition))
+      this.#fail(call, call.refusalError(last, false));
+    else this.#fail(call, call.error(code, message, this.#lastFailure ?? cluster.lastFailure, hint));
   }
 
   abort(call: SubmitCall, reason: unknown): void {

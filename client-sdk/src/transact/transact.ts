@@ -1,5 +1,5 @@
-// Runs a decision again until it commits, or the call's time is over. What it read is locked, so it commits only while
-// that is true. An attempt whose outcome is unknown ends the call: another run could decide otherwise.
+// Runs a transaction function until it commits or the deadline passes. The keys that a run read are locked, so it
+// commits only if they are unchanged. An unknown outcome ends the call, because another run could decide differently.
 import type { CallOptions, SubmitReceipt } from '../api/api.ts';
 import { tell } from '../api/api-events.ts';
 import type { Decision, RowsDecision, Transacted } from '../api/api-transact.ts';
@@ -12,27 +12,26 @@ import type { UnsettledKeys } from '../submit/unsettled-keys.ts';
 import { ANSWER_TYPE, answerOf, digestOf, isAnswerTo, maybeAnswerIn, recordOf } from './first-answer.ts';
 import { Moment, type ReadState } from './moment.ts';
 import type { TransactPlan } from './plan.ts';
+import { TimeSpent } from './time-spent.ts';
 
-/** The log went on while the decision was made: it is made again. */
+/** A concurrent transaction invalidated the run, so the function runs again. */
 const RIVALS: readonly string[] = ['CONFLICT', 'STALE'];
-/** The time ran out, whatever was going on just then. */
-const LATE: readonly string[] = ['DEADLINE', 'UNREACHABLE'];
 /** Another run would fail in the same way. */
 const LASTING: readonly string[] = ['INVALID', 'TOO_LARGE', 'TOO_MANY_LOCKS'];
-/** What is committed may be a refusal: nobody may take it for the payment. */
+/** The committed transaction may be a refusal, so the hint must not suggest that the payment was made. */
 const SAME_REQUEST =
-  'a repeat needs the `type` and the `request` of the first call, and gets its answer. Another request needs another key';
+  'a repeat needs the `type` and the `request` of the first call, and gets its answer. Only a different request needs another key, and a new version of the type may differ only in a final `.vN`';
 /** What to do if the outcome of a decision with a key is unknown. */
 export const AGAIN = 'the transaction may be in the log: call `transact` again with the same `key`, or settle it with `resolve(error.key)`';
 const RESOLVE = 'the transaction may be in the log: `resolve(error.key)` says whether it is. Only then decide again';
 
 /** What a decision needs of its client. */
 export interface TransactCalls extends Pick<Ledgerline, 'state'>, RetryCalls {
-  /** Of the partition. */
+  /** The keys in doubt in the partition. */
   readonly unsettledKeys: UnsettledKeys;
 }
 
-/** `db`: where the rows are, if it is a decision on a view. */
+/** `db` is the snapshot of the view, if the call has one. */
 export type Decide<T> = (decision: Decision & RowsDecision, db: unknown) => T | Promise<T>;
 type Decided<T> =
   | { readonly kind: 'done'; readonly value: T }
@@ -40,7 +39,7 @@ type Decided<T> =
   | { readonly kind: 'passed' };
 type Tried<T> = Transacted<T> | { readonly rival: LedgerlineError };
 
-/** `decide` threw this, whatever it is. */
+/** Wraps an exception from `decide`, to tell it from the client's own errors. */
 class Undecided {
   readonly error: unknown;
 
@@ -54,12 +53,14 @@ export class Transact<T> {
   readonly #plan: TransactPlan;
   readonly #decide: Decide<T>;
   readonly #scope: CallScope;
+  readonly #time: TimeSpent;
 
   constructor(calls: TransactCalls, plan: TransactPlan, decide: Decide<T>, scope: CallScope) {
     this.#calls = calls;
     this.#plan = plan;
     this.#decide = decide;
     this.#scope = scope;
+    this.#time = new TimeSpent(plan.deadlineMs);
   }
 
   async run(): Promise<Transacted<T>> {
@@ -74,15 +75,17 @@ export class Transact<T> {
         const { code, lock } = result.rival;
         tell('ledgerline:rerun', () => ({ partition, type, attempts: attempt + 1, code, lock }));
         await sleep(backoffMs(attempt + 1), this.#scope.signal);
+        this.#time.noteConflict(rival);
+        this.#checkTime();
+        // The scope expires up to two ticks late. A commit sent now would probably end with an unknown outcome.
+        if (this.#scope.remainingMs <= 1) throw this.#time.expired(this.#plan.key);
       }
     } catch (error) {
-      // The time ran out in the middle of an attempt: what used it up were the rivals.
-      const isLate = LedgerlineError.is(error) && LATE.includes(error.code) && error.outcome === 'none';
-      throw this.#withOutcome(isLate ? (rival ?? error) : error);
+      throw this.#withOutcome(this.#time.explain(error));
     }
   }
 
-  /** No error may say that nothing was written while an earlier call under the key has no answer. */
+  /** While an earlier call under the key is in doubt, every error has the outcome `unknown`. */
   #withOutcome(error: unknown): unknown {
     const { key } = this.#plan;
     const isUnknown = LedgerlineError.is(error) && error.outcome === 'unknown';
@@ -98,13 +101,14 @@ export class Transact<T> {
     });
   }
 
-  /** What is known now of all calls under the key. */
+  /** Records the combined outcome of all calls under the key. */
   #note(outcome: 'unknown' | 'none' | 'committed'): void {
     if (this.#plan.key !== undefined) this.#calls.unsettledKeys.note(this.#plan.key, outcome);
   }
 
-  /** What is left of the call's time, for the next part of it. */
+  /** The options of the next request, with the remaining time. */
   #options(): CallOptions {
+    this.#time.noteRequest();
     return { deadlineMs: Math.ceil(this.#scope.remainingMs), signal: this.#plan.signal };
   }
 
@@ -113,17 +117,17 @@ export class Transact<T> {
     if (!this.#scope.isOver) return;
     const error = this.#scope.failure();
     if (error.code === 'ABORTED' || error.code === 'CLOSED') throw error;
-    throw new LedgerlineError('DEADLINE', `no decision was made within ${this.#plan.deadlineMs} ms`);
+    throw this.#time.expired(this.#plan.key);
   }
 
-  /** `after`: the offset of the rival that came first. */
+  /** `after` is the offset of the transaction that the previous run conflicted with. */
   async #try(attempt: number, after: number | undefined): Promise<Tried<T>> {
     try {
       return await this.#decideAndCommit(attempt, after);
     } catch (failure) {
       const { key } = this.#plan;
       const isFinal = failure instanceof Undecided || !LedgerlineError.is(failure) || LASTING.includes(failure.code);
-      // A request that was answered has its answer, also if nobody can decide it any more.
+      // A retry gets the stored answer even if the function fails now.
       const first = isFinal && key !== undefined ? await this.#firstAnswer(key) : undefined;
       if (first !== undefined) return first;
       throw failure instanceof Undecided ? failure.error : failure;
@@ -132,8 +136,7 @@ export class Transact<T> {
 
   async #decideAndCommit(attempt: number, after: number | undefined): Promise<Tried<T>> {
     const { moment, decided } = await this.#decideOnce(attempt, after);
-    if (decided.kind === 'passed')
-      return { rival: new LedgerlineError('CONFLICT', 'what the decision read kept changing until the time ran out') };
+    if (decided.kind === 'passed') return { rival: new LedgerlineError('CONFLICT', 'a key changed between two reads of the decision') };
     if (decided.kind === 'failed') throw new Undecided(decided.error);
     if (moment.deltas.length > 0 && !moment.hasPayload && this.#calls.payloads.has(this.#plan.type))
       throw invalid(`the type ${this.#plan.type} has a schema: a decision that writes calls \`decision.payload(…)\`, too`);
@@ -146,7 +149,7 @@ export class Transact<T> {
   async #decideOnce(attempt: number, after: number | undefined): Promise<{ readonly moment: Moment; readonly decided: Decided<T> }> {
     const { partition, rows, type } = this.#plan;
     const state = this.#calls.state({ partition });
-    const read: ReadState = (keys) => state.multiGet(keys, this.#options());
+    const read: ReadState = (keys) => this.#time.waitFor(state.multiGet(keys, this.#options()));
     const payloadText = (payload: unknown): string => this.#calls.payloads.textOf(type, payload);
     if (rows === undefined) {
       const moment = new Moment(attempt, { read, payloadText });
@@ -175,9 +178,13 @@ export class Transact<T> {
     await moment.end();
     // A refusal overrides whatever the function returned or threw afterwards.
     if (moment.refusal !== undefined) decided = { kind: 'done', value: moment.refusal.value as T };
-    // An error that comes of reads which do not belong together says nothing.
+    // An error that results from inconsistent reads is meaningless.
     if (moment.hasPassed) return { kind: 'passed' };
-    if (moment.failure === undefined) return decided;
+    if (moment.failure === undefined) {
+      // An expired call has no time left to look for a stored answer.
+      if (decided.kind === 'failed') this.#checkTime();
+      return decided;
+    }
     if (decided.kind === 'done' || decided.error === moment.failure || this.#scope.isOver) throw moment.failure;
     return decided;
   }
@@ -202,7 +209,7 @@ export class Transact<T> {
     const input = { ...kind, partition, key: key?.named, seen: moment.seen, locks: moment.locks, deltas };
     this.#checkTime();
     try {
-      return { value, receipt: await this.#calls.submit(input, this.#options()) };
+      return { value, receipt: await this.#time.waitFor(this.#calls.submit(input, this.#options())) };
     } catch (error) {
       if (!LedgerlineError.is(error)) throw error;
       if (error.outcome === 'none' && RIVALS.includes(error.code)) return { rival: error };
@@ -222,7 +229,7 @@ export class Transact<T> {
 
   async #repeated(offset: number, refusal?: LedgerlineError): Promise<Transacted<T>> {
     const { partition, key } = this.#plan;
-    // Until its answer is read, nobody may take this call for one that failed.
+    // The request may have succeeded, so the outcome is unknown until its answer is read.
     this.#note('unknown');
     const transaction = await this.#calls.get(offset, { partition, ...this.#options() }).catch((cause: unknown) => {
       if (!LedgerlineError.is(cause) || cause.code !== 'COMPACTED') throw cause;
