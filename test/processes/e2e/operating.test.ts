@@ -192,7 +192,7 @@ test('a node that is not there, or does not come, leads nothing, and that is sai
 test('rolling-restart.md: all nodes are restarted, and nothing has to be sent twice', async () => {
   const page = new Page('docs/operating/rolling-restart.md');
   const { duplicates } = load;
-  await shell.run(`sudo -u ledgerline ${page.next('ledgerline serve')}`, {
+  await shell.run(page.next('sudo -u ledgerline ledgerline serve'), {
     values: { '/etc/ledgerline/node.yaml': cluster.configFile('n1') },
   });
   // Two ways to know when the next one may go. For the second one two nodes are enough.
