@@ -6,6 +6,7 @@ import { CallScope, type ClientContext } from '../cluster/call-scope.ts';
 import { type Download, type DownloadMethod, type NodeConnection, TransportError, transportError } from '../cluster/connection.ts';
 import { NodeChoice } from '../cluster/node-choice.ts';
 import { FLOW_CONTROL_WINDOW_BYTES, type ServerHello } from '../codec/hello.ts';
+import { partitionHint } from './partition-hint.ts';
 
 /** Milliseconds without progress after which the node counts as unreachable. It sends four heartbeats a second. */
 const SILENCE_MS = 5_000;
@@ -61,7 +62,7 @@ export async function* readAll<T>(context: ClientContext, reading: Reading<T>, o
         if (!reading.isComplete()) throw new TransportError(connection.address, 'the node ended the stream');
       } catch (cause) {
         scope.check();
-        const terminal = terminalError(cause);
+        const terminal = terminalError(cause, options.partition);
         if (terminal?.code === 'COMPACTED' && options.node === undefined) holder = await reading.findHolder?.();
         if (terminal !== undefined && holder === undefined) throw terminal;
         scope.lastFailure = cause;
@@ -93,11 +94,13 @@ function take<T>(bytes: Buffer, { context, connection, reading, node }: Source<T
 }
 
 /** The error if another attempt cannot help. */
-function terminalError(cause: unknown): LedgerlineError | undefined {
+function terminalError(cause: unknown, partition: number): LedgerlineError | undefined {
   if (cause instanceof LedgerlineError) return cause;
   const { code, offset, index, snapshot, message } = transportError('node', cause);
-  if (code === 'COMPACTED') return new LedgerlineError('COMPACTED', message, { offset: offset ?? index, snapshot, cause });
-  if (code === 'UNKNOWN_PARTITION' || code === 'UNKNOWN_SNAPSHOT') return new LedgerlineError(code, message, { cause });
+  if (code === 'COMPACTED')
+    return new LedgerlineError('COMPACTED', message, { offset: offset ?? index, snapshot, cause, hint: partitionHint(code, partition) });
+  if (code === 'UNKNOWN_SNAPSHOT') return new LedgerlineError(code, message, { cause, hint: partitionHint(code, partition) });
+  if (code === 'UNKNOWN_PARTITION') return new LedgerlineError(code, message, { cause });
   return code === 'INVALID' ? new LedgerlineError('PROTOCOL', message, { cause }) : undefined;
 }
 

@@ -15,6 +15,7 @@ import { catchRejection } from '../input/callbacks.ts';
 import { Fifo } from '../submit/fifo.ts';
 import { checkHistory, type HistoryMark, markOf } from './history-mark.ts';
 import { findHolder } from './log-holder.ts';
+import { partitionHint } from './partition-hint.ts';
 import { TailProgress } from './tail-progress.ts';
 import { SILENCE_MS, TailStream, type TailStreamEvents } from './tail-stream.ts';
 
@@ -342,7 +343,8 @@ export class TailReader implements TailStreamEvents, Abortable {
   #compacted({ snapshot }: TransportError, offset: number | undefined): LedgerlineError {
     const begins = offset === undefined ? '' : `: the log begins at offset ${offset}`;
     const covered = snapshot === undefined ? '' : `, and a snapshot holds the state up to offset ${snapshot.offset}`;
-    return new LedgerlineError('COMPACTED', `offset ${this.#next} was compacted away${begins}${covered}`, { offset, snapshot });
+    const hint = partitionHint('COMPACTED', this.#options.partition);
+    return new LedgerlineError('COMPACTED', `offset ${this.#next} was compacted away${begins}${covered}`, { offset, snapshot, hint });
   }
 
   /** Tries again later, for ever, unless no attempt can succeed. */

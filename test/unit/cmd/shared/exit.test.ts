@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LedgerlineError } from '@ledgerline/client';
+import { partitionHint } from '#client-sdk/dist/read/partition-hint.js';
 import { CommandError, describeError, EXIT, usageError } from '../../../../cmd/shared/exit.ts';
 
 function coded(code: string, outcome: 'none' | 'unknown'): Error {
@@ -46,6 +47,17 @@ test('a retry with other content is told that it is done, and which command show
     hint,
     /^another transaction has this key: .*`ledgerline get 41 --partition 2`.* If it is the same payment, it is done; if not, use another key$/,
   );
+});
+
+test('a hint about another partition names it, as a call and as a command', () => {
+  for (const [code, call, command] of [
+    ['COMPACTED', '`state({ partition: 2 }).range()`', '`ledgerline state range --partition 2`'],
+    ['UNKNOWN_SNAPSHOT', '`snapshots({ partition: 2 }).list()`', '`ledgerline snapshot list --partition 2`'],
+  ] as const) {
+    const error = new LedgerlineError(code, '', { hint: partitionHint(code, 2) });
+    assert.ok(error.hint.includes(call), error.hint);
+    assert.ok(describeError(error).hint.includes(command));
+  }
 });
 
 test('an unknown outcome is never reported as anything else', () => {
