@@ -247,7 +247,7 @@ function fieldOf(message: Uint8Array, field: number): Uint8Array | undefined {
   while (!reader.isAtEnd) {
     const found = reader.uint32();
     if (found === tag(field, WIRE_BYTES)) return reader.view();
-    reader.skip(found & 7);
+    reader.skip(found);
   }
   return undefined;
 }
