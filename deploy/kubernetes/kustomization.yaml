@@ -2,6 +2,10 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [account.yaml, role.yaml, role-binding.yaml, service.yaml, stateful-set.yaml, disruption-budget.yaml]
+patches:
+  # Clears the field in a StatefulSet that was created with the default strategy; OnDelete is refused beside it.
+  - target: { kind: StatefulSet, name: ledgerline }
+    patch: '[{ "op": "add", "path": "/spec/updateStrategy/rollingUpdate", "value": null }]'
 images:
   # Where you pushed the image of deploy/Dockerfile.
   - { name: ledgerline, newName: ledgerline, newTag: 0.1.0 }

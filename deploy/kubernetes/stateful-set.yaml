@@ -10,8 +10,8 @@ spec:
   # No node is ready before a majority runs, so OrderedReady could neither form a cluster nor restart one.
   podManagementPolicy: Parallel
   # With Parallel, RollingUpdate stops a ready pod even while another one is down, and ignores the disruption budget.
-  # deploy/kubernetes-rollout.sh replaces the pods instead. The null clears the field of an existing StatefulSet.
-  updateStrategy: { type: OnDelete, rollingUpdate: null }
+  # deploy/kubernetes-rollout.sh replaces the pods instead.
+  updateStrategy: { type: OnDelete }
   selector:
     matchLabels: { app.kubernetes.io/name: ledgerline }
   template:

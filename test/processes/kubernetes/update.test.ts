@@ -1,6 +1,6 @@
 // Updates of the manifests against the real API server, StatefulSet controller and disruption controller.
 import assert from 'node:assert/strict';
-import { appendFileSync, cpSync } from 'node:fs';
+import { appendFileSync, cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { missingControlPlane, startControlPlane } from '../../support/control-plane.ts';
@@ -11,7 +11,8 @@ interface Pod {
 }
 
 /** The StatefulSet of earlier releases had the default strategy. */
-const RELEASED = `patches:
+const RELEASED = `resources: [../base]
+patches:
   - { target: { kind: StatefulSet }, patch: '[{ "op": "remove", "path": "/spec/updateStrategy" }]' }
 `;
 
@@ -29,8 +30,9 @@ test('an update never stops a ready pod while another one is not ready', { skip:
     return kubectl('patch', 'pod', `ledgerline-${pod}`, '--subresource=status', '-p', patch);
   };
   const [released, current] = [join(directory, 'released'), join(directory, 'current')];
-  for (const folder of [released, current]) cpSync('deploy/kubernetes', folder, { recursive: true });
-  appendFileSync(join(released, 'kustomization.yaml'), RELEASED);
+  for (const folder of [join(directory, 'base'), current]) cpSync('deploy/kubernetes', folder, { recursive: true });
+  mkdirSync(released);
+  writeFileSync(join(released, 'kustomization.yaml'), RELEASED);
   appendFileSync(join(current, 'node.yaml'), 'log: { level: debug }\n');
 
   await kubectl('apply', '-k', released);
