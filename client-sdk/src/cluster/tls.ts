@@ -55,7 +55,9 @@ export class TlsIdentity {
 
   /** Throws INVALID, as `loadTls`. */
   static async open(files: TlsOptions, events: TlsEvents = {}): Promise<TlsIdentity> {
-    return new TlsIdentity(files, await loadTls(files), events);
+    // Copied before the first `await`, because the caller may reuse the object. `loadTls` rejects a missing one.
+    const { ca, certificate, key, passphraseFile, plain } = files ?? {};
+    return new TlsIdentity({ ca, certificate, key, passphraseFile, plain }, await loadTls(files), events);
   }
 
   get options(): SecureContextOptions {
