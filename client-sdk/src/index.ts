@@ -82,12 +82,13 @@ export type {
   StateValues,
   StorageStatus,
 } from './api/api-storage.ts';
-export type { Records, Store } from './api/api-store.ts';
+export type { Records, Store, WriteOptions, WriteScope } from './api/api-store.ts';
 export type { TailFilter, TailOptions, TailPage, TailState, TailWait } from './api/api-tail.ts';
 export type { Tracer, TracerSpan } from './api/api-tracing.ts';
 export type { Decision, DecisionWrites, RowsDecision, RowsTransactOptions, Transacted, TransactOptions } from './api/api-transact.ts';
 export type { Payment, PaymentResult, Post, Posting, Transfers, TransfersOptions } from './api/api-transfers.ts';
 export { LedgerlineError } from './api/errors.ts';
+export { IsolationError, type IsolationReason } from './api/isolation-error.ts';
 export { type StoppedAt, StoppedError } from './api/stopped-error.ts';
 export type { Outcome } from './codec/messages.ts';
 export { Ledgerline } from './ledgerline.ts';

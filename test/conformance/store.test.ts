@@ -1,13 +1,15 @@
 // The client's stores in memory and in SQLite, with the library for it that this Node.js can load. That in PostgreSQL
 // needs a server: see test/processes/stores.
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { existsSync, readdirSync } from 'node:fs';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
+import { compileFunction } from 'node:vm';
 import { type MemoryTable, memoryStore } from '@ledgerline/client/memory';
-import { type SqliteDatabase, sqliteStore } from '@ledgerline/client/sqlite';
+import { type SqliteDatabase, type SqliteStatement, sqliteStore } from '@ledgerline/client/sqlite';
 import { temporaryDirectory } from '../support/processes.ts';
 import { NO_SQLITE } from '../support/sqlite.ts';
 import { storeSuite, tableOf } from './store-suite.ts';
@@ -41,6 +43,82 @@ describe('SQLite', { skip: NO_SQLITE }, () => {
       await rm(directory, { recursive: true });
     };
     return { port, reopen: async () => port, dispose };
+  });
+
+  storeSuite('SQLite in memory', async () => {
+    const store = sqliteStore({ file: ':memory:' });
+    const port = { store, other: store, table };
+    return { port, reopen: async () => port, dispose: async () => store.close() };
+  });
+
+  test('an in-memory store creates no files and shares nothing with the next one', async () => {
+    for (const file of [':memory:', ':memory:', 'file::memory:?cache=shared', 'file:views?mode=memory']) {
+      using store = sqliteStore({ file });
+      assert.deepEqual(await store.spaces(''), []);
+      await store.write('a', (db) => table.make(db));
+      assert.deepEqual(
+        readdirSync('.').filter((name) => name.includes(':')),
+        [],
+      );
+    }
+    assert.throws(() => sqliteStore({ file: '' }), { code: 'INVALID' });
+  });
+
+  test('safe integers are numbers and larger ones are exact bigints', async () => {
+    using store = sqliteStore({ file: ':memory:' });
+    const safe = Number.MAX_SAFE_INTEGER;
+    const values = [-(2n ** 63n), -(2n ** 53n), -safe, 0, 1.5, safe, 2n ** 53n, 2n ** 53n + 1n, 2n ** 63n - 1n];
+    const check = async (db: SqliteDatabase): Promise<void> => {
+      const select = db.prepare('SELECT cents FROM amounts ORDER BY cents');
+      const centsOf = (row: unknown): unknown => (row as { cents: unknown }).cents;
+      assert.deepEqual(select.all().map(centsOf), values);
+      assert.deepEqual(Array.from(select.iterate(), centsOf), values);
+      assert.equal(centsOf(select.get()), values[0]);
+    };
+    await store.write('a', async (db) => {
+      db.exec('CREATE TABLE amounts (id INTEGER PRIMARY KEY, cents INTEGER)');
+      for (const value of values) db.prepare('INSERT INTO amounts (cents) VALUES (?)').run(value);
+      await check(db);
+      const inserted = db.prepare('INSERT INTO amounts VALUES (?, 0)').run(2n ** 53n + 1n);
+      assert.deepEqual({ ...inserted }, { changes: 1, lastInsertRowid: 2n ** 53n + 1n });
+      db.exec('DELETE FROM amounts WHERE id > 100');
+    });
+    await store.read('a', check);
+  });
+
+  test("a statement that asks for bigints through its library's own switch gets only bigints", async () => {
+    using store = sqliteStore({ file: ':memory:' });
+    await store.write('a', async (db) => {
+      const select = db.prepare('SELECT 1 AS one') as SqliteStatement &
+        Partial<Record<'safeIntegers' | 'setReadBigInts', (on: boolean) => void>>;
+      (select.safeIntegers ?? select.setReadBigInts)?.call(select, true);
+      assert.deepEqual({ ...(select.get() as object) }, { one: 1n });
+    });
+  });
+
+  test('a statement after the end of a write throws if no view is there to report it', async () => {
+    using store = sqliteStore({ file: ':memory:' });
+    const db = await store.write('a', async (lent) => lent);
+    assert.throws(() => db.exec('CREATE TABLE late (id)'), { name: 'IsolationError', reason: 'late-statement' });
+  });
+
+  test('a missing directory is a transient failure', async (context) => {
+    const directory = join(await temporaryDirectory(context), 'unmounted');
+    using store = sqliteStore({ file: join(directory, 'views.db') });
+    const write = () => store.write('a', (db) => table.make(db));
+    await assert.rejects(write(), (error) => store.isTransient(error));
+    await assert.rejects(store.spaces(''), (error) => store.isTransient(error));
+    await mkdir(directory);
+    await write();
+  });
+
+  test('SQLite is found when a bundler has replaced the import of a computed name with a stub', async () => {
+    const bundle = join(process.cwd(), 'client-sdk/dist/commonjs/stores/sqlite.js');
+    const stub = (name: string): unknown => (name.includes('sqlite') ? assert.fail('not in the bundle') : createRequire(bundle)(name));
+    const loaded = { exports: {} as { sqliteStore: typeof sqliteStore } };
+    compileFunction(await readFile(bundle, 'utf8'), ['require', 'module'])(stub, loaded);
+    using store = loaded.exports.sqliteStore({ file: ':memory:' });
+    assert.equal(await store.write('a', async () => 'written'), 'written');
   });
 
   test('a space is a file beside the one that was named, and its commits wait for the disk', async (context) => {

@@ -57,7 +57,17 @@ export class TestPostgres {
   }
 
   /** An empty server, with fsync as by default. One is enough for all tests of a file. */
-  static async start(ending: Ending): Promise<TestPostgres> {
+  static start(ending: Ending): Promise<TestPostgres> {
+    return TestPostgres.#start(ending, makeData);
+  }
+
+  /** Starts a streaming standby of this server. `SELECT pg_promote()` promotes it. */
+  standby(): Promise<TestPostgres> {
+    const options = ['--host', this.#folder, '--username=postgres', '--write-recovery-conf', '--checkpoint=fast', '--no-sync'];
+    return TestPostgres.#start(this.#ending, (data) => execute(...commandOf('pg_basebackup', ['-D', data, ...options]), { cwd: '/' }));
+  }
+
+  static async #start(ending: Ending, make: (data: string) => Promise<unknown>): Promise<TestPostgres> {
     const folder = await mkdtemp(join(tmpdir(), 'ledgerline-postgres-'));
     if (process.getuid?.() === 0) await chown(folder, NOBODY, NOBODY);
     const postgres = new TestPostgres(folder, ending);
@@ -66,7 +76,7 @@ export class TestPostgres {
       await rm(folder, { recursive: true, force: true });
     });
     await mkdir(join(process.cwd(), 'build'), { recursive: true });
-    await makeData(join(folder, 'data'));
+    await make(join(folder, 'data'));
     await postgres.restart();
     return postgres;
   }
@@ -107,9 +117,9 @@ export class TestPostgres {
       server.once('error', reject);
       server.once('exit', () => reject(new Error(`PostgreSQL ended: ${log}`)));
       server.stderr.setEncoding('utf8').on('data', (text: string) => {
-        if (log.includes('ready to accept connections')) return;
+        if (log.includes('ready to accept')) return;
         log += text;
-        if (log.includes('ready to accept connections')) resolve();
+        if (log.includes('ready to accept')) resolve();
       });
     });
   }

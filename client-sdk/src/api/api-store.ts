@@ -1,37 +1,60 @@
-// Where views and consumers keep what they derive from the log, and how far they are: a database of the service's own.
-// The doors `/memory`, `/postgres` and `/sqlite` have stores. Any database with transactions can be one.
+// The interface between views and consumers and the service's own database, which holds their rows and checkpoints.
+// The entry points `/memory`, `/postgres` and `/sqlite` implement it. Any transactional database can.
 
-/**
- * Small texts of the SDK, beside the tables of the service. None has the character U+0000, which PostgreSQL cannot
- * store.
- */
+/** The SDK's key-value records, stored beside the service's tables. They never contain U+0000. */
 export interface Records {
-  /**
-   * `undefined`: there is none. In a `write` nobody else reads or changes it from then on, until the write has ended.
-   */
+  /** Returns `undefined` if the record does not exist. In a `write`, locks the key until the transaction ends. */
   get(key: string): Promise<string | undefined>;
-  /** All of which the key begins so, by key. */
+  /** Returns the records whose keys start with `prefix`, ordered by key. */
   list(prefix: string): Promise<ReadonlyMap<string, string>>;
-  /** `undefined` removes it. Only in a `write`. */
+  /** `undefined` deletes the record. Allowed only in a `write`. */
   set(key: string, value: string | undefined): Promise<void>;
 }
 
-/** `Db`: what the functions of the service run their queries on. */
+/** Lets a store supervise a view's functions during one write. A store need not provide it. */
+export interface WriteScope {
+  /**
+   * Runs one call of `clear`, `apply` or `applyState`, waits for the statements that it started, and resets the state
+   * that must not affect the next call. `isSetup` is true for `clear`.
+   */
+  call(run: () => unknown, options?: { readonly isSetup?: boolean }): Promise<void>;
+  /** Returns the names of the tables outside the space that this transaction has changed so far. */
+  externalTables(): Promise<readonly string[]>;
+}
+
+/** A store may ignore these options. */
+export interface WriteOptions {
+  /** If another writer of the space blocks this write and has been idle for this long, abort that writer. */
+  readonly takeoverMs?: number | undefined;
+  /**
+   * Called if `db` is used after the commit. The statement is not executed, so the committed rows lack its effect.
+   * Resolves when that has been recorded. The store avoids throwing before then, which could crash the process.
+   */
+  readonly onLateStatement?: ((error: Error) => Promise<void>) | undefined;
+}
+
+/**
+ * `Db` is the handle on which the service's functions run their queries. No method may wait indefinitely for an
+ * unresponsive database: it must reject with a transient error instead.
+ */
 export interface Store<Db> {
   /**
-   * Runs one transaction of the database. What it does to tables and records becomes visible and durable together, or
-   * not at all. If this rejects, nothing was changed, unless the connection broke while it was committed.
+   * Runs one database transaction. Its changes to tables and records become visible and durable atomically. If the call
+   * rejects, nothing was changed, unless the connection failed during the commit.
    *
-   * `space`: each has tables and records of its own, and is made when it is first written. What a service queries by
-   * the name of a table is then the table of this space. At most 63 characters of `[a-z0-9_]`.
+   * `space` is a namespace with its own tables and records, created by its first write. Unqualified table names resolve
+   * to it. Its name has at most 63 characters of `[a-z0-9_]`.
    */
-  write<T>(space: string, run: (db: Db, records: Records) => Promise<T>): Promise<T>;
-  /** Reads one moment of a space, however long it takes and whatever is written meanwhile. Rejects if there is none. */
+  write<T>(space: string, run: (db: Db, records: Records, scope?: WriteScope) => Promise<T>, options?: WriteOptions): Promise<T>;
+  /** Reads one snapshot of a space. Rejects if the space does not exist. */
   read<T>(space: string, run: (db: Db, records: Records) => Promise<T>): Promise<T>;
-  /** Names of the spaces that begin so. */
+  /** Returns the names of the spaces that start with `prefix`. */
   spaces(prefix: string): Promise<readonly string[]>;
-  /** Removes a space with all that is in it, once those who read it have ended. Idempotent. */
+  /** Drops a space and its contents after its readers have finished. Idempotent. */
   drop(space: string): Promise<void>;
-  /** Whether the same may succeed later: a lost connection, a deadlock. Anything else is a mistake of the service. */
+  /**
+   * Whether the failed call should be retried: true for failures of the connection and of the store's own statements,
+   * and for conflicts such as deadlocks. Any other error stops a view, or sets the transaction aside.
+   */
   isTransient(error: unknown): boolean;
 }

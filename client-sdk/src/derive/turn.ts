@@ -4,13 +4,16 @@
 // work for a moment: one may be stopped and go on later. What must not happen twice is guarded by the place, which
 // moves on in the same transaction as the work.
 import { randomUUID } from 'node:crypto';
-import type { Store } from '../api/api-store.ts';
+import type { Records, Store } from '../api/api-store.ts';
+import { messageOf } from '../api/stopped-error.ts';
 import { sleep } from '../cluster/backoff.ts';
 
 /** The space in which the SDK has its records. */
 export const HOME = 'ledgerline';
 /** So often the record is changed before an instance is taken for dead. */
 const BEATS = 5;
+/** A store that has failed for this long causes a process warning. */
+const OUTAGE_WARNING_MS = 5_000;
 
 /** The record of a turn. Whoever removes it ends the turn of the instance that has it. */
 export function turnRecord(name: string): string {
@@ -25,6 +28,8 @@ export interface TurnOptions {
   readonly takeoverMs: number;
   /** Is told when another instance has the turn. */
   readonly onWait?: (() => void) | undefined;
+  /** Called when the lease cannot be acquired or renewed because the store fails or does not respond. */
+  readonly onRetry?: ((cause: unknown) => void) | undefined;
 }
 
 /**
@@ -61,6 +66,8 @@ class Turn {
   #isHeld = false;
   /** When the last change of the record began that succeeded. */
   #changedAt = 0;
+  /** Set while the store's calls fail. */
+  #outage: { readonly since: number; readonly cause: unknown; readonly isWarned: boolean } | undefined;
 
   constructor(options: TurnOptions) {
     this.#options = options;
@@ -77,7 +84,8 @@ class Turn {
       const text = await this.#change((now) => now === undefined || this.#isOwn(now) || isDead(now));
       if (this.#isHeld) return;
       if (text !== seen?.text || seen === undefined) seen = { text, at: performance.now() };
-      this.#options.onWait?.();
+      if (this.#outage === undefined) this.#options.onWait?.();
+      else this.#options.onRetry?.(this.#outage.cause);
       await sleep(this.#beatMs, signal);
     }
   }
@@ -86,7 +94,9 @@ class Turn {
   async hold(held: AbortController): Promise<void> {
     // The store may be silent just when the turn must be given up.
     const watch = setInterval(() => {
-      if (performance.now() - this.#changedAt > this.#options.takeoverMs - this.#beatMs) held.abort();
+      if (performance.now() - this.#changedAt <= this.#options.takeoverMs - this.#beatMs) return;
+      held.abort();
+      this.#options.onRetry?.(this.#outage?.cause ?? new Error('the store did not renew the lease in time'));
     }, this.#beatMs / 2);
     // Also while a call of the store never ends.
     held.signal.addEventListener('abort', () => clearInterval(watch), { once: true });
@@ -122,17 +132,33 @@ class Turn {
   async #change(isFree: (text: string | undefined) => boolean): Promise<string | undefined> {
     const startedAt = performance.now();
     try {
-      const found = await this.#options.store.write(HOME, async (_, records) => {
+      const { store, takeoverMs } = this.#options;
+      const change = async (_: unknown, records: Records): Promise<string | undefined> => {
         const text = await records.get(this.#key);
         if (isFree(text)) await records.set(this.#key, `${this.#id} ${++this.#beats}`);
         return text;
-      });
+      };
+      // The lease holder may be paused while it has the record locked.
+      const found = await store.write(HOME, change, { takeoverMs });
+      this.#outage = undefined;
       this.#isHeld = isFree(found);
       if (this.#isHeld) this.#changedAt = startedAt;
       return found;
     } catch (error) {
       if (!this.#options.store.isTransient(error)) throw error;
+      this.#noteOutage(error);
       return undefined;
     }
+  }
+
+  /** A wrong password is retried like any outage, so a lasting one must be visible without `onState`. */
+  #noteOutage(cause: unknown): void {
+    const { since, isWarned } = this.#outage ?? { since: performance.now(), isWarned: false };
+    const isLasting = performance.now() - since >= OUTAGE_WARNING_MS;
+    if (isLasting && !isWarned)
+      process.emitWarning(`${this.#options.name} cannot use its store and keeps retrying: ${messageOf(cause)}`, {
+        code: 'LEDGERLINE_STORE_OUTAGE',
+      });
+    this.#outage = { since, cause, isWarned: isLasting };
   }
 }

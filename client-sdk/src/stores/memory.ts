@@ -1,9 +1,13 @@
-// A store in the memory of this process: for tests, and for views that are small enough to be built at every start.
-import type { Records, Store } from '../api/api-store.ts';
+// The in-memory store, for tests and for views that are small enough to be rebuilt at every start.
+import type { Records, Store, WriteOptions } from '../api/api-store.ts';
 import { SerialCalls } from '../read/serial-calls.ts';
 import { checkSpace } from './space-name.ts';
+import { WriteGuard } from './write-guard.ts';
 
-/** What `apply` and `read` are handed. A value is replaced, never changed in place: others may be reading it. */
+/**
+ * The `db` of `apply` and `read`. A write receives its own copies of plain objects, arrays, maps and sets. Never modify
+ * any other object in place, because a rollback cannot undo that.
+ */
 export interface MemoryTable<Value> extends Iterable<readonly [string, Value]> {
   get(key: string): Value | undefined;
   has(key: string): boolean;
@@ -11,26 +15,59 @@ export interface MemoryTable<Value> extends Iterable<readonly [string, Value]> {
   delete(key: string): boolean;
 }
 
-/** A space as it was committed. Nobody changes one that somebody reads. */
+/** The committed state of a space. It is copied before a commit if it has readers. */
 interface Space<Value> {
   readonly rows: Map<string, Value>;
   readonly records: Map<string, string>;
   readers: number;
 }
 
-/** A table as one transaction sees it: its changes, over what was committed. */
+/** Copies containers deeply. `structuredClone` would drop prototypes and reject functions. */
+function copyOf<T>(value: T, copies = new Map<unknown, unknown>()): T {
+  if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value;
+  if (copies.has(value)) return copies.get(value) as T;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype === Set.prototype) return new Set(value as unknown as Set<unknown>) as T;
+  if (prototype === Map.prototype) {
+    const copy = new Map(value as unknown as Map<unknown, unknown>);
+    copies.set(value, copy);
+    for (const [key, member] of copy) copy.set(key, copyOf(member, copies));
+    return copy as T;
+  }
+  if (prototype === Array.prototype) {
+    const copy = (value as unknown[]).slice();
+    copies.set(value, copy);
+    for (const [at, member] of copy.entries()) copy[at] = copyOf(member, copies);
+    return copy as T;
+  }
+  if (prototype !== Object.prototype && prototype !== null) return value;
+  const copy = Object.create(prototype as object | null) as T;
+  copies.set(value, copy);
+  const members: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(value);
+  for (const member of Object.values(members)) if ('value' in member) member.value = copyOf(member.value, copies);
+  return Object.defineProperties(copy, members);
+}
+
+/** A table as one transaction sees it: its own changes on top of the committed rows. */
 class Changes<Value> implements MemoryTable<Value> {
   readonly #committed: ReadonlyMap<string, Value>;
-  readonly #isReadOnly: boolean;
+  /** `undefined` in a read. */
+  readonly #guard: WriteGuard | undefined;
   readonly #changed = new Map<string, { readonly value: Value } | undefined>();
 
-  constructor(committed: ReadonlyMap<string, Value>, isReadOnly: boolean) {
+  constructor(committed: ReadonlyMap<string, Value>, guard: WriteGuard | undefined) {
     this.#committed = committed;
-    this.#isReadOnly = isReadOnly;
+    this.#guard = guard;
   }
 
   get(key: string): Value | undefined {
-    return this.#changed.has(key) ? this.#changed.get(key)?.value : this.#committed.get(key);
+    if (this.#changed.has(key)) return this.#changed.get(key)?.value;
+    const committed = this.#committed.get(key);
+    if (this.#guard === undefined || typeof committed !== 'object') return committed;
+    // The function may modify the value in place, so it gets a copy that commits or rolls back with the transaction.
+    const value = copyOf(committed);
+    this.#changed.set(key, { value });
+    return value;
   }
 
   has(key: string): boolean {
@@ -49,8 +86,8 @@ class Changes<Value> implements MemoryTable<Value> {
   }
 
   *[Symbol.iterator](): Generator<readonly [string, Value]> {
-    for (const entry of this.#committed) if (!this.#changed.has(entry[0])) yield entry;
-    for (const [key, changed] of [...this.#changed]) if (changed !== undefined) yield [key, changed.value];
+    const added = [...this.#changed.keys()].filter((key) => !this.#committed.has(key));
+    for (const keys of [this.#committed.keys(), added]) for (const key of keys) if (this.has(key)) yield [key, this.get(key) as Value];
   }
 
   commitTo(table: Map<string, Value>): void {
@@ -61,7 +98,9 @@ class Changes<Value> implements MemoryTable<Value> {
   }
 
   #change(key: string, changed: { readonly value: Value } | undefined): void {
-    if (this.#isReadOnly) throw new Error('this is a read: only `apply` and `clear` change a view');
+    if (this.#guard === undefined) throw new Error('this is a read: only `apply` and `clear` change a view');
+    if (this.#guard.maybeSkipLate()) return;
+    this.#guard.check();
     this.#changed.set(key, changed);
   }
 }
@@ -82,13 +121,20 @@ class MemoryStore<Value> implements Store<MemoryTable<Value>> {
   readonly #spaces = new Map<string, Space<Value>>();
   readonly #writes = new SerialCalls();
 
-  async write<T>(name: string, run: (db: MemoryTable<Value>, records: Records) => Promise<T>): Promise<T> {
+  async write<T>(name: string, run: (db: MemoryTable<Value>, records: Records) => Promise<T>, options?: WriteOptions): Promise<T> {
     checkSpace(name);
     return this.#writes.take(async () => {
       const space = this.#spaces.get(name) ?? { rows: new Map(), records: new Map(), readers: 0 };
-      const rows = new Changes(space.rows, false);
-      const records = new Changes(space.records, false);
-      const result = await run(rows, recordsOf(records));
+      const guard = new WriteGuard(options);
+      const rows = new Changes(space.rows, guard);
+      const records = new Changes(space.records, guard);
+      let result: T;
+      try {
+        result = await run(rows, recordsOf(records));
+        guard.commit();
+      } finally {
+        guard.rollBack();
+      }
       const next = space.readers === 0 ? space : { rows: new Map(space.rows), records: new Map(space.records), readers: 0 };
       rows.commitTo(next.rows);
       records.commitTo(next.records);
@@ -103,7 +149,7 @@ class MemoryStore<Value> implements Store<MemoryTable<Value>> {
     if (space === undefined) throw new Error(`there is no space ${name}`);
     space.readers++;
     try {
-      return await run(new Changes(space.rows, true), recordsOf(new Changes(space.records, true)));
+      return await run(new Changes(space.rows, undefined), recordsOf(new Changes(space.records, undefined)));
     } finally {
       space.readers--;
     }
@@ -123,7 +169,7 @@ class MemoryStore<Value> implements Store<MemoryTable<Value>> {
   }
 }
 
-/** Holds a view, and how far it is, until the process ends. Instances in one process may share it. */
+/** Keeps views and checkpoints until the process exits. Instances in one process may share it. */
 export function memoryStore<Value = unknown>(): Store<MemoryTable<Value>> {
   return new MemoryStore<Value>();
 }

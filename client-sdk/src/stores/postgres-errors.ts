@@ -1,23 +1,34 @@
-// Which failures of PostgreSQL and of the way to it may pass by themselves.
+// Classifies PostgreSQL errors by code. This is only for the service's statements: a failure of the connection or of
+// the store's own statements is transient whatever its code (see postgres-session.ts).
 
-/** Classes and codes of SQLSTATE: https://www.postgresql.org/docs/current/errcodes-appendix.html. */
+/**
+ * SQLSTATEs that depend on the server's condition or on other transactions, not on the statement:
+ * https://www.postgresql.org/docs/current/errcodes-appendix.html.
+ */
 const STATES = [
-  '08', // the connection failed
-  '25006', // a standby, which may become the primary, or was taken for it
-  '25P03', // the transaction was idle for too long
-  '25P04', // the transaction took too long
-  '40', // a deadlock, or a conflict with another transaction
-  '53', // no memory, no disk space, too many connections
-  '55P03', // a lock was not to be had in time
-  '57014', // a query was cancelled, or took too long
-  '57P01', // the server ends
-  '57P02', // the server crashed
-  '57P03', // the server begins
-  '57P05', // the session was idle for too long
-  '58', // the system of the server failed
+  '0800', // connection exceptions, but not 08P01, which also reports a wrong number of parameters
+  '25006', // read_only_sql_transaction
+  '25P03', // idle_in_transaction_session_timeout
+  '25P04', // transaction_timeout
+  '40000', // transaction_rollback
+  '40001', // serialization_failure
+  '40003', // statement_completion_unknown
+  '40P01', // deadlock_detected
+  '53000', // insufficient_resources
+  '53100', // disk_full
+  '53200', // out_of_memory
+  '53300', // too_many_connections
+  '55P03', // lock_not_available
+  '57014', // query_canceled
+  '57P01', // admin_shutdown
+  '57P02', // crash_shutdown
+  '57P03', // cannot_connect_now
+  '57P05', // idle_session_timeout
+  '58000', // system_error
+  '58030', // io_error
 ];
 
-/** Of sockets and of the look-up of names. ENOENT: the socket of a server that is not up. */
+/** Socket and DNS errors. ENOENT: the Unix socket of a server that is not running. */
 const SOCKET_CODES = [
   'EAI_AGAIN',
   'ECONNREFUSED',
@@ -32,7 +43,7 @@ const SOCKET_CODES = [
   'ETIMEDOUT',
 ];
 
-/** `pg` has no codes for what it finds by itself. */
+/** Errors that `pg` raises itself have no code. */
 const DRIVER_MESSAGES = [
   'Client has encountered a connection error and is not queryable',
   'Client was closed and is not queryable',
@@ -44,14 +55,14 @@ const DRIVER_MESSAGES = [
   'timeout expired',
 ];
 
-/** The SQLSTATE of an error, or the code that Node.js gave it, or nothing. */
+/** Returns the SQLSTATE or the Node.js error code, or an empty string. */
 export function stateOf(error: unknown): string {
   return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : '';
 }
 
 /**
  * A statement was prepared on this connection for a table with other columns, such as that of another build. It works
- * on any new connection. The state alone says too little, and the message is in the language of the server.
+ * on a new connection. The SQLSTATE alone is ambiguous and the message is localized, so this checks the routine.
  */
 export function isOldPlan(error: unknown): boolean {
   return stateOf(error) === '0A000' && (error as { routine?: unknown }).routine === 'RevalidateCachedQuery';

@@ -1,26 +1,23 @@
-// A store in PostgreSQL. A space is a schema, with the tables of the service and a table of the SDK's records. Nothing
-// outlives a transaction on a connection, so that it also works through a pooler that lends connections for one.
+// The PostgreSQL store. A space is a schema that holds the service's tables and a table of the SDK's records. No state
+// outlives a transaction on a connection, so the store works through a pooler in transaction mode.
 //
-// Whoever uses a space begins with a lock on its records, and has its snapshot after that. Dropping a space takes the
-// opposite lock first. So a reader never sees tables vanish, and none that were made again and are empty for it.
-import type { Records, Store } from '../api/api-store.ts';
-import { isOldPlan, isTransientError, stateOf } from './postgres-errors.ts';
+// Every transaction locks the records table before it takes its snapshot, and dropping a space takes the conflicting
+// lock first. A reader therefore never sees tables disappear, or recreated tables that are empty in its snapshot.
+import type { Records, Store, WriteOptions, WriteScope } from '../api/api-store.ts';
+import { invalid } from '../api/errors.ts';
+import { FailureOrigins } from './failure-origins.ts';
+import { isTransientError, stateOf } from './postgres-errors.ts';
+import { Handle } from './postgres-handle.ts';
+import { Ownership, withPrivilegeHint } from './postgres-ownership.ts';
+import { Connections, type PostgresConnection, type PostgresPool } from './postgres-pool.ts';
+import { BACKEND_COLUMNS, type Backend, firstQuery, Session } from './postgres-session.ts';
+import { DECLARE_COMMIT_GUARD, PostgresWrite, type Settings } from './postgres-write.ts';
 import { checkSpace } from './space-name.ts';
+import { lateStatementError } from './write-guard.ts';
 
-/** What the store needs of a connection of `pg`. */
-export interface PostgresConnection {
-  query(text: string, values?: unknown[]): Promise<{ readonly rows: readonly unknown[] }>;
-  on(event: 'error', listener: (error: Error) => void): unknown;
-  off(event: 'error', listener: (error: Error) => void): unknown;
-  release(destroy?: boolean): void;
-}
+export type { PostgresConnection, PostgresPool } from './postgres-pool.ts';
 
-/** What the store needs of a `Pool` of `pg`. */
-export interface PostgresPool {
-  connect(): Promise<PostgresConnection>;
-}
-
-/** The connections of a pool, with all that its own types say of them. */
+/** The client type of a pool. */
 export type ConnectionOf<Pool extends PostgresPool> = Pool extends {
   connect(): Promise<infer Connection extends PostgresConnection>;
   connect(callback: never): unknown;
@@ -29,205 +26,273 @@ export type ConnectionOf<Pool extends PostgresPool> = Pool extends {
   : PostgresConnection;
 
 export interface PostgresStoreOptions<Pool extends PostgresPool> {
-  /** Of the service, which also ends it. */
+  /** The service owns the pool and ends it. */
   readonly pool: Pool;
+  /**
+   * How long to wait for a connection or for one of the store's own statements before retrying. Default 5,000. The
+   * service's statements may take longer, as long as the server is executing them.
+   */
+  readonly timeoutMs?: number | undefined;
+  /**
+   * Tables outside a view's schema that several builds may write, as `schema.table`. Writes to them must be idempotent,
+   * because every build applies every transaction.
+   */
+  readonly sharedTables?: readonly string[] | undefined;
 }
 
-/** The table of the records, in each space. By it a schema is known to be a space. */
+/** The table of the records. Its presence marks a schema as a space. */
 const RECORDS = 'ledgerline_records';
+const TIMEOUT_MS = 5_000;
+const TIMEOUT_MS_MIN = 100;
+const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 /**
- * A writer that is silent for longer has lost its machine, or stands still: the server ends its transaction. Otherwise
- * others would wait for its locks until the server notices that the connection is dead, which takes two hours.
+ * The server aborts a write that is idle for this long. Otherwise a dead client would hold its locks until TCP
+ * keepalive notices, by default after two hours.
  */
-const SILENT_MS = 10_000;
-/** States that say that there is no such schema, or no such table in it. */
+const IDLE_MS = 10_000;
+/** A write with `takeoverMs` waits this long for a lock before it looks for an idle writer to abort. */
+const TAKEOVER_LOCK_MS = 500;
+/** SQLSTATEs for a missing schema or table. */
 const MISSING = ['3F000', '42P01'];
-/** States that say that there is one already. The second comes if both are made at the same moment. */
+/** SQLSTATEs for a schema that exists. The second arises when two transactions create it concurrently. */
 const EXISTS = ['42P06', '23505'];
-/** So often others may make or drop a space just when this one is about to write it. */
+/** How often a write retries because other instances create or drop its space concurrently. */
 const BEGINNINGS_MAX = 5;
-/** A change, in a transaction that only reads. */
 const READ_ONLY = '25006';
-/** The service handed a connection back in the middle of a transaction, healthy or failed, and forgot it there. */
-const ABANDONED = ['25001', '25P02'];
+const LOCK_TIMEOUT = '55P03';
 /**
- * Only a new transaction can have another isolation after it has begun. So this fails in one that was abandoned, which
- * would otherwise be committed with the write.
+ * The isolation level can change only before a transaction's first query. This therefore fails in a transaction that
+ * the service abandoned, which would otherwise be committed with the write.
  */
 const BEGIN_WRITE = 'BEGIN ISOLATION LEVEL REPEATABLE READ; SET TRANSACTION ISOLATION LEVEL READ COMMITTED, READ WRITE';
+const ABORT_IDLE_WRITERS = `SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+  WHERE datname = current_database() AND state LIKE 'idle in transaction%' AND state_change < now() - $2 * interval '1 millisecond'
+    AND pid IN (SELECT pid FROM pg_locks WHERE relation = to_regclass($1) AND mode = 'RowExclusiveLock')`;
 
-/** Puts a schema before those in which the connection looks for tables, until the transaction ends. */
-function usingSpace(space: string): string {
-  return `SELECT set_config('search_path', '"${space}", ' || current_setting('search_path'), true)`;
+type Query = <Row>(text: string, values?: unknown[]) => Promise<readonly Row[]>;
+
+function tableOf(space: string): string {
+  return `"${space}".${RECORDS}`;
 }
 
-/** The first query on a connection. Rolls back what the service has abandoned there. */
-async function firstQuery(
-  connection: PostgresConnection,
-  text: string,
-  values?: unknown[],
-): Promise<{ readonly rows: readonly unknown[] }> {
-  try {
-    return await connection.query(text, values);
-  } catch (error) {
-    if (!ABANDONED.includes(stateOf(error))) throw error;
-    await connection.query('ROLLBACK');
-    return connection.query(text, values);
-  }
+/** Puts the space first on `search_path` until the transaction ends. Returns a row of `Settings` and `Backend`. */
+function usingSpace(space: string): string {
+  return `SELECT original, set_config('search_path', '"${space}", ' || original, true) AS path, current_setting('role') AS role,
+    ${BACKEND_COLUMNS} FROM current_setting('search_path') AS original`;
+}
+
+function readOnlyError(cause?: unknown): Error {
+  return new Error('this is a read: it changes nothing', { cause });
 }
 
 class PostgresRecords implements Records {
-  readonly #connection: PostgresConnection;
+  readonly #query: Query;
   readonly #table: string;
   readonly #isWrite: boolean;
 
-  constructor(connection: PostgresConnection, space: string, options: { readonly isWrite: boolean }) {
-    this.#connection = connection;
-    this.#table = `"${space}".${RECORDS}`;
+  constructor(query: Query, space: string, options: { readonly isWrite: boolean }) {
+    this.#query = query;
+    this.#table = tableOf(space);
     this.#isWrite = options.isWrite;
   }
 
   async get(key: string): Promise<string | undefined> {
     const found = await this.#value(`SELECT value FROM ${this.#table} WHERE key = $1 ${this.#isWrite ? 'FOR UPDATE' : ''}`, key);
     if (found !== undefined || !this.#isWrite) return found ?? undefined;
-    // A row without a value, to have something to lock. If another transaction makes one now, this one waits for it.
+    // Insert a row without a value to have something to lock. This waits for a concurrent insert of the same key.
     const made = `INSERT INTO ${this.#table} AS record VALUES ($1, NULL) ON CONFLICT (key) DO UPDATE SET value = record.value RETURNING value`;
     return (await this.#value(made, key)) ?? undefined;
   }
 
   async list(prefix: string): Promise<ReadonlyMap<string, string>> {
     const text = `SELECT key, value FROM ${this.#table} WHERE starts_with(key, $1) AND value IS NOT NULL ORDER BY key`;
-    const { rows } = await this.#connection.query(text, [prefix]);
-    return new Map((rows as { key: string; value: string }[]).map(({ key, value }) => [key, value]));
+    const rows = await this.#query<{ key: string; value: string }>(text, [prefix]);
+    return new Map(rows.map(({ key, value }) => [key, value]));
   }
 
   async set(key: string, value: string | undefined): Promise<void> {
-    if (value === undefined) await this.#connection.query(`DELETE FROM ${this.#table} WHERE key = $1`, [key]);
-    else {
-      const text = `INSERT INTO ${this.#table} VALUES ($1, $2) ON CONFLICT (key) DO UPDATE SET value = excluded.value`;
-      await this.#connection.query(text, [key, value]);
-    }
+    if (!this.#isWrite) throw readOnlyError();
+    if (value === undefined) await this.#query(`DELETE FROM ${this.#table} WHERE key = $1`, [key]);
+    else
+      await this.#query(`INSERT INTO ${this.#table} VALUES ($1, $2) ON CONFLICT (key) DO UPDATE SET value = excluded.value`, [key, value]);
   }
 
-  /** `undefined`: there is no row. */
+  /** Returns `undefined` if there is no row. */
   async #value(text: string, key: string): Promise<string | null | undefined> {
-    const [row] = (await this.#connection.query(text, [key])).rows as { value: string | null }[];
-    return row?.value;
+    return (await this.#query<{ value: string | null }>(text, [key]))[0]?.value;
   }
 }
 
 class PostgresStore<Connection extends PostgresConnection> implements Store<Connection> {
-  readonly #pool: PostgresPool;
+  readonly #connections: Connections;
+  readonly #sharedTables: readonly string[];
+  /** Shorter than the client's time-out, so that an abandoned statement does not stay in the server's lock queue. */
+  readonly #lockMs: number;
+  readonly #origins = new FailureOrigins(isTransientError);
+  readonly #ownership = new Ownership();
 
-  constructor(pool: PostgresPool) {
-    this.#pool = pool;
+  constructor(connections: Connections, sharedTables: readonly string[]) {
+    this.#connections = connections;
+    this.#sharedTables = sharedTables;
+    this.#lockMs = Math.floor(connections.timeoutMs * 0.8);
   }
 
-  write<T>(space: string, run: (db: Connection, records: Records) => Promise<T>): Promise<T> {
-    return this.#connected(async (connection) => {
-      await beginWrite(connection, space);
-      const result = await run(connection, new PostgresRecords(connection, space, { isWrite: true }));
-      // A transaction in which a query failed would answer COMMIT with a rollback, and no error. A savepoint is refused
-      // there. It is refused, too, if `run` has ended the transaction.
-      await connection.query('SAVEPOINT ledgerline; COMMIT');
-      return result;
-    }, space);
-  }
-
-  read<T>(space: string, run: (db: Connection, records: Records) => Promise<T>): Promise<T> {
-    return this.#connected(async (connection) => {
-      const lock = `LOCK TABLE "${space}".${RECORDS} IN ACCESS SHARE MODE`;
-      const begin = `BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY; ${lock}; ${usingSpace(space)}`;
-      await firstQuery(connection, begin).catch((error: unknown) => {
-        throw MISSING.includes(stateOf(error)) ? new Error(`there is no space ${space}`, { cause: error }) : error;
-      });
-      const result = await run(connection, new PostgresRecords(connection, space, { isWrite: false })).catch((error: unknown) => {
-        // For a write this may pass: the server was a standby.
-        throw stateOf(error) === READ_ONLY ? new Error('this is a read: it changes nothing', { cause: error }) : error;
-      });
-      await connection.query('ROLLBACK');
-      return result;
-    }, space);
-  }
-
-  spaces(prefix: string): Promise<readonly string[]> {
-    return this.#connected(async (connection) => {
-      const text = `SELECT nspname::text AS name FROM pg_class JOIN pg_namespace ON pg_namespace.oid = relnamespace
-        WHERE relname = '${RECORDS}' AND starts_with(nspname::text, $1)`;
-      const { rows } = await firstQuery(connection, text, [prefix]);
-      return (rows as { name: string }[]).map(({ name }) => name).sort();
+  async write<T>(
+    space: string,
+    run: (db: Connection, records: Records, scope: WriteScope) => Promise<T>,
+    options: WriteOptions = {},
+  ): Promise<T> {
+    checkSpace(space);
+    const { takeoverMs } = options;
+    return this.#connected(async (session) => {
+      let write: PostgresWrite | undefined;
+      try {
+        const lockMs = takeoverMs === undefined ? this.#lockMs : Math.min(this.#lockMs, TAKEOVER_LOCK_MS);
+        const { settings, isNew } = await beginWrite(session, space, lockMs);
+        const begun = new PostgresWrite(session, { ...options, space, settings, sharedTables: this.#sharedTables });
+        write = begun;
+        const records = new PostgresRecords((text, values) => begun.query(text, values), space, { isWrite: true });
+        const result = await session.unlessBroken(() => run(begun.handle.db as Connection, records, begun));
+        await begun.endCall();
+        await this.#ownership.transfer(session, space, { mayHaveCreated: isNew || begun.mayHaveCreated });
+        await begun.commit();
+        return result;
+      } catch (thrown) {
+        const error = write === undefined ? withPrivilegeHint(thrown) : await write.abandon(thrown);
+        if (takeoverMs !== undefined && stateOf(error) === LOCK_TIMEOUT) {
+          await session.rollBack();
+          // Without the privilege to abort the other writer, its idle time-out frees the lock.
+          await session.query(ABORT_IDLE_WRITERS, [tableOf(space), takeoverMs]).catch(() => undefined);
+        }
+        throw error;
+      }
     });
   }
 
-  drop(space: string): Promise<void> {
-    return this.#connected(async (connection) => {
+  async read<T>(space: string, run: (db: Connection, records: Records) => Promise<T>): Promise<T> {
+    checkSpace(space);
+    return this.#connected(async (session) => {
+      const lock = `SET LOCAL lock_timeout = ${this.#lockMs}; LOCK TABLE ${tableOf(space)} IN ACCESS SHARE MODE`;
+      const begin = `BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY; ${lock}; ${usingSpace(space)}`;
+      [session.backend] = await firstQuery<Backend>(session, begin).catch((error: unknown) => {
+        throw MISSING.includes(stateOf(error)) ? new Error(`there is no space ${space}`, { cause: error }) : withPrivilegeHint(error);
+      });
+      let isOpen = true;
+      const admit = (): void => {
+        if (!isOpen) throw lateStatementError();
+      };
+      const handle = new Handle(session, { admit, refuse: (error) => error, isReadOnly: () => true });
+      const records = new PostgresRecords((text, values) => session.query(text, values), space, { isWrite: false });
+      let result: T;
       try {
-        // First this lock alone: who has it may still want others, and then both would wait for each other.
-        await firstQuery(connection, `${BEGIN_WRITE}; LOCK TABLE "${space}".${RECORDS} IN ACCESS EXCLUSIVE MODE`);
-      } catch (error) {
-        if (!MISSING.includes(stateOf(error))) throw error;
-        return void (await connection.query('ROLLBACK'));
+        result = await run(handle.db as Connection, records);
+        await handle.drain();
+      } catch (thrown) {
+        const error = handle.causeOf(thrown);
+        throw stateOf(error) === READ_ONLY ? readOnlyError(error) : error;
+      } finally {
+        isOpen = false;
       }
-      await connection.query(`DROP SCHEMA "${space}" CASCADE; COMMIT`);
-    }, space);
+      await session.query('ROLLBACK');
+      return result;
+    });
+  }
+
+  spaces(prefix: string): Promise<readonly string[]> {
+    return this.#connected(async (session) => {
+      const text = `SELECT nspname::text AS name FROM pg_class JOIN pg_namespace ON pg_namespace.oid = relnamespace
+        WHERE relname = '${RECORDS}' AND starts_with(nspname::text, $1)`;
+      return (await firstQuery<{ name: string }>(session, text, [prefix])).map(({ name }) => name).sort();
+    });
+  }
+
+  async drop(space: string): Promise<void> {
+    checkSpace(space);
+    // Take this lock alone first: its holders may still need other locks in the space, which would deadlock.
+    const lock = `SET LOCAL lock_timeout = ${this.#lockMs}; LOCK TABLE ${tableOf(space)} IN ACCESS EXCLUSIVE MODE`;
+    for (let isDone = false; !isDone; ) {
+      isDone = await this.#connected(async (session) => {
+        try {
+          [session.backend] = await firstQuery<Backend>(session, `${BEGIN_WRITE}; ${lock}; SELECT ${BACKEND_COLUMNS}`);
+        } catch (error) {
+          if (![...MISSING, LOCK_TIMEOUT].includes(stateOf(error))) throw error;
+          await session.query('ROLLBACK');
+          return stateOf(error) !== LOCK_TIMEOUT;
+        }
+        await session
+          .watch(() => session.connection.query(`DROP SCHEMA "${space}" CASCADE; COMMIT`))
+          .catch((error: unknown) => {
+            throw this.#origins.transient(error);
+          });
+        return true;
+      });
+    }
   }
 
   isTransient(error: unknown): boolean {
-    return isTransientError(error);
+    return this.#origins.isTransient(error);
   }
 
-  /** Lends a connection to `run`. It goes back as it was, or is closed. */
-  async #connected<T>(run: (connection: Connection) => Promise<T>, space?: string): Promise<T> {
-    if (space !== undefined) checkSpace(space);
-    // The type of the pool says that its connections are these.
-    const connection = (await this.#pool.connect()) as Connection;
-    // A connection that breaks between two queries says so by an event, which would end the process. The next query
-    // fails.
-    const ignore = (): void => undefined;
-    connection.on('error', ignore);
-    let isClean = true;
+  /** Lends a connection to `run`. It returns to the pool without an open transaction, or is closed. */
+  async #connected<T>(run: (session: Session) => Promise<T>): Promise<T> {
+    const connection = await this.#connections.checkOut().catch((error: unknown) => {
+      throw this.#connections.isEnded ? this.#origins.permanent(error) : this.#origins.transient(error);
+    });
+    const session = new Session(connection, this.#connections, this.#origins);
     try {
-      return await run(connection);
+      return await run(session);
     } catch (error) {
-      isClean = await connection.query('ROLLBACK').then(
-        () => !isOldPlan(error),
-        () => false,
-      );
-      throw error;
+      await session.rollBack();
+      // The service may have replaced the connection's error with its own. A retry shows whether it is at fault.
+      throw this.#origins.isTransient(this.#origins.permanent(error)) ? error : (session.broken ?? error);
     } finally {
-      connection.release(!isClean);
-      connection.off('error', ignore);
+      session.release();
     }
   }
 }
 
-/** Begins a transaction that holds the space, and makes it if there is none. */
-async function beginWrite(connection: PostgresConnection, space: string): Promise<void> {
-  const begin = `${BEGIN_WRITE}; SET LOCAL idle_in_transaction_session_timeout = ${SILENT_MS}; ${usingSpace(space)}`;
-  const table = `"${space}".${RECORDS}`;
+/** Begins a transaction that locks the space, and creates the space if it does not exist. */
+async function beginWrite(
+  session: Session,
+  space: string,
+  lockMs: number,
+): Promise<{ readonly settings: Settings; readonly isNew: boolean }> {
+  const timeouts = `SET LOCAL idle_in_transaction_session_timeout = ${IDLE_MS}; SET LOCAL lock_timeout = ${lockMs}`;
+  const begin = async (statements: string): Promise<Settings> => {
+    const text = `${BEGIN_WRITE}; ${timeouts}; ${statements}; ${DECLARE_COMMIT_GUARD}; ${usingSpace(space)}`;
+    const [row] = await firstQuery<Settings & Backend>(session, text);
+    session.backend = row;
+    return row as Settings;
+  };
   for (let beginnings = 1; ; beginnings++) {
     try {
-      return void (await firstQuery(connection, `${begin}; LOCK TABLE ${table} IN ROW EXCLUSIVE MODE`));
+      return { settings: await begin(`LOCK TABLE ${tableOf(space)} IN ROW EXCLUSIVE MODE`), isNew: false };
     } catch (error) {
       if (!MISSING.includes(stateOf(error))) throw error;
-      await connection.query('ROLLBACK');
+      await session.query('ROLLBACK');
     }
     try {
-      const records = `CREATE TABLE ${table} (key text COLLATE "C" PRIMARY KEY, value text)`;
-      return void (await connection.query(`${begin}; CREATE SCHEMA "${space}"; ${records}`));
+      const records = `CREATE TABLE ${tableOf(space)} (key text COLLATE "C" PRIMARY KEY, value text)`;
+      return { settings: await begin(`CREATE SCHEMA "${space}"; ${records}`), isNew: true };
     } catch (error) {
       if (!EXISTS.includes(stateOf(error))) throw error;
-      if (beginnings === BEGINNINGS_MAX)
-        throw new Error(`the schema ${space} was not made by Ledgerline: choose another name`, { cause: error });
-      await connection.query('ROLLBACK');
+      if (beginnings === BEGINNINGS_MAX) throw new Error(`the schema ${space} was not made by Ledgerline: choose another name`);
+      await session.query('ROLLBACK');
     }
   }
 }
 
 /**
- * Views and consumers in the service's own PostgreSQL, 11 or newer. Their functions get a connection of `pool` within a
- * transaction, which finds the tables of the view by their names, and then those of the service.
+ * Stores views and consumers in the service's own PostgreSQL, 11 or newer. Their functions receive a client of `pool`
+ * inside a transaction. Unqualified table names resolve to the view's schema first, then to the service's.
+ * Throws INVALID for invalid options.
  */
 export function postgresStore<Pool extends PostgresPool>(options: PostgresStoreOptions<Pool>): Store<ConnectionOf<Pool>> {
-  return new PostgresStore<ConnectionOf<Pool>>(options.pool);
+  const { pool, timeoutMs = TIMEOUT_MS, sharedTables = [] } = options;
+  if (typeof pool?.connect !== 'function') throw invalid('pool: expected a Pool of `pg`, as in `postgresStore({ pool })`');
+  if (typeof timeoutMs !== 'number' || !(timeoutMs >= TIMEOUT_MS_MIN && timeoutMs <= TIMEOUT_MS_MAX))
+    throw invalid(`timeoutMs: expected a number from ${TIMEOUT_MS_MIN} to ${TIMEOUT_MS_MAX}`);
+  if (!Array.isArray(sharedTables) || !sharedTables.every((name) => typeof name === 'string' && name.includes('.')))
+    throw invalid("sharedTables: expected a list of qualified names, such as ['public.audit']");
+  return new PostgresStore<ConnectionOf<Pool>>(new Connections(pool, timeoutMs), [...sharedTables]);
 }

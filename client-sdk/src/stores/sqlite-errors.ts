@@ -1,6 +1,6 @@
-// Which failures of SQLite may pass by themselves: https://www.sqlite.org/rescode.html.
+// Classifies the failures of the service's SQLite statements by result code: https://www.sqlite.org/rescode.html.
 
-/** The results of SQLite: `node:sqlite` has their numbers, and `better-sqlite3` their names. */
+/** `node:sqlite` reports result codes by number, and `better-sqlite3` by name. */
 const BUSY = { number: 5, name: 'SQLITE_BUSY' };
 const TRANSIENT = [
   BUSY,
@@ -11,7 +11,7 @@ const TRANSIENT = [
   { number: 15, name: 'SQLITE_PROTOCOL' },
 ];
 
-/** Extended results have that of which they are a kind in the lowest byte, and at the beginning of their names. */
+/** An extended result code has its primary code in the lowest byte, and as the prefix of its name. */
 function isOf(error: unknown, result: { readonly number: number; readonly name: string }): boolean {
   if (!(error instanceof Error)) return false;
   const { code, errcode } = error as { code?: unknown; errcode?: unknown };
@@ -19,7 +19,7 @@ function isOf(error: unknown, result: { readonly number: number; readonly name: 
   return typeof code === 'string' && (code === result.name || code.startsWith(`${result.name}_`));
 }
 
-/** Somebody else has a lock. */
+/** Another connection holds a lock. */
 export function isBusy(error: unknown): boolean {
   return isOf(error, BUSY);
 }

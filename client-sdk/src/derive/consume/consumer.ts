@@ -124,7 +124,8 @@ export class LogConsumer implements Consumer {
   async #run(): Promise<void> {
     const { store, takeoverMs } = this.#plan;
     const onWait = (): void => void this.#teller.tell({ kind: 'waiting' });
-    const turn = { store, name: this.#places.turn, takeoverMs, onWait };
+    const onRetry = (cause: unknown): void => void this.#teller.tell({ kind: 'retrying', cause });
+    const turn = { store, name: this.#places.turn, takeoverMs, onWait, onRetry };
     try {
       await inTurn(turn, (signal) => this.#work(signal), this.#signal);
     } catch (error) {

@@ -1,10 +1,11 @@
-// One build of a view: tables that follow the log, from nothing on. Each write changes them together with the progress,
-// and only if the progress is still what this instance has seen. After any trouble it reads the progress again, and
-// goes on from there: so it need not know whether a write that failed was committed.
+// One build of a view: tables that follow the log from its start. Each write commits the rows together with the
+// checkpoint (`progress`), and only if the checkpoint is still the one that this instance last saw. After any failure
+// the build rereads the checkpoint, so it need not know whether a failed write was committed.
 import type { CommittedTransaction } from '../../api/api.ts';
 import type { FollowState } from '../../api/api-derive.ts';
-import type { Records } from '../../api/api-store.ts';
+import type { Records, WriteOptions, WriteScope } from '../../api/api-store.ts';
 import { LedgerlineError } from '../../api/errors.ts';
+import { IsolationError } from '../../api/isolation-error.ts';
 import { StoppedError } from '../../api/stopped-error.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
 import { otherHistory, parsePlace } from '../../input/place.ts';
@@ -53,11 +54,17 @@ export interface BuildOptions<Db> {
   readonly space: string;
   /** Readers see it: then it must not begin again, nor go through a state that no log ever had. */
   readonly isServing: boolean;
+  /** Runs before each commit. Rejects if the service's functions have changed tables that they must not. */
+  readonly checkTables: (scope: WriteScope | undefined) => Promise<void>;
+  readonly onLateStatement: (error: Error) => Promise<void>;
   readonly onProgress: () => void;
   readonly onState: (state: FollowState) => void;
 }
 
-/** Another instance has written to the build, or the database is not as it was. */
+/** Runs one of the service's functions, under the store's supervision if it offers that. */
+type Call<Db> = (run: (db: Db) => unknown, options?: { readonly isSetup: boolean }) => Promise<unknown>;
+
+/** Another instance has written to the build, or the database was restored. */
 class Overtaken extends Error {}
 class Lost extends Error {}
 
@@ -129,19 +136,21 @@ export class Build<Db> {
 
   /** Finds out how far the build is. A new one gets its empty tables. */
   async #begin(signal: AbortSignal): Promise<void> {
-    const { plan, ledger, space, isServing } = this.#options;
+    const { plan, ledger, isServing } = this.#options;
     const empty = encode({ cluster: ledger.cluster, partitions: {} } satisfies Progress);
     this.#text = undefined;
-    this.#text = await plan.store.write(space, async (db, records) => {
+    const begin = async (call: Call<Db>, records: Records): Promise<string> => {
       const found = await progressText(records);
       // Readers wait again: this instance may get past what others have failed at.
       await clearFailure(records);
       if (found !== undefined) return found;
       if (isServing) throw new Lost();
-      await plan.clear(db);
+      await call((db) => plan.clear(db), { isSetup: true });
       await setProgress(records, empty);
       return empty;
-    });
+    };
+    // The previous lease holder may be paused inside a write.
+    this.#text = await this.#transact(begin, { takeoverMs: plan.takeoverMs });
     this.#progress = decode<Progress>(this.#text);
     if (this.#progress !== undefined && this.#progress.cluster !== ledger.cluster) await this.#moveToCluster(this.#progress, signal);
     this.#options.onProgress();
@@ -171,8 +180,8 @@ export class Build<Db> {
     if (progress === undefined && (await beginsLater(ledger, partition, signal))) progress = { kind: 'state', from: '' };
     if (progress === undefined || progress.kind === 'log') return;
     for await (const { changes, next, offset } of stateSteps(ledger, partition, progress, signal)) {
-      await this.#write(async (db) => {
-        if (changes.length > 0) await applyState(changes, db);
+      await this.#write(async (call) => {
+        if (changes.length > 0) await call((db) => applyState(changes, db));
         return { [partition]: next };
       }).catch((error: unknown) => {
         throw error instanceof Overtaken || this.#isTransient(error) ? error : new StoppedError(who, { partition, offset }, error);
@@ -187,10 +196,10 @@ export class Build<Db> {
       // failed before any was.
       let applied = -1;
       try {
-        await this.#write(async (db) => {
+        await this.#write(async (call) => {
           const end = performance.now() + BATCH_MS;
           for (applied = 0; applied < batch.length && (applied === 0 || performance.now() < end); applied++)
-            await this.#apply(batch[applied]?.transaction, db);
+            await this.#apply(batch[applied]?.transaction, call);
           return progressAfter(batch.slice(0, applied));
         });
         this.#batchMax = Math.min(BATCH_MAX, this.#batchMax * 2);
@@ -219,15 +228,15 @@ export class Build<Db> {
     return items.slice(from, to);
   }
 
-  async #apply(transaction: CommittedTransaction | undefined, db: Db): Promise<void> {
+  async #apply(transaction: CommittedTransaction | undefined, call: Call<Db>): Promise<void> {
     const { types, apply } = this.#options.plan;
-    if (transaction !== undefined && isFor(types, transaction)) await apply(transaction, db);
+    if (transaction !== undefined && isFor(types, transaction)) await call((db) => apply(transaction, db));
   }
 
   /** `apply` cannot take this transaction, not even alone. */
   async #refused(transaction: CommittedTransaction, error: unknown): Promise<void> {
     const { who, setsAside } = this.#options.plan;
-    if (!setsAside) throw new StoppedError(who, transaction, error);
+    if (!setsAside || IsolationError.is(error)) throw new StoppedError(who, transaction, error);
     await this.#write(async (_, records) => {
       if ((await countAside(records)) >= ASIDE_MAX)
         throw new StoppedError(who, transaction, new Error(`${ASIDE_MAX} transactions are set aside already`, { cause: error }));
@@ -237,11 +246,11 @@ export class Build<Db> {
   }
 
   /** One transaction of the database. `change` answers how far the partitions are with it. */
-  async #write(change: (db: Db, records: Records) => Promise<Readonly<Record<number, PartitionProgress>>>): Promise<void> {
-    const { plan, ledger, space, onProgress } = this.#options;
-    const { progress, text } = await plan.store.write(space, async (db, records) => {
+  async #write(change: (call: Call<Db>, records: Records) => Promise<Readonly<Record<number, PartitionProgress>>>): Promise<void> {
+    const { plan, ledger, onProgress } = this.#options;
+    const { progress, text } = await this.#transact(async (call, records) => {
       await this.#checkCurrent(records);
-      const changed = await change(db, records);
+      const changed = await change(call, records);
       const writer = writerAfter(this.#progress, plan.types);
       const next: Progress = { cluster: ledger.cluster, partitions: { ...this.#progress?.partitions, ...changed }, writer };
       const written = encode(next);
@@ -254,7 +263,18 @@ export class Build<Db> {
     onProgress();
   }
 
-  /** Tells the readers of all instances why nobody gets on. `undefined`: another instance has. */
+  /** Runs a database transaction in which the service's functions may be called. */
+  #transact<T>(run: (call: Call<Db>, records: Records) => Promise<T>, options: WriteOptions = {}): Promise<T> {
+    const { plan, space, checkTables, onLateStatement } = this.#options;
+    const supervised = async (db: Db, records: Records, scope?: WriteScope): Promise<T> => {
+      const result = await run(async (called, how) => (scope === undefined ? called(db) : scope.call(() => called(db), how)), records);
+      await checkTables(scope);
+      return result;
+    };
+    return plan.store.write(space, supervised, { ...options, onLateStatement });
+  }
+
+  /** Records the failure for the readers of all instances. Returns `undefined` if another instance has got past it. */
   async fail(thrown: unknown): Promise<Ending | undefined> {
     const { plan, space } = this.#options;
     const error = LedgerlineError.is(thrown) || StoppedError.is(thrown) ? thrown : new StoppedError(plan.who, {}, thrown);

@@ -14,6 +14,7 @@ import type { StateTeller } from '../state-teller.ts';
 import { inTurn } from '../turn.ts';
 import type { Bell } from './bell.ts';
 import { Build, type ViewLedger } from './build.ts';
+import { BuildIsolation } from './build-isolation.ts';
 import type { Builds } from './builds.ts';
 import { committedIn } from './committed.ts';
 import type { ViewPlan } from './plan.ts';
@@ -34,6 +35,8 @@ export interface WorkerOptions<Db> {
 export class ViewWorker<Db> {
   readonly #options: WorkerOptions<Db>;
   readonly #teller: StateTeller;
+  readonly #isolation: BuildIsolation<Db>;
+  #closing = new AbortController().signal;
   #trouble: unknown;
   #unrecorded: Error | undefined;
   #sweeping: Promise<void> | undefined;
@@ -42,6 +45,7 @@ export class ViewWorker<Db> {
   #round = new AbortController();
 
   constructor(options: WorkerOptions<Db>) {
+    this.#isolation = new BuildIsolation(options.plan, () => this.look());
     this.#options = options;
     this.#teller = options.teller;
   }
@@ -66,7 +70,9 @@ export class ViewWorker<Db> {
   async run(signal: AbortSignal): Promise<void> {
     const { plan } = this.#options;
     const { store, takeoverMs } = plan;
-    const turn = { store, takeoverMs, name: `view/${plan.name}`, onWait: () => this.#tell({ kind: 'waiting' }) };
+    const onRetry = (cause: unknown): void => this.#tell({ kind: 'retrying', cause });
+    const turn = { store, takeoverMs, name: `view/${plan.name}`, onWait: () => this.#tell({ kind: 'waiting' }), onRetry };
+    this.#closing = signal;
     while (!signal.aborted) {
       try {
         await inTurn(turn, (held) => this.#work(held, signal), signal);
@@ -89,6 +95,8 @@ export class ViewWorker<Db> {
   /** `closing`: of the view, which may have the turn again. */
   async #work(signal: AbortSignal, closing: AbortSignal): Promise<void> {
     while (!signal.aborted) {
+      const stop = this.#isolation.takeStop();
+      if (stop !== undefined) throw new Stopped(await stop, false);
       const round = new AbortController();
       this.#round = round;
       const { builds, plan } = this.#options;
@@ -158,7 +166,13 @@ export class ViewWorker<Db> {
       if (how.tells) this.#tell(state);
     };
     const { isServing } = how;
-    const build = new Build({ plan, ledger, space: builds.spaceOf(number), isServing, onProgress: () => progress.ring(), onState });
+    const space = builds.spaceOf(number);
+    const build = new Build({
+      ...{ plan, ledger, space, isServing, onState },
+      checkTables: (scope) => this.#isolation.checkTables(scope, { replacesAnother: !isServing && number > 1 }),
+      onLateStatement: (error) => this.#isolation.discard(space, error, this.#closing),
+      onProgress: () => progress.ring(),
+    });
     const stopping = new AbortController();
     const ended = build.run(AbortSignal.any([how.signal, stopping.signal]));
     const stop = async (): Promise<void> => {

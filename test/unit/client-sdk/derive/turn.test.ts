@@ -114,3 +114,19 @@ test('what the work throws, and what the store fails with for good, is thrown', 
   };
   await assert.rejects(inTurn({ ...options, store: broken }, fails, signal), /no such database/);
 });
+
+test('a store that keeps failing is reported as retrying, and causes one warning', async (context) => {
+  const warn = context.mock.method(process, 'emitWarning', () => undefined);
+  const causes: unknown[] = [];
+  context.mock.method(performance, 'now', () => causes.length * 2_000);
+  const store = new Link(memoryStore());
+  store.state = 'failing';
+  const closing = new AbortController();
+  const onRetry = (cause: unknown): void => void (causes.push((cause as Error).message) === 6 && closing.abort());
+  await inTurn({ store, name: 'a', takeoverMs: 100, onRetry, onWait: assert.fail }, async () => assert.fail('no lease'), closing.signal);
+  assert.deepEqual(causes, Array(6).fill('the link is down'));
+  assert.deepEqual(
+    warn.mock.calls.map((call) => call.arguments[0]),
+    ['a cannot use its store and keeps retrying: the link is down'],
+  );
+});

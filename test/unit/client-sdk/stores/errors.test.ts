@@ -23,7 +23,7 @@ test('PostgreSQL: lost connections, a server that ends, conflicts and want of re
 
 test('PostgreSQL: mistakes of the service are not transient, whatever they look like', () => {
   const mistakes = [
-    ...['22P02', '23505', '25P02', '28P01', '3D000', '42501', '42P01', '57P04', 'XX001'].map((code) => failure({ code })),
+    ...['08P01', '58P01', '22P02', '23505', '25P02', '28P01', '3D000', '42501', '42P01', '57P04', 'XX001'].map((code) => failure({ code })),
     failure({ code: 'ENOENT' }),
     failure({ code: 'EPERM', syscall: 'connect' }),
     failure({ code: 40 }),

@@ -1,0 +1,149 @@
+// Checks connections out of the service's pool with a time-out, and keeps their `error` events from crashing the
+// process.
+
+/** What the store needs from a `pg` client. */
+export interface PostgresConnection {
+  query(text: string, values?: unknown[]): Promise<{ readonly rows: readonly unknown[] }>;
+  on(event: 'error', listener: (error: Error) => void): unknown;
+  off(event: 'error', listener: (error: Error) => void): unknown;
+  release(destroy?: boolean): void;
+}
+
+/** What the store needs from a `pg` pool. */
+export interface PostgresPool {
+  connect(): Promise<PostgresConnection>;
+}
+
+/** Members of `pg.Pool` that the store uses if they exist. A wrapper around a pool may lack them. */
+interface PgPool extends PostgresPool {
+  readonly ending?: boolean;
+  readonly idleCount?: number;
+  readonly totalCount?: number;
+  readonly options?: { readonly max: number; connectionTimeoutMillis?: number | undefined };
+  listeners?(event: string): readonly unknown[];
+  on?(event: string, listener: (connection: PostgresConnection) => void): unknown;
+  readonly Client?: new (options: object) => Omit<PostgresConnection, 'release'> & { connect(): Promise<unknown>; end(): Promise<unknown> };
+}
+
+interface Waiter {
+  resolve(connection: PostgresConnection): void;
+  reject(error: unknown): void;
+}
+
+function ignore(): void {}
+
+/** `pg` can emit a new connection's error before `await pool.connect()` returns, so this listens from `acquire` on. */
+function ignoreErrorsOf(connection: PostgresConnection): void {
+  connection.off('error', ignore);
+  connection.on('error', ignore);
+}
+
+/**
+ * Calls `expire` after `ms` and returns a function that cancels the call. Pending I/O is processed first, so that a
+ * blocked event loop is not mistaken for an unresponsive server.
+ */
+export function startTimeout(ms: number, expire: () => void): () => void {
+  let immediate: NodeJS.Immediate | undefined;
+  const timer = setTimeout(() => {
+    immediate = setImmediate(expire);
+  }, ms);
+  return () => {
+    clearTimeout(timer);
+    clearImmediate(immediate);
+  };
+}
+
+export class Connections {
+  readonly timeoutMs: number;
+  readonly #pool: PgPool;
+  /** Oldest first. A connection goes to the oldest waiter, so a retry keeps a timed-out call's position. */
+  readonly #waiters = new Set<Waiter>();
+
+  constructor(pool: PgPool, timeoutMs: number) {
+    this.#pool = pool;
+    this.timeoutMs = timeoutMs;
+    if (pool.listeners?.('acquire').includes(ignoreErrorsOf) === true) return;
+    pool.on?.('acquire', ignoreErrorsOf);
+    pool.on?.('error', ignore);
+  }
+
+  /** The service has ended the pool, so no retry can succeed. */
+  get isEnded(): boolean {
+    return this.#pool.ending === true;
+  }
+
+  checkOut(): Promise<PostgresConnection> {
+    const { promise, waiter, cancel } = this.#wait();
+    this.#connect().then(
+      (connection) => {
+        const [oldest] = this.#waiters;
+        if (oldest === undefined) return connection.release();
+        this.#waiters.delete(oldest);
+        oldest.resolve(connection);
+      },
+      (error: unknown) => {
+        const [oldest = waiter] = this.#waiters;
+        this.#waiters.delete(oldest);
+        oldest.reject(error);
+      },
+    );
+    return promise.finally(cancel);
+  }
+
+  /** Runs one query on a separate connection: a new one if possible, because the pool's may all be busy or dead. */
+  async probe(text: string): Promise<readonly unknown[]> {
+    const connection = await this.#connectSeparately();
+    let cancel = ignore;
+    try {
+      const expired = new Promise<never>((_, reject) => {
+        cancel = startTimeout(this.timeoutMs, () => reject(new Error('the probe timed out')));
+      });
+      return (await Promise.race([connection.query(text), expired])).rows;
+    } finally {
+      cancel();
+      connection.release(true);
+    }
+  }
+
+  #wait(): { readonly promise: Promise<PostgresConnection>; readonly waiter: Waiter; readonly cancel: () => void } {
+    const waiter: Waiter = { resolve: ignore, reject: ignore };
+    const promise = new Promise<PostgresConnection>((resolve, reject) => Object.assign(waiter, { resolve, reject }));
+    this.#waiters.add(waiter);
+    const cancel = startTimeout(this.timeoutMs, () => {
+      this.#waiters.delete(waiter);
+      waiter.reject(new Error(`no PostgreSQL connection within ${this.timeoutMs} ms: check the server and the size of the pool`));
+    });
+    return { promise, waiter, cancel };
+  }
+
+  /**
+   * By default `pg` waits for a handshake indefinitely, and an outage would fill the pool with such attempts. The pool
+   * reads its option when it starts to connect, so setting it for this call affects no other connection.
+   */
+  async #connect(): Promise<PostgresConnection> {
+    const { options, idleCount, totalCount = 0 } = this.#pool;
+    const opensConnection = options !== undefined && idleCount === 0 && totalCount < options.max;
+    if (!opensConnection || options.connectionTimeoutMillis !== undefined) return this.#pool.connect();
+    options.connectionTimeoutMillis = this.timeoutMs;
+    try {
+      return this.#pool.connect();
+    } finally {
+      delete options.connectionTimeoutMillis;
+    }
+  }
+
+  async #connectSeparately(): Promise<Pick<PostgresConnection, 'query' | 'release'>> {
+    const { Client, options } = this.#pool;
+    if (Client === undefined || options === undefined) {
+      const connection = await this.checkOut();
+      ignoreErrorsOf(connection);
+      return connection;
+    }
+    // The descriptors include the password, which is not enumerable.
+    const timeout = { connectionTimeoutMillis: { value: this.timeoutMs, enumerable: true } };
+    const client = new Client(Object.defineProperties({}, { ...Object.getOwnPropertyDescriptors(options), ...timeout }));
+    client.on('error', ignore);
+    await client.connect();
+    return { query: (text) => client.query(text), release: () => void client.end().catch(ignore) };
+  }
+}

@@ -1,0 +1,220 @@
+// Views and consumers survive a failover, a silent connection, a paused instance and a change of login.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect, createServer, type Socket } from 'node:net';
+import { join } from 'node:path';
+import { after, before, describe, type TestContext, test } from 'node:test';
+import type { FollowState, Store, View, ViewOptions } from '@ledgerline/client';
+import { postgresStore } from '@ledgerline/client/postgres';
+import type { PoolClient } from 'pg';
+import { NO_POSTGRES, TestPostgres } from '../../support/postgres.ts';
+import { Endings, temporaryDirectory, until } from '../../support/processes.ts';
+import { eachWithCluster, type SdkWorld } from '../../support/sdk-world.ts';
+import { PATIENT } from '../../support/view-checks.ts';
+
+const SOCKET = '.s.PGSQL.5432';
+const ignore = (): void => undefined;
+const endings = new Endings();
+let postgres: TestPostgres;
+let world: SdkWorld;
+
+/** Forwards a Unix socket to a server, as a load balancer would. */
+class Relay {
+  host = '';
+  target = postgres;
+  /** New connections are accepted and then ignored. */
+  isSilent = false;
+  readonly #sockets = new Set<Socket>();
+
+  static async start(context: TestContext): Promise<Relay> {
+    const relay = new Relay();
+    relay.host = await temporaryDirectory(context);
+    const server = createServer((near) => {
+      relay.#sockets.add(near.on('error', ignore));
+      if (relay.isSilent) return;
+      const far = connect(join(relay.target.address.host, SOCKET)).on('error', () => near.destroy());
+      relay.#sockets.add(far);
+      near.pipe(far).pipe(near);
+    });
+    await once(server.listen(join(relay.host, SOCKET)), 'listening');
+    context.after(() => {
+      server.close();
+      for (const socket of relay.#sockets) socket.destroy();
+    });
+    return relay;
+  }
+
+  /** Stops forwarding on the open connections without closing them. */
+  silence(): void {
+    for (const socket of this.#sockets) socket.unpipe().pause();
+  }
+}
+
+function open(name: string, store: Store<PoolClient>, options: Partial<ViewOptions<PoolClient>> = {}): View<PoolClient> {
+  return world.ledger.view({
+    ...{ name, store, onState: ignore },
+    clear: async (db) => void (await db.query('CREATE TABLE seen (id serial, at int)')),
+    apply: async ({ offset }, db) => void (await db.query('INSERT INTO seen (at) VALUES ($1)', [offset])),
+    ...options,
+  });
+}
+
+async function submitAndRead(view: View<PoolClient>): Promise<number[]> {
+  await world.ledger.submit({ type: 'pay', data: '1' });
+  return view.read(async (db) => (await db.query('SELECT at FROM seen ORDER BY at')).rows.map(({ at }) => at), PATIENT);
+}
+
+describe('PostgreSQL outages', { skip: NO_POSTGRES }, () => {
+  before(async () => {
+    postgres = await TestPostgres.start(endings);
+  });
+  after(() => endings.end());
+  eachWithCluster((next) => {
+    world = next;
+  });
+  describe('failures', failureTests);
+  describe('time-outs', timeoutTests);
+  describe('logins', loginTests);
+});
+
+function failureTests(): void {
+  test('a view and a consumer continue after they meet a standby that is then promoted', async (context) => {
+    const relay = await Relay.start(context);
+    relay.target = await TestPostgres.start(endings);
+    const store = postgresStore({ pool: postgres.pool({ host: relay.host }) });
+    const causes = new Set<unknown>();
+    const onState = (state: FollowState): void => void (state.kind === 'retrying' && causes.add((state.cause as { code?: string }).code));
+    let handled = 0;
+    const handle = ({ offset }: { readonly offset: number }): void => {
+      handled = offset;
+    };
+    await using view = open('failover', store, { onState, takeoverMs: 1_000 });
+    await using _consumer = world.ledger.consume({ name: 'failover', store, handle, takeoverMs: 1_000 });
+    assert.deepEqual(await submitAndRead(view), [1]);
+    const standby = await relay.target.standby();
+    await relay.target.crash();
+    relay.target = standby;
+    await until('a write is refused by the standby', () => causes.has('0A000'), PATIENT.deadlineMs);
+    await standby.pool().query('SELECT pg_promote()');
+    assert.deepEqual(await submitAndRead(view), [1, 2]);
+    await until('the consumer continues', () => handled === 2, PATIENT.deadlineMs);
+  });
+
+  test('any failure to connect is transient, unless the pool has ended', async () => {
+    for (const options of [{ user: 'unknown' }, { database: 'unknown' }, { ssl: true }]) {
+      const pool = postgres.pool(options);
+      const store = postgresStore({ pool });
+      await assert.rejects(store.spaces(''), (error) => store.isTransient(error));
+      await pool.end();
+      await assert.rejects(store.spaces(''), (error) => !store.isTransient(error));
+    }
+  });
+
+  test("a failure of the store's own statement is transient whatever its code, also after the service's statements", async () => {
+    const pool = postgres.pool();
+    const store = postgresStore({ pool });
+    await store.write('checked', async () => undefined);
+    await pool.query('ALTER TABLE checked.ledgerline_records ADD CHECK (false)');
+    const write = store.write('checked', (db, records) => db.query('SELECT 1').then(() => records.set('a', '1')));
+    await assert.rejects(write, (error) => store.isTransient(error));
+  });
+
+  test('an error event of a connection is handled from its checkout on, and so is one of the pool', async () => {
+    const pool = postgres.pool().removeAllListeners('error');
+    const store = postgresStore({ pool });
+    // `pg` emits this before `await pool.connect()` returns if the server's last message arrives with its first.
+    pool.once('acquire', (client) => queueMicrotask(() => client.emit('error', new Error('terminating connection'))));
+    await store.spaces('');
+    assert.equal(pool.emit('error', new Error('an idle connection was lost')), true);
+  });
+}
+
+function timeoutTests(): void {
+  const timeoutMs = 500;
+
+  test("a connection that goes silent fails the store's and the service's statements, and is replaced", async (context) => {
+    const relay = await Relay.start(context);
+    const store = postgresStore({ pool: postgres.pool({ host: relay.host, max: 1 }), timeoutMs });
+    const retried = (space: string) => until('a write succeeds', () => store.write(space, async () => true).catch(() => false));
+    await retried('silent');
+    relay.silence();
+    await assert.rejects(store.spaces(''), (error) => store.isTransient(error));
+    await retried('silent');
+    const write = store.write('silent', (db) => {
+      relay.silence();
+      return db.query('SELECT 1');
+    });
+    await assert.rejects(write, (error) => store.isTransient(error));
+    await retried('silent');
+  });
+
+  test('a handshake that never ends does not occupy the pool', async (context) => {
+    const relay = await Relay.start(context);
+    const store = postgresStore({ pool: postgres.pool({ host: relay.host, max: 1 }), timeoutMs });
+    relay.isSilent = true;
+    await assert.rejects(store.spaces(''), (error) => store.isTransient(error));
+    relay.isSilent = false;
+    await until('a connection is established', () => store.spaces('').then(Boolean, () => false));
+  });
+
+  test('a statement of the service may take longer than the time-out', async () => {
+    const store = postgresStore({ pool: postgres.pool({ max: 1 }), timeoutMs });
+    let calls = 0;
+    const slow = (db: PoolClient) => db.query('SELECT pg_sleep(1.3)').finally(() => calls++);
+    // On a loaded machine the store's own statements may time out.
+    await until('the write commits', () => store.write('slow', slow).then(Boolean, () => calls > 1 && assert.fail('it was interrupted')));
+  });
+
+  test('an instance that is idle inside a write is aborted by the next lease holder', async () => {
+    const store = postgresStore({ pool: postgres.pool() });
+    const first = open('paused', store);
+    await submitAndRead(first);
+    await first.close();
+    const paused = await postgres.pool().connect();
+    const aborted = once(paused.on('error', ignore), 'error');
+    await paused.query("BEGIN; UPDATE paused_1.ledgerline_records SET value = value WHERE key = 'progress'");
+    await using second = open('paused', store, { takeoverMs: 1_000 });
+    assert.deepEqual(await submitAndRead(second), [1, 2]);
+    assert.equal((await aborted)[0].code, '57P01');
+    paused.release(true);
+  });
+
+  test('invalid options are refused', () => {
+    const pool = postgres.pool();
+    for (const options of [{ timeoutMs: 0 }, { timeoutMs: Number.POSITIVE_INFINITY }, { sharedTables: ['audit'] }])
+      assert.throws(() => postgresStore({ pool, ...options }), { code: 'INVALID' });
+  });
+}
+
+function loginTests(): void {
+  const storeOf = (user: string): Store<PoolClient> => postgresStore({ pool: postgres.pool({ user }) });
+  before(() => postgres.pool().query('CREATE ROLE payments; GRANT CREATE ON DATABASE postgres TO payments'));
+
+  test('logins of one group share views, and a login can be dropped afterwards', async () => {
+    const admin = postgres.pool();
+    await admin.query(
+      'DROP SCHEMA IF EXISTS ledgerline CASCADE; CREATE ROLE monday LOGIN IN ROLE payments; CREATE ROLE tuesday LOGIN IN ROLE payments',
+    );
+    const clear = async (db: PoolClient): Promise<void> =>
+      void (await db.query(`CREATE TABLE seen (id serial, at int); CREATE VIEW everything AS TABLE seen; CREATE TYPE pair AS (a int);
+        CREATE TYPE kind AS ENUM ('a'); CREATE SEQUENCE numbers; CREATE FUNCTION one(kind) RETURNS int AS 'SELECT 1' LANGUAGE sql`));
+    const monday = open('shared', storeOf('monday'), { clear });
+    await submitAndRead(monday);
+    await monday.close();
+    await admin.query('DROP ROLE monday');
+    await using tuesday = open('shared', storeOf('tuesday'), { clear });
+    assert.deepEqual(await submitAndRead(tuesday), [1, 2]);
+    await tuesday.rebuild(PATIENT);
+  });
+
+  test("a schema that a login still owns passes to the group at that login's next write; until then the error has a hint", async () => {
+    await postgres.pool().query('CREATE ROLE friday LOGIN IN ROLE payments; CREATE ROLE saturday LOGIN IN ROLE payments');
+    await postgres
+      .pool({ user: 'friday' })
+      .query('CREATE SCHEMA older; CREATE TABLE older.ledgerline_records (key text PRIMARY KEY, value text)');
+    const write = (user: string) => storeOf(user).write('older', (_, records) => records.set('by', user));
+    await assert.rejects(write('saturday'), /REASSIGN OWNED/);
+    await write('friday');
+    await write('saturday');
+  });
+}
