@@ -473,6 +473,9 @@ export namespace ledgerline {
                 /** Transaction deltas. */
                 deltas: ledgerline.client.v1.Delta[];
 
+                /** Transaction commitBefore. */
+                commitBefore: (number|null);
+
                 /** Transaction key. */
                 key?: ("generatedKey"|"namedKey");
 
@@ -532,6 +535,9 @@ export namespace ledgerline {
                     /** Transaction deltas */
                     deltas?: ledgerline.client.v1.Delta.$Properties[];
 
+                    /** Transaction commitBefore */
+                    commitBefore?: (number|null);
+
                     /** Transaction key */
                     key?: ("generatedKey"|"namedKey");
 
@@ -549,6 +555,7 @@ export namespace ledgerline {
                   seen?: number|null;
                   data?: Uint8Array;
                   deltas?: ledgerline.client.v1.Delta.$Shape[];
+                  commitBefore?: number|null;
                   $unknowns?: Uint8Array[];
                 } & (
                   ({ key?: undefined; generatedKey?: null; namedKey?: null }|{ key?: "generatedKey"; generatedKey: Uint8Array; namedKey?: null }|{ key?: "namedKey"; generatedKey?: null; namedKey: Uint8Array })
@@ -774,7 +781,10 @@ export namespace ledgerline {
                 REFUSAL_CODE_NO_SPACE = 15,
 
                 /** REFUSAL_CODE_COMPACTED value */
-                REFUSAL_CODE_COMPACTED = 16
+                REFUSAL_CODE_COMPACTED = 16,
+
+                /** REFUSAL_CODE_TOO_LATE value */
+                REFUSAL_CODE_TOO_LATE = 17
             }
 
             /** Outcome enum. */
@@ -2266,6 +2276,9 @@ export namespace ledgerline {
                 /** CommittedOffsetResponse refusal. */
                 refusal: (ledgerline.client.v1.Refusal|null);
 
+                /** CommittedOffsetResponse time. */
+                time: (number|null);
+
                 /** CommittedOffsetResponse answer. */
                 answer?: ("offset"|"refusal");
 
@@ -2310,6 +2323,9 @@ export namespace ledgerline {
                     /** CommittedOffsetResponse refusal */
                     refusal?: (ledgerline.client.v1.Refusal.$Properties|null);
 
+                    /** CommittedOffsetResponse time */
+                    time?: (number|null);
+
                     /** CommittedOffsetResponse answer */
                     answer?: ("offset"|"refusal");
 
@@ -2322,6 +2338,7 @@ export namespace ledgerline {
                   hello?: ledgerline.client.v1.ServerHello.$Shape;
                   offset?: number|null;
                   refusal?: ledgerline.client.v1.Refusal.$Shape|null;
+                  time?: number|null;
                   $unknowns?: Uint8Array[];
                 } & (
                   ({ answer?: undefined; offset?: null; refusal?: null }|{ answer?: "offset"; offset: number; refusal?: null }|{ answer?: "refusal"; offset?: null; refusal: ledgerline.client.v1.Refusal.$Shape })

@@ -1062,6 +1062,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {number|null} [seen] Transaction seen
                  * @property {Uint8Array} [data] Transaction data
                  * @property {Array.<ledgerline.client.v1.Delta.$Properties>} [deltas] Transaction deltas
+                 * @property {number|null} [commitBefore] Transaction commitBefore
                  * @property {"generatedKey"|"namedKey"} [key] Transaction key
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
@@ -1085,6 +1086,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  *   seen?: number|null;
                  *   data?: Uint8Array;
                  *   deltas?: Array.<ledgerline.client.v1.Delta.$Shape>;
+                 *   commitBefore?: number|null;
                  *   $unknowns?: Array.<Uint8Array>;
                  * } & (
                  *   ({ key?: undefined; generatedKey?: null; namedKey?: null }|{ key?: "generatedKey"; generatedKey: Uint8Array; namedKey?: null }|{ key?: "namedKey"; generatedKey?: null; namedKey: Uint8Array })
@@ -1172,6 +1174,14 @@ export const ledgerline = $root.ledgerline = (() => {
                  */
                 Transaction.prototype.deltas = $util.emptyArray;
 
+                /**
+                 * Transaction commitBefore.
+                 * @member {number|null} commitBefore
+                 * @memberof ledgerline.client.v1.Transaction
+                 * @instance
+                 */
+                Transaction.prototype.commitBefore = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
@@ -1189,6 +1199,12 @@ export const ledgerline = $root.ledgerline = (() => {
                 // Virtual OneOf for proto3 optional field
                 $Object.defineProperty(Transaction.prototype, "_seen", {
                     get: $util.oneOfGetter($oneOfFields = ["seen"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                // Virtual OneOf for proto3 optional field
+                $Object.defineProperty(Transaction.prototype, "_commitBefore", {
+                    get: $util.oneOfGetter($oneOfFields = ["commitBefore"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -1242,6 +1258,8 @@ export const ledgerline = $root.ledgerline = (() => {
                     if (message.deltas != null && message.deltas.length)
                         for (let i = 0; i < message.deltas.length; ++i)
                             $root.ledgerline.client.v1.Delta.encode(message.deltas[i], writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
+                    if (message.commitBefore != null && $Object.hasOwnProperty.call(message, "commitBefore"))
+                        writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.commitBefore);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -1348,6 +1366,13 @@ export const ledgerline = $root.ledgerline = (() => {
                                 if (!(message.deltas && message.deltas.length))
                                     message.deltas = [];
                                 message.deltas.push($root.ledgerline.client.v1.Delta.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
+                        case 9: {
+                                if (wireType !== 0)
+                                    break;
+                                message.commitBefore = reader.uint64();
+                                message._commitBefore = "commitBefore";
                                 continue;
                             }
                         }
@@ -1801,6 +1826,7 @@ export const ledgerline = $root.ledgerline = (() => {
              * @property {number} REFUSAL_CODE_INVALID=14 REFUSAL_CODE_INVALID value
              * @property {number} REFUSAL_CODE_NO_SPACE=15 REFUSAL_CODE_NO_SPACE value
              * @property {number} REFUSAL_CODE_COMPACTED=16 REFUSAL_CODE_COMPACTED value
+             * @property {number} REFUSAL_CODE_TOO_LATE=17 REFUSAL_CODE_TOO_LATE value
              */
             v1.RefusalCode = (function() {
                 const valuesById = $Object.create(null), values = $Object.create(valuesById);
@@ -1821,6 +1847,7 @@ export const ledgerline = $root.ledgerline = (() => {
                 values[valuesById[14] = "REFUSAL_CODE_INVALID"] = 14;
                 values[valuesById[15] = "REFUSAL_CODE_NO_SPACE"] = 15;
                 values[valuesById[16] = "REFUSAL_CODE_COMPACTED"] = 16;
+                values[valuesById[17] = "REFUSAL_CODE_TOO_LATE"] = 17;
                 return values;
             })();
 
@@ -5413,6 +5440,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {ledgerline.client.v1.ServerHello.$Properties} [hello] CommittedOffsetResponse hello
                  * @property {number|null} [offset] CommittedOffsetResponse offset
                  * @property {ledgerline.client.v1.Refusal.$Properties|null} [refusal] CommittedOffsetResponse refusal
+                 * @property {number|null} [time] CommittedOffsetResponse time
                  * @property {"offset"|"refusal"} [answer] CommittedOffsetResponse answer
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
@@ -5431,6 +5459,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  *   hello?: ledgerline.client.v1.ServerHello.$Shape;
                  *   offset?: number|null;
                  *   refusal?: ledgerline.client.v1.Refusal.$Shape|null;
+                 *   time?: number|null;
                  *   $unknowns?: Array.<Uint8Array>;
                  * } & (
                  *   ({ answer?: undefined; offset?: null; refusal?: null }|{ answer?: "offset"; offset: number; refusal?: null }|{ answer?: "refusal"; offset?: null; refusal: ledgerline.client.v1.Refusal.$Shape })
@@ -5476,6 +5505,14 @@ export const ledgerline = $root.ledgerline = (() => {
                  */
                 CommittedOffsetResponse.prototype.refusal = null;
 
+                /**
+                 * CommittedOffsetResponse time.
+                 * @member {number|null} time
+                 * @memberof ledgerline.client.v1.CommittedOffsetResponse
+                 * @instance
+                 */
+                CommittedOffsetResponse.prototype.time = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
@@ -5487,6 +5524,12 @@ export const ledgerline = $root.ledgerline = (() => {
                  */
                 $Object.defineProperty(CommittedOffsetResponse.prototype, "answer", {
                     get: $util.oneOfGetter($oneOfFields = ["offset", "refusal"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                // Virtual OneOf for proto3 optional field
+                $Object.defineProperty(CommittedOffsetResponse.prototype, "_time", {
+                    get: $util.oneOfGetter($oneOfFields = ["time"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -5528,6 +5571,8 @@ export const ledgerline = $root.ledgerline = (() => {
                         writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.offset);
                     if (message.refusal != null && $Object.hasOwnProperty.call(message, "refusal"))
                         $root.ledgerline.client.v1.Refusal.encode(message.refusal, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                    if (message.time != null && $Object.hasOwnProperty.call(message, "time"))
+                        writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.time);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -5590,6 +5635,13 @@ export const ledgerline = $root.ledgerline = (() => {
                                     break;
                                 message.refusal = $root.ledgerline.client.v1.Refusal.decode(reader, reader.size(), $undefined, _depth + 1, message.refusal);
                                 message.answer = "refusal";
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 0)
+                                    break;
+                                message.time = reader.uint64();
+                                message._time = "time";
                                 continue;
                             }
                         }

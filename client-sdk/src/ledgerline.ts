@@ -44,7 +44,7 @@ import { isOfEarlierCall, keyOfFailed, type PlacedKey, submittedKey } from './in
 import { partitionOf } from './input/route.ts';
 import { checkInput, checkOffset, checkPartition, KnownTypes } from './input/transaction-input.ts';
 import { type EncodedPayload, Payloads, withPayloadText } from './payload/payloads.ts';
-import { endOfLog } from './read/end-of-log.ts';
+import { clusterTime, endOfLog } from './read/end-of-log.ts';
 import { KeyCalls } from './read/key-calls.ts';
 import { KeyFates } from './read/key-fates.ts';
 import { changeMembers, clusterMembers } from './read/members.ts';
@@ -61,6 +61,7 @@ import { type RetryCheck, submitIfKeyTaken } from './submit/retries.ts';
 import { refusalError, SubmitCall, type SubmitCallOptions } from './submit/submit-call.ts';
 import { SubmitSpan } from './submit/submit-span.ts';
 import { Submitter } from './submit/submitter.ts';
+import { DecisionClock } from './transact/decision-clock.ts';
 import { planOf, type TransactPlan, warnOfMissingKey } from './transact/plan.ts';
 import { AGAIN, type Decide, Transact, type TransactCalls } from './transact/transact.ts';
 import { LedgerTransfers } from './transfers/transfers.ts';
@@ -94,6 +95,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     this.#calls = {
       submit: (input, options, retry) => new Promise((resolve, reject) => this.#submit(input, options, { resolve, reject, retry })),
       payloads: context.payloads,
+      clock: new DecisionClock((options) => this.#call(options, (scope) => clusterTime(context.cluster, scope))),
       state: (options) => this.state(options),
       get: (offset, options) => this.get(offset, options),
       lookup: (key, options) => this.lookup(key, { ...options, linearizable: true }),

@@ -33,6 +33,11 @@ export type AdmissionDecision =
       readonly ifLost: Refusal;
     }
   /**
+   * The key is unused and `commitBefore` has passed. The refusal may leave once an entry with the current timestamp is
+   * committed: before that, another leader could still commit an attempt with an earlier timestamp.
+   */
+  | { readonly kind: 'late' }
+  /**
    * A named key that neither memory nor a still valid lookup knows: look it up (again) and admit after that. Nothing
    * has changed.
    */

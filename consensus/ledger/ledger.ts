@@ -2,9 +2,9 @@
 // implies. Every node applies; only the leader admits. Applying never rejects. The tables depend on the order of the
 // log alone, never on pending ones.
 //
-// Order of checks: limits, key, `seen`, locks. A retry must meet its own first attempt before it meets that attempt's
-// locks.
-import { assert } from '../vocabulary/assert.ts';
+// Order of checks: limits, key, `commitBefore`, `seen`, locks. A retry must meet its own first attempt before it meets
+// that attempt's locks or its own time limit.
+import { assert, defined } from '../vocabulary/assert.ts';
 import type { BatchRow } from '../vocabulary/batch.ts';
 import type { ClusterLimits, Key, LookupResult, Refusal, Submission } from '../vocabulary/types.ts';
 import type { AdmissionDecision, NamedKeyLookup } from './admission.ts';
@@ -18,6 +18,7 @@ export type { AdmissionDecision, NamedKeyLookup } from './admission.ts';
 
 /** The row of a batch counts recorded locks in 16 bits (batch.ts). */
 const LOCKS_LIMIT_MAX = 0xffff;
+const LATE = { kind: 'late' } as const;
 const LOOKUP_NEEDED = { kind: 'lookup-needed' } as const;
 
 export class Ledger {
@@ -124,9 +125,10 @@ export class Ledger {
   /**
    * Decides about one submission; if it is admitted it becomes pending at `lastOffset + 1` and must be proposed in this
    * order. Only on a leader that has applied its own no-op: before that, committed keys and lock writers may be missing
-   * from the tables. A void comes without locks and `seen`.
+   * from the tables. A void comes without locks and `seen`. `timestamp` is the one that its entry would get, and is
+   * required if the submission has a `commitBefore`.
    */
-  admit(submission: Submission, lookup: NamedKeyLookup | undefined): AdmissionDecision {
+  admit(submission: Submission, lookup: NamedKeyLookup | undefined, timestamp?: number): AdmissionDecision {
     assert(!submission.isVoid || (submission.locks.length === 0 && submission.seen === undefined), 'a void has neither locks nor seen');
     const refusal = this.#refusalByLimits(submission);
     if (refusal !== undefined) return answered(refusal);
@@ -137,7 +139,11 @@ export class Ledger {
     if (holder !== undefined) {
       return this.#isPending(holder) ? answerFromPending(submission, holder) : answerFromCommitted(submission, holder);
     }
-    const stale = this.#refusalByBirth(submission) ?? this.#refusalBySeen(submission.seen);
+    // A forgotten key may have committed, so this check precedes the time limit.
+    const unknownKey = this.#refusalByBirth(submission);
+    if (unknownKey !== undefined) return answered(unknownKey);
+    if (submission.commitBefore !== undefined && defined(timestamp, 'timestamp of the entry') >= submission.commitBefore) return LATE;
+    const stale = this.#refusalBySeen(submission.seen);
     if (stale !== undefined) return answered(stale);
     const conflict = this.#conflictOf(submission);
     if (conflict !== undefined) return conflict;

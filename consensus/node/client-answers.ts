@@ -3,6 +3,7 @@
 
 import type {
   AppliedRange,
+  CommittedOffset,
   PartitionService,
   PartitionStatus,
   ReadAt,
@@ -128,13 +129,13 @@ export class ClientAnswers implements PartitionService {
     });
   }
 
-  committedOffset(): Promise<{ readonly kind: 'offset'; readonly offset: number } | Refusal> {
+  committedOffset(): Promise<CommittedOffset | Refusal> {
     const answering = this.#answering();
     if ('code' in answering) return Promise.resolve(answering);
     const { replica } = answering;
     return new Promise((resolve) => {
       replica.read((result) => {
-        if (result === 'applied') resolve({ kind: 'offset', offset: replica.ledger.appliedOffset });
+        if (result === 'applied') resolve({ kind: 'offset', offset: replica.ledger.appliedOffset, time: replica.nextTimestamp() });
         else if (result === 'lost') resolve({ kind: 'refused', code: 'NOT_LEADER', outcome: 'none', ...replica.leaderHint() });
         else resolve({ kind: 'refused', code: 'OVERLOADED', outcome: 'none' });
       });

@@ -127,6 +127,10 @@ export class Replica implements RunningReplica {
     return this.#core.tip.timestamp;
   }
 
+  nextTimestamp(): number {
+    return this.#core.nextTimestamp();
+  }
+
   get queuedBytes(): number {
     return this.#writer.queuedBytes;
   }

@@ -69,6 +69,13 @@ export type StateAnswer =
   | { readonly kind: 'values'; readonly offset: number; readonly values: readonly (Uint8Array | undefined)[] }
   | { readonly kind: 'pairs'; readonly offset: number; readonly pairs: readonly StatePair[]; readonly more: boolean };
 
+export interface CommittedOffset {
+  readonly kind: 'offset';
+  readonly offset: number;
+  /** The timestamp that the leader would give an entry now. */
+  readonly time?: number;
+}
+
 /** The answer to a `get-many` whose values do not fit one message. */
 export const VALUES_TOO_LARGE: Refusal = {
   kind: 'refused',
@@ -211,7 +218,7 @@ export interface PartitionService {
   /**
    * The committed offset by ReadIndex: at least everything that was acknowledged anywhere before the call. Leader only.
    */
-  committedOffset(): Promise<{ readonly kind: 'offset'; readonly offset: number } | Refusal>;
+  committedOffset(): Promise<CommittedOffset | Refusal>;
   /** The first offset that can still be read: 1 while nothing is compacted. */
   firstOffset(): number;
   /**

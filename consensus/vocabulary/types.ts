@@ -169,6 +169,8 @@ export interface Submission {
   readonly isVoid: boolean;
   /** Puts or deletes keys of the state: nodes look into it when they apply it. */
   readonly hasDeltas: boolean;
+  /** The transaction is admitted only into an entry with a lower timestamp. Never logged. */
+  readonly commitBefore?: number;
   /** The encoded transaction with its protobuf tag and length, copied unchanged into log, followers and readers. */
   readonly bytes: Uint8Array;
 }
@@ -184,6 +186,7 @@ export type RefusalCode =
   | 'VOID'
   | 'KEY_REUSED'
   | 'KEY_EXPIRED'
+  | 'TOO_LATE'
   | 'READ_LOCK_WITHOUT_SEEN'
   | 'TOO_LARGE'
   | 'TOO_MANY_LOCKS'

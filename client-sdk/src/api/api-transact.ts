@@ -30,6 +30,16 @@ export interface RowsTransactOptions<Db> extends TransactOptions {
 export interface DecisionWrites<Payload = unknown> {
   /** How often it was begun before: because a rival came first. */
   readonly attempt: number;
+  /**
+   * The cluster's time at the start of this run, in milliseconds since 1970. The commit happens later: use
+   * `commitBefore` to limit it. The first use for a type restarts the function, so that the client can fetch the time.
+   */
+  readonly now: number;
+  /**
+   * Commits this run only if its `timestamp` in the log is earlier than `time`. Otherwise the function runs once more
+   * with a new `now`; if that run is late too, `transact` rejects with TOO_LATE. The earliest limit applies.
+   */
+  commitBefore(time: number | Date): this;
   put(key: string | Uint8Array, value: string | Uint8Array): this;
   delete(key: string | Uint8Array): this;
   /** Adds a record for the readers of the log. */
@@ -37,9 +47,10 @@ export interface DecisionWrites<Payload = unknown> {
   /** Sets the payload, which must match the schema given to `connect` for this type. It counts as a write. */
   payload(value: Payload): this;
   /**
-   * Discards every write, record and payload of this run, and ends the function by throwing. `transact` resolves with
-   * `value`; with a `key`, that is the stored answer. The first refusal is final, even if the function catches the
-   * exception. TypeScript does not infer the result type from `value`: declare the function's return type to cover it.
+   * Discards every write, record, payload and time limit of this run, and ends the function by throwing. `transact`
+   * resolves with `value`; with a `key`, that is the stored answer. The first refusal is final, even if the function
+   * catches the exception. TypeScript does not infer the result type from `value`: declare the function's return type
+   * to cover it.
    */
   refuse(value?: unknown): never;
 }

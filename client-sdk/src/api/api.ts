@@ -58,6 +58,11 @@ export interface TransactionInput {
    */
   readonly seen?: number | undefined;
   /**
+   * Commit only if the transaction's `timestamp` in the log is earlier than this, and fail with TOO_LATE otherwise. A
+   * number is milliseconds since 1970. A retry of a committed key still gets its receipt.
+   */
+  readonly commitBefore?: number | Date | undefined;
+  /**
    * 1 to the number of partitions. Default 1. A repeat must name the same partition: no partition knows the keys of
    * another. `partitionOf(name)` chooses one.
    */
@@ -292,6 +297,7 @@ export type ErrorCode =
   | 'VOID'
   | 'KEY_REUSED'
   | 'KEY_EXPIRED'
+  | 'TOO_LATE'
   | 'INVALID'
   | 'TOO_LARGE'
   | 'TOO_MANY_LOCKS'

@@ -33,6 +33,10 @@ const MEANINGS: Readonly<Record<ErrorCode, Meaning>> = {
     retryable: false,
     hint: 'the cluster has forgotten keys as old as this one: search the log for the transaction before you submit it with a new key',
   },
+  TOO_LATE: {
+    retryable: false,
+    hint: 'the time limit has passed and the key is unused: decline the request, or submit it with a later limit',
+  },
   INVALID: { retryable: false, hint: 'correct the arguments' },
   TOO_LARGE: { retryable: false, hint: 'split the transaction, or keep large data elsewhere and submit its digest' },
   TOO_MANY_LOCKS: { retryable: false, hint: 'split the transaction, or lock something coarser' },

@@ -4,6 +4,7 @@ import { DELETE_TAG, DELTA_TAG, DELTAS_MAX, PUT_KEY_TAG, PUT_TAG, PUT_VALUE_TAG,
 import { TRANSACTION_TAG } from './stream-codec.ts';
 import {
   bodyBytes,
+  COMMIT_BEFORE_TAG,
   DATA_TAG,
   GENERATED_KEY_TAG,
   HEADER_TAG,
@@ -32,22 +33,28 @@ const NO_LIMITS: TransactionLimits = { transactionBytesMax: Number.POSITIVE_INFI
 /** The canonical encoding exceeds `transactionBytesMax`. */
 export class TooLargeError extends WireError {}
 
+export interface CanonicalTransaction {
+  readonly bytes: Buffer;
+  /** A condition for the leader. It is not part of `bytes`. */
+  readonly commitBefore: number | undefined;
+}
+
 /**
  * Re-encodes one transaction, given with its tag and length. Throws WireError if it is malformed or has an unknown
  * field, and TooManyLocksError or TooLargeError before it copies anything.
  */
-export function canonicalTransaction(bytes: Uint8Array, limits: TransactionLimits = NO_LIMITS): Buffer {
+export function canonicalTransaction(bytes: Uint8Array, limits: TransactionLimits = NO_LIMITS): CanonicalTransaction {
   const reader = new WireReader(bytes);
   if (reader.varint() !== TRANSACTION_TAG) throw new WireError('not a transaction');
   if (reader.fieldEnd() !== reader.end) throw new WireError('the length of the transaction is not that of its bytes');
-  const fields = readFields(reader, limits.locksMax);
+  const { fields, commitBefore } = readFields(reader, limits.locksMax);
   const body = bodyBytes(fields);
   const length = bytesField(body);
   if (length > limits.transactionBytesMax)
     throw new TooLargeError(`the transaction has ${length} bytes, at most ${limits.transactionBytesMax} are allowed`);
   const target = Buffer.allocUnsafe(length);
   writeTransaction(target, 0, { fields, body });
-  return target;
+  return { bytes: target, commitBefore };
 }
 
 /** The last occurrence of a bytes field. Overwritten occurrences allocate nothing. */
@@ -70,7 +77,7 @@ class LastBytes {
   }
 }
 
-function readFields(reader: WireReader, locksMax: number): Writable {
+function readFields(reader: WireReader, locksMax: number): { readonly fields: Writable; readonly commitBefore: number | undefined } {
   const type = new LastBytes();
   const key = new LastBytes();
   const data = new LastBytes();
@@ -79,11 +86,13 @@ function readFields(reader: WireReader, locksMax: number): Writable {
   let header = 0;
   let keyTag = 0;
   let seen: number | undefined;
+  let commitBefore: number | undefined;
   while (!reader.isAtEnd) {
     const tag = reader.varint();
     if (tag === TYPE_TAG) type.read(reader);
     else if (tag === HEADER_TAG) header = reader.varint();
     else if (tag === SEEN_TAG) seen = reader.varint();
+    else if (tag === COMMIT_BEFORE_TAG) commitBefore = reader.varint();
     else if (tag === DATA_TAG) data.read(reader);
     else if (tag === GENERATED_KEY_TAG || tag === NAMED_KEY_TAG) {
       keyTag = tag;
@@ -98,7 +107,8 @@ function readFields(reader: WireReader, locksMax: number): Writable {
   }
   if (keyTag === 0) throw new WireError('the key is missing');
   const kind = keyTag === NAMED_KEY_TAG ? 'named' : 'generated';
-  return { type: type.viewOf(reader), header, locks, key: { kind, bytes: key.viewOf(reader) }, seen, data: data.viewOf(reader), deltas };
+  const wireKey = { kind, bytes: key.viewOf(reader) } as const;
+  return { fields: { type: type.viewOf(reader), header, locks, key: wireKey, seen, data: data.viewOf(reader), deltas }, commitBefore };
 }
 
 function readLock(reader: WireReader): WireLock {

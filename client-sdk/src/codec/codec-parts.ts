@@ -26,6 +26,7 @@ const REFUSAL_CODES: readonly (WireRefusalCode | undefined)[] = [
   'INVALID',
   'NO_SPACE',
   'COMPACTED',
+  'TOO_LATE',
 ];
 const OUTCOMES: readonly (Outcome | undefined)[] = [undefined, 'none', 'unknown'];
 

@@ -136,7 +136,8 @@ export function encodeCommittedOffsetResponse(response: CommittedOffsetResponse)
   const { answer } = response;
   const hello = fromServer(response.hello);
   if (answer.kind === 'refused') return finished(v1.CommittedOffsetResponse.encode({ ...hello, refusal: refusalFields(answer) }));
-  return finished(v1.CommittedOffsetResponse.encode({ ...hello, offset: checkUint(answer.offset, 'offset') }));
+  const time = answer.time === undefined ? {} : { time: checkUint(answer.time, 'time') };
+  return finished(v1.CommittedOffsetResponse.encode({ ...hello, offset: checkUint(answer.offset, 'offset'), ...time }));
 }
 
 export function decodeCommittedOffsetResponse(bytes: Uint8Array): CommittedOffsetResponse {
@@ -144,7 +145,8 @@ export function decodeCommittedOffsetResponse(bytes: Uint8Array): CommittedOffse
   const hello = serverHelloOf(message.hello);
   if (message.refusal) return { hello, answer: refusalOf(message.refusal) };
   if (message.offset === null || message.offset === undefined) throw new WireError('the answer is missing');
-  return { hello, answer: { kind: 'offset', offset: decodedUint(message.offset, 'offset') } };
+  const time = message.time === null || message.time === undefined ? {} : { time: decodedUint(message.time, 'time') };
+  return { hello, answer: { kind: 'offset', offset: decodedUint(message.offset, 'offset'), ...time } };
 }
 
 export function encodeDescribeRequest({ hello, leaderOf }: DescribeRequest): Buffer {

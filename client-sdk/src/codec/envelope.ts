@@ -55,6 +55,7 @@ export interface Envelope {
   readonly isVoid: boolean;
   /** Puts or deletes keys of the state. */
   readonly hasDeltas: boolean;
+  readonly commitBefore?: number;
   /** Canonical, with tag and length. */
   readonly bytes: Uint8Array;
 }
@@ -138,8 +139,9 @@ export function parseEnvelope(submitted: Uint8Array, limits: EnvelopeLimits): En
   try {
     const fields = maybeScanCanonical(submitted, limits);
     if (fields !== undefined) return checkedEnvelope(fields, submitted);
-    const bytes = canonicalTransaction(submitted, limits);
-    return checkedEnvelope(scanTransaction(bytes, limits.locksMax), bytes);
+    const { bytes, commitBefore } = canonicalTransaction(submitted, limits);
+    const envelope = checkedEnvelope(scanTransaction(bytes, limits.locksMax), bytes);
+    return commitBefore === undefined ? envelope : { ...envelope, commitBefore };
   } catch (cause) {
     if (cause instanceof TooLargeError) throw new EnvelopeError('TOO_LARGE', cause.message);
     if (cause instanceof TooManyLocksError) throw new EnvelopeError('TOO_MANY_LOCKS', cause.message);

@@ -23,7 +23,8 @@ export type WireRefusalCode =
   | 'SHUTTING_DOWN'
   | 'INVALID'
   | 'NO_SPACE'
-  | 'COMPACTED';
+  | 'COMPACTED'
+  | 'TOO_LATE';
 
 /** A typed "no". The server's `Refusal` is one. */
 export interface WireRefusal {
@@ -183,7 +184,8 @@ export interface CommittedOffsetRequest {
   readonly hello: ClientHello | undefined;
   readonly partition: number;
 }
-export type CommittedOffsetAnswer = { readonly kind: 'offset'; readonly offset: number } | WireRefusal;
+/** `time` is absent from leaders of earlier releases. */
+export type CommittedOffsetAnswer = { readonly kind: 'offset'; readonly offset: number; readonly time?: number } | WireRefusal;
 export interface CommittedOffsetResponse {
   readonly hello: ServerHello | undefined;
   readonly answer: CommittedOffsetAnswer;

@@ -59,6 +59,7 @@ export const GENERATED_KEY_TAG = 0x22;
 export const NAMED_KEY_TAG = 0x2a;
 export const SEEN_TAG = 0x30;
 export const DATA_TAG = 0x3a;
+export const COMMIT_BEFORE_TAG = 0x48;
 export const LOCK_MODE_TAG = 0x08;
 export const LOCK_NAME_TAG = 0x12;
 
@@ -82,6 +83,8 @@ export interface Writable {
   /** Empty if there are deltas. */
   readonly data: Uint8Array | MeasuredText;
   readonly deltas: readonly WireDelta[];
+  /** Only for submitting: with this field the encoding is not canonical, and the leader removes it. */
+  readonly commitBefore?: number | undefined;
 }
 
 /** Bytes of all fields, without the tag and length of the transaction. */
@@ -90,6 +93,7 @@ export function bodyBytes(fields: Writable): number {
   if (fields.header !== 0) bytes += 1 + varintBytes(fields.header);
   for (const lock of fields.locks) bytes += bytesField(lockBytes(lock));
   if (fields.seen !== undefined) bytes += 1 + varintBytes(fields.seen);
+  if (fields.commitBefore !== undefined) bytes += 1 + varintBytes(fields.commitBefore);
   if (fields.data.length > 0) bytes += bytesField(fields.data.length);
   return fields.deltas.length === 0 ? bytes : bytes + deltasBytes(fields.deltas);
 }
@@ -134,6 +138,10 @@ export function writeTransaction(
   }
   if (fields.data.length > 0) at = writeField(target, at, { tag: DATA_TAG, content: fields.data });
   if (fields.deltas.length > 0) at = writeDeltas(target, at, fields.deltas);
+  if (fields.commitBefore !== undefined) {
+    target[at] = COMMIT_BEFORE_TAG;
+    at = writeVarint(target, at + 1, fields.commitBefore);
+  }
   if (at !== bodyAt + body) throw new RangeError(`a transaction of ${at - bodyAt} bytes was computed as ${body}`);
   return keyAt;
 }

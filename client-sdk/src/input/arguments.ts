@@ -28,6 +28,9 @@ const TRANSACTION_NAMES: Names = new Map([
   ['messagededuplicationid', 'key'],
   ['dedupekey', 'key'],
   ['dedupkey', 'key'],
+  ['commitBefore', 'commitBefore'],
+  ['commitbefore', 'commitBefore'],
+  ['commitbeforems', 'commitBefore'],
   ['seen', 'seen'],
   ['sceen', 'seen'],
   ['seenoffset', 'seen'],
@@ -127,7 +130,7 @@ export function checkOptions<T extends object>(options: T): T {
 export function checkSubmitOptions(input: object, options: CallOptions): void {
   checkOptions(options);
   for (const field in options) {
-    if (field !== 'key' && field !== 'seen' && field !== 'partition') continue;
+    if (field !== 'key' && field !== 'seen' && field !== 'partition' && field !== 'commitBefore') continue;
     const value: unknown = Reflect.get(options, field);
     const isHarmless = value === undefined || Reflect.get(input, field) !== undefined || (field === 'partition' && value === 1);
     if (!isHarmless) throw invalid(`\`${field}\` is a field of the transaction, the first argument, and no option of submit`);

@@ -1,5 +1,6 @@
 // Copies transaction input that the SDK uses after the call has returned, when the caller may have reused its objects
 // and buffers. Invalid values pass through unchanged: transaction-input.ts rejects them.
+import { types } from 'node:util';
 import type { RepeatInput, TransactionInput } from '../api/api.ts';
 
 type Input = TransactionInput | RepeatInput;
@@ -11,16 +12,17 @@ export function copyBytes<T>(value: T): T {
 }
 
 /** The fields of a transaction as a plain object. Unlike a spread, this also reads the getters of a class. */
-export function fieldsOf<T extends Partial<Input>>({ type, header, partition, key, seen, locks, data, deltas }: T): T {
-  return { type, header, partition, key, seen, locks, data, deltas } as T;
+export function fieldsOf<T extends Partial<Input>>({ type, header, partition, key, seen, commitBefore, locks, data, deltas }: T): T {
+  return { type, header, partition, key, seen, commitBefore, locks, data, deltas } as T;
 }
 
 /** A transaction that shares no object or buffer with `input`. */
 export function copyInput<T extends Partial<Input>>(input: T): T {
-  const { key, locks, data, deltas, ...others } = fieldsOf(input);
+  const { key, commitBefore, locks, data, deltas, ...others } = fieldsOf(input);
   return {
     ...others,
     key: copyPart(key, ['named', 'generated', 'partition']),
+    commitBefore: types.isDate(commitBefore) ? commitBefore.getTime() : commitBefore,
     locks: Array.isArray(locks) ? locks.map((lock) => copyPart(lock, ['mode', 'name'])) : locks,
     data: copyBytes(data),
     deltas: Array.isArray(deltas) ? deltas.map((delta) => copyPart(delta, ['put', 'value', 'delete', 'record'])) : deltas,

@@ -1,5 +1,6 @@
 // Checks what the caller hands in, once, and measures or encodes it: transactions, names, partitions, offsets.
 // Everything here throws LedgerlineError with outcome `none` before anything is sent.
+import { types as valueTypes } from 'node:util';
 import type { ClusterLimits, DeltaInput, TransactionInput } from '../api/api.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { KEY_BYTES_MAX } from '../codec/codec-parts.ts';
@@ -46,7 +47,8 @@ export function checkInput(
   if (locks.length > limits.locksMax) {
     throw new LedgerlineError('TOO_MANY_LOCKS', `the transaction has ${locks.length} locks, at most ${limits.locksMax} are allowed`);
   }
-  const fields = { type: types.bytesOf(input.type), header: checkHeader(input.header ?? 0), locks, key, seen, data, deltas };
+  const commitBefore = input.commitBefore === undefined ? undefined : checkCommitBefore(input.commitBefore);
+  const fields = { type: types.bytesOf(input.type), header: checkHeader(input.header ?? 0), locks, key, seen, data, deltas, commitBefore };
   const body = bodyBytes(fields);
   const bytes = bytesField(body);
   if (bytes > limits.transactionBytesMax) {
@@ -93,6 +95,14 @@ export function checkOffset(offset: number, limits: { readonly min: number; read
   if (!Number.isSafeInteger(offset) || offset < limits.min)
     throw invalid(`${limits.what} is ${shown(offset)}, not an integer of at least ${limits.min}`);
   return offset;
+}
+
+/** The limit in milliseconds. Timestamps are integers, so rounding up does not change which of them are earlier. */
+export function checkCommitBefore(time: number | Date): number {
+  const ms: unknown = valueTypes.isDate(time) ? time.getTime() : time;
+  if (typeof ms !== 'number' || !(ms >= 0 && ms <= Number.MAX_SAFE_INTEGER))
+    throw invalid(`commitBefore is ${shown(time)}: expected a Date, or milliseconds since 1970`);
+  return Math.ceil(ms);
 }
 
 export function checkHeader(header: number): number {

@@ -138,7 +138,7 @@ export class LogPages implements PageSource {
     } catch (cause) {
       if (!(cause instanceof WireError)) throw cause;
       // Nodes send canonical bytes, but a proxy may have re-encoded the message.
-      canonical = canonicalTransaction(bytes.subarray(at, end));
+      canonical = canonicalTransaction(bytes.subarray(at, end)).bytes;
       transaction = committedTransaction(canonical, where);
     }
     return this.#isWanted?.(canonical ?? bytes.subarray(at, end)) === false ? undefined : transaction;

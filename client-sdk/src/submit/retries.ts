@@ -14,7 +14,6 @@ import type {
   TransactionInput,
 } from '../api/api.ts';
 import { LedgerlineError } from '../api/errors.ts';
-import { parseTransaction } from '../codec/transaction.ts';
 import { operationOf } from '../input/type-version.ts';
 import type { Payloads } from '../payload/payloads.ts';
 import type { SubmitCall } from './submit-call.ts';
@@ -44,7 +43,7 @@ export async function firstAttempt(
 ): Promise<Pick<SubmitReceipt, 'offset' | 'place'> | undefined> {
   const { partition, deadlineMs, signal, key } = call;
   const original = call.retry?.original;
-  const sent: Content = parseTransaction(call.bytes);
+  const sent: Content = call.transaction;
   let stored: CommittedTransaction | undefined;
   try {
     stored = await calls.get(offset, { partition, deadlineMs, signal });

@@ -8,13 +8,15 @@ import { LedgerlineError } from '../api/errors.ts';
 import type { Abortable } from '../cluster/abort-hub.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import type { Timed } from '../cluster/ticker.ts';
+import { canonicalTransaction } from '../codec/canonical.ts';
 import { GENERATED_KEY_BYTES } from '../codec/codec-parts.ts';
 import type { KeyGenerator } from '../codec/generated-key.ts';
 import type { Outcome, WireRefusal } from '../codec/messages.ts';
-import { parseTransaction } from '../codec/transaction.ts';
+import { type ParsedTransaction, parseTransaction } from '../codec/transaction.ts';
 import { copyKey } from '../input/keys.ts';
 import type { RetryCheck } from './retries.ts';
 import type { SubmitSpan } from './submit-span.ts';
+import { maybeTimeLimitError, type TimeLimit } from './time-limit.ts';
 
 const NOTHING = Buffer.alloc(0);
 
@@ -73,6 +75,8 @@ export class SubmitCall implements Timed, Abortable {
   isInFlight = false;
   /** An earlier attempt got no answer, or the answer `unknown`. So the transaction may be in the log. */
   isUnsettled: boolean;
+  /** Set if the transaction has a `commitBefore`. */
+  timeLimit: TimeLimit | undefined;
   isDone = false;
   /** The refusal of the last attempt. `undefined` if it was not refused, or got no answer. */
   refusal: WireRefusal | undefined;
@@ -137,6 +141,11 @@ export class SubmitCall implements Timed, Abortable {
     return this.#buffer.subarray(this.#startsAt, this.#endsAt);
   }
 
+  /** The transaction as the leader logs it. */
+  get transaction(): ParsedTransaction {
+    return parseTransaction(this.timeLimit === undefined ? this.bytes : canonicalTransaction(this.bytes).bytes);
+  }
+
   /** Of the transaction. */
   get length(): number {
     return this.#endsAt - this.#startsAt;
@@ -165,7 +174,7 @@ export class SubmitCall implements Timed, Abortable {
     return AsyncResource.bind((end: SubmitEnd) =>
       tell('ledgerline:submit', () => {
         const { partition, key, attempts } = this;
-        const { type } = parseTransaction(this.bytes);
+        const { type } = this.transaction;
         return { partition, type, key: copyKey(key), ...end, attempts, durationMs: performance.now() - startedAt };
       }),
     );
@@ -234,6 +243,8 @@ export class SubmitCall implements Timed, Abortable {
    * attempts, too.
    */
   refusalError(refusal: WireRefusal, isStable: boolean): LedgerlineError {
+    const missed = this.timeLimit === undefined ? undefined : maybeTimeLimitError(this, this.timeLimit, refusal);
+    if (missed !== undefined) return missed;
     const code: ErrorCode = errorCode(refusal);
     return new LedgerlineError(code, refusalText(refusal), {
       outcome: isStable ? 'none' : this.outcome,

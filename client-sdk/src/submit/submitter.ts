@@ -102,6 +102,8 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
   /** Takes a call with its transaction. It is sent together with others: see `#planFlush`. */
   submit(call: SubmitCall, input: CheckedInput): void {
     call.isUnsettled ||= this.unsettledKeys.has(call.givenKey);
+    const { commitBefore } = input.fields;
+    if (commitBefore !== undefined) call.timeLimit = { commitBefore, hasEarlierCall: call.isUnsettled };
     const error = this.#refusal(call);
     if (error !== undefined) {
       // The error needs its key. Nobody sends that message.

@@ -4,10 +4,12 @@
 import type { DeltaInput, Lock } from '../api/api.ts';
 import type { StateValues } from '../api/api-storage.ts';
 import type { Decision, RowsDecision } from '../api/api-transact.ts';
-import { invalid } from '../api/errors.ts';
+import { invalid, LedgerlineError } from '../api/errors.ts';
 import { latin1 } from '../codec/wire.ts';
 import { copyBytes } from '../input/copy-input.ts';
-import { checkDeltas, stateKey } from '../input/transaction-input.ts';
+import { checkCommitBefore, checkDeltas, stateKey } from '../input/transaction-input.ts';
+import { UPGRADE_HINT } from '../submit/time-limit.ts';
+import type { RunTime } from './decision-clock.ts';
 
 /** The values of these keys, all at one offset, from a linearizable read. */
 export type ReadState = (keys: readonly Uint8Array[]) => Promise<StateValues>;
@@ -31,7 +33,17 @@ class DecisionRefused extends Error {
   }
 }
 
+/** Stops a run that uses `now` before the time was fetched. Catching it does not prevent the restart. */
+class TimeNeeded extends Error {
+  override readonly name = 'TimeNeeded';
+
+  constructor() {
+    super('`decision.now` stopped the transaction function, which restarts with the time of the cluster');
+  }
+}
+
 interface MomentCalls {
+  readonly time: RunTime;
   readonly read: ReadState;
   readonly payloadText: (payload: unknown) => string;
   /** Set if the function reads a view: the offset that its rows reflect. */
@@ -60,6 +72,12 @@ export class Moment implements Decision, RowsDecision {
     this.#named.set(latin1(bytes), bytes);
     return this;
   };
+  readonly commitBefore = (time: number | Date): this => {
+    if (this.#isRefused) return this;
+    this.#checkOpen();
+    this.#timeLimit = Math.min(checkCommitBefore(time), this.#timeLimit ?? Number.POSITIVE_INFINITY);
+    return this;
+  };
   readonly refuse = (value?: unknown): never => {
     if (!this.#isRefused) {
       this.#checkOpen();
@@ -67,6 +85,7 @@ export class Moment implements Decision, RowsDecision {
       this.#deltas.length = 0;
       this.#written.clear();
       this.#payload = undefined;
+      this.#timeLimit = undefined;
       this.#onRefused();
     }
     throw new DecisionRefused();
@@ -83,6 +102,9 @@ export class Moment implements Decision, RowsDecision {
   readonly #rowsAt: number | undefined;
   readonly #read: ReadState;
   readonly #payloadText: (payload: unknown) => string;
+  readonly #time: RunTime;
+  #needsTime = false;
+  #timeLimit: number | undefined;
   #payload: string | undefined;
   readonly #known = new Map<string, Known>();
   readonly #wanted = new Map<string, Uint8Array>();
@@ -101,8 +123,32 @@ export class Moment implements Decision, RowsDecision {
   constructor(attempt: number, calls: MomentCalls) {
     this.attempt = attempt;
     this.#rowsAt = calls.rowsAt;
+    this.#time = calls.time;
     this.#read = calls.read;
     this.#payloadText = calls.payloadText;
+  }
+
+  get now(): number {
+    if (typeof this.#time === 'number') return this.#time;
+    if (this.#isRefused) throw new DecisionRefused();
+    this.#checkOpen();
+    if (this.#time === 'not-fetched') {
+      this.#needsTime = true;
+      throw new TimeNeeded();
+    }
+    const message = 'the leader runs an earlier release, which does not provide `decision.now`';
+    this.#failure ??= new LedgerlineError('VERSION_SKEW', message, { hint: UPGRADE_HINT });
+    throw this.#failure;
+  }
+
+  /** The function used `now` before the time was fetched, so the result of this run must be discarded. */
+  get needsTime(): boolean {
+    return this.#needsTime;
+  }
+
+  /** The earliest argument of `commitBefore`. */
+  get timeLimit(): number | undefined {
+    return this.#timeLimit;
   }
 
   get #isRefused(): boolean {

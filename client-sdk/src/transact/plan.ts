@@ -36,6 +36,8 @@ export function planOf(options: TransactOptions, client: { readonly partitions: 
     if (Reflect.get(options, field) !== undefined)
       throw invalid(`\`${field}\` is a field of \`submit\`: a decision reads and writes by what it is handed`);
   }
+  if (Reflect.get(options, 'commitBefore') !== undefined)
+    throw invalid('`commitBefore` is not an option of `transact`: call `decision.commitBefore(time)` in the function');
   const partition = routed(options, client.partitions);
   const placed = submittedKey({ key, partition }, client.partitions);
   return {

@@ -9,6 +9,7 @@ import type { CallScope } from '../cluster/call-scope.ts';
 import type { Ledgerline } from '../ledgerline.ts';
 import type { RetryCalls } from '../submit/retries.ts';
 import type { UnsettledKeys } from '../submit/unsettled-keys.ts';
+import type { DecisionClock } from './decision-clock.ts';
 import { ANSWER_TYPE, answerOf, digestOf, isAnswerTo, maybeAnswerIn, recordOf } from './first-answer.ts';
 import { Moment, type ReadState } from './moment.ts';
 import type { TransactPlan } from './plan.ts';
@@ -17,7 +18,7 @@ import { TimeSpent } from './time-spent.ts';
 /** A concurrent transaction invalidated the run, so the function runs again. */
 const RIVALS: readonly string[] = ['CONFLICT', 'STALE'];
 /** Another run would fail in the same way. */
-const LASTING: readonly string[] = ['INVALID', 'TOO_LARGE', 'TOO_MANY_LOCKS'];
+const LASTING: readonly string[] = ['INVALID', 'TOO_LARGE', 'TOO_MANY_LOCKS', 'VERSION_SKEW'];
 /** The committed transaction may be a refusal, so the hint must not suggest that the payment was made. */
 const SAME_REQUEST =
   'a repeat needs the `type` and the `request` of the first call, and gets its answer. Only a different request needs another key, and a new version of the type may differ only in a final `.vN`';
@@ -29,6 +30,7 @@ const RESOLVE = 'the transaction may be in the log: `resolve(error.key)` says wh
 export interface TransactCalls extends Pick<Ledgerline, 'state'>, RetryCalls {
   /** The keys in doubt in the partition. */
   readonly unsettledKeys: UnsettledKeys;
+  readonly clock: DecisionClock;
 }
 
 /** `db` is the snapshot of the view, if the call has one. */
@@ -54,6 +56,8 @@ export class Transact<T> {
   readonly #decide: Decide<T>;
   readonly #scope: CallScope;
   readonly #time: TimeSpent;
+  /** A run has missed its `commitBefore`. */
+  #wasLate = false;
 
   constructor(calls: TransactCalls, plan: TransactPlan, decide: Decide<T>, scope: CallScope) {
     this.#calls = calls;
@@ -75,7 +79,7 @@ export class Transact<T> {
         const { code, lock } = result.rival;
         tell('ledgerline:rerun', () => ({ partition, type, attempts: attempt + 1, code, lock }));
         await sleep(backoffMs(attempt + 1), this.#scope.signal);
-        this.#time.noteConflict(rival);
+        if (code !== 'TOO_LATE') this.#time.noteConflict(rival);
         this.#checkTime();
         // The scope expires up to two ticks late. A commit sent now would probably end with an unknown outcome.
         if (this.#scope.remainingMs <= 1) throw this.#time.expired(this.#plan.key);
@@ -136,6 +140,10 @@ export class Transact<T> {
 
   async #decideAndCommit(attempt: number, after: number | undefined): Promise<Tried<T>> {
     const { moment, decided } = await this.#decideOnce(attempt, after);
+    if (moment.needsTime) {
+      this.#calls.clock.noteUse(this.#plan.type);
+      return this.#decideAndCommit(attempt, after);
+    }
     if (decided.kind === 'passed') return { rival: new LedgerlineError('CONFLICT', 'a key changed between two reads of the decision') };
     if (decided.kind === 'failed') throw new Undecided(decided.error);
     if (moment.deltas.length > 0 && !moment.hasPayload && this.#calls.payloads.has(this.#plan.type))
@@ -151,12 +159,14 @@ export class Transact<T> {
     const state = this.#calls.state({ partition });
     const read: ReadState = (keys) => this.#time.waitFor(state.multiGet(keys, this.#options()));
     const payloadText = (payload: unknown): string => this.#calls.payloads.textOf(type, payload);
+    const { clock } = this.#calls;
+    const time = clock.isUsedBy(type) ? await this.#time.waitFor(clock.fetch({ partition, ...this.#options() })) : 'not-fetched';
     if (rows === undefined) {
-      const moment = new Moment(attempt, { read, payloadText });
+      const moment = new Moment(attempt, { time, read, payloadText });
       return { moment, decided: await this.#decided(moment, undefined) };
     }
     const decide = async (db: unknown, seen: number) => {
-      const moment = new Moment(attempt, { read, payloadText, rowsAt: seen });
+      const moment = new Moment(attempt, { time, read, payloadText, rowsAt: seen });
       const decided = await this.#decided(moment, db);
       if (decided.kind === 'failed' && rows.isTransient(decided.error)) throw decided.error;
       return { moment, decided };
@@ -206,13 +216,18 @@ export class Transact<T> {
     const value = key === undefined ? decided : (answerOf(decided) as T);
     const record = (): string => recordOf({ request: digestOf(this.#plan), type: isAnswerOnly ? type : undefined, value });
     const deltas = key === undefined ? moment.deltas : [...moment.deltas, { record: record() }];
-    const input = { ...kind, partition, key: key?.named, seen: moment.seen, locks: moment.locks, deltas };
+    const input = { ...kind, partition, key: key?.named, seen: moment.seen, commitBefore: moment.timeLimit, locks: moment.locks, deltas };
     this.#checkTime();
     try {
       return { value, receipt: await this.#time.waitFor(this.#calls.submit(input, this.#options())) };
     } catch (error) {
       if (!LedgerlineError.is(error)) throw error;
       if (error.outcome === 'none' && RIVALS.includes(error.code)) return { rival: error };
+      // Another run is safe even if an earlier call is in doubt, because that call has the same key.
+      if (error.code === 'TOO_LATE' && !this.#wasLate) {
+        this.#wasLate = true;
+        return { rival: error };
+      }
       if (error.code !== 'KEY_REUSED' || error.offset === undefined) throw error;
       return this.#repeated(error.offset, error);
     }

@@ -16,7 +16,7 @@ import {
 } from '../../vocabulary/limits.ts';
 import type { Submission, SubmitResult } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
-import type { ReplicaCore } from '../core/replica-core.ts';
+import type { Proposal, ReplicaCore } from '../core/replica-core.ts';
 import type { Room } from '../leadership/room.ts';
 import type { EntryReader } from '../log/entry-reader.ts';
 import { type ClientReplies, committedIn } from './client-replies.ts';
@@ -60,8 +60,8 @@ export class Admission {
     this.#context = context;
     this.#parts = parts;
     const { partition, budget } = context;
-    const { core, ledger } = parts;
-    budget.pendingTransactions.track(partition, () => this.#waitingTransactions + ledger.pendingCount);
+    const { core, ledger, replies } = parts;
+    budget.pendingTransactions.track(partition, () => this.#waitingTransactions + ledger.pendingCount + replies.lateCount);
     budget.pendingBytes.track(partition, () => this.#waitingBytes + (core.leadership === 'none' ? 0 : core.appendedBytes));
   }
 
@@ -183,13 +183,15 @@ export class Admission {
       this.schedule();
       break;
     }
-    if (batches.batches.length > 0) this.#propose(batches.batches);
+    if (batches.batches.length > 0 || batches.hasLate) this.#propose(batches);
     if (lookups.length > 0) this.#lookUp(lookups.map(({ message }) => message));
   }
 
-  #propose(batches: readonly (readonly Submission[])[]): void {
+  #propose({ batches, timestamp = 0 }: BatchBuilder): void {
     const { core, ledger, replies } = this.#parts;
-    const proposals = batches.map((batch) => ({ type: 'batch' as const, count: batch.length, payload: encodeBatch(batch) }));
+    const proposals: Proposal[] = batches.map((batch) => ({ type: 'batch', count: batch.length, payload: encodeBatch(batch), timestamp }));
+    // Late transactions are refused when an entry with this timestamp is committed, so there must be one.
+    if (proposals.length === 0) proposals.push({ type: 'no-op', count: 0, payload: new Uint8Array(0), timestamp });
     // Before the step, in which a cluster of one accepts them.
     if (this.#context.genesis.acknowledge === 'received') replies.addBatches(core.tip, batches);
     core.propose(proposals);
@@ -207,7 +209,8 @@ export class Admission {
       if (submission === undefined) return true;
       if (batches.isTurnFull) return false;
       const lookup = message.lookup === 'none' ? undefined : message.lookup.get(submission);
-      const admission = this.#parts.ledger.admit(submission, lookup);
+      if (submission.commitBefore !== undefined) batches.timestamp ??= this.#parts.core.nextTimestamp();
+      const admission = this.#parts.ledger.admit(submission, lookup, batches.timestamp);
       if (admission.kind === 'lookup-needed') return false;
       // Counted before the reply, which may close the stream.
       const position = message.next++;
@@ -219,6 +222,9 @@ export class Admission {
         batches.add(submission);
       } else if (admission.kind === 'answered') {
         message.reply(position, this.#placed(admission.result), admission.isVoid);
+      } else if (admission.kind === 'late') {
+        this.#parts.replies.addLate(this.#parts.core.tip.index + 1, to);
+        batches.hasLate = true;
       } else {
         const { result, isVoid, ifLost } = admission;
         this.#parts.replies.addDependent(admission.offset, { to, result, isVoid, ifLost });
@@ -263,6 +269,10 @@ export class BatchBuilder {
   #turnTransactions = 0;
   #turnBytes = 0;
   readonly batches: Submission[][] = [];
+  /** The timestamp of all entries of this turn. It is fixed as soon as a transaction is checked against it. */
+  timestamp: number | undefined;
+  /** A transaction of this turn has missed its `commitBefore`. */
+  hasLate = false;
   #current: Submission[] = [];
   #bytes = 0;
 

@@ -35,11 +35,15 @@ interface Dependent {
 /** Answered runs before they are dropped, if they are half of all. */
 const ANSWERED_RUNS_MAX = 1024;
 
+const TOO_LATE: Refusal = { kind: 'refused', code: 'TOO_LATE', outcome: 'none' };
+
 export class ClientReplies {
   /** From `#head` on, in offset order, dense. Most messages are appended whole, and have one. */
   #appended: (AppendedRun | undefined)[] = [];
   #head = 0;
   readonly #dependents = new Map<number, Dependent[]>();
+  /** Transactions that missed their `commitBefore`, by ascending index of the entry that makes the refusal final. */
+  readonly #late: { readonly index: number; readonly to: ReplyTo }[] = [];
   /** Of the batches of this leadership, if the cluster acknowledges what is received. */
   readonly #offsets = new AppendedOffsets();
   /**
@@ -83,6 +87,15 @@ export class ClientReplies {
     const list = this.#dependents.get(offset);
     if (list === undefined) this.#dependents.set(offset, [dependent]);
     else list.push(dependent);
+  }
+
+  /** Refuses with TOO_LATE once the entry at `index`, whose timestamp is past the limit, is applied. */
+  addLate(index: number, to: ReplyTo): void {
+    this.#late.push({ index, to });
+  }
+
+  get lateCount(): number {
+    return this.#late.length;
   }
 
   /** These batches are about to be appended after this end of the log, and count once a quorum has received them. */
@@ -130,7 +143,11 @@ export class ClientReplies {
     for (const { index, digest, firstOffset, count } of entries) {
       if (count > 0) this.applied(firstOffset + count - 1, { index, digest });
     }
-    this.#offsets.take(entries.at(-1)?.index ?? 0);
+    const appliedIndex = entries.at(-1)?.index ?? 0;
+    this.#offsets.take(appliedIndex);
+    if (this.#late.length === 0) return;
+    const final = this.#late.splice(0, this.#late.findLastIndex(({ index }) => index <= appliedIndex) + 1);
+    for (const { to } of final) to.reply(to.position, TOO_LATE, false);
   }
 
   /** Everything up to `offset`, the last one of `entry`, is committed and applied. */
@@ -189,6 +206,9 @@ export class ClientReplies {
       for (let at = 0; at < count; at++) reply(position + at, { kind: 'refused', code: options.code, outcome: 'unknown', ...hint }, false);
     }
     for (const { to, ifLost } of dependents) to.reply(to.position, { ...ifLost, ...hint }, false);
+    // The next leader decides: it may have committed an earlier attempt in time.
+    for (const { to } of this.#late.splice(0))
+      to.reply(to.position, { kind: 'refused', code: 'NOT_LEADER', outcome: 'none', ...hint }, false);
   }
 }
 

@@ -29,8 +29,10 @@ import { stepsOf } from './traced-steps.ts';
  */
 export type Leadership = 'none' | 'starting' | 'ready' | 'handing-over';
 
-/** An entry to be: term, place and time are set when it is composed. */
+/** An entry to be: term and place are set when it is composed. */
 export interface Proposal {
+  /** From `nextTimestamp`, in the same synchronous step. Absent: the time at which the entry is composed. */
+  readonly timestamp?: number;
   readonly type: EntryType;
   readonly count: number;
   readonly payload: Uint8Array;
@@ -47,6 +49,7 @@ export class ReplicaCore {
   /** Bytes of the leader's own entries that are not applied yet. */
   appendedBytes = 0;
   readonly #fatal: (error: unknown) => void;
+  readonly #time: PartitionContext['time'];
   readonly #ticking: Ticking;
   readonly #stepRaft: (input: Input) => Ready;
   readonly #carryOut: (ready: Ready, material: Material) => void;
@@ -66,6 +69,7 @@ export class ReplicaCore {
       onMoved: (base) => this.input({ kind: 'compacted', base }),
     });
     this.#fatal = context.fatal;
+    this.#time = context.time;
     this.#stepRaft = stepsOf(this.raft, { ...context, start });
     this.#carryOut = carryOut;
     this.#ticking = context.ticker.add({
@@ -77,6 +81,11 @@ export class ReplicaCore {
   /** It is closed or failed: nothing is promised or read any more. */
   get isHalted(): boolean {
     return this.#isHalted;
+  }
+
+  /** The timestamp that this node, as the leader, would give an entry now. */
+  nextTimestamp(): number {
+    return Math.max(this.#time.next(this.tip.timestamp), this.tip.timestamp);
   }
 
   leaderHint(): { readonly leader?: NodeId } {

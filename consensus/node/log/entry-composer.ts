@@ -21,10 +21,11 @@ export function composeEntries(tip: LogTip, append: AppendEntries, { bodies, dig
     return [tip.append({ term, type: 'no-op', count: 0, payload: new Uint8Array(0), time: time() })];
   }
   if (append.source.kind === 'proposal') {
+    // A proposal has a timestamp if admission has checked transactions against it, and 0 otherwise.
     const now = time();
     return bodies.map((body, at) => {
       const term = defined(append.terms[at], 'term of a proposed entry');
-      return tip.append({ term, type: body.type, count: body.count, payload: body.payload, time: now });
+      return tip.append({ term, type: body.type, count: body.count, payload: body.payload, time: body.timestamp || now });
     });
   }
   const { skip } = append.source;

@@ -114,6 +114,7 @@ const CODES: WireRefusalCode[] = [
   'INVALID',
   'NO_SPACE',
   'COMPACTED',
+  'TOO_LATE',
 ];
 
 export const refusal: fc.Arbitrary<WireRefusal> = record(

@@ -35,6 +35,11 @@ describe('a submitted transaction', () => {
     );
   });
 
+  test('has the same bytes and content hash with `commit_before`, which is passed on separately', () => {
+    assert.deepEqual(parse(`4801${MINIMAL}4805`), { ...parse(MINIMAL), commitBefore: 5 });
+    assert.equal(parse(`${MINIMAL}4800`).commitBefore, 0);
+  });
+
   test('is not copied if it is canonical', () => {
     const bytes = field(0x7a, MINIMAL);
     assert.equal(codec.parseEnvelope(bytes, LIMITS).bytes, bytes);

@@ -1,0 +1,33 @@
+// Provides `decision.now`. The property is synchronous, but the time costs a request to the leader. So it is fetched
+// before a run only for types whose functions have used it, and the first run that uses it is restarted.
+import type { CallOptions } from '../api/api.ts';
+
+/** `not-fetched`: the type has not used the time yet. `unsupported`: the leader runs an earlier release. */
+export type RunTime = number | 'not-fetched' | 'unsupported';
+
+type FetchTime = (options: CallOptions & { readonly partition: number }) => Promise<number | undefined>;
+
+/** Types that are remembered. A service has few; a forgotten one costs one more restart. */
+const TYPES_MAX = 1_000;
+
+export class DecisionClock {
+  readonly #fetch: FetchTime;
+  readonly #types = new Set<string>();
+
+  constructor(fetch: FetchTime) {
+    this.#fetch = fetch;
+  }
+
+  isUsedBy(type: string): boolean {
+    return this.#types.has(type);
+  }
+
+  noteUse(type: string): void {
+    if (this.#types.size >= TYPES_MAX) this.#types.clear();
+    this.#types.add(type);
+  }
+
+  async fetch(options: Parameters<FetchTime>[0]): Promise<RunTime> {
+    return (await this.#fetch(options)) ?? 'unsupported';
+  }
+}
