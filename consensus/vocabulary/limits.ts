@@ -333,7 +333,7 @@ export const CLIENT_REQUEST_BYTES_MAX = 512 * KiB;
 export const CLIENT_WAITING_BYTES_MAX = 96 * MiB;
 /** Estimated memory of the object that represents one decoded key, filter value or transaction. */
 export const DECODED_VALUE_BYTES = 100;
-/** Bytes that the reads in progress for all clients may reserve: two of the largest multiGets, or 32 log reads. */
+/** Bytes that the reads in progress for all clients may reserve: 32 log reads, or two of the largest multiGets. */
 export const CLIENT_READS_BYTES_MAX = 32 * MiB;
 /** Milliseconds that a client must wait after it lost calls for that: else it would do the same again at once. */
 export const CLIENT_REST_MS = 1_000;

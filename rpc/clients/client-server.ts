@@ -5,7 +5,7 @@ import type { EventEmitter } from 'node:events';
 import type { Server, ServerCredentials, ServerDuplexStream, ServerUnaryCall, ServerWritableStream, sendUnaryData } from '@grpc/grpc-js';
 import * as client from '@ledgerline/client/internal';
 import type { NodeService, PartitionService, ReadScheduler } from '../../consensus/ports/service.ts';
-import { CLIENT_FIRST_WINDOW_BYTES, SERVER_CLOSE_MS } from '../../consensus/vocabulary/limits.ts';
+import { CLIENT_FIRST_WINDOW_BYTES, SERVER_CLOSE_MS, STATE_READ_VALUES_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import type { ClientAct, ClientMeter, LogRpc, SubmitTracer } from '../events.ts';
 import { HealthService } from '../health/health.ts';
 import { limitCalls } from '../limits/call-limits.ts';
@@ -76,6 +76,8 @@ export class ClientServer {
   readonly #feeds = new Map<PartitionService, TailFeed>();
   readonly #share = new TurnShare();
   readonly #reads = new ReadBudget();
+  /** For multiGets of several steps, which would keep tails and short reads waiting if they shared a budget. */
+  readonly #longReads = new ReadBudget();
   readonly #leaderQuestions = new LeaderQuestions();
   readonly #health = new HealthService();
   readonly #heartbeats = new Heartbeats();
@@ -218,8 +220,10 @@ export class ClientServer {
   /** Skips the read of a call that was cancelled while it waited for memory. */
   #schedulerOf(call: ServerUnaryCall<Buffer, Buffer>): ReadScheduler {
     const { calls: rates } = this.#clients.at(call.getPeer());
-    return (bytes, read) =>
-      this.#reads.run(rates, bytes, () => (call.cancelled ? Promise.reject(new CallFailure('OVERLOADED', 'cancelled')) : read()));
+    return (bytes, read) => {
+      const budget = bytes > STATE_READ_VALUES_BYTES_MAX ? this.#longReads : this.#reads;
+      return budget.run(rates, bytes, () => (call.cancelled ? Promise.reject(new CallFailure('OVERLOADED', 'cancelled')) : read()));
+    };
   }
 
   #feedOf(partition: PartitionService): TailFeed {

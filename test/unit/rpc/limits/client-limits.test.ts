@@ -6,10 +6,12 @@ import { type TestContext, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { Ledgerline } from '@ledgerline/client';
 import * as sdk from '@ledgerline/client/internal';
+import type { PartitionService } from '../../../../consensus/ports/service.ts';
 import { encodeBatch } from '../../../../consensus/vocabulary/batch.ts';
 import { CLIENT_REQUEST_BYTES_MAX, CLIENT_WAITING_BYTES_MAX, METADATA_BYTES_MAX } from '../../../../consensus/vocabulary/limits.ts';
 import {
   bigEntry,
+  callUnary,
   HELLO,
   openSubmit,
   openTail,
@@ -221,6 +223,36 @@ test('no more log reads run at once than fit the budget, and all tails are serve
   assert.equal(started, 32);
   release();
   assert.deepEqual(await Promise.all(tails.map(({ ended }) => ended)), Array(count).fill(undefined));
+});
+
+test('long multiGets run two at a time, and short reads do not wait for them', async (t) => {
+  const world = await worldOf(t);
+  let started = 0;
+  let waiting = 0;
+  const finishers: (() => void)[] = [];
+  const service: PartitionService = world.partition;
+  service.readState = async (query, _at, _timeoutMs, schedule) => {
+    const isLong = query.kind === 'get-many' && query.keys.length > 1;
+    waiting++;
+    await schedule?.((isLong ? 16 : 0.5) * 1024 * 1024, async () => {
+      if (isLong && ++started <= 2) await new Promise<void>((finish) => finishers.push(finish));
+    });
+    return { kind: 'values', offset: 0, values: [] };
+  };
+  const read = (count: number) => {
+    const query = { kind: 'get-many', keys: Array(count).fill(Buffer.of(1)) } as const;
+    return callUnary(
+      world,
+      'readState',
+      sdk.encodeReadStateRequest({ hello: HELLO, partition: 1, at: { kind: 'local' }, query, timeoutMs: 0 }),
+    );
+  };
+  const long = [read(100), read(100), read(100)];
+  await until(() => waiting === 3, 'the long reads have arrived');
+  await read(1);
+  assert.equal(started, 2);
+  for (const finish of finishers) finish();
+  await Promise.all(long);
 });
 
 test('a call with too many metadata is refused', async (t) => {
