@@ -26,7 +26,7 @@ export interface LedgerlineEvents {
     readonly type: string;
     /** How often the decision was made, from 1 on. */
     readonly attempts: number;
-    /** `CONFLICT` or `STALE`. */
+    /** `CONFLICT`, `STALE` or `TOO_LATE`. */
     readonly code: ErrorCode;
     /** The name of the lock that was lost, if one was. */
     readonly lock: Uint8Array | undefined;
