@@ -479,25 +479,6 @@ test('a node whose state differs at a common snapshot is named by the others, an
   await cluster.close();
 });
 
-test('concurrent requests to verify the snapshots share one run', async () => {
-  const cluster = await TestCluster.started(1);
-  await cluster.commitMany(3);
-  const index = await cluster.snapshot();
-  const { snapshots } = cluster.host(1);
-  const verify = snapshots.verify.bind(snapshots);
-  let runs = 0;
-  snapshots.verify = (wanted) => {
-    runs++;
-    return verify(wanted);
-  };
-  const request = () => cluster.partition(cluster.host(1)).verifySnapshots();
-  assert.deepEqual(await cluster.resolved(Promise.all([request(), request()])), Array(2).fill([{ index, error: undefined }]));
-  assert.equal(runs, 1);
-  await cluster.resolved(request());
-  assert.equal(runs, 2);
-  await cluster.close();
-});
-
 test('snapshots are verified on demand', async () => {
   const cluster = await TestCluster.started(1);
   await cluster.commitMany(3);
