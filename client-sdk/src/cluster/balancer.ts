@@ -14,6 +14,8 @@ const DIAL_BURST = 64;
 const DIALS_PER_SECOND = 8;
 /** If a new connection has not answered after this many milliseconds, the next one is opened in parallel. */
 const HEDGE_MS = 100;
+/** Connections that are opening at the same time. More handshakes would only slow down an overloaded machine. */
+const DIALING_MAX = 4;
 /** Milliseconds for a new connection to open and answer. */
 const HANDSHAKE_MS = 3_000;
 /** Longest random pause before a repeated call, milliseconds. Keeps concurrent calls out of step with round robin. */
@@ -53,6 +55,7 @@ export class Balancer {
   readonly #links = new Set<Link>();
   readonly #searches = new Set<Search>();
   readonly #nodesMet = new Set<string>();
+  #dialing = 0;
   #tokens = DIAL_BURST;
   #tokensAt = performance.now();
   #nextDial: NodeJS.Timeout | undefined;
@@ -195,7 +198,8 @@ export class Balancer {
     clearTimeout(this.#nextDial);
     if (this.#searches.size === 0) return;
     this.#nextDial = setTimeout(() => this.#dial(), HEDGE_MS);
-    if (!this.#maybeTakeToken()) return;
+    if (this.#dialing >= DIALING_MAX || !this.#maybeTakeToken()) return;
+    this.#dialing++;
     const call = { address: this.#address, method: 'describe', request: this.#describeRequest(), timeoutMs: HANDSHAKE_MS } as const;
     sendUnary(this.#placeOn(this.#open()), call).then(
       () => this.#handleDialed(undefined),
@@ -204,6 +208,7 @@ export class Balancer {
   }
 
   #handleDialed(failure: unknown): void {
+    this.#dialing--;
     const attemptsMax = this.#nodesMet.size > 1 ? ATTEMPTS_MAX : SINGLE_NODE_ATTEMPTS_MAX;
     for (const search of this.#searches) {
       search.isAnswered ||= failure === undefined;
