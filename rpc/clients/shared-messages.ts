@@ -1,5 +1,5 @@
-// Tail messages of one partition. Each is encoded once for all readers that are at the same place. Readers that have
-// caught up all are.
+// The most recent tail messages of a node, for all partitions. Each is encoded once for all readers at the same
+// position, which includes all that have caught up.
 import { encodeTailMessage, type TailBatch } from '@ledgerline/client/internal';
 import type { PartitionStatus } from '../../consensus/ports/service.ts';
 import { batchTransactions } from '../../consensus/vocabulary/batch.ts';
@@ -12,7 +12,7 @@ export class SharedMessages {
 
   /** One message with these batches. All readers that ask for the same get the same Buffer. `entries` is not empty. */
   encode(entries: readonly Entry[], status: PartitionStatus): Buffer {
-    const key = `${entries[0]?.index} ${entries.length} ${status.appliedOffset} ${status.leader ?? ''}`;
+    const key = `${status.partition} ${entries[0]?.index} ${entries.length} ${status.appliedOffset} ${status.leader ?? ''}`;
     const known = this.#messages.get(key);
     if (known !== undefined) return known;
     const { partition, appliedOffset, leader } = status;

@@ -2,13 +2,11 @@
 // event loop, it asks the partition once: readers that have caught up all ask the same.
 import type { AppliedRange, PartitionService, PartitionStatus } from '../../consensus/ports/service.ts';
 import type { Entry } from '../../consensus/vocabulary/types.ts';
-import { SharedMessages } from './shared-messages.ts';
 import type { TailTurns } from './tail-turns.ts';
 
 export class TailFeed {
   readonly #partition: PartitionService;
   readonly #turns: TailTurns;
-  readonly #messages = new SharedMessages();
   readonly #followers = new Set<() => void>();
   #cancelApplied: () => void = () => undefined;
   /** What was asked in this turn. */
@@ -50,7 +48,7 @@ export class TailFeed {
 
   /** A message with these entries, at least one. */
   encode(entries: readonly Entry[]): Buffer {
-    return this.#messages.encode(entries, this.status());
+    return this.#turns.messages.encode(entries, this.status());
   }
 
   #handleApplied(): void {
