@@ -40,6 +40,8 @@ interface Leader {
   readonly term: number;
   /** The node did not answer, or said that it does not lead. */
   isSuspect: boolean;
+  /** It is suspect only because a call failed. No node has reported that it lost the leadership. */
+  isUnconfirmed?: boolean;
 }
 
 export class Cluster {
@@ -154,13 +156,17 @@ export class Cluster {
 
   #unlearnLeader(partition: number, node: string): void {
     const known = this.#leaders.get(partition);
-    if (known?.node === node) known.isSuspect = true;
+    if (known?.node !== node) return;
+    known.isSuspect = true;
+    known.isUnconfirmed = false;
   }
 
   /** The node did not answer, or broke off. It does not count as the leader until it says again that it leads. */
   suspect(partition: number, connection: NodeConnection): void {
     const known = this.#leaders.get(partition);
-    if (known !== undefined && this.connectionTo(known.node) === connection) known.isSuspect = true;
+    if (known === undefined || known.isSuspect || this.connectionTo(known.node) !== connection) return;
+    known.isSuspect = true;
+    known.isUnconfirmed = true;
   }
 
   /** `node` does not lead. `hint` is the node that it takes for the leader, if it knows one. */
@@ -349,7 +355,11 @@ export class Cluster {
     if (node !== undefined) return this.#troubleOf(node, ms);
     const all = this.#routes.all();
     if (this.#limits === undefined || all.every(({ isFailing }) => isFailing)) return noNodeAnswers(all, ms);
-    if (this.leader(partition) !== undefined) return { code: 'DEADLINE', message: `partition ${partition} gave no answer within ${ms} ms` };
+    const known = this.#leaders.get(partition);
+    // A leader that missed one timeout and has answered since is slow, not lost.
+    const isSlow = known?.isUnconfirmed === true && this.connectionTo(known.node)?.isFailing === false;
+    if (isSlow || this.leader(partition) !== undefined)
+      return { code: 'DEADLINE', message: `partition ${partition} gave no answer within ${ms} ms` };
     return this.#leaderOutOfReach(partition) ?? { code: 'NO_QUORUM', message: `partition ${partition} had no leader within ${ms} ms` };
   }
 
