@@ -4,3 +4,7 @@ set -eu
 cd "$(dirname "$0")"
 npx --no-install pbjs -t static-module -w esm --force-number --null-semantics -r ledgerline-client --no-service --no-typeurl --no-delimited --no-verify --no-convert \
   --dts -o gen/client.js client.proto
+# For a message without fields, protobufjs-cli 2.7.1 passes the tag to skipType where it needs the field number, so the
+# decoder rejects an unknown group.
+sed 's/skipType(tag & 7, _depth, tag)/skipType(tag \& 7, _depth, tag >>> 3)/' gen/client.js >gen/client.js.new
+mv gen/client.js.new gen/client.js

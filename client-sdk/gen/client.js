@@ -4824,7 +4824,7 @@ export const ledgerline = $root.ledgerline = (() => {
                                 _end = $undefined;
                                 break;
                             }
-                            reader.skipType(tag & 7, _depth, tag);
+                            reader.skipType(tag & 7, _depth, tag >>> 3);
                             if (!reader.discardUnknown) {
                                 $util.makeProp(message, "$unknowns", false);
                                 (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
@@ -10031,7 +10031,7 @@ export const ledgerline = $root.ledgerline = (() => {
                                 _end = $undefined;
                                 break;
                             }
-                            reader.skipType(tag & 7, _depth, tag);
+                            reader.skipType(tag & 7, _depth, tag >>> 3);
                             if (!reader.discardUnknown) {
                                 $util.makeProp(message, "$unknowns", false);
                                 (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
@@ -10160,7 +10160,7 @@ export const ledgerline = $root.ledgerline = (() => {
                                 _end = $undefined;
                                 break;
                             }
-                            reader.skipType(tag & 7, _depth, tag);
+                            reader.skipType(tag & 7, _depth, tag >>> 3);
                             if (!reader.discardUnknown) {
                                 $util.makeProp(message, "$unknowns", false);
                                 (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));

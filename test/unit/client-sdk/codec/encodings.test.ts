@@ -92,6 +92,10 @@ describe('a request', () => {
       assert.throws(() => decode(bytes), codec.WireError, bytes);
   });
 
+  test('may have an unknown group inside a message without fields', () => {
+    assert.deepEqual(codec.decodeReadStateRequest(Buffer.from('2a04a306a4063200', 'hex')).at, { kind: 'local' });
+  });
+
   test('is refused if a field continues in the next part of its message', () => {
     assert.equal(decode('0a0210010a021802').hello?.protocolMax, 2);
     assert.throws(() => decode('0a01100a0101'), codec.WireError);
