@@ -177,6 +177,15 @@ test('lookup and resolve tell committed from not-yet and void', async () => {
   assert.equal(looked.void, true);
 });
 
+test('partitions are separate logs', async () => {
+  const { place, ...receipt } = (await commands.json('submit', '--partition', '2', '--key', 'pay-1', 'in two')) as { place: string };
+  assert.match(place, /^p1-[0-9a-f]{16}-2-1-/);
+  assert.deepEqual(receipt, { partition: 2, offset: 1, duplicate: false, durable: true, key: 'pay-1' });
+  const [transaction] = (await commands.json('tail', '--partition', '2')) as { partition: number; dataBase64: string }[];
+  assert.equal(transaction?.partition, 2);
+  assert.equal(Buffer.from(transaction?.dataBase64 ?? '', 'base64').toString(), 'in two');
+});
+
 test('lookup and resolve without --partition cover every partition', async () => {
   const { offset } = (await commands.json('submit', '--key', 'in-second', '--partition', '2', 'x')) as { offset: number };
   const found = { key: 'in-second', partition: 2, state: 'committed', offset };
@@ -208,15 +217,6 @@ test('what follows -- is a value, also where it looks like a flag', async () => 
   assert.equal((await commands.run('submit', '--key=-odd', '--', '--x')).code, 0);
   assert.match((await commands.run('lookup', '--partition', '1', '--', '-odd')).out, /^committed at offset \d+/);
   assert.match((await commands.run('tail')).out, / --x {3}key -odd$/m);
-});
-
-test('partitions are separate logs', async () => {
-  const { place, ...receipt } = (await commands.json('submit', '--partition', '2', '--key', 'pay-1', 'in two')) as { place: string };
-  assert.match(place, /^p1-[0-9a-f]{16}-2-1-/);
-  assert.deepEqual(receipt, { partition: 2, offset: 1, duplicate: false, durable: true, key: 'pay-1' });
-  const [transaction] = (await commands.json('tail', '--partition', '2')) as { partition: number; dataBase64: string }[];
-  assert.equal(transaction?.partition, 2);
-  assert.equal(Buffer.from(transaction?.dataBase64 ?? '', 'base64').toString(), 'in two');
 });
 
 test('tail reads a range, a type, and every node alike', async () => {
