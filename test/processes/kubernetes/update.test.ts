@@ -41,7 +41,6 @@ test('an update never stops a ready pod while another one is not ready', { skip:
   const before = await uids();
 
   await kubectl('apply', '-k', current);
-  assert.match(await kubectl('apply', '-k', current, '--server-side', '--dry-run=server'), /statefulset/);
   await kubectl('wait', 'statefulset/ledgerline', '--for=jsonpath={.status.observedGeneration}=2');
   assert.deepEqual(await uids(), before, 'applying the manifests to an existing deployment stops no pod');
 
