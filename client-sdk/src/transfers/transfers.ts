@@ -35,6 +35,10 @@ function isRefused(error: unknown): boolean {
   return error instanceof Refused || (LedgerlineError.is(error) && error.cause instanceof Refused);
 }
 
+function isKeyReused(error: unknown): boolean {
+  return LedgerlineError.is(error) && error.code === 'KEY_REUSED';
+}
+
 /** What is left of the time of a call, for each part of it. */
 type Limits = () => CallOptions;
 
@@ -122,7 +126,7 @@ export class LedgerTransfers implements Transfers {
   async #maybeDebit(asked: Payment, limits: Limits): Promise<Debit | undefined> {
     let payment = asked;
     const { value, receipt } = await this.#debit(payment, limits).catch(async (error: unknown) => {
-      if (!LedgerlineError.is(error) || error.code !== 'KEY_REUSED' || optionalFieldsOf(asked) === undefined) throw error;
+      if (!isKeyReused(error) || optionalFieldsOf(asked) === undefined) throw error;
       // Version 0.1 may have made this payment. It debited without the optional fields, so the credit omits them too.
       payment = requiredFieldsOf(asked);
       const first = await this.#decline(payment, limits);
@@ -198,11 +202,19 @@ export class LedgerTransfers implements Transfers {
   async #maybeCredit(payment: Payment, limits: Limits): Promise<boolean> {
     const { to, toRoute = to } = payment;
     const key = { named: `credit-${this.#idOf(payment)}`, partition: this.#ledger.partitionOf(toRoute) };
-    const transaction = { type: 'transfer.credit', partition: key.partition, key: key.named, request: this.#requestOf(payment) };
-    try {
-      const { receipt } = await this.#ledger.transact({ ...transaction, ...limits() }, (decision) =>
-        accepted(decision, () => this.#options.credit(decision, { ...structuredClone(payment), account: to, isReturn: false })),
+    const credit = (request: Payment, decide: (decision: Decision) => Promise<void>): Promise<Transacted<void>> =>
+      this.#ledger.transact(
+        { type: 'transfer.credit', partition: key.partition, key: key.named, request: this.#requestOf(request), ...limits() },
+        decide,
       );
+    try {
+      const { receipt } = await credit(payment, (decision) =>
+        accepted(decision, () => this.#options.credit(decision, { ...structuredClone(payment), account: to, isReturn: false })),
+      ).catch((error: unknown) => {
+        if (!isKeyReused(error) || optionalFieldsOf(payment) === undefined) throw error;
+        // Version 0.1 may have made the credit, and a restore has lost its debit. This only reads the stored result.
+        return credit(requiredFieldsOf(payment), () => Promise.reject(error));
+      });
       if (receipt?.durable === true) return true;
     } catch (error) {
       // Its answer was compacted away, or it was refused before.

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { type TestContext, test } from 'node:test';
 import type { Ledgerline, Post, TransfersOptions } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
+import { transactionId } from '#client-sdk/dist/derive/transaction-id.js';
 import { LedgerTransfers } from '#client-sdk/dist/transfers/transfers.js';
 import { until } from '../../../support/processes.ts';
 import { releasedVersion } from '../../../support/released.ts';
@@ -126,6 +127,16 @@ test('payments of the released client match their retries, and complete without 
   await using again = old.transfers<Extra>(POSTS);
   assert.deepEqual([await transfers.pay(plain), await again.pay(plain)], ['paid', 'paid']);
   assert.equal((await stateOf(ledger))[`${ledger.partitionOf('carol')}:carol/EUR`], '200');
+});
+
+test('after a restore that lost the debit, a credit that was made without the extra fields completes the payment', async (context) => {
+  const { ledger } = await open(context);
+  const id = transactionId({ named: PAYOUT.key, partition: ledger.partitionOf('alice') });
+  const credit = { type: 'transfer.credit', route: 'carol', key: `credit-${id}`, request: PAYOUT };
+  await ledger.transact(credit, (decision) => void decision.put('carol/EUR', '100'));
+  await using transfers = ledger.transfers<Extra>(POSTS);
+  assert.equal(await transfers.pay({ ...PAYOUT, reference: 'March' }), 'paid');
+  assert.deepEqual(await stateOf(ledger), paid(ledger, 'EUR'));
 });
 
 test('decision.refuse in debit or credit has the effect of returning false, even if it is caught', async (context) => {
