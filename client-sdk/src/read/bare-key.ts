@@ -34,13 +34,19 @@ export async function lookupEverywhere(calls: BareKeyCalls): Promise<LookupAnswe
 }
 
 async function findEverywhere(calls: BareKeyCalls): Promise<LookupAnswer> {
-  const first = await calls.lookup(1);
+  // A recent generated key of another partition can lie in the compacted part of partition 1.
+  const first = await calls.lookup(1).catch((error: unknown) => {
+    if (!LedgerlineError.is(error) || error.code !== 'KEY_EXPIRED') throw error;
+    return { kind: 'expired', error } as const;
+  });
   if (first.kind === 'committed' && !first.isVoid) return first;
   const commit = await commitAfterFirst(calls, async (partition) => {
     const answer = await calls.lookup(partition);
     return answer.kind === 'committed' && !answer.isVoid ? answer.offset : undefined;
   });
-  return commit === undefined ? first : { kind: 'committed', isVoid: false, ...commit };
+  if (commit !== undefined) return { kind: 'committed', isVoid: false, ...commit };
+  if (first.kind === 'expired') throw first.error;
+  return first;
 }
 
 /** Returns `void` only after every partition has confirmed it. Writes nothing if the key is already committed. */

@@ -1,7 +1,8 @@
 // `lookup` and `resolve` with a key that names no partition, against a real node with three partitions.
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { type KeyInput, Ledgerline } from '@ledgerline/client';
+import { type KeyInput, Ledgerline, LedgerlineError } from '@ledgerline/client';
+import { type BareKeyCalls, lookupEverywhere, resolveEverywhere } from '#client-sdk/dist/read/bare-key.js';
 import { type MemoryNode, openMemoryNode } from '../../../../cmd/testing/memory-node.ts';
 import type { NodeService, PartitionService } from '../../../../consensus/ports/service.ts';
 import { failureOf } from '../../../support/sdk-world.ts';
@@ -137,4 +138,22 @@ describe('a key without a partition', () => {
       assert.deepEqual(await ledger.resolve(key), { kind: 'committed', offset, partition: 3 });
     }
   });
+});
+
+// Offsets are per partition, so a recent key of a quiet partition can lie in the compacted part of a busy one.
+test('a generated key that has expired in partition 1 is still found in its own partition', async () => {
+  const calls = (committedIn: number | undefined): BareKeyCalls => ({
+    key: { generated: new Uint8Array(16) },
+    partitions: 3,
+    lookup: async (partition) => {
+      if (partition === 1) throw new LedgerlineError('KEY_EXPIRED', 'compacted away', { outcome: 'unknown' });
+      return partition === committedIn ? { kind: 'committed', offset: 7, isVoid: false } : { kind: 'not-yet' };
+    },
+    resolve: () => assert.fail('nothing may be voided'),
+    mayBelongTo: async () => true,
+  });
+  assert.deepEqual(await lookupEverywhere(calls(3)), { kind: 'committed', offset: 7, partition: 3, isVoid: false });
+  assert.deepEqual(await resolveEverywhere(calls(3)), { kind: 'committed', offset: 7, partition: 3 });
+  const error = await failureOf(resolveEverywhere(calls(undefined)));
+  assert.deepEqual([error.code, error.outcome], ['KEY_EXPIRED', 'unknown']);
 });
