@@ -50,3 +50,36 @@ function maybeEarlierKey(record: ImportRecord, { plan, counts }: EarlierKeyOptio
     throw error;
   }
 }
+
+/**
+ * Gives each of several equal records a key of its own. The earlier key of one can be the current key of another, and
+ * two records under one key would lose a payment.
+ */
+export class KeyClaims {
+  readonly #plan: ImportPlan;
+  readonly #counts: RowCounts;
+  /** By the key of the first record, only for groups with an earlier key. Every count below `free` is taken. */
+  readonly #groups = new Map<string, { readonly taken: Set<string>; free: number }>();
+
+  constructor(plan: ImportPlan, counts: RowCounts) {
+    this.#plan = plan;
+    this.#counts = counts;
+  }
+
+  /** Returns the key to submit the record under. Call it in file order. `earlier`: from `earlierKeys`. */
+  claim(record: ImportRecord, { own, earlier }: { readonly own: string; readonly earlier: string | undefined }): string {
+    if (!this.#counts.isRepeated(record)) return earlier ?? own;
+    const parts = keyParts(record, this.#plan.keyFields);
+    let group = this.#groups.get(keyOf(parts, 1));
+    if (group === undefined) {
+      if (earlier === undefined) return own;
+      const free = this.#counts.of(record);
+      group = { taken: new Set(Array.from({ length: free - 1 }, (_, index) => keyOf(parts, index + 1))), free };
+      this.#groups.set(keyOf(parts, 1), group);
+    }
+    let key = earlier === undefined || group.taken.has(earlier) ? own : earlier;
+    while (group.taken.has(key)) key = keyOf(parts, group.free++);
+    group.taken.add(key);
+    return key;
+  }
+}

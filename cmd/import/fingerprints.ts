@@ -10,6 +10,8 @@ export interface Fingerprint {
   readonly key: string;
   /** Equal for equal content. */
   readonly content: string;
+  /** Equal for content that also has equal padding. Default: `content`. */
+  readonly exact?: string | undefined;
   readonly line: number;
   /** Position among the records of the line. */
   readonly nth: number;
@@ -17,13 +19,14 @@ export interface Fingerprint {
   readonly mayRepeat: boolean;
 }
 
-/** Of 18 KiB each: a file of 100 million rows has 200,000 in a bucket. */
+/** Of 22.5 KiB each: a file of 100 million rows has 200,000 in a bucket. */
 const BUCKETS = 512;
 const KEY_BYTES = 16;
 const CONTENT_BYTES = 9;
 const LINE_BYTES = 6;
 const NTH_BYTES = 4;
-const BYTES = KEY_BYTES + CONTENT_BYTES + LINE_BYTES + NTH_BYTES + 1;
+const EXACT_AT = KEY_BYTES + CONTENT_BYTES + LINE_BYTES + NTH_BYTES;
+const BYTES = EXACT_AT + CONTENT_BYTES + 1;
 const BUCKET_BYTES = 512 * BYTES;
 
 interface Bucket {
@@ -38,7 +41,7 @@ export class Fingerprints {
   readonly #buckets = new Map<number, Bucket>();
   #fileBytes = 0;
 
-  add({ key, content, line, nth, mayRepeat }: Fingerprint): void {
+  add({ key, content, exact = content, line, nth, mayRepeat }: Fingerprint): void {
     const digest = hash('sha256', key, 'buffer');
     const number = digest.readUInt16BE(0) % BUCKETS;
     let bucket = this.#buckets.get(number);
@@ -53,7 +56,9 @@ export class Fingerprints {
       bucket.length = 0;
     }
     digest.copy(bucket.newest, bucket.length, 0, KEY_BYTES);
-    hash('sha256', content, 'buffer').copy(bucket.newest, bucket.length + KEY_BYTES, 0, CONTENT_BYTES);
+    const contentDigest = hash('sha256', content, 'buffer');
+    contentDigest.copy(bucket.newest, bucket.length + KEY_BYTES, 0, CONTENT_BYTES);
+    (exact === content ? contentDigest : hash('sha256', exact, 'buffer')).copy(bucket.newest, bucket.length + EXACT_AT, 0, CONTENT_BYTES);
     bucket.newest.writeUIntBE(line, bucket.length + KEY_BYTES + CONTENT_BYTES, LINE_BYTES);
     bucket.newest.writeUIntBE(nth, bucket.length + KEY_BYTES + CONTENT_BYTES + LINE_BYTES, NTH_BYTES);
     bucket.newest.writeUInt8(mayRepeat ? 1 : 0, bucket.length + BYTES - 1);
@@ -86,6 +91,7 @@ function fingerprintsOf(block: Buffer): Fingerprint[] {
     return {
       key: block.toString('latin1', start, start + KEY_BYTES),
       content: block.toString('latin1', start + KEY_BYTES, end),
+      exact: block.toString('latin1', start + EXACT_AT, start + EXACT_AT + CONTENT_BYTES),
       line: block.readUIntBE(end, LINE_BYTES),
       nth: block.readUIntBE(end + LINE_BYTES, NTH_BYTES),
       mayRepeat: block.readUInt8(start + BYTES - 1) === 1,

@@ -7,9 +7,9 @@ import { type Column, type CsvLayout, isBlank } from './csv-layout.ts';
 import { BrokenRowError, type CsvRow, CsvRows } from './csv-rows.ts';
 import { positionsOf } from './field-path.ts';
 import type { Reading } from './import-reading.ts';
-import { JsonLists } from './json-lists.ts';
+import { EVERY_ELEMENT, JsonLists, type JsonPart, partsOf } from './json-lists.ts';
 import { type JsonText, JsonTexts } from './json-texts.ts';
-import { summaryOf } from './summary-rows.ts';
+import { hasDate, summaryOf } from './summary-rows.ts';
 
 /** Bytes of one line: no cluster accepts a larger transaction. */
 const LINE_BYTES_MAX = 4 * 1024 * 1024;
@@ -146,24 +146,27 @@ class JsonRecords implements RecordReader<string> {
   }
 
   *push(text: string, end: { readonly isEnd: boolean }): Generator<ImportLine> {
-    for (const { text: object, line } of this.#path === undefined ? this.#objects.push(text, end) : this.#elements(text, end, this.#path)) {
+    const objects = this.#path === undefined ? this.#objects.push(text, end) : elementsAt(this.#lists.push(text, end), this.#path);
+    for (const { text: object, line } of objects) {
       this.#last = { line, nth: line === this.#last.line ? this.#last.nth + 1 : 0 };
       const record = jsonRecord(object, line);
       yield record.kind === 'bad' ? record : { ...record, ...this.#last, data: /[\r\n]/.test(object) ? withoutWhiteSpace(object) : object };
     }
   }
+}
 
-  *#elements(text: string, end: { readonly isEnd: boolean }, path: string): Generator<JsonText> {
-    for (const part of this.#lists.push(text, end)) {
-      if (part.kind === 'element') {
-        if (part.path === path) yield part;
-        continue;
-      }
-      const envelope = jsonRecord(part.text, part.line);
-      if (envelope.kind === 'bad') throw new BrokenRowError(part.line, envelope.reason);
-      const others = part.lists.length === 0 ? 'none' : part.lists.map((list) => `'${list}'`).join(', ');
-      if (!part.lists.includes(path)) throw new BrokenRowError(part.line, `the object has no list '${path}'; it has ${others}`);
+/** The elements of the list at `path`. A `*` in it stands for every element of an outer list. */
+function* elementsAt(parts: Iterable<JsonPart>, path: string): Generator<JsonText> {
+  const [outer = '', ...inner] = path.split(EVERY_ELEMENT);
+  for (const part of parts) {
+    if (part.kind === 'element') {
+      if (part.path === outer) yield* inner.length === 0 ? [part] : elementsAt(partsOf(part), inner.join(EVERY_ELEMENT));
+      continue;
     }
+    const envelope = jsonRecord(part.text, part.line);
+    if (envelope.kind === 'bad') throw new BrokenRowError(part.line, envelope.reason);
+    const others = part.lists.length === 0 ? 'none' : part.lists.map((list) => `'${list}'`).join(', ');
+    if (!part.lists.includes(outer)) throw new BrokenRowError(part.line, `the object has no list '${outer}'; it has ${others}`);
   }
 }
 
@@ -179,6 +182,8 @@ class CsvRecords implements RecordReader<string> {
   #columns: readonly Column[];
   /** The newest rows. If another header follows, they are its titles. */
   #waiting: CsvRow[] = [];
+  /** The cells of the last dated payment under the current header. */
+  #previous: readonly string[] = [];
 
   constructor(layout: CsvLayout, keyFields: readonly string[] | undefined) {
     this.#layout = layout;
@@ -197,6 +202,7 @@ class CsvRecords implements RecordReader<string> {
         for (const before of withoutTitles(this.#waiting, row.line, this.#layout)) yield this.#record(before);
         this.#columns = columnsAgain(row, this.#layout);
         this.#waiting = [];
+        this.#previous = [];
         continue;
       }
       if (this.#height === 0) {
@@ -220,9 +226,12 @@ class CsvRecords implements RecordReader<string> {
 
   #record(row: CsvRow): ImportLine {
     const keyPositions = this.#keyColumns?.map((column) => this.#columns.indexOf(column));
-    const summary = keyPositions && summaryOf(row.cells, keyPositions);
-    if (summary === undefined) return csvRecord(row, this.#columns);
-    return { kind: 'bad', line: row.line, reason: `a summary row (${summary}), not a payment`, isSummary: true };
+    const summary = keyPositions && summaryOf(row.cells, { keyPositions, previous: this.#previous });
+    if (summary !== undefined) return { kind: 'bad', line: row.line, reason: `a summary row (${summary}), not a payment`, isSummary: true };
+    const record = csvRecord(row, this.#columns);
+    // A payment without a date shows too little of the columns.
+    if (keyPositions !== undefined && record.kind === 'record' && hasDate(row.cells)) this.#previous = row.cells;
+    return record;
   }
 
   *#release(line: number): Generator<ImportLine> {

@@ -3,7 +3,7 @@
 import { type CommittedTransaction, LedgerlineError, type SubmitReceipt, type TransactionInput } from '@ledgerline/client';
 import type { ClientContext } from '../shared/context.ts';
 import { CommandError, describeError, EXIT } from '../shared/exit.ts';
-import { earlierKeys } from './earlier-keys.ts';
+import { earlierKeys, KeyClaims } from './earlier-keys.ts';
 import { withoutPadding } from './import-key.ts';
 import { type ImportPlan, transactionOf } from './import-plan.ts';
 import type { BadLine, ImportLine, ImportRecord } from './import-records.ts';
@@ -43,6 +43,7 @@ interface ImporterWorld {
 export class Importer {
   readonly #plan: ImportPlan;
   readonly #world: ImporterWorld;
+  readonly #claims: KeyClaims;
   readonly #underWay = new Set<Promise<void>>();
   readonly #keysUnderWay = new Set<string>();
   /**
@@ -55,6 +56,7 @@ export class Importer {
   constructor(plan: ImportPlan, world: ImporterWorld) {
     this.#plan = plan;
     this.#world = world;
+    this.#claims = new KeyClaims(plan, world.counts);
   }
 
   async run(records: AsyncIterable<readonly ImportLine[]>): Promise<void> {
@@ -103,7 +105,7 @@ export class Importer {
     let input: TransactionInput;
     try {
       input = transactionOf(item, this.#plan, this.#world.counts.of(item));
-      if (earlierKey !== undefined) input = { ...input, key: earlierKey };
+      input = { ...input, key: this.#claims.claim(item, { own: String(input.key), earlier: earlierKey }) };
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
       this.#handleBad(item.line, { reason: error.message });

@@ -20,15 +20,23 @@ type Position = Pick<ImportRecord, 'line' | 'nth'>;
 export class RowCounts {
   readonly #byRecord = new Map<string, number>();
   readonly #byLine = new Map<number, number>();
+  #repeats = 0;
 
   /** How many records repeat an earlier one. */
   get size(): number {
-    return this.#byRecord.size;
+    return this.#repeats;
   }
 
-  set({ line, nth = 0 }: Position, count: number): void {
+  /** `exactCount`: the number among the records that also have equal padding. */
+  set({ line, nth = 0 }: Position, { count, exactCount }: { readonly count: number; readonly exactCount: number }): void {
     this.#byRecord.set(`${line}:${nth}`, count);
-    this.#byLine.set(line, count);
+    if (count > 1) this.#repeats++;
+    if (exactCount > 1) this.#byLine.set(line, exactCount);
+  }
+
+  /** Whether the file has another record that is equal to this one. */
+  isRepeated({ line, nth = 0 }: Position): boolean {
+    return this.#byRecord.has(`${line}:${nth}`);
   }
 
   of({ line, nth = 0 }: Position): number {
@@ -80,9 +88,9 @@ export async function surveyImport(records: () => AsyncIterable<readonly ImportL
       }
       try {
         const key = keyOf(keyParts(item, options.keyFields), 1);
-        // Counts are part of keys, so they depend on the exact content, as they did in version 0.1.
-        const content = options.equalRows === 'count' ? item.data : withoutPadding(item.data);
-        fingerprints.add({ key, content, line: item.line, nth: item.nth ?? 0, mayRepeat: mayRepeat(key, options) });
+        const exact = options.equalRows === 'count' ? item.data : undefined;
+        const content = withoutPadding(item.data);
+        fingerprints.add({ key, content, exact, line: item.line, nth: item.nth ?? 0, mayRepeat: mayRepeat(key, options) });
       } catch (error) {
         // Other bad lines are named later, when they are to be sent.
         if (!(error instanceof RangeError)) throw error;
@@ -108,7 +116,7 @@ function compare(fingerprints: Fingerprints, options: SurveyOptions): { readonly
   const counts = new RowCounts();
   let pair: Pair | undefined;
   for (const rows of fingerprints.buckets()) {
-    const seen = new Map<string, { readonly row: Fingerprint; count: number }>();
+    const seen = new Map<string, EqualRecords>();
     for (const row of rows) {
       const before = seen.get(row.key);
       if (before === undefined) {
@@ -116,8 +124,7 @@ function compare(fingerprints: Fingerprints, options: SurveyOptions): { readonly
         continue;
       }
       const isEqual = row.content === before.row.content;
-      if (isEqual) before.count++;
-      if (isEqual && options.equalRows === 'count') counts.set(row, before.count);
+      if (isEqual && options.equalRows === 'count') countRepeat(row, before, counts);
       // The cluster refuses a key that is taken with other content. So this is handled like a bad line.
       else if ((isEqual ? !row.mayRepeat : !options.skipBad) && (pair === undefined || row.line < pair.second))
         pair = { first: before.row, second: row.line, isEqual };
@@ -126,6 +133,22 @@ function compare(fingerprints: Fingerprints, options: SurveyOptions): { readonly
       throw refusal(`${options.file}: more than ${COUNTED_ROWS_MAX} rows come again`, 'import it in parts');
   }
   return { counts, pair };
+}
+
+interface EqualRecords {
+  /** The first of them. */
+  readonly row: Fingerprint;
+  count: number;
+  /** How many there are of each padding. */
+  exactCounts?: Map<Fingerprint['exact'], number>;
+}
+
+function countRepeat(row: Fingerprint, equal: EqualRecords, counts: RowCounts): void {
+  if (equal.count === 1) counts.set(equal.row, { count: 1, exactCount: 1 });
+  equal.exactCounts ??= new Map([[equal.row.exact, 1]]);
+  const exactCount = (equal.exactCounts.get(row.exact) ?? 0) + 1;
+  equal.exactCounts.set(row.exact, exactCount);
+  counts.set(row, { count: ++equal.count, exactCount });
 }
 
 async function keyAt(

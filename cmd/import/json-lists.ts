@@ -13,16 +13,28 @@ export type JsonPart =
 
 const STRING = /^"[^"\\]*(?:\\.[^"\\]*)*"/s;
 
+/** In a path, it joins an outer list and a list inside each of its elements: `accounts.*.transactions`. */
+export const EVERY_ELEMENT = '.*.';
+
+/** The lists inside one element. */
+export function partsOf({ text, line }: JsonText): Generator<JsonPart> {
+  return new JsonLists(line).push(text, { isEnd: true });
+}
+
 /** Reads a sequence of objects, or a list of them. */
 export class JsonLists {
   #text = '';
-  #line = 1;
+  #line: number;
   #isInTopList = false;
   #envelope = { text: '', line: 1, lists: [] as string[] };
   /** The member being read in each open object, outermost first. */
   readonly #members: string[] = [];
   #lastString = '""';
   #isInList = false;
+
+  constructor(firstLine = 1) {
+    this.#line = firstLine;
+  }
 
   /** The parts that this text completes. Throws a `BrokenRowError` after the parts before the error. */
   *push(text: string, { isEnd }: { readonly isEnd: boolean }): Generator<JsonPart> {

@@ -5,7 +5,7 @@ import { usageError } from '../shared/exit.ts';
 import { shellLine } from '../shared/shell.ts';
 import { BrokenRowError } from './csv-rows.ts';
 import { fieldValues, parseField } from './field-path.ts';
-import { JsonLists } from './json-lists.ts';
+import { EVERY_ELEMENT, JsonLists, type JsonPart, partsOf } from './json-lists.ts';
 
 /** The value of `--records` that selects the top-level objects. */
 export const TOP_LEVEL = '.';
@@ -20,64 +20,103 @@ export interface RecordsPathOptions {
   readonly isDeclaredNdjson: boolean;
 }
 
-interface FirstObject {
-  /** With empty lists. */
-  readonly envelope: unknown;
-  /** The first element of each list, by path; `undefined` for an empty list. */
-  readonly lists: ReadonlyMap<string, unknown>;
-  readonly isOnly: boolean;
+/** Lists of entries that have ids like payments, but have not moved money. */
+const NOT_PAYMENTS = /(?:^|\.)(?:pending|removed|deleted|modified|failed|errors?|warnings|included)[^.]*$/i;
+/** An empty list with one of these names is an empty page. With any other, the object is a record without a key. */
+const USUAL_LISTS =
+  /(?:^|\.)(?:data|results?|records|rows|items|values?|entries|booked|[^.]*(?:transactions|payments|payouts|transfers))$/i;
+/** How many lists may enclose a list that is detected. It bounds the recursion. */
+const OUTER_LISTS_MAX = 3;
+
+/** What the elements of a list are, on all pages together. Each kind overrides those before it. */
+const KINDS = ['empty', 'values', 'objects', 'keyed'] as const;
+type Lists = Map<string, (typeof KINDS)[number]>;
+type HasKey = (value: unknown) => boolean;
+
+interface Outline {
+  readonly lists: Lists;
+  /** Top-level objects, and whether one of them has the key. */
+  readonly objects: 'one' | 'one keyed' | 'several' | 'several keyed';
 }
 
 /** Returns the path of the list that holds the records, or `undefined` for the top level. Throws a usage error. */
 export async function findRecordsPath(texts: AsyncIterable<string>, options: RecordsPathOptions): Promise<string | undefined> {
-  const first = await firstObjectOf(texts);
-  if (first === undefined) return undefined;
   const { file, keyFields, otherFields } = options;
-  const hasKey = (value: unknown): boolean => keyFields.every((name) => fieldValues(value, parseField(name)).length === 1);
-  const paths = [...first.lists.keys()];
+  const fields = keyFields.map(parseField);
+  const outline = await outlineOf(texts, (value) => fields.every((field) => fieldValues(value, field).length === 1));
+  if (outline === undefined || outline.objects === 'several keyed') return undefined;
+  const paths = [...outline.lists.keys()];
   // A flag that points into a list, such as `postings.*.account`, shows that the list is part of a record.
   if (paths.some((path) => [...keyFields, ...otherFields].some((name) => `${name}.`.startsWith(`${path}.`)))) return undefined;
-  const keyed = paths.filter((path) => hasKey(first.lists.get(path)));
+  const ofKind = (kind: (typeof KINDS)[number]): string[] => paths.filter((path) => outline.lists.get(path) === kind);
+  const [keyed, empty, ofObjects] = [ofKind('keyed'), ofKind('empty'), ofKind('objects')];
   const choose = (path = ''): string => shellLine(['--records', path]);
 
-  if (hasKey(first.envelope)) {
-    if (keyed.length === 0 || !first.isOnly || options.isDeclaredNdjson) return undefined;
+  if (outline.objects === 'one keyed') {
+    if (keyed.length === 0 || options.isDeclaredNdjson) return undefined;
     throw usageError(
       `${file}: both the object and the elements of its list ${listed(keyed)} have a key`,
       `choose the records: ${choose(keyed[0])} for the elements, or ${choose(TOP_LEVEL)} to import the object as one transaction`,
     );
   }
-  if (keyed.length === 1) return keyed[0];
   if (keyed.length > 1)
     throw usageError(`${file}: the lists ${listed(keyed)} may hold the records`, `choose one, e.g. ${choose(keyed[0])}`);
-  if (!first.isOnly) return undefined;
-  const ofObjects = paths.filter((path) => typeof first.lists.get(path) === 'object');
-  if (ofObjects.length === 0) return paths.length === 1 && first.lists.get(paths[0] ?? '') === undefined ? paths[0] : undefined;
+  const [only] = keyed;
+  if (only !== undefined) {
+    if (empty.length === 0 || !NOT_PAYMENTS.test(only)) return only;
+    throw usageError(
+      `${file}: the elements of '${only}' may not be payments, and ${listed(empty)} has none`,
+      `choose the list, e.g. ${choose(empty[0])}`,
+    );
+  }
+  if (ofObjects.length === 0) return empty.length === paths.length ? empty.find((path) => USUAL_LISTS.test(path)) : undefined;
+  if (outline.objects === 'several') return undefined;
   throw usageError(
     `${file}: neither the object nor the elements of ${listed(ofObjects)} have the field ${listed(keyFields)}`,
     `name the list and the key of its elements, e.g. ${choose(ofObjects[0])} --key-field NAME`,
   );
 }
 
-/** Returns `undefined` if the file does not start with a valid object. Reading its records then names the line. */
-async function firstObjectOf(texts: AsyncIterable<string>): Promise<FirstObject | undefined> {
+/**
+ * Reads every page, because a list that is empty on the first may have payments on a later one. Returns `undefined` if
+ * the file does not start with a valid object. Reading its records then names the line.
+ */
+async function outlineOf(texts: AsyncIterable<string>, hasKey: HasKey): Promise<Outline | undefined> {
   const reader = new JsonLists();
-  const elements = new Map<string, unknown>();
-  let first: Omit<FirstObject, 'isOnly'> | undefined;
+  const lists: Lists = new Map();
+  let objects: Outline['objects'] | undefined;
   try {
     for await (const text of texts) {
       for (const part of reader.push(text, { isEnd: false })) {
-        if (first !== undefined) return { ...first, isOnly: false };
-        if (part.kind === 'envelope')
-          first = { envelope: JSON.parse(part.text), lists: new Map(part.lists.map((path) => [path, elements.get(path)])) };
-        else if (!elements.has(part.path)) elements.set(part.path, JSON.parse(part.text));
+        const isKeyed = part.kind === 'envelope' && hasKey(JSON.parse(part.text));
+        if (objects === 'one keyed' || (isKeyed && objects !== undefined)) return { lists, objects: 'several keyed' };
+        addPart(part, { lists, hasKey, outer: [] });
+        if (part.kind === 'envelope') objects = objects !== undefined ? 'several' : isKeyed ? 'one keyed' : 'one';
       }
     }
-    return first && { ...first, isOnly: true };
+    return objects && { lists, objects };
   } catch (error) {
     if (!(error instanceof BrokenRowError || error instanceof SyntaxError)) throw error;
-    return first && { ...first, isOnly: false };
+    return objects && { lists, objects: objects === 'one keyed' ? 'several keyed' : 'several' };
   }
+}
+
+/** `outer`: the paths of the lists that enclose the part. Lists inside an element with a key belong to that record. */
+function addPart(part: JsonPart, scan: { readonly lists: Lists; readonly hasKey: HasKey; readonly outer: readonly string[] }): void {
+  const { lists, hasKey, outer } = scan;
+  const whole = (path: string): string => [...outer, path].join(EVERY_ELEMENT);
+  const raise = (path: string, kind: (typeof KINDS)[number]): void => {
+    if (KINDS.indexOf(kind) >= KINDS.indexOf(lists.get(whole(path)) ?? 'empty')) lists.set(whole(path), kind);
+  };
+  if (part.kind === 'envelope') {
+    for (const path of part.lists) raise(path, 'empty');
+    return;
+  }
+  if (lists.get(whole(part.path)) === 'keyed') return;
+  const kind = hasKey(JSON.parse(part.text)) ? 'keyed' : /^[{[]/.test(part.text) ? 'objects' : 'values';
+  raise(part.path, kind);
+  if (kind !== 'objects' || !part.text.startsWith('{') || outer.length === OUTER_LISTS_MAX) return;
+  for (const inner of partsOf(part)) addPart(inner, { ...scan, outer: [...outer, part.path] });
 }
 
 function listed(names: readonly string[]): string {

@@ -22,10 +22,12 @@ const TOTAL = any(
 const BALANCE = any('balance', 'bal\\.?', 'saldo', 'solde', 'kontostand', 'saldi');
 const WHICH_BALANCE = any(
   'opening|closing|beginning|starting|start|ending|end|initial|final|previous|prior|new|old|current|available|ledger|booked',
+  'book|cleared|actual|interim',
   'account|statement|daily|end of day|running|alter|neuer|ancien|nouveau|ingående|utgående|inngående',
 );
 const BALANCE_SUFFIX = any(
   '(?:brought|carried) (?:forward|over|down)|forward|[bc]/?f(?:wd)?|[bc]/d',
+  'do dia|contabile|disponibile|disponível',
   'ini[ct]ial[e]?|iniziale|finale?|anterior|atual|actual|pr[ée]c[ée]dent|d[ée]biteur|cr[ée]diteur|disponible|alt|neu|początkowe|końcowe',
 );
 const WHAT_IS_SUMMED = any(
@@ -33,12 +35,14 @@ const WHAT_IS_SUMMED = any(
   '(?:money|paid) (?:in|out)|in|out|due|period|month|page|g[ée]n[ée]ral|geral|soll|haben|gutschriften|belastungen|cr[ée]dits?|d[ée]bits?',
 );
 
-/** Labels that no payee has. */
+/** Labels that no payee has, except those of `ALSO_A_MEMO`. */
 const CERTAIN_LABELS = any(
   `(?:${WHICH_BALANCE} )*${BALANCE}(?: ${BALANCE_SUFFIX})*`,
   '(?:anfangs|end|schluss|eröffnungs|tages|abschluss|konto|begin|eind|start|slut)(?:saldo|bestand)|saldovortrag|übertrag',
+  's a l d o|(?:входящий|исходящий) остаток|期[初末]余额|net (?:change|movement)|umsatzsumme|eindtotaal',
+  '\\d+ (?:transactions|records|rows|entries|buchungen|umsätze)|(?:transactions|records|rows|entries)(?=: \\d)',
   '(?:brought|carried) forward|end of (?:statement|report|file)',
-  `(?:grand|sub|sous|net|page|daily|monthly|period|statement|running)[ -]?${TOTAL}|zwischensumme|endsumme|gesamt(?:summe|betrag)|i alt|yhteensä`,
+  `(?:account|grand|sub|sous|net|page|daily|monthly|period|statement|running)[ -]?${TOTAL}|zwischensumme|endsumme|gesamt(?:summe|betrag)|i alt|yhteensä`,
   `${TOTAL}(?: (?:of|des|der))?(?: (?:and|&|/)| ${WHAT_IS_SUMMED})+`,
   `(?:(?:total )?(?:number|no\\.?|count) of ${WHAT_IS_SUMMED}|(?:record|row|transaction) count|anzahl(?: (?:der )?(?:buchungen|umsätze))?)`,
 );
@@ -46,37 +50,86 @@ const CERTAIN_LABELS = any(
 const QUALIFIER = any(
   '(?:as (?:of|at|on)|for|at|on|per|am|vom|zum|au|al|em) .*',
   DATE,
+  `- (?:${DATE}|\\p{L}{3,9} (?:19|20)\\d{2})`,
   '\\(.*\\)',
-  '(?:in )?(?:eur|usd|gbp|chf|cad|aud|jpy|sek|nok|dkk|pln|[$€£])',
+  '(?:in )?(?:eur|usd|gbp|chf|cad|aud|jpy|sek|nok|dkk|pln|czk|huf|inr|cny|hkd|sgd|nzd|zar|brl|mxn|aed|[$€£])',
   '[-+]?\\d[\\d.,]*',
 );
 const CERTAIN = new RegExp(`^${CERTAIN_LABELS}(?::? ${QUALIFIER}){0,4}:?$`, 'iu');
 /** These may also be a payee, such as the fuel stations called Total. */
-const LIKELY = new RegExp(`^${any(TOTAL, 'summary', 'count', 'итого', '合計', '合计')}(?:[: (].*)?$`, 'iu');
+const LIKELY = new RegExp(`^${any(TOTAL, 'summary', 'count', 'toplam', 'összesen', 'итого', '[合小総总][計计]')}(?:[: (].*)?$`, 'iu');
+/** A shoe shop, the rest of an invoice, a transfer between own accounts: the other cells decide. */
+const ALSO_A_MEMO = /^(?:(?:(?:new|final) )?balance|saldo|solde|übertrag)(?: \d+)?$/iu;
+/** What a balance is paid for or to, unless it contains a date. */
+const PURPOSE = new RegExp(`^(?:(?:final )?balance for|saldo (?:al|per)) (?!.*${DATE})`, 'iu');
 const IS_DATE = new RegExp(`^${DATE}(?:[ T]\\d.*)?$`, 'iu');
 const IS_FIGURE = /^[-+(]?\p{Sc}?\s?\d[\d.,' ]*\s?\p{Sc}?[-)]?$/u;
 /** No label is longer. It also bounds the time of the patterns. */
 const LABEL_CHARACTERS_MAX = 80;
 
-/**
- * Returns what marks the row as a summary, for a message, or `undefined` if it may be a payment. `keyPositions`: the
- * cells that the idempotency key is made of.
- */
-export function summaryOf(row: readonly string[], keyPositions: readonly number[]): string | undefined {
+export interface RowContext {
+  /** The cells that the idempotency key is made of. */
+  readonly keyPositions: readonly number[];
+  /** The last dated payment before the row, which shows what each column holds. Empty if there is none. */
+  readonly previous: readonly string[];
+}
+
+/** Returns what marks the row as a summary, for a message, or `undefined` if it may be a payment. */
+export function summaryOf(row: readonly string[], context: RowContext): string | undefined {
   const cells = row.map(plain);
+  const isDated = hasDate(cells);
+  const misplaced = isDated ? undefined : misplacedLabel(cells, context);
+  if (misplaced !== undefined) return `'${misplaced}'`;
+
   const isLabel = (cell: string): boolean => cell.length <= LABEL_CHARACTERS_MAX && (CERTAIN.test(cell) || LIKELY.test(cell));
-  const keyCells = keyPositions.map((position) => cells[position] ?? '');
+  const keyCells = context.keyPositions.map((position) => cells[position] ?? '');
   const [id = ''] = keyCells;
   if (keyCells.length === 1 && id !== '' && !isLabel(id) && !IS_DATE.test(id)) return undefined;
 
   const filled = cells.filter((cell) => cell !== '');
   const isSparse = filled.length * 2 <= cells.length;
-  const hasDate = filled.some((cell) => IS_DATE.test(cell));
-  const label = filled.find(isLabel);
+  const label = filled.find((cell) => isLabel(cell) && !(isDated && isMemo(cell, cells, context)));
   if (label === undefined)
-    return !hasDate && keyCells.includes('') && filled.every((cell) => IS_FIGURE.test(cell)) ? 'figures only' : undefined;
+    return !isDated && keyCells.includes('') && filled.every((cell) => IS_FIGURE.test(cell)) ? 'figures only' : undefined;
   const isLeading = label === filled[0] || filled.length < cells.length;
-  return CERTAIN.test(label) || (isLeading && !hasDate) || (isSparse && label === filled[0]) ? `'${label}'` : undefined;
+  return CERTAIN.test(label) || (isLeading && !isDated) || (isSparse && label === filled[0]) ? `'${label}'` : undefined;
+}
+
+/** In any language: the only text of a row of figures, in the column where payments have their date or their id. */
+function misplacedLabel(cells: readonly string[], { keyPositions, previous }: RowContext): string | undefined {
+  const [label, ...others] = cells.filter(isText);
+  if (label === undefined || others.length > 0 || label.length > LABEL_CHARACTERS_MAX) return undefined;
+  const position = cells.indexOf(label);
+  const above = plain(previous[position] ?? '');
+  if (/\d/.test(label) || !cells.some((cell) => IS_FIGURE.test(withoutCurrency(cell)))) return undefined;
+  const idPosition = keyPositions.length === 1 ? keyPositions[0] : undefined;
+  if (position === idPosition) return /\d/.test(above) ? label : undefined;
+  const hasId = idPosition !== undefined && cells[idPosition] !== '';
+  return !hasId && IS_DATE.test(above) && cells.slice(0, position).every((cell) => cell === '') ? label : undefined;
+}
+
+/**
+ * Whether a label in a dated row describes a payment. A balance has one figure and no other text. Cells that repeat the
+ * previous payment, such as an account number, do not count.
+ */
+function isMemo(label: string, cells: readonly string[], { previous }: RowContext): boolean {
+  if (PURPOSE.test(label)) return true;
+  if (!ALSO_A_MEMO.test(label)) return false;
+  const own = cells.filter((cell, position) => cell !== label && !IS_DATE.test(cell) && cell !== plain(previous[position] ?? ''));
+  const figures = own.filter((cell) => /[1-9]/.test(cell)).map(withoutCurrency);
+  return own.some(isText) || new Set(figures).size > 1;
+}
+
+export function hasDate(cells: readonly string[]): boolean {
+  return cells.some((cell) => IS_DATE.test(cell.trim()));
+}
+
+function isText(cell: string): boolean {
+  return /\p{L}/u.test(withoutCurrency(cell));
+}
+
+function withoutCurrency(cell: string): string {
+  return cell.replace(/^[A-Z]{3}(?: |$)| (?:[A-Z]{3}|[CD]R)$/, '');
 }
 
 /** Without decoration such as `*** Total ***`, and with single spaces. */

@@ -64,6 +64,81 @@ test('payments that resemble summary rows are payments', async () => {
   assert.ok(!(await isSummary('id,amount\nTotal,20.50\n', { summaryRows: 'keep' })));
 });
 
+test('a dated payment may have a payee or a memo that reads like a balance', async () => {
+  const header = 'Date;Type;Text;Amount;Balance\n';
+  const rows = [
+    '02.03.2024;Card;New Balance;-99,00;1,00',
+    '02.03.2024;;NEW BALANCE 0231;-99,00;1,00',
+    '02.03.2024;Übertrag;Tagesgeld;-500,00;',
+    '02.03.2024;Transfer;Balance for invoice 4711;-250,00;',
+    '02.03.2024;Transfer;Final balance;-250,00;',
+    '02/03/2024;Bonifico;Saldo al fornitore;-250,00;',
+    '02/03/2024;Virement;Solde;-250,00;',
+    '02.03.2024;Balance;Refund of order 17;25,00;',
+  ];
+  for (const row of rows) assert.ok(!(await isSummary(`${header}${row}\n`, BY_COLUMNS)), row);
+  for (const row of ['31.03.2024;;New balance;80,00;80,00', '31.03.2024;;Saldo;80,00 EUR;', '31.03.2024;Info;Closing balance;80,00;'])
+    assert.ok(await isSummary(`${header}${row}\n`, BY_COLUMNS), row);
+});
+
+test('labels of other banks and languages mark summary rows', async () => {
+  const labels = [
+    ...['Closing book balance', 'Cleared balance', 'Balance at end of period', 'Closing Balance INR', 'Opening Bal', 'Account total'],
+    ...['Closing balance - March 2024', 'Net movement', '3 transactions', 'Records: 3', 'Saldo do dia', 'S A L D O', 'Saldo contabile'],
+    ...['Eindtotaal', 'Umsatzsumme', 'Toplam', 'Összesen', 'Исходящий остаток', '期末余额', '小计'],
+  ];
+  for (const label of labels) assert.ok(await isSummary(`id,amount\n${label},20.50\n`), label);
+});
+
+test('a label in place of the date or the id marks a summary row in any language', async () => {
+  const kinds = async (content: string, flags?: ImportFlags) =>
+    (await linesOf(content, flags)).map((line) => (/^\d+! a summary row/.test(line) ? 'summary' : 'payment'));
+  const byColumns = `${HEADER}02.03.2024;Rent;-50,00;50,00\n;Same day;-5,00;45,00\nPending;Cafe;-3,00;\nΣύνολο;;-55,00;EUR\n`;
+  assert.deepEqual(await kinds(byColumns, BY_COLUMNS), ['payment', 'payment', 'payment', 'summary']);
+  const byId = 'id,date,amount\np-1,2024-03-02,5\np-2,,6\nrent,2024-03-02,7\np-3,2024-03-02,8\nFunds held,,26\n';
+  assert.deepEqual(await kinds(byId), ['payment', 'payment', 'payment', 'payment', 'summary']);
+  assert.deepEqual(await kinds('memo,id,amount\n2024-03-02,17,5\nRent,18,6\n'), ['payment', 'payment']);
+  assert.deepEqual(await kinds(`${HEADER}1709337600;01.03.2024;-5;\n1709337700;Rent;-6;\n`, BY_COLUMNS), ['payment', 'payment']);
+});
+
+test('every page counts in the choice of the list', async () => {
+  const [first, second] = ENTRIES;
+  const pages = (...objects: object[]): string => objects.map((page) => JSON.stringify(page)).join('\n');
+  await assert.rejects(
+    linesOf(pages({ credits: [first], debits: [] }, { credits: [], debits: [second] })),
+    /the lists 'credits', 'debits' may hold the records/,
+  );
+  assert.deepEqual(await linesOf(pages({ data: [] }, { data: ENTRIES })), ENTRY_LINES);
+  assert.deepEqual((await linesOf(pages({ data: [{ pending: true }, ...ENTRIES] }))).slice(1), ENTRY_LINES);
+  const withPreamble = await linesOf(pages({ exported: 'today', accounts: [{ id: 'a-1' }] }, ...ENTRIES), { skipBad: true });
+  assert.deepEqual(withPreamble.slice(1), ENTRY_LINES);
+});
+
+test('pending or removed entries do not take the place of an empty list of payments', async () => {
+  for (const response of [
+    { transactions: { booked: [], pending: ENTRIES } },
+    { added: [], removed: ENTRIES },
+    { data: [], errors: ENTRIES },
+  ])
+    await assert.rejects(linesOf(JSON.stringify(response)), /may not be payments/);
+  assert.deepEqual(await linesOf(JSON.stringify({ booked: [], pending: ENTRIES }), { records: 'pending' }), ENTRY_LINES);
+});
+
+test('a payment that lacks its key is a bad line, not an empty page', async () => {
+  assert.deepEqual(await linesOf('{"ref":"p-1","cents":5,"tags":[]}'), ["1! no field 'id' to take the key from"]);
+  assert.deepEqual(await linesOf('{"data":[],"errors":[]}\n{"data":[],"errors":[]}'), []);
+});
+
+test('a list inside the elements of another list is found, or chosen with a star', async () => {
+  const statements = (id?: string) => ({ statements: [...ENTRIES.map((entry) => ({ id, entries: [entry] })), { id, entries: [] }] });
+  for (const indent of [0, 2]) {
+    assert.deepEqual(await linesOf(JSON.stringify(statements(), null, indent)), ENTRY_LINES);
+    assert.deepEqual(await linesOf(JSON.stringify(statements('s-1'), null, indent), { records: 'statements.*.entries' }), ENTRY_LINES);
+  }
+  const misspelt = linesOf(JSON.stringify(statements(), null, 2), { records: 'statements.*.rows' });
+  await assert.rejects(misspelt, /line 3: the object has no list 'rows'; it has 'entries'/);
+});
+
 test('the only list whose elements have the key holds the records', async () => {
   const documents = [
     { data: ENTRIES, more: false },
@@ -150,6 +225,24 @@ test('an id is the same key with and without padding', async (context) => {
   assert.equal(await ledger.committedOffset(), 2);
 });
 
+test('overlapping exports in one line of JSON lose no counted payment', async (context) => {
+  const page = (...ids: string[]): string => JSON.stringify(ids.map((id) => ({ id })));
+  for (const [a = '', b = ''] of ['ab', 'ba']) {
+    const { run } = await open(context);
+    await run(page(a, a), { equalRows: 'count' });
+    assert.deepEqual(await run(page(a, a, a, b, b), { equalRows: 'count' }), { committed: 3, duplicates: 2 });
+    assert.deepEqual(await run(page(a, a, a, b, b), { equalRows: 'count' }), { committed: 0, duplicates: 5 });
+  }
+});
+
+test('counted rows that differ only in padding are a payment each', async (context) => {
+  const { run } = await open(context);
+  const flags = { keyField: ['day', 'text'], equalRows: 'count' };
+  await run('day,text\n1,rent \n', flags);
+  assert.deepEqual(await run('day,text\n1,rent \n1,rent\n', { ...flags, skipBad: true }), { committed: 1, duplicates: 1 });
+  assert.deepEqual(await run('day,text\n1,rent\n1,rent \n', flags), { committed: 0, duplicates: 2 });
+});
+
 test('summary rows are named, the payments around them commit, and the import fails until that is confirmed', async (context) => {
   const { ledger, run, notes } = await open(context);
   const statement = 'id,amount\nOpening balance,100\np-1,12.50\nTotal,12.50\n';
@@ -171,7 +264,13 @@ test('files that the released version imported are recognised', async (context) 
   await runReleased(released.main, equalRows, '--key-field', 'day', '--key-field', 'text', '--equal-rows', 'count');
   assert.deepEqual(await run(equalRows, { keyField: ['day', 'text'], equalRows: 'count' }), { committed: 0, duplicates: 2 });
 
+  const mixed = 'day,text\n2,rent\n2,rent \n2,rent\n';
+  await runReleased(released.main, mixed, '--key-field', 'day', '--key-field', 'text', '--equal-rows', 'count');
+  assert.deepEqual(await run(mixed, { keyField: ['day', 'text'], equalRows: 'count' }), { committed: 0, duplicates: 3 });
+
+  // The release gave both records `a` one key, and so committed only two of the three payments.
   const oneLine = '[{"id":"a"},{"id":"b"},{"id":"a"}]';
   await runReleased(released.main, oneLine, '--equal-rows', 'count');
+  assert.deepEqual(await run(oneLine, { equalRows: 'count' }), { committed: 1, duplicates: 2 });
   assert.deepEqual(await run(oneLine, { equalRows: 'count' }), { committed: 0, duplicates: 3 });
 });
