@@ -200,7 +200,9 @@ export class NodeMetrics {
   /** All metrics as Prometheus reads them. */
   async text(): Promise<string> {
     this.#read();
-    return `${await this.registry.metrics()}\n${await this.#processRegistry.metrics()}`;
+    // prom-client has three gauges named `_total`, which Prometheus reserves for counters. Untyped, they keep the name.
+    const ofProcess = (await this.#processRegistry.metrics()).replace(/^(# TYPE \w+_total) gauge$/gm, '$1 untyped');
+    return `${await this.registry.metrics()}\n${ofProcess}`;
   }
 
   #read(): void {

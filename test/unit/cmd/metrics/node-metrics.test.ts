@@ -150,7 +150,7 @@ test('the names are as Prometheus wants them', async (t) => {
     assert.match(name, /^ledgerline_[a-z_]+$/);
     assert.equal(name.endsWith('_total'), String(type) === 'counter', name);
   }
-  const checked = spawnSync('promtool', ['check', 'metrics'], { input: await metrics.registry.metrics(), encoding: 'utf8' });
+  const checked = spawnSync('promtool', ['check', 'metrics'], { input: await metrics.text(), encoding: 'utf8' });
   if (checked.error !== undefined) t.diagnostic('promtool is not installed: Debian has it in the package prometheus');
   else assert.deepEqual([checked.status, checked.stderr], [0, '']);
 });
