@@ -36,6 +36,7 @@ export async function runSubmit(args: SubmitArguments, context: Context): Promis
     const receipt = await ledger.submit(input, { signal }).catch((error: unknown) => {
       throw nameKey(error, args, context.env);
     });
+    if (args.data === '') render.note('the data is empty: if it came from a shell variable, check that the variable is set');
     const { partition, offset, place, duplicate, durable } = receipt;
     render.jsonDocument(JSON.stringify({ partition, offset, place, duplicate, durable, key: keyJson(receipt.key) }), () =>
       receiptText(receipt),

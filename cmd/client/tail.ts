@@ -125,7 +125,8 @@ export async function runGet(args: GetArguments, context: Context): Promise<Exit
     // Everything that the node has applied is committed, so no quorum is needed.
     const known = node === undefined ? undefined : await client.ledger.get(offset, { partition, node, signal: client.signal });
     const transaction = known ?? (await getCommitted(client, { partition, offset, node }));
-    if (transaction !== undefined) client.render.jsonDocument(transactionJson(transaction), () => transactionTable(transaction));
+    if (transaction !== undefined)
+      client.render.jsonDocument(transactionJson(transaction, { isExact: true }), () => transactionTable(transaction));
     return context.signal.aborted ? EXIT.interrupted : EXIT.ok;
   });
 }

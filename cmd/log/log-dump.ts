@@ -189,7 +189,7 @@ function printedFrame(frame: WalkedFrame, context: Place & { readonly segment: S
 function payloadMember(decoded: DecodedPayload): string {
   if (decoded.kind === 'unreadable') return `"payloadError":${JSON.stringify(decoded.why)}`;
   if (decoded.kind === 'membership') return `"cluster":"${decoded.cluster}","membership":${membershipTextOf(decoded.membership)}`;
-  return `"transactions":[${decoded.transactions.map(transactionJson).join(',')}]`;
+  return `"transactions":[${decoded.transactions.map((transaction) => transactionJson(transaction)).join(',')}]`;
 }
 
 function payloadLines(decoded: DecodedPayload | undefined): string[] {

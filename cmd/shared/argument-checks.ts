@@ -7,13 +7,13 @@ import { usageError } from './exit.ts';
 /** Arguments for which the empty string has a meaning, or whose handler has a more specific error, by command. */
 const MAY_BE_EMPTY: Readonly<Record<string, readonly string[]>> = {
   'state range': ['prefix', 'from', 'to'],
-  submit: ['type', 'key'],
+  submit: ['type', 'key', 'data'],
   import: ['key-field', 'keyField'],
 };
 
 /**
  * Refuses an empty value, which is usually an unset shell variable and would select a default: the working directory,
- * any node, no data.
+ * or any node.
  */
 export function checkValues(argv: Readonly<Record<string, unknown>>, args: readonly string[]): void {
   const command = [argv._].flat().join(' ');
@@ -21,8 +21,7 @@ export function checkValues(argv: Readonly<Record<string, unknown>>, args: reado
     if (name === '_' || name.length === 1) continue;
     if (![value].flat().includes('') || MAY_BE_EMPTY[command]?.includes(name)) continue;
     const isFlag = args.some((word) => word === `--${name}` || word === `--${name}=`);
-    const instead = command === 'submit' && name === 'data' ? '; to commit no data on purpose, use --stdin </dev/null' : '';
-    throw usageError(`${isFlag ? `--${name}` : name.toUpperCase()} is empty`, `check that the shell variable is set${instead}`);
+    throw usageError(`${isFlag ? `--${name}` : name.toUpperCase()} is empty`, 'check that the shell variable is set');
   }
 }
 

@@ -77,15 +77,17 @@ export function parseLock(text: string): Lock {
 /**
  * A transaction as one line of JSON: the fields of `TransactionJson`, then `deltas` if there are any. Then `data` if
  * its bytes are JSON, else `dataBase64`. The text of the data is kept, except for white space: a number may have more
- * digits than a double holds.
+ * digits than a double holds. With `isExact`, data that loses white space has `dataBase64` as well.
  */
-export function transactionJson(transaction: CommittedTransaction): string {
+export function transactionJson(transaction: CommittedTransaction, { isExact = false } = {}): string {
   const { partition, offset, place, index, term, timestamp, type, header } = transaction;
   const locks = transaction.locks.map(lockJson);
   const where = { partition, offset, ...(place === undefined ? {} : { place }), index, term };
   const fields: TransactionJson = { ...where, timestamp, type, header, key: keyJson(transaction.key), locks };
   const content =
-    transaction.deltas.length > 0 ? `"deltas":${JSON.stringify(transaction.deltas.map(deltaJson))}` : dataMember(transaction.data);
+    transaction.deltas.length > 0
+      ? `"deltas":${JSON.stringify(transaction.deltas.map(deltaJson))}`
+      : dataMembers(transaction.data, isExact);
   return `${JSON.stringify(fields).slice(0, -1)},${content}}`;
 }
 
@@ -95,10 +97,12 @@ function lockJson(lock: CommittedTransaction['locks'][number]): LockJson {
   return { mode: lock.mode, name };
 }
 
-function dataMember(data: Uint8Array): string {
+function dataMembers(data: Uint8Array, isExact: boolean): string {
   const text = maybeText(data);
-  if (text !== undefined && isJson(text)) return `"data":${withoutWhiteSpace(text)}`;
-  return `"dataBase64":${JSON.stringify(Buffer.from(data).toString('base64'))}`;
+  const bytes = (): string => `"dataBase64":${JSON.stringify(Buffer.from(data).toString('base64'))}`;
+  if (text === undefined || !isJson(text)) return bytes();
+  const compact = withoutWhiteSpace(text);
+  return isExact && compact !== text ? `"data":${compact},${bytes()}` : `"data":${compact}`;
 }
 
 function isJson(text: string): boolean {

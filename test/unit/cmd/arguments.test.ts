@@ -25,7 +25,7 @@ after(async () => {
 const run = (...args: string[]) => commandHere(args, { url: cluster.url });
 
 test('every command refuses an empty value for every argument and flag', async () => {
-  const meaningful = ['state range prefix', 'state range from', 'state range to', 'import key-field'];
+  const meaningful = ['state range prefix', 'state range from', 'state range to', 'import key-field', 'submit data'];
   const commands = await allCommands();
   assert.ok(commands.length > 35, `${commands.length} commands`);
   for (const { name, positionals, flags, requiredFlags } of commands) {
@@ -39,8 +39,22 @@ test('every command refuses an empty value for every argument and flag', async (
       assert.deepEqual([code, /is empty|INVALID|Invalid values/.test(err)], [2, true], `${args.join(' ')}: ${err}`);
     }
   }
-  assert.match((await run('submit', '', '--key', 'k')).err, /DATA is empty/);
   assert.deepEqual(await readdir(directory), []);
+});
+
+test('submit commits an empty argument as the releases did, with a note', async () => {
+  const { code, out, err } = await run('submit', '', '--key', 'marker');
+  assert.deepEqual([code, /^committed/.test(out), /the data is empty/.test(err)], [0, true, true]);
+});
+
+test('get prints the exact bytes of JSON data whose white space it removes', async () => {
+  const fetched = async (data: string): Promise<unknown> => {
+    const { offset } = JSON.parse((await run('submit', data, '-o', 'json')).out);
+    const transaction = JSON.parse((await run('get', String(offset), '-o', 'json')).out);
+    return [transaction.data, transaction.dataBase64];
+  };
+  assert.deepEqual(await fetched('{"cents": 100}\n'), [{ cents: 100 }, btoa('{"cents": 100}\n')]);
+  assert.deepEqual(await fetched('{"cents":100}'), [{ cents: 100 }, undefined]);
 });
 
 test('a URL, a remote location or - is no path', async () => {
