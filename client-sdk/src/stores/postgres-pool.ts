@@ -14,15 +14,20 @@ export interface PostgresPool {
   connect(): Promise<PostgresConnection>;
 }
 
+/** One entry for each call of a store that may cause the pool to open a connection. The stores of a pool share it. */
+type HandshakeLimits = Set<{ readonly timeoutMs: number }>;
+const HANDSHAKE_LIMITS = Symbol('ledgerline.handshakeLimits');
+
 /** Members of `pg.Pool` that the store uses if they exist. A wrapper around a pool may lack them. */
 interface PgPool extends PostgresPool {
   readonly ending?: boolean;
   readonly idleCount?: number;
   readonly totalCount?: number;
-  readonly options?: { readonly max: number; connectionTimeoutMillis?: number | undefined };
+  readonly options?: { readonly max: number; readonly connectionTimeoutMillis?: number | undefined };
   listeners?(event: string): readonly unknown[];
   on?(event: string, listener: (connection: PostgresConnection) => void): unknown;
-  readonly Client?: new (options: object) => Omit<PostgresConnection, 'release'> & { connect(): Promise<unknown>; end(): Promise<unknown> };
+  Client?: new (options: object) => Omit<PostgresConnection, 'release'> & { connect(): Promise<unknown>; end(): Promise<unknown> };
+  [HANDSHAKE_LIMITS]?: HandshakeLimits;
 }
 
 interface Waiter {
@@ -36,6 +41,31 @@ function ignore(): void {}
 function ignoreErrorsOf(connection: PostgresConnection): void {
   connection.off('error', ignore);
   connection.on('error', ignore);
+}
+
+function withHandshakeTimeout(options: object, timeoutMs: number): object {
+  // The descriptors include the password, which is not enumerable.
+  const timeout = { connectionTimeoutMillis: { value: timeoutMs, enumerable: true } };
+  return Object.defineProperties({}, { ...Object.getOwnPropertyDescriptors(options), ...timeout });
+}
+
+/**
+ * While the returned set has an entry, new connections of the pool get its time-out for their handshake. The pool's own
+ * `connectionTimeoutMillis` is left alone, because it would also limit the service's wait for a free connection.
+ */
+function handshakeLimitsOf(pool: PgPool): HandshakeLimits {
+  const limits: HandshakeLimits = pool[HANDSHAKE_LIMITS] ?? new Set();
+  const { Client, options } = pool;
+  if (HANDSHAKE_LIMITS in pool || Client === undefined || options === undefined || options.connectionTimeoutMillis !== undefined)
+    return limits;
+  pool[HANDSHAKE_LIMITS] = limits;
+  pool.Client = new Proxy(Client, {
+    construct: (_, [given]: [object]) => {
+      const [limit] = limits;
+      return new Client(limit === undefined ? given : withHandshakeTimeout(given, limit.timeoutMs));
+    },
+  });
+  return limits;
 }
 
 /**
@@ -58,10 +88,12 @@ export class Connections {
   readonly #pool: PgPool;
   /** Oldest first. A connection goes to the oldest waiter, so a retry keeps a timed-out call's position. */
   readonly #waiters = new Set<Waiter>();
+  readonly #handshakeLimits: HandshakeLimits;
 
   constructor(pool: PgPool, timeoutMs: number) {
     this.#pool = pool;
     this.timeoutMs = timeoutMs;
+    this.#handshakeLimits = handshakeLimitsOf(pool);
     if (pool.listeners?.('acquire').includes(ignoreErrorsOf) === true) return;
     pool.on?.('acquire', ignoreErrorsOf);
     pool.on?.('error', ignore);
@@ -118,17 +150,18 @@ export class Connections {
 
   /**
    * By default `pg` waits for a handshake indefinitely, and an outage would fill the pool with such attempts. The pool
-   * reads its option when it starts to connect, so setting it for this call affects no other connection.
+   * starts one within this call if it has room, and otherwise later, when the call reaches the front of its queue.
    */
   async #connect(): Promise<PostgresConnection> {
     const { options, idleCount, totalCount = 0 } = this.#pool;
-    const opensConnection = options !== undefined && idleCount === 0 && totalCount < options.max;
-    if (!opensConnection || options.connectionTimeoutMillis !== undefined) return this.#pool.connect();
-    options.connectionTimeoutMillis = this.timeoutMs;
+    const isQueued = idleCount !== 0 || totalCount >= (options?.max ?? 0);
+    const limit = { timeoutMs: this.timeoutMs };
+    this.#handshakeLimits.add(limit);
     try {
-      return this.#pool.connect();
+      const connecting = this.#pool.connect();
+      return isQueued ? await connecting : connecting;
     } finally {
-      delete options.connectionTimeoutMillis;
+      this.#handshakeLimits.delete(limit);
     }
   }
 
@@ -139,9 +172,7 @@ export class Connections {
       ignoreErrorsOf(connection);
       return connection;
     }
-    // The descriptors include the password, which is not enumerable.
-    const timeout = { connectionTimeoutMillis: { value: this.timeoutMs, enumerable: true } };
-    const client = new Client(Object.defineProperties({}, { ...Object.getOwnPropertyDescriptors(options), ...timeout }));
+    const client = new Client(withHandshakeTimeout(options, this.timeoutMs));
     client.on('error', ignore);
     await client.connect();
     return { query: (text) => client.query(text), release: () => void client.end().catch(ignore) };

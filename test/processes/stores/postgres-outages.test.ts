@@ -24,6 +24,7 @@ class Relay {
   target = postgres;
   /** New connections are accepted and then ignored. */
   isSilent = false;
+  ignored = 0;
   readonly #sockets = new Set<Socket>();
 
   static async start(context: TestContext): Promise<Relay> {
@@ -31,7 +32,7 @@ class Relay {
     relay.host = await temporaryDirectory(context);
     const server = createServer((near) => {
       relay.#sockets.add(near.on('error', ignore));
-      if (relay.isSilent) return;
+      if (relay.isSilent) return void relay.ignored++;
       const far = connect(join(relay.target.address.host, SOCKET)).on('error', () => near.destroy());
       relay.#sockets.add(far);
       near.pipe(far).pipe(near);
@@ -155,6 +156,17 @@ function timeoutTests(): void {
     await assert.rejects(store.spaces(''), (error) => store.isTransient(error));
     relay.isSilent = false;
     await until('a connection is established', () => store.spaces('').then(Boolean, () => false));
+  });
+
+  test('neither does the handshake of a call that had to wait for the pool', async (context) => {
+    const relay = await Relay.start(context);
+    const pool = postgres.pool({ host: relay.host, max: 1 });
+    const stores = [postgresStore({ pool, timeoutMs }), postgresStore({ pool, timeoutMs })] as const;
+    relay.isSilent = true;
+    await Promise.all(stores.map((store) => assert.rejects(store.spaces(''), (error) => store.isTransient(error))));
+    await until('the second call has connected to the relay', () => relay.ignored >= 2);
+    relay.isSilent = false;
+    await until('a connection is established', () => stores[0].spaces('').then(Boolean, () => false));
   });
 
   test('a statement of the service may take longer than the time-out', async () => {
