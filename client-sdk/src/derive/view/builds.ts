@@ -68,7 +68,7 @@ export class Builds<Db> {
       const record = await this.record();
       if (record?.serving === undefined) return undefined;
       const { serving, last } = record;
-      const coverage = coverageOf(record, this.#observed) ?? { build: serving, last, types: [] };
+      const coverage = (await this.#trustedCoverage(record)) ?? { build: serving, last, types: [] };
       const space = this.spaceOf(serving);
       let isOpen = false;
       try {
@@ -85,6 +85,18 @@ export class Builds<Db> {
         if (++failures > 1) throw error;
       }
     }
+  }
+
+  /**
+   * Readers do not rely on assumed types while the rebuild runs. If it has failed, waiting would never end, so they
+   * keep using the tables, as the release that began it did.
+   */
+  async #trustedCoverage(record: ViewRecord): Promise<Coverage | undefined> {
+    const coverage = coverageOf(record, this.#observed);
+    if (coverage?.isAssumed !== true) return coverage;
+    if ((await this.momentOf(record.last, this.#name)).failure === undefined) return undefined;
+    this.#observed = { ...coverage, isAssumed: undefined };
+    return this.#observed;
   }
 
   /** Whether no lease holder with other types has started since `coverage` was read. */

@@ -26,16 +26,18 @@ function intersection(one: Types, other: Types): Types {
 }
 
 /**
- * The types that the serving build is known to contain; `undefined` if there is no such build or nothing is known.
+ * The types that the serving build contains; `undefined` if there is no such build.
  * `observed`: the result for an earlier version of the record.
  */
 export function coverageOf(record: ViewRecord, observed: Coverage | undefined): Coverage | undefined {
   const { serving: build, last, types } = record;
   if (build === undefined) return undefined;
   if (build === last) return { build, last, types };
+  const earlier = [record.coverage, observed].filter((one): one is Coverage => one?.build === build);
   // After two increments, the types of the first are unknown.
-  const known = [record.coverage, observed].find((one) => one?.build === build && (one.last === last || one.last === last - 1));
-  return known === undefined ? undefined : { build, last, types: intersection(known.types, types) };
+  const known = earlier.find((one) => one.isAssumed !== true && (one.last === last || one.last === last - 1));
+  if (known !== undefined) return { build, last, types: intersection(known.types, types) };
+  return { build, last, types: earlier.reduce((common, one) => intersection(one.types, common), types), isAssumed: true };
 }
 
 /** The `writer` to store with the write that follows `previous`. */

@@ -30,6 +30,8 @@ export interface Coverage {
   readonly build: number;
   readonly last: number;
   readonly types?: Types;
+  /** An earlier release began a rebuild without recording the previous types, so the build may have had fewer. */
+  readonly isAssumed?: boolean | undefined;
 }
 
 export interface ViewRecord {

@@ -261,7 +261,8 @@ export class LedgerView<Db> implements View<Db>, HasRows {
       // Only a new build can add a skipped transaction.
       const next = missing === undefined ? undefined : await this.#retry(call, 'tables', () => this.#tables.failureOfNext());
       // An instance that has just started may be about to retry that build.
-      if (next !== undefined && this.#teller.last !== undefined) throw next;
+      // The failure can also make the serving build acceptable: see `Builds.read`.
+      if (next !== undefined && this.#teller.last !== undefined && (await this.#isStillMissing(call))) throw next;
       const failure = serving.failure ?? this.#worker.unrecorded;
       if (failure !== undefined && !this.#worker.isTrying) throw failure;
     }
@@ -269,6 +270,10 @@ export class LedgerView<Db> implements View<Db>, HasRows {
 
   #missing(serving: Serving, call: ViewCall): Promise<Missing | undefined> {
     return this.#retry(call, 'search', () => this.#tables.findMissing(serving));
+  }
+
+  async #isStillMissing(call: ViewCall): Promise<boolean> {
+    return (await this.#missing(await this.#retry(call, 'store', () => this.#tables.state()), call)) !== undefined;
   }
 
   #shortfallOf(progress: Progress | undefined, wanted: Wanted, missing: Missing | undefined): Shortfall {

@@ -193,6 +193,23 @@ for (const [release, client] of [
       assert.equal(await old.read(applied), 'v1,v1');
     });
 
+    test('serves the tables that the other instance kept after a failed rebuild, unless they lack an added type', async (context) => {
+      collectWarnings(context);
+      const store = memoryStore<string>();
+      await using older = await connect();
+      for (const type of ['v1', 'v2', 'v1']) await submit(type);
+      const old = await holding(older, store, OLD);
+      world.cluster.node('n1').firstOffset = 3;
+      await assert.rejects(old.rebuild(), { code: 'COMPACTED' });
+      await old.close();
+      const same = open(world.ledger, store, OLD);
+      await submit('v1');
+      assert.equal(await same.read(applied), 'v1,v1,v1');
+      await same.close();
+      await using view = open(world.ledger, store, NEW);
+      await assert.rejects(view.read(applied), { code: 'COMPACTED' });
+    });
+
     test('reports why no complete build can be made if the log is compacted', async (context) => {
       collectWarnings(context);
       const store = memoryStore<string>();
