@@ -12,6 +12,7 @@ import { type MemoryTable, memoryStore } from '@ledgerline/client/memory';
 import { type SqliteDatabase, type SqliteStatement, sqliteStore } from '@ledgerline/client/sqlite';
 import { temporaryDirectory } from '../support/processes.ts';
 import { NO_SQLITE } from '../support/sqlite.ts';
+import { collectWarnings } from '../support/warnings.ts';
 import { storeSuite, tableOf } from './store-suite.ts';
 
 storeSuite('memory', async () => {
@@ -61,7 +62,21 @@ describe('SQLite', { skip: NO_SQLITE }, () => {
         [],
       );
     }
-    assert.throws(() => sqliteStore({ file: '' }), { code: 'INVALID' });
+    assert.throws(() => sqliteStore({ file: undefined as never }), { code: 'INVALID' });
+  });
+
+  test('an empty file name opens the hidden files of earlier releases, with a warning', async (context) => {
+    const warnings = collectWarnings(context);
+    const original = process.cwd();
+    process.chdir(await temporaryDirectory(context));
+    try {
+      using store = sqliteStore({ file: '' });
+      await store.write('a', (db) => table.make(db));
+      assert.deepEqual([await store.spaces(''), existsSync('.a')], [['a'], true]);
+      assert.match(warnings.join(), /`file` is empty/);
+    } finally {
+      process.chdir(original);
+    }
   });
 
   test('safe integers are numbers and larger ones are exact bigints', async () => {

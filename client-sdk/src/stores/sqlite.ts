@@ -190,9 +190,15 @@ async function dropAll(db: SqliteDatabase): Promise<void> {
 
 /**
  * Stores views and consumers in SQLite, through `better-sqlite3` if it is installed, and otherwise through
- * `node:sqlite`. Pass that library's database class as `Db` to get its full types. Throws INVALID without a file name.
+ * `node:sqlite`. Pass that library's database class as `Db` to get its full types. Throws INVALID without `file`.
  */
 export function sqliteStore<Db = SqliteDatabase>({ file }: SqliteStoreOptions): SqliteStore<Db> {
-  if (typeof file !== 'string' || file === '') throw invalid("file: expected a path such as 'data/views.db', or ':memory:'");
+  const expected = "a path such as 'data/views.db', or ':memory:'";
+  if (typeof file !== 'string') throw invalid(`file: expected ${expected}`);
+  // Probably an unset variable, but those files may hold the checkpoints of an earlier release.
+  if (file === '')
+    process.emitWarning(`sqliteStore: \`file\` is empty, so the databases are hidden files in the working directory. Pass ${expected}`, {
+      code: 'LEDGERLINE_EMPTY_FILE_NAME',
+    });
   return new DatabaseStore<Db>(IN_MEMORY.test(file) ? new MemoryDatabases() : new FileDatabases(file));
 }
