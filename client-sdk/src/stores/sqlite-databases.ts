@@ -113,7 +113,8 @@ function closeQuietly(session: Session): void {
 
 /**
  * One in-memory database for each space. It has a single connection, which readers share between writes. If a write
- * finds readers, it continues on a copy, or waits for them if the library cannot copy a database.
+ * finds readers, it continues on a copy, or waits for them if the library cannot copy a database. After a
+ * rollback, the next write also uses a copy, so that what is left of the failed call cannot join its transaction.
  */
 export class MemoryDatabases implements Databases {
   readonly #current = new Map<string, Session>();
@@ -141,6 +142,11 @@ export class MemoryDatabases implements Databases {
       // New readers may enter during the pause, because a current reader may be waiting for one of them.
       if (session.db.serialize === undefined) await setTimeout(LOCK_PAUSE_MS);
       else session = connect(session.db.serialize());
+    }
+    if (isWriter && session.hasAbandonedWrite && session.db.serialize !== undefined) {
+      const abandoned = session;
+      session = connect(session.db.serialize());
+      closeQuietly(abandoned);
     }
     if (!this.#users.has(session)) session.own.exec(`PRAGMA query_only = ${isWriter ? 'OFF' : 'ON'}`);
     this.#current.set(space, session);

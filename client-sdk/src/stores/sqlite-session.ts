@@ -69,6 +69,11 @@ export class Session implements WriteScope {
     this.#external.clear();
   }
 
+  /** Whether the last write was rolled back. Its functions may still be running, and using `db`. */
+  get hasAbandonedWrite(): boolean {
+    return this.#guard?.isRolledBack === true;
+  }
+
   /** Runs one of the store's statements. Its failure is transient unless the service may have caused it. */
   runOwn<T>(run: () => T): T {
     try {
@@ -106,7 +111,7 @@ export class Session implements WriteScope {
     return [...this.#external];
   }
 
-  /** The statement belongs to the connection, so the service may keep it for later transactions. */
+  /** The statement belongs to the connection, so the service may keep it for as long as it receives the same `db`. */
   #instrument(statement: SqliteStatement, text: string, prefersBigInt: boolean): SqliteStatement {
     const statements = statementsOf(text, 'sqlite').slice(0, 1);
     const methods = statement as unknown as Methods;
@@ -147,8 +152,12 @@ export class Session implements WriteScope {
     });
   }
 
+  /**
+   * A skip after a rollback would go unreported, although the caller may be a later call that has kept a statement of
+   * this connection. That call must fail, so the statement throws.
+   */
   #maybeSkipLate(): boolean {
-    return this.readers === 0 && this.#guard?.maybeSkipLate() === true;
+    return this.readers === 0 && this.#guard?.isRolledBack === false && this.#guard.maybeSkipLate();
   }
 
   #execute<T>(statements: readonly SqlStatement[], values: unknown[], run: () => T): T {

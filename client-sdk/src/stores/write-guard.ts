@@ -13,7 +13,8 @@ const ENDED =
   'Remove BEGIN, COMMIT and ROLLBACK; use SAVEPOINT to undo part of a call';
 
 export function lateStatementError(): IsolationError {
-  return new IsolationError('late-statement', '`db` was used after the function had returned. Await every statement before returning');
+  const next = 'Await every statement before returning, and use only the `db` of the current call';
+  return new IsolationError('late-statement', `\`db\` was used after the function had returned. ${next}`);
 }
 
 export class WriteGuard {
@@ -30,6 +31,10 @@ export class WriteGuard {
 
   get isOpen(): boolean {
     return this.#state === 'open';
+  }
+
+  get isRolledBack(): boolean {
+    return this.#state === 'rolled back';
   }
 
   /** The reason why this transaction must not commit. */

@@ -76,6 +76,40 @@ describe('a view in SQLite', { skip: NO_SQLITE }, () => {
       assert.equal(await balance(view), 200);
       assert.match((await view.setAside()).map(({ offset, error }) => `${offset} ${error}`).join(), /^2 UNIQUE[^,]*$/);
     });
+
+    test(`stops instead of skipping a statement kept from before a rollback, in ${file ?? 'a file'}`, async (context) => {
+      const open = await opener(context, file);
+      let kept: SqliteStatement | undefined;
+      const apply: ViewOptions<SqliteDatabase>['apply'] = ({ offset }, db) => {
+        kept ??= db.prepare(CREDIT);
+        kept.run();
+        if (offset === 2) throw new Error('declined');
+      };
+      const broken = open({ apply, onFailure: 'set aside' });
+      // A connection that cannot be replaced keeps its statements.
+      await balance(broken).then((cents) => assert.equal(cents, 200), stoppedBy(/only the `db` of the current call/));
+      await broken.close();
+      await using corrected = open();
+      assert.equal(await balance(corrected), 300 - 100 * (await corrected.setAside()).length);
+    });
+
+    test(`keeps the rest of a failed call out of the next transaction, in ${file ?? 'a file'}`, async (context) => {
+      let resume = (): void => undefined;
+      let isCopyable = true;
+      const apply: ViewOptions<SqliteDatabase>['apply'] = async ({ offset }, db) => {
+        isCopyable = 'serialize' in db;
+        if (offset === 2) {
+          const rest = new Promise<void>((resolve) => (resume = resolve)).then(() => credit(db));
+          await Promise.all([rest, Promise.reject(new Error('declined'))]);
+        }
+        if (offset === 3) await resume();
+        credit(db);
+      };
+      await using view = (await opener(context, file))({ apply, onFailure: 'set aside' });
+      const cents = await balance(view);
+      if (file !== undefined && !isCopyable) return context.skip('this version of node:sqlite cannot copy a database');
+      assert.equal(cents, 200);
+    });
   }
 
   test('allows savepoints, triggers, caught constraint errors and statements that are kept between calls', async (context) => {
