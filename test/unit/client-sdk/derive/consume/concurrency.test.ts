@@ -136,7 +136,8 @@ describe('a concurrent consumer', () => {
           read++;
           return keyOf(transaction);
         },
-        handle: () => blocked,
+        // The pause lets the test close the consumer before it has handled the whole backlog.
+        handle: () => blocked.then(() => delay(1)),
       });
       await until(() => read >= backlog * 0.98);
       await delay(100);
