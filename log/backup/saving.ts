@@ -137,7 +137,8 @@ async function adoptGeneration(options: SaveOptions, { data, previous }: Omit<Fi
   try {
     ({ manifest } = await fill(options, { data, previous, goals: [] }));
   } catch (error) {
-    if (!(error instanceof LogError) || error.code !== 'CORRUPT') throw error;
+    // A released version that was interrupted while it deleted the generation may have removed its marker file.
+    if (!(error instanceof LogError) || (error.code !== 'CORRUPT' && error.code !== 'WRONG_CLUSTER')) throw error;
     if (manifest === undefined) onEvent({ kind: 'unreadable-generation', kept: data, why: error.what });
   }
   if (manifest !== undefined) await writeManifest(disk, path, manifest, name);

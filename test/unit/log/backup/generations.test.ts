@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { earlierGenerations, findBackup, gapsBetween } from '../../../../log/backup/generations.ts';
 import { checkBackupFile } from '../../../../log/backup/reading.ts';
+import type { SaveEvent } from '../../../../log/backup/saving.ts';
 import { assertSameEntries, rejectsWith, seeded } from '../../../support/log-fixture.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
 import { powerCuts } from '../../../support/power-cuts.ts';
@@ -101,6 +102,25 @@ test('a generation that a released version left without a manifest gets one', as
   disk.plant(`${BACKUP}/manifest-0001.json`, undefined);
   await save(disk, cluster);
   assertSameEntries(await entriesIn(disk, await generation(disk, 'data-0001')), cluster.log().slice(0, 2));
+});
+
+test('a generation that a released version had begun to delete is kept, and does not stop later saves', async () => {
+  const [before, cluster] = [new MemoryDisk(), new FakeCluster()];
+  cluster.commit([10, 20]);
+  await save(before, cluster);
+  await compactPast(cluster);
+  await save(before, cluster);
+  before.plant(`${BACKUP}/manifest-0001.json`, undefined);
+  cluster.commit([60]);
+  for (const name of ['backup-of', 'identity', 'partition-0001/hard-state']) {
+    const disk = before.clone();
+    disk.plant(`${BACKUP}/data-0001/${name}`, undefined);
+    const files = await disk.list(`${BACKUP}/data-0001/partition-0001`);
+    const events: SaveEvent[] = [];
+    assertSameEntries(await entriesIn(disk, await save(disk, cluster, events)), cluster.log().slice(4));
+    assert.equal(events[0]?.kind, 'unreadable-generation', name);
+    assert.deepEqual(await disk.list(`${BACKUP}/data-0001/partition-0001`), files);
+  }
 });
 
 test('a cluster that always compacts past its snapshot ends the save instead of filling the disk', async () => {
