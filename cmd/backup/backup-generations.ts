@@ -1,5 +1,5 @@
 // Reports the earlier generations of a backup and the gaps between them.
-import { earlierGenerations, gapsBetween, type HistoryGap } from '../../log/backup/generations.ts';
+import { earlierGenerations, earlierManifestName, gapsBetween, type HistoryGap } from '../../log/backup/generations.ts';
 import type { BackupManifest } from '../../log/backup/manifest.ts';
 import type { BackupSource } from '../../log/backup/reading.ts';
 import { CommandError, EXIT } from '../shared/exit.ts';
@@ -46,6 +46,15 @@ export function historyGap(gaps: readonly HistoryGap[]): CommandError {
       'the cluster compacted its log past the end of the backup. The earlier generations are kept and may be the only copy of their ' +
       'transactions. Export what the cluster still has of the gap with `tail`, then save more often or raise storage.retention',
   });
+}
+
+/** A save extends every partition that it can before it closes a generation, so their ends can be hours apart. */
+export async function unevenPartitionsWarning({ disk, path, manifest }: BackupSource): Promise<string | undefined> {
+  if (manifest.partitions.length === 1 || !(await disk.list(path)).includes(earlierManifestName(manifest.data))) return undefined;
+  return (
+    'WARNING: the partitions of this generation can end at different times, so a transfer can have its credit without its debit. ' +
+    `For one point in time, restore with --until at least a minute before ${new Date(manifest.savedAt).toISOString()}`
+  );
 }
 
 function gapText({ partition, fromOffset, toOffset }: HistoryGap): string {

@@ -20,6 +20,7 @@ import { maybeProgress } from '../shared/progress.ts';
 import { Renderer } from '../shared/render.ts';
 import { shellLine } from '../shared/shell.ts';
 import { cutBackup, endText } from './backup-cut.ts';
+import { unevenPartitionsWarning } from './backup-generations.ts';
 import { bytesOf, GOES_ON, lockDirectory, manifestJson, manifestText, openBackup } from './backup-open.ts';
 
 export interface RestoreArguments {
@@ -42,6 +43,8 @@ export async function runRestore(args: RestoreArguments, context: Context): Prom
   const { id, data } = config.node;
   await checkEmpty(data);
   const { source, ends } = await cutBackup(whole, args);
+  const uneven = ends.length === 0 ? await unevenPartitionsWarning(whole) : undefined;
+  if (uneven !== undefined) render.note(uneven);
   const progress = await maybeProgress({ ...context, render }, { label: 'restoring', total: bytesOf(source.manifest), unit: 'bytes' });
   let done = 0;
   const onProgress = (bytes: number): void => {

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
 import { commandHere, commandsOf, MAIN, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
@@ -53,4 +53,17 @@ test('a save after compaction keeps the earlier generation and exits 1 once', { 
   await writeFile(join(earlier, 'partition-0001', segment), '');
   const verified = await commandHere(['backup', 'verify', join(directory, 'backup-0')]);
   assert.deepEqual([verified.code, /data-0001/.test(verified.out)], [6, true]);
+});
+
+test('restoring an earlier generation warns that its partitions can end at different times', async (context) => {
+  const directory = await temporaryDirectory(context);
+  const isWarned = async (generation: string): Promise<boolean> => {
+    const config = join(directory, `${generation}.json`);
+    const initialMembers = [{ id: 'n1', client: '127.0.0.1:7401', peer: '127.0.0.1:7402' }];
+    await writeFile(config, JSON.stringify({ node: { id: 'n1', data: generation }, cluster: { partitions: 2, initialMembers } }));
+    const { code, err } = await commandHere(['restore', resolve('test/fixtures/backup-generations-1', generation), '--config', config]);
+    assert.equal(code, 0, err);
+    return /credit without its debit.*--until/.test(err);
+  };
+  assert.deepEqual([await isWarned('data-0001'), await isWarned('data-0002')], [true, false]);
 });

@@ -13,6 +13,7 @@ import { decodeNamedKeysRecord, decodeStateRecord } from '../../../consensus/por
 import type { SnapshotSection } from '../../../consensus/ports/snapshot-store.ts';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import type { NodeId } from '../../../consensus/vocabulary/types.ts';
+import { earlierGenerations, findBackup, gapsBetween } from '../../../log/backup/generations.ts';
 import { historyDigest, readManifest } from '../../../log/backup/manifest.ts';
 import { restoreBackup } from '../../../log/backup/restoring.ts';
 import { openDataDirectory } from '../../../log/data-directory.ts';
@@ -146,5 +147,28 @@ test('the data directory of a backup of format 1 opens, with a seal that knows w
     assert.deepEqual([log.memberships, log.lastIndex, log.sealedSegments().map(({ lastIndex }) => lastIndex)], [[5], 9, [8]]);
     assert.ok(log.recovery.bytesRead < 15_000, `only the newest segment is read: ${log.recovery.bytesRead} bytes`);
     await data.close();
+  });
+});
+
+test('each generation of a backup with two generations is restored, and the gap between them is known', async () => {
+  const cluster = new FakeCluster(2);
+  cluster.commit([10, 20, 30, 40, 50]);
+  cluster.commit([10, 20], { partition: 2 });
+  await inCopy('backup-generations-1', async (path) => {
+    const disk = nodeDisk();
+    const expected = { 'data-0001': cluster.log(1).slice(0, 2), 'data-0002': cluster.log(1).slice(4) };
+    for (const [name, entries] of Object.entries(expected)) {
+      const source = defined(await findBackup(disk, `${path}/${name}`), 'a generation');
+      const restored = { disk, path: `${path}-${name}`, nodeId: 'n1' as NodeId, newIncarnation: () => INCARNATION };
+      await restoreBackup(source, restored, { onProgress: () => undefined });
+      const data = await openDataDirectory(restored);
+      assertSameEntries(await readAll(await data.openPartition(1)), entries);
+      assertSameEntries(await readAll(await data.openPartition(2)), cluster.log(2));
+      await data.close();
+    }
+    const newest = defined(await findBackup(disk, path), 'a backup');
+    const toOffset = defined(cluster.log(1)[4], 'an entry').firstOffset - 1;
+    const fromOffset = defined(cluster.log(1)[2], 'an entry').firstOffset;
+    assert.deepEqual(gapsBetween([...(await earlierGenerations(newest)), newest.manifest]), [{ partition: 1, fromOffset, toOffset }]);
   });
 });
