@@ -324,7 +324,7 @@ export const LEADER_QUESTIONS_MAX = 10_000;
  * That is room for 128 readers which have all stopped reading.
  */
 export const CLIENTS_HELD_BYTES_MAX = 64 * MiB;
-/** Bytes of any request except a submit. The largest useful one, a multiGet with 1,024 long keys, has 260 KiB. */
+/** Bytes of any request except a submit, a state read or a tail. */
 export const CLIENT_REQUEST_BYTES_MAX = 512 * KiB;
 /**
  * Memory that one client may occupy with received requests that wait: separately for its submits, its reading streams
@@ -335,6 +335,12 @@ export const CLIENT_WAITING_BYTES_MAX = 96 * MiB;
 export const DECODED_VALUE_BYTES = 100;
 /** Bytes that the reads in progress for all clients may reserve: 32 log reads, or two of the largest multiGets. */
 export const CLIENT_READS_BYTES_MAX = 32 * MiB;
+/**
+ * Bytes of unsent replies at which a client's next state reads wait, and milliseconds for which a reply counts. The
+ * time is limited because one stalled process must not stop the other processes of the same client.
+ */
+export const CLIENT_UNSENT_BYTES_MAX = 4 * MiB;
+export const CLIENT_UNSENT_MS = 2_000;
 /** Milliseconds that a client must wait after it lost calls for that: else it would do the same again at once. */
 export const CLIENT_REST_MS = 1_000;
 /**

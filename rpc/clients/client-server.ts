@@ -29,6 +29,9 @@ import { TailHandler } from './tail-handler.ts';
 import { TailTurns } from './tail-turns.ts';
 import { TurnShare } from './turn-share.ts';
 
+/** Smaller replies leave at once, so they are not worth a timer. */
+const LARGE_REPLY_BYTES = 16 * 1024;
+
 export interface ClientServerOptions extends calls.TlsStatus {
   /** host:port to listen on; port 0: any. */
   readonly address: string;
@@ -179,8 +182,8 @@ export class ClientServer {
       resolve: this.#unary('resolve', calls.resolve),
       committedOffset: this.#unary('committedOffset', calls.readCommittedOffset),
       describe: this.#unary('describe', (node, request, call) => this.#describe(node, request, call)),
-      digestAt: this.#unary('digestAt', (node, request, call) => calls.digestAt(node, request, this.#schedulerOf(call))),
-      readState: this.#unary('readState', (node, request, call) => calls.readState(node, request, this.#schedulerOf(call))),
+      digestAt: this.#unaryRead('digestAt', calls.digestAt),
+      readState: this.#unaryRead('readState', calls.readState),
       takeSnapshot: this.#unary('takeSnapshot', calls.takeSnapshot),
       transferLeadership: this.#unary('transferLeadership', calls.transferLeadership),
       changeMembers: this.#unary('changeMembers', calls.changeMembers),
@@ -217,13 +220,19 @@ export class ClientServer {
     this.#timer = setTimeout(() => this.#beat(), BUSY_BEAT_MS);
   }
 
-  /** Skips the read of a call that was cancelled while it waited for memory. */
-  #schedulerOf(call: ServerUnaryCall<Buffer, Buffer>): ReadScheduler {
-    const { calls: rates } = this.#clients.at(call.getPeer());
-    return (bytes, read) => {
-      const budget = bytes > STATE_READ_VALUES_BYTES_MAX ? this.#longReads : this.#reads;
-      return budget.run(rates, bytes, () => (call.cancelled ? Promise.reject(new CallFailure('OVERLOADED', 'cancelled')) : read()));
-    };
+  /** A unary call that reads within a budget. Skips the read if the call was cancelled while it waited for memory. */
+  #unaryRead(name: string, serve: (node: NodeService, request: Buffer, schedule: ReadScheduler) => Promise<Buffer>) {
+    return this.#unary(name, async (node, request, call) => {
+      const { calls: rates } = this.#clients.at(call.getPeer());
+      let budget = this.#reads;
+      const reply = await serve(node, request, (bytes, read) => {
+        if (bytes > STATE_READ_VALUES_BYTES_MAX) budget = this.#longReads;
+        return budget.run(rates, bytes, () => (call.cancelled ? Promise.reject(new CallFailure('OVERLOADED', 'cancelled')) : read()));
+      });
+      // grpc-js emits this event for every call that has ended, also after a reply.
+      if (reply.length >= LARGE_REPLY_BYTES && !call.cancelled) call.once('cancelled', budget.holdReply(rates, reply.length));
+      return reply;
+    });
   }
 
   #feedOf(partition: PartitionService): TailFeed {

@@ -1,7 +1,7 @@
 // The interceptor that applies a client's limits to each of its calls: the number of open calls, the size of a request,
 // the memory of its open requests, and its rates.
 import { Metadata, ServerInterceptingCall, type ServerInterceptor, status as Status } from '@grpc/grpc-js';
-import { CODE_TRAILER, MESSAGE_BYTES_MAX } from '@ledgerline/client/internal';
+import { CODE_TRAILER, ledgerService, MESSAGE_BYTES_MAX } from '@ledgerline/client/internal';
 import { CLIENT_REQUEST_BYTES_MAX, DECODED_VALUE_BYTES, STATE_READ_KEYS_MAX } from '../../consensus/vocabulary/limits.ts';
 import type { LogRpc } from '../events.ts';
 import { safeText, setTrailer } from '../safe-status.ts';
@@ -10,6 +10,9 @@ import type { ConnectedClients } from './connected-clients.ts';
 import type { HeldMemory } from './held-memory.ts';
 import { IncomingMessages } from './incoming-messages.ts';
 
+/** Besides submits: the client library limits neither the bounds of a range nor the length of a type in a filter. */
+const LONG_REQUESTS: ReadonlySet<string> = new Set([ledgerService.submit.path, ledgerService.readState.path, ledgerService.tail.path]);
+
 export function limitCalls(clients: ConnectedClients, held: HeldMemory, log: LogRpc): ServerInterceptor {
   const incoming = new IncomingMessages();
   return ({ path }, call) => {
@@ -17,7 +20,7 @@ export function limitCalls(clients: ConnectedClients, held: HeldMemory, log: Log
     const client = clients.at(remote);
     const rates = client.ratesOf(path);
     const isSubmit = rates === client.submits;
-    incoming.limit(call, isSubmit ? MESSAGE_BYTES_MAX : CLIENT_REQUEST_BYTES_MAX);
+    incoming.limit(call, LONG_REQUESTS.has(path) ? MESSAGE_BYTES_MAX : CLIENT_REQUEST_BYTES_MAX);
     let isOpen = false;
     let requestBytes = 0;
     const refuse = (reason: string): void => {

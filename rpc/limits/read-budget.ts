@@ -1,6 +1,6 @@
 // Bounds the memory of the reads that a node performs for clients at the same time. A read reserves its largest
 // possible size before it starts. Reads that do not fit wait, and the clients that wait are served round-robin.
-import { CLIENT_READS_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
+import { CLIENT_READS_BYTES_MAX, CLIENT_UNSENT_BYTES_MAX, CLIENT_UNSENT_MS } from '../../consensus/vocabulary/limits.ts';
 import type { Rates } from './client-use.ts';
 
 interface WaitingRead {
@@ -11,12 +11,14 @@ interface WaitingRead {
 export class ReadBudget {
   /** In round-robin order. No queue is empty. */
   readonly #queues = new Map<Rates, WaitingRead[]>();
+  /** Bytes of the replies that are not sent yet. No value is 0. */
+  readonly #unsent = new Map<Rates, number>();
   #reserved = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  /** Runs `read` with `bytes` reserved. It also waits while the client is suspended for holding too much memory. */
+  /** Runs `read` with `bytes` reserved. It also waits while the client is suspended or has too many unsent replies. */
   async run<T>(client: Rates, bytes: number, read: () => Promise<T>): Promise<T> {
-    if (this.#queues.size === 0 && this.#fits(bytes) && client.restMs() === 0) this.#reserved += bytes;
+    if (this.#queues.size === 0 && this.#fits(bytes) && client.restMs() === 0 && !this.#isBacklogged(client)) this.#reserved += bytes;
     else await new Promise<void>((start) => this.#enqueue(client, { bytes, start }));
     try {
       return await read();
@@ -24,6 +26,34 @@ export class ReadBudget {
       this.#reserved -= bytes;
       if (this.#queues.size > 0) this.#startWaiting();
     }
+  }
+
+  /**
+   * Counts a reply as unsent until the returned function is called. Without this backpressure, the node reads faster
+   * than it can send, and then ends the calls for the memory that their replies hold.
+   */
+  holdReply(client: Rates, bytes: number): () => void {
+    let isHeld = true;
+    const release = (): void => {
+      if (!isHeld) return;
+      isHeld = false;
+      clearTimeout(timer);
+      this.#addUnsent(client, -bytes);
+      if (this.#queues.size > 0) this.#startWaiting();
+    };
+    const timer = setTimeout(release, CLIENT_UNSENT_MS).unref();
+    this.#addUnsent(client, bytes);
+    return release;
+  }
+
+  #addUnsent(client: Rates, bytes: number): void {
+    const total = (this.#unsent.get(client) ?? 0) + bytes;
+    if (total === 0) this.#unsent.delete(client);
+    else this.#unsent.set(client, total);
+  }
+
+  #isBacklogged(client: Rates): boolean {
+    return (this.#unsent.get(client) ?? 0) >= CLIENT_UNSENT_BYTES_MAX;
   }
 
   /** A read that is larger than the budget runs alone. */
@@ -45,6 +75,7 @@ export class ReadBudget {
     let suspendedMs = Number.POSITIVE_INFINITY;
     // A queue that moves to the end of the map is visited again by this loop.
     for (const [client, queue] of this.#queues) {
+      if (this.#isBacklogged(client)) continue;
       const restMs = client.restMs();
       if (restMs > 0) {
         suspendedMs = Math.min(suspendedMs, restMs);

@@ -47,7 +47,7 @@ function queryFields(
 
 /** Throws WireError if the request has more than `keysMax` keys, before it allocates any of them. */
 export function decodeReadStateRequest(bytes: Uint8Array, keysMax: number = Number.POSITIVE_INFINITY): ReadStateRequest {
-  if (keyCount(bytes) > keysMax) throw new WireError(`more than ${keysMax} keys in one read`);
+  checkKeyCount(bytes, keysMax);
   const message = decoded('ReadStateRequest', () => v1.ReadStateRequest.decode(bytes));
   return {
     hello: clientHelloOf(message.hello),
@@ -58,8 +58,8 @@ export function decodeReadStateRequest(bytes: Uint8Array, keysMax: number = Numb
   };
 }
 
-/** In all occurrences of `get_many`. */
-function keyCount(bytes: Uint8Array): number {
+/** Counts the keys in all occurrences of `get_many`. */
+function checkKeyCount(bytes: Uint8Array, keysMax: number): void {
   let count = 0;
   for (const request = new WireReader(bytes); !request.isAtEnd; ) {
     const fieldTag = request.varint();
@@ -69,11 +69,10 @@ function keyCount(bytes: Uint8Array): number {
     }
     for (const getMany = request.field(); !getMany.isAtEnd; ) {
       const innerTag = getMany.varint();
-      if (innerTag === KEYS_TAG) count++;
+      if (innerTag === KEYS_TAG && ++count > keysMax) throw new WireError(`more than ${keysMax} keys in one read`);
       getMany.skip(innerTag);
     }
   }
-  return count;
 }
 
 function atOf(message: ledgerline.client.v1.ReadStateRequest.$Properties): WireReadAt {

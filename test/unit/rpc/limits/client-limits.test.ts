@@ -3,12 +3,18 @@ import assert from 'node:assert/strict';
 import { type ClientHttp2Session, connect as connectHttp2, constants } from 'node:http2';
 import { connect } from 'node:net';
 import { type TestContext, test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { Ledgerline } from '@ledgerline/client';
 import * as sdk from '@ledgerline/client/internal';
 import type { PartitionService } from '../../../../consensus/ports/service.ts';
 import { encodeBatch } from '../../../../consensus/vocabulary/batch.ts';
-import { CLIENT_REQUEST_BYTES_MAX, CLIENT_WAITING_BYTES_MAX, METADATA_BYTES_MAX } from '../../../../consensus/vocabulary/limits.ts';
+import {
+  CLIENT_REQUEST_BYTES_MAX,
+  CLIENT_WAITING_BYTES_MAX,
+  METADATA_BYTES_MAX,
+  STATE_READ_VALUES_BYTES_MAX,
+} from '../../../../consensus/vocabulary/limits.ts';
 import {
   bigEntry,
   callUnary,
@@ -141,7 +147,7 @@ test('packed messages are served, and those that are too large once they are unp
   assert.deepEqual(await Promise.all(calls), ['8', 'served']);
 });
 
-test('a request other than a submit is refused above 512 KiB: at its length prefix, and during decompression', async (t) => {
+test('a request without long fields is refused above 512 KiB: at its length prefix, and during decompression', async (t) => {
   const world = await worldOf(t);
   const session = await connectFrom(t, world, '127.0.0.2');
   const request = sdk.encodeDescribeRequest({ hello: HELLO });
@@ -160,6 +166,19 @@ test('a request other than a submit is refused above 512 KiB: at its length pref
   assert.equal(await statusOf(frameOf(padded(CLIENT_REQUEST_BYTES_MAX + 1), 0).subarray(0, 5), 'identity'), '8');
   assert.equal(await statusOf(frameOf(gzipSync(padded(CLIENT_REQUEST_BYTES_MAX)), 1), 'gzip'), 'served');
   assert.equal(await statusOf(frameOf(gzipSync(padded(CLIENT_REQUEST_BYTES_MAX + 1)), 1), 'gzip'), '8');
+});
+
+test('the bounds of a range and the types of a filter may exceed 512 KiB, as released clients send them', async (t) => {
+  const world = await worldOf(t);
+  const service: PartitionService = world.partition;
+  service.readState = async () => ({ kind: 'pairs', offset: 0, pairs: [], more: false });
+  const long = 'x'.repeat(CLIENT_REQUEST_BYTES_MAX);
+  const query = { kind: 'range', from: Buffer.from(long), to: undefined, limit: 1 } as const;
+  const request = sdk.encodeReadStateRequest({ hello: HELLO, partition: 1, at: { kind: 'local' }, query, timeoutMs: 0 });
+  assert.equal(sdk.decodeReadStateResponse(await callUnary(world, 'readState', request)).answer.kind, 'pairs');
+  const tail = openTail(world, { filter: { types: [long], headers: [], lockPrefixes: [] } });
+  assert.equal(await Promise.race([tail.ended, tail.next(1).then(() => 'served')]), 'served');
+  tail.call.cancel();
 });
 
 test('requests of open calls are refused when they hold too much memory, and accepted again when calls end', async (t) => {
@@ -253,6 +272,23 @@ test('long multiGets run two at a time, and short reads do not wait for them', a
   assert.equal(started, 2);
   for (const finish of finishers) finish();
   await Promise.all(long);
+});
+
+test('large multiGets wait until earlier replies are sent, instead of being ended for holding too much memory', async (t) => {
+  const world = await worldOf(t);
+  // The reply timeout must not expire on a slow machine.
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const value = Buffer.alloc(STATE_READ_VALUES_BYTES_MAX);
+  const service: PartitionService = world.partition;
+  service.readState = async (_query, _at, _timeoutMs, schedule) => {
+    await schedule?.(value.length, () => nextTurn());
+    return { kind: 'values', offset: 0, values: [value] };
+  };
+  const query = { kind: 'get-many', keys: [Buffer.of(1)] } as const;
+  const request = sdk.encodeReadStateRequest({ hello: HELLO, partition: 1, at: { kind: 'local' }, query, timeoutMs: 0 });
+  const read = () => callUnary(world, 'readState', request).then(({ length }) => length > value.length, String);
+  assert.deepEqual(await Promise.all(Array.from({ length: 12 }, read)), Array(12).fill(true));
+  t.mock.timers.reset();
 });
 
 test('a call with too many metadata is refused', async (t) => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { CLIENT_READS_BYTES_MAX } from '../../../../consensus/vocabulary/limits.ts';
+import { CLIENT_READS_BYTES_MAX, CLIENT_UNSENT_BYTES_MAX, CLIENT_UNSENT_MS } from '../../../../consensus/vocabulary/limits.ts';
 import { ClientUse, DEFAULT_CLIENT_LIMITS, type Rates } from '../../../../rpc/limits/client-use.ts';
 import { ReadBudget } from '../../../../rpc/limits/read-budget.ts';
 
@@ -11,6 +11,7 @@ function manualReads() {
   const budget = new ReadBudget();
   const finishers = new Map<string, () => void>();
   return {
+    budget,
     started: () => [...finishers.keys()].join(' '),
     request(name: string, client: Rates, share: number): void {
       void budget.run(client, share * CLIENT_READS_BYTES_MAX, () => new Promise<void>((finish) => finishers.set(name, finish)));
@@ -66,4 +67,23 @@ test('the reads of a suspended client start when its suspension ends, and do not
   t.mock.timers.tick(1_000);
   await nextTurn();
   assert.equal(reads.started(), 'other suspended');
+});
+
+test('unsent replies delay only the reads of their client, until they are sent or their time is over', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const reads = manualReads();
+  const [slow, stalled] = [new ClientUse('a').calls, new ClientUse('b').calls];
+  const sent = reads.budget.holdReply(slow, CLIENT_UNSENT_BYTES_MAX);
+  reads.budget.holdReply(stalled, CLIENT_UNSENT_BYTES_MAX);
+  reads.request('stalled', stalled, 0.1);
+  reads.request('slow', slow, 0.1);
+  reads.request('other', new ClientUse('c').calls, 0.1);
+  await nextTurn();
+  assert.equal(reads.started(), 'other');
+  sent();
+  await nextTurn();
+  assert.equal(reads.started(), 'other slow');
+  t.mock.timers.tick(CLIENT_UNSENT_MS);
+  await nextTurn();
+  assert.equal(reads.started(), 'other slow stalled');
 });
