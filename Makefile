@@ -99,7 +99,7 @@ soak: build
 replacement: build
 	@LEDGERLINE_REPLACEMENT_SECONDS=$(or $(SECONDS),600) LEDGERLINE_REPLACEMENT_SEED=$(SEED) $(NODE) --test build/test/processes/e2e/rolling-replacement.test.js
 
-# A cluster of the first release gets this build, node by node, and goes back, again and again, under load and kill -9: make upgrade-test SECONDS=300 SEED=1
+# A cluster of each release gets this build, node by node, and goes back, again and again, under load and kill -9: make upgrade-test SECONDS=300 SEED=1
 upgrade-test: build
 	@LEDGERLINE_UPGRADE_SECONDS=$(or $(SECONDS),300) LEDGERLINE_UPGRADE_SEED=$(SEED) $(NODE) --test build/test/processes/e2e/upgrade.test.js
 

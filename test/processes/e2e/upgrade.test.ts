@@ -1,4 +1,4 @@
-// A cluster of the first release gets today's build, node by node, under load of old and new clients and kill -9, and
+// A cluster of each release gets today's build, node by node, under load of old and new clients and kill -9, and
 // goes back again: nothing acknowledged is lost, nothing is doubled, and order, state, snapshots and digests are one on
 // all nodes. `make upgrade-test` goes there and back for longer, and replaces nodes, too.
 import assert from 'node:assert/strict';
@@ -26,7 +26,7 @@ import {
   until,
 } from '../../support/processes.ts';
 import { Random } from '../../support/random.ts';
-import { type Released, releasedVersion } from '../../support/released.ts';
+import { RELEASES, type Released, releasedVersion } from '../../support/released.ts';
 import { Exits, keptOnFailure, Operator, Reader } from './replacement.ts';
 
 /** For which each variant goes there and back; 0: once. */
@@ -175,7 +175,7 @@ async function play(world: World): Promise<void> {
   exits.check(operator.replaced);
 }
 
-/** What the page asks for before the first node is changed, with today's command and nodes of the first release. */
+/** What the page asks for before the first node is changed, with today's command and nodes of a release. */
 async function prepareByPage(context: TestContext, cluster: DevCluster): Promise<void> {
   const page = new Page('docs/operating/upgrade.md');
   const shell = await OperatorShell.open(context, {
@@ -187,19 +187,21 @@ async function prepareByPage(context: TestContext, cluster: DevCluster): Promise
   page.end();
 }
 
-const NO_HISTORY = 'the history of this checkout does not reach back to the first release';
+const NO_HISTORY = 'the history of this checkout lacks the release';
 
-test('the configuration file of the first release means what it meant', async (context) => {
-  const released = await releasedVersion();
-  if (released === undefined) return context.skip(NO_HISTORY);
-  const now = await loadConfig(join('deploy', 'node.yaml'), {});
-  const then = await loadConfig(released.nodeYaml, {});
-  assert.deepEqual({ ...then, file: now.file }, now);
-});
+for (const commit of RELEASES) {
+  test(`the configuration file of ${commit} means what it meant`, async (context) => {
+    const released = await releasedVersion(commit);
+    if (released === undefined) return context.skip(NO_HISTORY);
+    const now = await loadConfig(join('deploy', 'node.yaml'), {});
+    const then = await loadConfig(released.nodeYaml, {});
+    assert.deepEqual({ ...then, file: now.file }, now);
+  });
+}
 
-for (const [name, variant] of Object.entries(VARIANTS)) {
-  test(`where ${name}, a cluster of the first release is upgraded node by node and goes back, and nothing acknowledged is lost or doubled`, async (context) => {
-    const released = await releasedVersion();
+for (const [commit, name, variant] of RELEASES.flatMap((commit) => Object.entries(VARIANTS).map((entry) => [commit, ...entry] as const))) {
+  test(`where ${name}, a cluster of ${commit} is upgraded node by node and goes back, and nothing acknowledged is lost or doubled`, async (context) => {
+    const released = await releasedVersion(commit);
     if (released === undefined) return context.skip(NO_HISTORY);
     const say = (words: string): void => context.diagnostic(words);
     say(`seed ${SEED}`);
