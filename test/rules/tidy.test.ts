@@ -112,6 +112,16 @@ test('each rule accepts a good file and finds the planted mistake', () => {
   }
 });
 
+test('test files that share a process have no top-level hook that affects the others', () => {
+  const leaks = (text: string): boolean =>
+    /^(eachWithCluster|beforeEach|afterEach)\(/m.test(text) || /^before\((?:.*\n(?!\}))*? +process\.chdir/m.test(text);
+  assert.deepEqual(
+    files('test/unit/*.test.ts', 'test/conformance/*.test.ts').filter((path) => leaks(read(path))),
+    [],
+  );
+  assert.ok(leaks('beforeEach(open);\n') && leaks('before(() => {\n  process.chdir(a);\n});\n'), 'planted hooks are found');
+});
+
 test('no folders import from each other', () => {
   const product = files('cmd/*.ts', 'consensus/*.ts', 'log/*.ts', 'rpc/*.ts', 'client-sdk/src/*.ts');
   assert.deepEqual(importsInCircles(product.map((path) => ({ path, text: read(path) }))), []);

@@ -13,185 +13,187 @@ import { until } from '../../../support/until.ts';
 import { PATIENT, reasonOf, stoppedBy, warningsOf } from '../../../support/view-checks.ts';
 
 let world: SdkWorld;
-eachWithCluster((next) => {
-  world = next;
-});
+describe('a view function that leaves its transaction', () => {
+  eachWithCluster((next) => {
+    world = next;
+  });
 
-async function submitThree(): Promise<void> {
-  for (let count = 0; count < 3; count++) await world.ledger.submit({ type: 'credit', data: '100' });
-}
-
-describe('a view in SQLite', { skip: NO_SQLITE }, () => {
-  const CREDIT = 'UPDATE balances SET cents = cents + 100';
-  const credit = (db: SqliteDatabase): void => void db.exec(CREDIT);
-  const balance = (view: View<SqliteDatabase>) =>
-    view.read((db) => (db.prepare('SELECT cents FROM balances').get() as { cents: number }).cents, PATIENT);
-
-  async function opener(context: TestContext, file?: string) {
-    const store = sqliteStore({ file: file ?? join(await temporaryDirectory(context), 'views.db') });
-    context.after(() => store.close());
-    await submitThree();
-    const clear = (db: SqliteDatabase): void =>
-      void db.exec('CREATE TABLE balances (id INTEGER PRIMARY KEY, cents INTEGER); INSERT INTO balances VALUES (1, 0)');
-    return (options: Partial<ViewOptions<SqliteDatabase>> = {}) =>
-      world.ledger.view({ name: 'balances', store, clear, apply: (_, db) => credit(db), onState: () => undefined, ...options });
+  async function submitThree(): Promise<void> {
+    for (let count = 0; count < 3; count++) await world.ledger.submit({ type: 'credit', data: '100' });
   }
 
-  function ignoring(run: () => unknown): void {
-    try {
-      run();
-    } catch {
-      // As a careless service would.
+  describe('a view in SQLite', { skip: NO_SQLITE }, () => {
+    const CREDIT = 'UPDATE balances SET cents = cents + 100';
+    const credit = (db: SqliteDatabase): void => void db.exec(CREDIT);
+    const balance = (view: View<SqliteDatabase>) =>
+      view.read((db) => (db.prepare('SELECT cents FROM balances').get() as { cents: number }).cents, PATIENT);
+
+    async function opener(context: TestContext, file?: string) {
+      const store = sqliteStore({ file: file ?? join(await temporaryDirectory(context), 'views.db') });
+      context.after(() => store.close());
+      await submitThree();
+      const clear = (db: SqliteDatabase): void =>
+        void db.exec('CREATE TABLE balances (id INTEGER PRIMARY KEY, cents INTEGER); INSERT INTO balances VALUES (1, 0)');
+      return (options: Partial<ViewOptions<SqliteDatabase>> = {}) =>
+        world.ledger.view({ name: 'balances', store, clear, apply: (_, db) => credit(db), onState: () => undefined, ...options });
     }
-  }
 
-  const escapes: Record<string, (db: SqliteDatabase) => unknown> = {
-    COMMIT: (db) => db.exec(`${CREDIT}; COMMIT; BEGIN`),
-    'a prepared END': (db) => db.prepare('/* done */ end').run(),
-    'a ROLLBACK whose refusal is caught': (db) => ignoring(() => db.exec('ROLLBACK')),
-    "the release of the store's savepoint": (db) => db.exec('RELEASE ledgerline'),
-  };
-  for (const [what, leave] of Object.entries(escapes)) {
-    test(`stops at ${what} and commits nothing, even if it sets failures aside`, async (context) => {
-      const open = await opener(context);
-      const apply: ViewOptions<SqliteDatabase>['apply'] = ({ offset }, db) => {
-        credit(db);
-        if (offset === 2) leave(db);
+    function ignoring(run: () => unknown): void {
+      try {
+        run();
+      } catch {
+        // As a careless service would.
+      }
+    }
+
+    const escapes: Record<string, (db: SqliteDatabase) => unknown> = {
+      COMMIT: (db) => db.exec(`${CREDIT}; COMMIT; BEGIN`),
+      'a prepared END': (db) => db.prepare('/* done */ end').run(),
+      'a ROLLBACK whose refusal is caught': (db) => ignoring(() => db.exec('ROLLBACK')),
+      "the release of the store's savepoint": (db) => db.exec('RELEASE ledgerline'),
+    };
+    for (const [what, leave] of Object.entries(escapes)) {
+      test(`stops at ${what} and commits nothing, even if it sets failures aside`, async (context) => {
+        const open = await opener(context);
+        const apply: ViewOptions<SqliteDatabase>['apply'] = ({ offset }, db) => {
+          credit(db);
+          if (offset === 2) leave(db);
+        };
+        const broken = open({ apply, onFailure: 'set aside' });
+        await assert.rejects(balance(broken), stoppedBy(/offset 2 .*(transaction|savepoint)/));
+        await broken.close();
+        await using corrected = open();
+        assert.equal(await balance(corrected), 300);
+      });
+    }
+
+    for (const file of [undefined, ':memory:']) {
+      test(`treats a caught OR ROLLBACK as a failure of that transaction, in ${file ?? 'a file'}`, async (context) => {
+        const apply: ViewOptions<SqliteDatabase>['apply'] = ({ offset }, db) => {
+          if (offset === 2) ignoring(() => db.exec('INSERT OR ROLLBACK INTO balances VALUES (1, 0)'));
+          ignoring(() => credit(db));
+        };
+        await using view = (await opener(context, file))({ apply, onFailure: 'set aside' });
+        assert.equal(await balance(view), 200);
+        assert.match((await view.setAside()).map(({ offset, error }) => `${offset} ${error}`).join(), /^2 UNIQUE[^,]*$/);
+      });
+
+      test(`stops instead of skipping a statement kept from before a rollback, in ${file ?? 'a file'}`, async (context) => {
+        const open = await opener(context, file);
+        let kept: SqliteStatement | undefined;
+        const apply: ViewOptions<SqliteDatabase>['apply'] = ({ offset }, db) => {
+          kept ??= db.prepare(CREDIT);
+          kept.run();
+          if (offset === 2) throw new Error('declined');
+        };
+        const broken = open({ apply, onFailure: 'set aside' });
+        // A connection that cannot be replaced keeps its statements.
+        await balance(broken).then((cents) => assert.equal(cents, 200), stoppedBy(/only the `db` of the current call/));
+        await broken.close();
+        await using corrected = open();
+        assert.equal(await balance(corrected), 300 - 100 * (await corrected.setAside()).length);
+      });
+
+      test(`keeps the rest of a failed call out of the next transaction, in ${file ?? 'a file'}`, async (context) => {
+        let resume = (): void => undefined;
+        let isCopyable = true;
+        const apply: ViewOptions<SqliteDatabase>['apply'] = async ({ offset }, db) => {
+          isCopyable = 'serialize' in db;
+          if (offset === 2) {
+            const rest = new Promise<void>((resolve) => (resume = resolve)).then(() => credit(db));
+            await Promise.all([rest, Promise.reject(new Error('declined'))]);
+          }
+          if (offset === 3) await resume();
+          credit(db);
+        };
+        await using view = (await opener(context, file))({ apply, onFailure: 'set aside' });
+        const cents = await balance(view);
+        if (file !== undefined && !isCopyable) return context.skip('this version of node:sqlite cannot copy a database');
+        assert.equal(cents, 200);
+      });
+    }
+
+    test('allows savepoints, triggers, caught constraint errors and statements that are kept between calls', async (context) => {
+      let kept: SqliteStatement | undefined;
+      const apply: ViewOptions<SqliteDatabase>['apply'] = (_, db) => {
+        db.exec("CREATE TRIGGER IF NOT EXISTS noop AFTER UPDATE ON balances BEGIN SELECT CASE 1 WHEN 1 THEN '; COMMIT' END; END");
+        db.exec(`SAVEPOINT "Undo"; ${CREDIT}; ROLLBACK TO undo; RELEASE undo`);
+        ignoring(() => db.exec('INSERT INTO balances VALUES (1, 0)'));
+        kept ??= db.prepare(CREDIT);
+        kept.run();
       };
-      const broken = open({ apply, onFailure: 'set aside' });
-      await assert.rejects(balance(broken), stoppedBy(/offset 2 .*(transaction|savepoint)/));
+      await using view = (await opener(context))({ apply });
+      assert.equal(await balance(view), 300);
+      await submitThree();
+      assert.equal(await balance(view), 600);
+    });
+
+    test('stops when a statement arrives after the commit, and the next start rebuilds it', async (context) => {
+      const open = await opener(context);
+      let late = (): void => undefined;
+      const states: FollowState[] = [];
+      const apply: ViewOptions<SqliteDatabase>['apply'] = (_, db) => {
+        late = () => credit(db);
+      };
+      const broken = open({ apply, onState: (state) => states.push(state) });
+      await balance(broken);
+      // An exception here would crash the process.
+      setTimeout(late);
+      await until(() => states.some((state) => state.kind === 'stopped' && reasonOf(state.error) === 'late-statement'));
+      await assert.rejects(balance(broken), stoppedBy(/after the function had returned/));
       await broken.close();
       await using corrected = open();
       assert.equal(await balance(corrected), 300);
     });
-  }
 
-  for (const file of [undefined, ':memory:']) {
-    test(`treats a caught OR ROLLBACK as a failure of that transaction, in ${file ?? 'a file'}`, async (context) => {
-      const apply: ViewOptions<SqliteDatabase>['apply'] = ({ offset }, db) => {
-        if (offset === 2) ignoring(() => db.exec('INSERT OR ROLLBACK INTO balances VALUES (1, 0)'));
-        ignoring(() => credit(db));
-      };
-      await using view = (await opener(context, file))({ apply, onFailure: 'set aside' });
-      assert.equal(await balance(view), 200);
-      assert.match((await view.setAside()).map(({ offset, error }) => `${offset} ${error}`).join(), /^2 UNIQUE[^,]*$/);
+    test('warns about writes to an attached database, and refuses a second build', async (context) => {
+      const warnings = warningsOf(context);
+      const file = join(await temporaryDirectory(context), 'own.db');
+      const clear = (db: SqliteDatabase): void =>
+        void db.exec(`ATTACH '${file}' AS own; CREATE TABLE IF NOT EXISTS own.balances (cents INTEGER); INSERT INTO balances VALUES (0)`);
+      await using view = (await opener(context))({ clear });
+      await view.read(() => undefined, PATIENT);
+      assert.match(warnings.join(), /writes to own\.\*/);
+      await assert.rejects(view.rebuild(PATIENT), stoppedBy(/would share own\.\*/));
     });
+  });
 
-    test(`stops instead of skipping a statement kept from before a rollback, in ${file ?? 'a file'}`, async (context) => {
-      const open = await opener(context, file);
-      let kept: SqliteStatement | undefined;
-      const apply: ViewOptions<SqliteDatabase>['apply'] = ({ offset }, db) => {
-        kept ??= db.prepare(CREDIT);
-        kept.run();
+  describe('a view in memory', () => {
+    type Account = { cents: number; history: number[] };
+    const clear = (db: MemoryTable<Account>): void => void db.set('shop', { cents: 0, history: [] });
+
+    test('rolls back a value that was modified in place', async () => {
+      await submitThree();
+      const apply: ViewOptions<MemoryTable<Account>>['apply'] = ({ offset }, db) => {
+        const account = db.get('shop') as Account;
+        account.cents += 100;
+        account.history.push(offset);
         if (offset === 2) throw new Error('declined');
       };
-      const broken = open({ apply, onFailure: 'set aside' });
-      // A connection that cannot be replaced keeps its statements.
-      await balance(broken).then((cents) => assert.equal(cents, 200), stoppedBy(/only the `db` of the current call/));
-      await broken.close();
-      await using corrected = open();
-      assert.equal(await balance(corrected), 300 - 100 * (await corrected.setAside()).length);
+      await using view = world.ledger.view({ name: 'balances', store: memoryStore<Account>(), clear, apply, onFailure: 'set aside' });
+      assert.deepEqual(await view.read((db) => db.get('shop'), PATIENT), { cents: 200, history: [1, 3] });
     });
 
-    test(`keeps the rest of a failed call out of the next transaction, in ${file ?? 'a file'}`, async (context) => {
-      let resume = (): void => undefined;
-      let isCopyable = true;
-      const apply: ViewOptions<SqliteDatabase>['apply'] = async ({ offset }, db) => {
-        isCopyable = 'serialize' in db;
-        if (offset === 2) {
-          const rest = new Promise<void>((resolve) => (resume = resolve)).then(() => credit(db));
-          await Promise.all([rest, Promise.reject(new Error('declined'))]);
-        }
-        if (offset === 3) await resume();
-        credit(db);
+    test('stops when a change arrives after the commit, and rebuild() repairs it', async () => {
+      await submitThree();
+      let late: (() => unknown) | undefined;
+      let isCorrected = false;
+      const apply: ViewOptions<MemoryTable<Account>>['apply'] = (_, db) => {
+        const credit = () => db.set('shop', { cents: (db.get('shop')?.cents ?? 0) + 100, history: [] });
+        if (isCorrected) credit();
+        else late = credit;
       };
-      await using view = (await opener(context, file))({ apply, onFailure: 'set aside' });
-      const cents = await balance(view);
-      if (file !== undefined && !isCopyable) return context.skip('this version of node:sqlite cannot copy a database');
-      assert.equal(cents, 200);
+      const states: string[] = [];
+      const onState = ({ kind }: FollowState): void => void states.push(kind);
+      await using view = world.ledger.view({ name: 'balances', store: memoryStore<Account>(), clear, apply, onState });
+      const balance = () => view.read((db) => db.get('shop')?.cents, PATIENT);
+      await balance();
+      setTimeout(() => late?.());
+      await until(() => states.at(-1) === 'stopped');
+      await assert.rejects(balance(), stoppedBy(/after the function had returned/));
+      isCorrected = true;
+      await view.rebuild(PATIENT);
+      assert.equal(await balance(), 300);
     });
-  }
-
-  test('allows savepoints, triggers, caught constraint errors and statements that are kept between calls', async (context) => {
-    let kept: SqliteStatement | undefined;
-    const apply: ViewOptions<SqliteDatabase>['apply'] = (_, db) => {
-      db.exec("CREATE TRIGGER IF NOT EXISTS noop AFTER UPDATE ON balances BEGIN SELECT CASE 1 WHEN 1 THEN '; COMMIT' END; END");
-      db.exec(`SAVEPOINT "Undo"; ${CREDIT}; ROLLBACK TO undo; RELEASE undo`);
-      ignoring(() => db.exec('INSERT INTO balances VALUES (1, 0)'));
-      kept ??= db.prepare(CREDIT);
-      kept.run();
-    };
-    await using view = (await opener(context))({ apply });
-    assert.equal(await balance(view), 300);
-    await submitThree();
-    assert.equal(await balance(view), 600);
-  });
-
-  test('stops when a statement arrives after the commit, and the next start rebuilds it', async (context) => {
-    const open = await opener(context);
-    let late = (): void => undefined;
-    const states: FollowState[] = [];
-    const apply: ViewOptions<SqliteDatabase>['apply'] = (_, db) => {
-      late = () => credit(db);
-    };
-    const broken = open({ apply, onState: (state) => states.push(state) });
-    await balance(broken);
-    // An exception here would crash the process.
-    setTimeout(late);
-    await until(() => states.some((state) => state.kind === 'stopped' && reasonOf(state.error) === 'late-statement'));
-    await assert.rejects(balance(broken), stoppedBy(/after the function had returned/));
-    await broken.close();
-    await using corrected = open();
-    assert.equal(await balance(corrected), 300);
-  });
-
-  test('warns about writes to an attached database, and refuses a second build', async (context) => {
-    const warnings = warningsOf(context);
-    const file = join(await temporaryDirectory(context), 'own.db');
-    const clear = (db: SqliteDatabase): void =>
-      void db.exec(`ATTACH '${file}' AS own; CREATE TABLE IF NOT EXISTS own.balances (cents INTEGER); INSERT INTO balances VALUES (0)`);
-    await using view = (await opener(context))({ clear });
-    await view.read(() => undefined, PATIENT);
-    assert.match(warnings.join(), /writes to own\.\*/);
-    await assert.rejects(view.rebuild(PATIENT), stoppedBy(/would share own\.\*/));
-  });
-});
-
-describe('a view in memory', () => {
-  type Account = { cents: number; history: number[] };
-  const clear = (db: MemoryTable<Account>): void => void db.set('shop', { cents: 0, history: [] });
-
-  test('rolls back a value that was modified in place', async () => {
-    await submitThree();
-    const apply: ViewOptions<MemoryTable<Account>>['apply'] = ({ offset }, db) => {
-      const account = db.get('shop') as Account;
-      account.cents += 100;
-      account.history.push(offset);
-      if (offset === 2) throw new Error('declined');
-    };
-    await using view = world.ledger.view({ name: 'balances', store: memoryStore<Account>(), clear, apply, onFailure: 'set aside' });
-    assert.deepEqual(await view.read((db) => db.get('shop'), PATIENT), { cents: 200, history: [1, 3] });
-  });
-
-  test('stops when a change arrives after the commit, and rebuild() repairs it', async () => {
-    await submitThree();
-    let late: (() => unknown) | undefined;
-    let isCorrected = false;
-    const apply: ViewOptions<MemoryTable<Account>>['apply'] = (_, db) => {
-      const credit = () => db.set('shop', { cents: (db.get('shop')?.cents ?? 0) + 100, history: [] });
-      if (isCorrected) credit();
-      else late = credit;
-    };
-    const states: string[] = [];
-    const onState = ({ kind }: FollowState): void => void states.push(kind);
-    await using view = world.ledger.view({ name: 'balances', store: memoryStore<Account>(), clear, apply, onState });
-    const balance = () => view.read((db) => db.get('shop')?.cents, PATIENT);
-    await balance();
-    setTimeout(() => late?.());
-    await until(() => states.at(-1) === 'stopped');
-    await assert.rejects(balance(), stoppedBy(/after the function had returned/));
-    isCorrected = true;
-    await view.rebuild(PATIENT);
-    assert.equal(await balance(), 300);
   });
 });
