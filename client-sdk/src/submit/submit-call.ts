@@ -17,11 +17,13 @@ import { copyKey } from '../input/keys.ts';
 import type { RetryCheck } from './retries.ts';
 import type { SubmitSpan } from './submit-span.ts';
 import { maybeTimeLimitError, type TimeLimit } from './time-limit.ts';
+import type { UnsettledKeys } from './unsettled-keys.ts';
 
 const NOTHING = Buffer.alloc(0);
 
 /** Told when the time of the call is over, or its signal is aborted. */
 export interface SubmitCallOwner {
+  readonly unsettledKeys: UnsettledKeys;
   expire(call: SubmitCall): void;
   abort(call: SubmitCall, reason: unknown): void;
 }
@@ -208,7 +210,12 @@ export class SubmitCall implements Timed, Abortable {
 
   /** The outcome of all attempts together. */
   get outcome(): Outcome {
-    return this.isUnsettled || this.isInFlight ? 'unknown' : 'none';
+    return this.isUnsettled || this.isInFlight || this.isKeyInDoubt ? 'unknown' : 'none';
+  }
+
+  /** Another call under the key has ended with an unknown outcome, possibly after this one started. */
+  get isKeyInDoubt(): boolean {
+    return this.#owner.unsettledKeys.has(this.givenKey);
   }
 
   /**

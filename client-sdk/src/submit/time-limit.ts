@@ -22,7 +22,7 @@ export function maybeTimeLimitError(call: SubmitCall, limit: TimeLimit, refusal:
   if (refusal.code !== 'TOO_LATE') return undefined;
   // The refusal is final for every attempt of this call, because they all have the same limit.
   return new LedgerlineError('TOO_LATE', `the time of the log has reached \`commitBefore\`, ${new Date(limit.commitBefore).toJSON()}`, {
-    outcome: limit.hasEarlierCall ? 'unknown' : 'none',
+    outcome: limit.hasEarlierCall || call.isKeyInDoubt ? 'unknown' : 'none',
     attempts: call.attempts,
     key: call.key,
     unknownHint: 'an earlier call under this key may still commit: settle the key with `resolve(error.key)`',

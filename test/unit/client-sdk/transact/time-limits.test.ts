@@ -141,6 +141,23 @@ describe('a refusal as too late', () => {
     assert.deepEqual([earlier.outcome, code, outcome], ['unknown', 'TOO_LATE', 'unknown']);
   });
 
+  test('does not settle a concurrent call that ended in doubt meanwhile', async () => {
+    const controller = new AbortController();
+    const results = ['lost', TOO_LATE] as const;
+    let submits = 0;
+    scripted.cluster.node('n1').submitScript = () => {
+      if (submits === 1) controller.abort();
+      return results[submits++];
+    };
+    const unlimited = scripted.ledger.submit({ ...late, commitBefore: undefined }, { signal: controller.signal });
+    const errors = await Promise.all([unlimited, scripted.ledger.submit(late)].map(failureOf));
+    errors.push(await failureOf(scripted.ledger.submit(late, { signal: controller.signal })));
+    assert.deepEqual(
+      errors.map(({ code, outcome }) => `${code} ${outcome}`),
+      ['ABORTED unknown', 'TOO_LATE unknown', 'ABORTED unknown'],
+    );
+  });
+
   test('differs from the refusal of a released leader, which settles no attempt', async () => {
     answerWith(LOST, { kind: 'refused', code: 'INVALID', outcome: 'none', detail: 'field 9 is unknown, repeated or out of order' });
     const { code, outcome } = await failureOf(scripted.ledger.submit(late));
