@@ -30,13 +30,23 @@ export function encodeJson(value: unknown, what = 'the payload'): string {
 
 /** Throws SyntaxError. */
 export function decodeJson(text: string): unknown {
-  return JSON.parse(text, (_, value: unknown) => {
-    if (typeof value !== 'object' || value === null || !(BIGINT in value)) return value;
+  return withBigints(JSON.parse(text));
+}
+
+/** Replaces encoded bigints in place. A reviver of `JSON.parse` takes several times as long. */
+function withBigints(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (BIGINT in value) {
     const digits = value[BIGINT];
     if (typeof digits !== 'string' || !INTEGER.test(digits) || Object.keys(value).length !== 1)
       throw new SyntaxError(`\`${BIGINT}\` is not an integer`);
     return BigInt(digits);
-  });
+  }
+  for (const name of Object.keys(value)) {
+    const field = withBigints(Reflect.get(value, name));
+    if (typeof field === 'bigint') Reflect.set(value, name, field);
+  }
+  return value;
 }
 
 /** A deep copy of `value`. A value that cannot be encoded is returned as it is, to be rejected when it is written. */

@@ -1,16 +1,22 @@
 // Applies a client's schemas: validates and encodes a payload before it is submitted, and parses it when it is read.
 import type { CommittedTransaction, RepeatInput, TransactionInput } from '../api/api.ts';
-import type { PayloadIssue, PayloadSchema, PayloadTypes } from '../api/api-payload.ts';
+import type { PayloadSchema, PayloadTypes } from '../api/api-payload.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { checkList, checkRecord, shown } from '../input/arguments.ts';
-import { catchRejection, isThenable } from '../input/callbacks.ts';
 import { fieldsOf } from '../input/copy-input.ts';
+import { withEarlierClock } from './earlier-clock.ts';
 import { decodeJson, encodeJson } from './json.ts';
-import { addedNames, firstDifference } from './schema-output.ts';
+import { runSchema } from './run-schema.ts';
+import { addedFields, firstDifference } from './schema-output.ts';
 import { withoutStripped } from './strip.ts';
 
 /** Long enough for `Date.now()` to change. */
 const CLOCK_TICK_MS = 2;
+/**
+ * Expose defaults such as the year, the date and the second. A schema that validates a field against the clock may
+ * accept only the smaller ones.
+ */
+const CLOCK_SHIFTS_MS = [400 * 86_400_000, 25 * 3_600_000, 1_000];
 /** Bounds the memory, and the total pause, for schemas that generate field names. */
 const TIMED_FIELDS_MAX = 1_000;
 
@@ -23,8 +29,6 @@ export interface EncodedPayload {
   /** Set if the payload must not be written because each reader would parse it differently. */
   readonly unstable: LedgerlineError | undefined;
 }
-
-type Parsed = { readonly value: unknown; readonly failure?: undefined } | { readonly failure: string; readonly cause?: unknown };
 
 /** A committed payload that is missing, is not JSON, or does not match the schema of its type. */
 export class PayloadError extends Error {
@@ -44,7 +48,7 @@ export class PayloadError extends Error {
 
 export class Payloads {
   readonly #schemas: ReadonlyMap<string, PayloadSchema>;
-  /** The types, and their added fields, that parsed equally before and after a tick of the clock. */
+  /** The types, and their added fields, that parsed equally at different times. */
   readonly #timed = new Set<string>();
 
   /** Throws INVALID if a value of `types` is not a Standard Schema. */
@@ -90,23 +94,28 @@ export class Payloads {
     if (schema === undefined) throw invalid(`the type ${type} has no schema: give it one by \`connect(url, { types })\``);
     if (payload === undefined) throw invalid(`the type ${type} has a schema: the transaction needs a \`payload\``);
     const original = encodeJson(payload);
-    // Validate what readers will decode. Each run gets its own copy, because a schema may modify its input.
+    // Validate what readers will decode.
+    const run = () => runSchema(schema, () => decodeJson(original));
     const outputOf = (): unknown => {
-      const result = parse(schema, decodeJson(original));
+      const result = run();
       if (result.failure === undefined) return result.value;
       throw new LedgerlineError('INVALID', `the payload of ${type} ${result.failure}`, { cause: result.cause });
     };
     const input = decodeJson(original);
     const output = outputOf();
-    const untimed = [type, ...[...addedNames(input, output)].map((name) => `${type}\n${name}`)].filter((id) => !this.#timed.has(id));
+    const untimed = [type, ...[...addedFields(input, output)].map((name) => `${type}\n${name}`)].filter((id) => !this.#timed.has(id));
     const isTimed = untimed.length > 0 && this.#timed.size < TIMED_FIELDS_MAX;
-    // A default of the current time is equal within one millisecond. Pause once for each field to expose it.
+    // `default(Date.now)` holds the real function, and is equal within one millisecond. Pause once for each field.
     if (isTimed) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, CLOCK_TICK_MS);
-    const path = firstDifference(output, outputOf());
+    let path = firstDifference(output, outputOf());
+    for (const shiftMs of isTimed && path === undefined ? CLOCK_SHIFTS_MS : []) {
+      const earlier = withEarlierClock(shiftMs, run);
+      if (earlier.failure === undefined) path ??= firstDifference(output, earlier.value);
+    }
     if (path !== undefined) return { text: original, original, unstable: unstableError(type, path) };
     if (isTimed) for (const id of untimed) this.#timed.add(id);
     const stripped = withoutStripped(input, { output, characters: original.length }, (trial) => {
-      const result = parse(schema, trial);
+      const result = runSchema(schema, trial);
       return result.failure === undefined ? result : undefined;
     });
     return { text: stripped === input ? original : encodeJson(stripped), original, unstable: undefined };
@@ -132,13 +141,14 @@ function payloadOf(transaction: CommittedTransaction, schema: PayloadSchema): un
   const [first] = transaction.deltas;
   const bytes = first?.kind === 'record' ? first.data : transaction.data;
   if (bytes.length === 0) throw new PayloadError(transaction, 'is missing');
-  let value: unknown;
+  const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
+  const decoded: unknown[] = [];
   try {
-    value = decodeJson(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString());
+    decoded.push(decodeJson(text));
   } catch (cause) {
     throw new PayloadError(transaction, 'is not JSON', cause);
   }
-  const result = parse(schema, value);
+  const result = runSchema(schema, () => decoded.pop() ?? decodeJson(text));
   if (result.failure !== undefined) throw new PayloadError(transaction, result.failure, result.cause);
   return result.value;
 }
@@ -150,32 +160,8 @@ export function withPayloadText<Input extends TransactionInput | RepeatInput>(in
   return deltas === undefined ? { ...fields, data: text } : { ...fields, deltas: [{ record: text }, ...checkList(deltas, 'deltas')] };
 }
 
-/** Runs application code, so it contains exceptions and rejections. */
-function parse(schema: PayloadSchema, value: unknown): Parsed {
-  try {
-    const result = schema['~standard'].validate(value);
-    if (isThenable(result)) {
-      // Zod also returns a promise, a rejected one, when a synchronous transform throws.
-      catchRejection(result);
-      return { failure: 'could not be validated: its schema threw an exception, or is asynchronous, which is not supported' };
-    }
-    return result.issues === undefined ? { value: result.value } : { failure: `does not fit its schema: ${listed(result.issues)}` };
-  } catch (cause) {
-    return { failure: 'could not be validated: its schema threw an exception', cause };
-  }
-}
-
 function unstableError(type: string, path: readonly string[]): LedgerlineError {
   const field = path.length === 0 ? 'its value' : `\`${path.join('.')}\``;
   const hint = 'set the field in the payload: the schema runs on every read, so it must not generate IDs or times';
   return new LedgerlineError('INVALID', `the payload of ${type} parses differently each time: the schema generates ${field}`, { hint });
-}
-
-function listed(issues: readonly PayloadIssue[]): string {
-  return issues
-    .map(({ message, path = [] }) => {
-      const where = path.map((part) => String(typeof part === 'object' ? part.key : part)).join('.');
-      return where === '' ? message : `${where}: ${message}`;
-    })
-    .join('; ');
 }

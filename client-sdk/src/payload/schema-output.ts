@@ -45,12 +45,19 @@ export function hasHiddenState(value: unknown, visited = new Set<object>()): boo
   return !isPlain(value) || Object.values(value).some((field) => hasHiddenState(field, visited));
 }
 
-/** The names of the fields that `output` has and `input` lacks, at any depth: defaults, and results of transforms. */
-export function addedNames(input: unknown, output: unknown, names = new Set<string>()): Set<string> {
-  if (!isObject(input) || !isPlain(output)) return names;
+/**
+ * Identifies the fields that `output` has and `input` lacks, at any depth: defaults, and results of transforms. The
+ * number of input fields is part of the ID, because a renamed field is added whether or not its default was used.
+ */
+export function addedFields(input: unknown, output: unknown, ids = new Set<string>()): Set<string> {
+  if (!isObject(input) || !isPlain(output)) return ids;
+  let given: number | undefined;
   for (const [name, field] of Object.entries(output)) {
-    if (Object.hasOwn(input, name)) addedNames(Reflect.get(input, name), field, names);
-    else if (!Array.isArray(output)) names.add(name);
+    if (Object.hasOwn(input, name)) addedFields(Reflect.get(input, name), field, ids);
+    else if (!Array.isArray(output)) {
+      given ??= Object.keys(input).length;
+      ids.add(`${name} ${given}`);
+    }
   }
-  return names;
+  return ids;
 }

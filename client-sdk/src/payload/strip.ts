@@ -10,8 +10,8 @@ const TRIALS_MIN = 16;
 /** A larger group that the schema reads and needs is kept whole, without a trial for each array element. */
 const SPLIT_GROUP_MAX = 16;
 
-/** Runs the schema. Returns `undefined` if it rejects the input or throws. */
-export type Parse = (input: unknown) => { readonly value: unknown } | undefined;
+/** Runs the schema on a new copy of its input. Returns `undefined` if it rejects the input or throws. */
+export type Parse = (input: () => unknown) => { readonly value: unknown } | undefined;
 
 /** A property of the input whose value does not appear in the output at the same path. */
 interface Field {
@@ -28,6 +28,11 @@ interface Field {
 
 type Names = Map<object, Set<string>>;
 
+interface Replacement {
+  readonly names: Names;
+  readonly replace: (value: unknown) => unknown;
+}
+
 /**
  * `input` is decoded JSON of `characters` length, and `output` is its parsed value. Returns `input` itself if nothing
  * is stripped. The result depends only on the arguments, so a retry writes the same bytes.
@@ -38,8 +43,8 @@ export function withoutStripped(input: unknown, parsed: { readonly output: unkno
   if (fields.length === 0) return input;
   const isOpaque = hasHiddenState(output);
   fields.sort((one, other) => one.depth - other.depth || Number(one.group > other.group) - Number(one.group < other.group));
-  const isSame = (trial: unknown): boolean => {
-    const result = parse(trial);
+  const isSame = (omitted: Names, replaced?: Replacement): boolean => {
+    const result = parse(() => rebuilt(input, omitted, replaced));
     return result !== undefined && firstDifference(result.value, output) === undefined;
   };
   let removed: readonly Field[] = [];
@@ -49,13 +54,15 @@ export function withoutStripped(input: unknown, parsed: { readonly output: unkno
     if (batch === undefined) break;
     const isChanged = batch[0]?.isChanged === true;
     const all = [...removed, ...batch];
-    // Equal outputs prove little if a default hides the removal or state is hidden. A stripped field may have any type.
-    const isIgnored = !(isChanged || isOpaque) || isSame(rebuilt(input, namesOf(removed), namesOf(batch)));
-    if (isIgnored && isSame(rebuilt(input, namesOf(all)))) {
+    const groups = [...new Set(batch.map(({ group }) => group))];
+    const isSameWith = (replace: Replacement['replace']): boolean => isSame(namesOf(removed), { names: namesOf(batch), replace });
+    // A default or hidden state can conceal the removal of a field that is used. So the field must also be undeclared,
+    // and accept a value of no JSON type, or be dropped by a transform, and accept another value without effect.
+    const mayBeDropped = !isChanged && !isOpaque && groups.length === 1 && batch.every(isAlterable);
+    if (isSame(namesOf(all)) && (isSameWith(() => Symbol()) || (mayBeDropped && isSameWith(altered)))) {
       removed = all;
       continue;
     }
-    const groups = [...new Set(batch.map(({ group }) => group))];
     if (groups.length > 1) {
       const first = new Set(groups.slice(0, groups.length >> 1));
       batches.unshift(
@@ -86,7 +93,7 @@ function firstBatches(
   parse: Parse,
 ): Field[][] {
   const read: Names = new Map();
-  parse(watched(input, read));
+  parse(() => watched(input, read));
   // A parent of which nothing was read may have been passed on whole.
   const isUnread = ({ parent, name }: Field): boolean => read.get(parent)?.has(name) === false;
   // A class instance or a closure may have captured a field that was read. No trial could show that.
@@ -115,14 +122,35 @@ function watched(value: unknown, read: Names): unknown {
   return copy;
 }
 
-/** A copy of `value` without the `omitted` properties, and with a value of no JSON type in the `replaced` ones. */
-function rebuilt(value: unknown, omitted: Names, replaced?: Names): unknown {
+/** A copy of `value` without the `omitted` properties, and with other values in the `replaced` ones. */
+function rebuilt(value: unknown, omitted: Names, replaced?: Replacement): unknown {
   if (!isObject(value)) return value;
   if (Array.isArray(value)) return value.map((element) => rebuilt(element, omitted, replaced));
   const kept = Object.entries(value).filter(([name]) => omitted.get(value)?.has(name) !== true);
   return Object.fromEntries(
-    kept.map(([name, field]) => [name, replaced?.get(value)?.has(name) ? Symbol(name) : rebuilt(field, omitted, replaced)]),
+    kept.map(([name, field]) => [
+      name,
+      replaced?.names.get(value)?.has(name) ? replaced.replace(field) : rebuilt(field, omitted, replaced),
+    ]),
   );
+}
+
+/** A similar value in which every string, number and boolean differs. */
+function altered(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(altered);
+  if (isObject(value)) return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, altered(field)]));
+  if (typeof value === 'number') return value + 1;
+  if (typeof value === 'bigint') return value + 1n;
+  if (typeof value === 'boolean') return !value;
+  if (typeof value !== 'string') return value;
+  const [usual, other] = /\d$/.test(value) ? '12' : 'ab';
+  return `${value.slice(0, -1)}${value.at(-1) === usual ? other : usual}`;
+}
+
+/** `null` and empty containers are not. */
+function isAlterable({ parent, name }: Field): boolean {
+  const value: unknown = Reflect.get(parent, name);
+  return firstDifference(value, altered(value)) !== undefined;
 }
 
 function namesOf(fields: readonly Field[]): Names {

@@ -55,6 +55,11 @@ test('what JSON would change is refused, and it says where', () => {
     assert.throws(() => encodeJson(value), { code: 'INVALID', message });
 });
 
+test('a bigint is decoded at the root, under an escaped name, and in a field named __proto__', () => {
+  assert.equal(decodeJson('{"\\u0024bigint":"5"}'), 5n);
+  assert.deepEqual(Object.entries(Object(decodeJson('{"__proto__":{"$bigint":"5"}}'))), [['__proto__', 5n]]);
+});
+
 test('a text that nobody writes is no payload', () => {
   for (const text of ['', '{', '{"$bigint":5}', '{"$bigint":"05"}', '{"$bigint":"5","a":1}', '{"$bigint":"0x5"}'])
     assert.throws(() => decodeJson(text), SyntaxError);

@@ -23,6 +23,19 @@ const renamed = z.object({ amount: z.string() }).transform(({ amount }) => ({ ce
 const card = '4111';
 const many = <T>(element: T): T[] => Array.from({ length: 200 }, () => element);
 
+const today = (): string => new Date().toISOString().slice(0, 10);
+
+/** Without the field, readers would get another value as soon as the default changes. */
+const EQUAL_TO_DEFAULT: readonly (readonly [string, z.ZodType, unknown])[] = [
+  ['an enum', z.enum(['EUR', 'USD']).default('EUR'), 'EUR'],
+  ['a date', z.iso.date().default('2026-01-31'), '2026-01-31'],
+  ['a transformed string', cents.default(0n), '0'],
+  ['a number', z.number().default(1), 1],
+  ['a boolean', z.boolean().default(false), false],
+  ['an empty array', z.array(z.string()).default([]), []],
+  ['an object', z.object({ cents }).default({ cents: 5n }), { cents: '5' }],
+];
+
 /** Name, schema, input, and what is written if that differs. */
 const CASES: readonly (readonly [string, PayloadSchema, unknown, unknown?])[] = [
   [
@@ -52,6 +65,15 @@ const CASES: readonly (readonly [string, PayloadSchema, unknown, unknown?])[] = 
   ],
   ['a stripped name that a transform adds', z.object({}).transform(() => ({ card: 'none' })), { card }, {}],
   ['an optional field that a transform drops', z.object({ cvc: z.string().optional() }).transform(() => ({})), { cvc: '123' }, {}],
+  ...EQUAL_TO_DEFAULT.map(
+    ([name, field, value]) =>
+      [
+        `a renamed field that equals its default: ${name}`,
+        z.object({ given: field, cvc: z.string().optional() }).transform(({ given }) => ({ renamed: given })),
+        { given: value, cvc: '123', card },
+        { given: value },
+      ] as const,
+  ),
   ['a field that a transform needs', z.object({ card: z.string() }).transform((all) => ({ last: all.card.at(-1) })), { card }],
   ['a preprocessor that copies', z.preprocess((all) => ({ ...Object(all) }), renamed), { amount: '1', card }, { amount: '1' }],
   [
@@ -82,6 +104,10 @@ const GENERATED: readonly (readonly [PayloadSchema, unknown, string])[] = [
   [z.object({ lines: z.array(z.object({ at: z.number().default(Date.now) })) }), { lines: [{}] }, 'lines.0.at'],
   [z.object({ at: z.date().default(() => new Date()) }), {}, 'at'],
   [z.object({}).transform(() => ({ at: new Date().toISOString() })), {}, 'at'],
+  [z.object({ seconds: z.number().default(() => Math.floor(Date.now() / 1000)) }), {}, 'seconds'],
+  [z.object({ day: z.string().default(today) }), {}, 'day'],
+  [z.object({ year: z.number().default(() => new Date().getFullYear()) }), {}, 'year'],
+  [z.object({ day: z.string().default(today), born: z.number().refine((at) => at < Date.now()) }), { born: Date.now() - 2e8 }, 'day'],
 ];
 
 describe('the payload in the log', () => {
@@ -117,5 +143,34 @@ describe('the payload in the log', () => {
     await using ledger = await Ledgerline.connect(url, { types: { t: z.object({ at: z.number().default(Date.now) }) } });
     assert.equal((await ledger.submit({ type: 't', payload: { at: 1 } })).offset, 1);
     assert.equal((await failureOf(ledger.submit({ type: 't', payload: {} }))).code, 'INVALID');
+  });
+
+  test('keeps a renamed field that equals a generated default, and may not leave it out later', async () => {
+    const t = z.object({ value_date: z.string().default(today) }).transform((all) => ({ valueDate: all.value_date }));
+    await using ledger = await Ledgerline.connect(url, { types: { t } });
+    const payload = { value_date: today() };
+    await ledger.submit({ type: 't', payload });
+    assert.equal(Buffer.from((await ledger.get(1))?.data ?? '').toString(), JSON.stringify(payload));
+    assert.equal((await failureOf(ledger.submit({ type: 't', payload: {} }))).code, 'INVALID');
+  });
+
+  test('may be validated against the clock, which is intact afterwards', async () => {
+    const original = Date;
+    const at = z.coerce.date().refine((date) => Math.abs(Date.now() - date.getTime()) < 600_000);
+    await using ledger = await Ledgerline.connect(url, { types: { t: z.object({ at }) } });
+    assert.equal((await ledger.submit({ type: 't', payload: { at: Date.now() } })).offset, 1);
+    assert.equal(Date, original);
+  });
+
+  test('is INVALID, without an unhandled rejection, if an asynchronous refinement or transform rejects', async () => {
+    const outage = (): Promise<never> => Promise.reject(new Error('the database is down'));
+    for (const field of [z.string().refine(outage), z.string().superRefine(outage), z.string().transform(outage)]) {
+      await using ledger = await Ledgerline.connect(url, { types: { t: z.object({ account: field.optional() }) } });
+      await ledger.submit({ type: 't', payload: {} });
+      assert.equal((await failureOf(ledger.submit({ type: 't', payload: { account: 'a' } }))).code, 'INVALID');
+      await using untyped = await Ledgerline.connect(url);
+      const stored = await ledger.get((await untyped.submit({ type: 't', data: '{"account":"a"}' })).offset);
+      assert.throws(() => Reflect.get(Object(stored), 'payload'), { name: 'PayloadError' });
+    }
   });
 });

@@ -1,0 +1,54 @@
+// Runs a schema synchronously. Schemas are application code, so their exceptions and rejections are contained here.
+import type { PayloadIssue, PayloadResult, PayloadSchema } from '../api/api-payload.ts';
+import { catchRejection, isThenable } from '../input/callbacks.ts';
+
+/** `failure` completes a sentence whose subject is the payload. */
+export type Parsed = { readonly value: unknown; readonly failure?: undefined } | { readonly failure: string; readonly cause?: unknown };
+
+interface ZodState {
+  readonly value: unknown;
+  readonly issues: readonly unknown[];
+}
+
+/** The `_zod` property of a Zod 4 schema. */
+interface ZodInternals {
+  readonly version?: { readonly major?: number };
+  run?(state: ZodState, context: { readonly async: true }): ZodState | PromiseLike<ZodState>;
+}
+
+/** `input` returns a new copy on each call, because a schema may modify its input. Never throws. */
+export function runSchema(schema: PayloadSchema, input: () => unknown): Parsed {
+  try {
+    const result = maybeRunZod(schema, input) ?? schema['~standard'].validate(input());
+    if (isThenable(result)) {
+      // Zod 3 also returns a promise, a rejected one, when a synchronous transform throws.
+      catchRejection(result);
+      return { failure: 'could not be validated: its schema threw an exception, or is asynchronous, which is not supported' };
+    }
+    return result.issues === undefined ? { value: result.value } : { failure: `does not fit its schema: ${listed(result.issues)}` };
+  } catch (cause) {
+    return { failure: 'could not be validated: its schema threw an exception', cause };
+  }
+}
+
+/**
+ * Zod's `validate` starts with a synchronous run, which drops the promise of an asynchronous refinement. If that promise
+ * rejects, the process exits. The asynchronous mode returns the promise, and a plain result if there is none.
+ */
+function maybeRunZod(schema: PayloadSchema, input: () => unknown): PayloadResult<unknown> | PromiseLike<unknown> | undefined {
+  const zod: ZodInternals | undefined = schema['~standard'].vendor === 'zod' ? Reflect.get(schema, '_zod') : undefined;
+  if (zod?.version?.major !== 4 || typeof zod.run !== 'function') return undefined;
+  const state = zod.run({ value: input(), issues: [] }, { async: true });
+  if (isThenable(state)) return state;
+  // Only `validate` provides the messages of issues.
+  return state.issues.length === 0 ? { value: state.value } : undefined;
+}
+
+function listed(issues: readonly PayloadIssue[]): string {
+  return issues
+    .map(({ message, path = [] }) => {
+      const where = path.map((part) => String(typeof part === 'object' ? part.key : part)).join('.');
+      return where === '' ? message : `${where}: ${message}`;
+    })
+    .join('; ');
+}
