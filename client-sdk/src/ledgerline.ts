@@ -419,7 +419,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
         }
         throw scope.failure();
       };
-      return offsetAt(wanted, { end, timeOf });
+      return offsetAt(wanted, { partition: scope.partition, end, timeOf });
     });
   }
 

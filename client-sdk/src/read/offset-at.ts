@@ -2,6 +2,7 @@
 // few transactions, and every node that ever was released can be asked.
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { shown } from '../input/arguments.ts';
+import { partitionHint } from './partition-hint.ts';
 
 /** Milliseconds since 1970 of a moment as a program gives it. Throws INVALID. */
 export function checkTime(time: Date | number, what: string): number {
@@ -17,7 +18,7 @@ export function checkTime(time: Date | number, what: string): number {
  */
 export async function offsetAt(
   time: number,
-  { end, timeOf }: { readonly end: number; readonly timeOf: (offset: number) => Promise<number> },
+  { partition, end, timeOf }: { readonly partition: number; readonly end: number; readonly timeOf: (offset: number) => Promise<number> },
 ): Promise<number> {
   /** The first offset that can be read, once that is known not to be 1. */
   let begin: number | undefined;
@@ -35,5 +36,8 @@ export async function offsetAt(
     }
   }
   if (low !== begin) return low;
-  throw new LedgerlineError('COMPACTED', `the log begins at offset ${begin}, and earlier ones may have that time, too`, { offset: begin });
+  throw new LedgerlineError('COMPACTED', `the log begins at offset ${begin}, and earlier ones may have that time, too`, {
+    offset: begin,
+    hint: partitionHint('COMPACTED', partition),
+  });
 }

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Decision, Ledgerline } from '@ledgerline/client';
+import { Cluster } from '#client-sdk/dist/cluster/cluster.js';
 import type { FakeCluster } from '../../support/fake-server.ts';
 import { eachWithCluster, failureOf } from '../../support/sdk-world.ts';
 
@@ -70,6 +71,17 @@ describe('at the deadline', () => {
       errors.map(({ code }) => code),
       ['DEADLINE', 'DEADLINE', 'DEADLINE', 'DEADLINE'],
     );
+  });
+
+  test('a leader that missed one timeout is slow, and lost only if it reports that it does not lead', async (t) => {
+    const known = new Cluster([cluster.node('n1').address], 'test', undefined, { onlyGivenAddresses: false });
+    t.after(() => known.close());
+    const leader = await known.findLeader(1);
+    assert.ok(leader !== undefined);
+    known.suspect(1, leader);
+    assert.deepEqual([known.leader(1), known.trouble(1, 600).code], [undefined, 'DEADLINE']);
+    known.notLeader(1, 'n1', undefined);
+    assert.equal(known.trouble(1, 600).code, 'NO_QUORUM');
   });
 
   test('a `seen` beyond the log is SEEN_AHEAD, however short the deadline', async () => {

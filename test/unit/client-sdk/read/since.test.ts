@@ -17,7 +17,7 @@ function find(time: number, times: readonly number[], begin = 1): Promise<number
     if (offset < begin) throw new LedgerlineError('COMPACTED', 'gone', { offset: begin });
     return times[offset - 1] ?? 0;
   };
-  return offsetAt(time, { end: times.length, timeOf });
+  return offsetAt(time, { partition: 1, end: times.length, timeOf });
 }
 
 test('the offset at a time is the first that has it or a later one, wherever the log begins', async () => {
@@ -95,6 +95,12 @@ describe('a tail since a time', () => {
     assert.deepEqual(await read({ since: 7, to: 7 }), ['1:7']);
     const failure = await failureOf(read({ since: 4, to: 9 }));
     assert.deepEqual([failure.code, failure.offset], ['COMPACTED', 4]);
+  });
+
+  test('names the partition in the hint of that refusal', async () => {
+    await write(9, 2);
+    for (const node of cluster.nodes.values()) node.firstOffset = 4;
+    assert.match((await failureOf(ledger.offsetAt(4, { partition: 2 }))).hint, /state\(\{ partition: 2 \}\)/);
   });
 
   test('ends when it is closed, aborted, or the client closes, also while it looks for the offset', async () => {
