@@ -32,7 +32,7 @@ export function runSchema(schema: PayloadSchema, input: () => unknown): Parsed {
 }
 
 /**
- * Zod's `validate` starts with a synchronous run, which drops the promise of an asynchronous refinement. If that promise
+ * Zod's `validate` starts with a synchronous run, which drops the promise of an asynchronous refinement. If it
  * rejects, the process exits. The asynchronous mode returns the promise, and a plain result if there is none.
  */
 function maybeRunZod(schema: PayloadSchema, input: () => unknown): PayloadResult<unknown> | PromiseLike<unknown> | undefined {
