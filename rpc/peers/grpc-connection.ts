@@ -54,6 +54,8 @@ export class GrpcConnection {
   readonly #window = new TransferWindow();
   /** The calls that have not ended, with their paths. */
   readonly #calls = new Map<GrpcCall, string>();
+  /** Pings that wait for the connection. */
+  readonly #earlyPings: (() => void)[] = [];
   #windowBytes = PEER_WINDOW_BYTES_MIN;
   #session: ClientHttp2Session | undefined;
   #isClosed = false;
@@ -81,10 +83,8 @@ export class GrpcConnection {
 
   /** Calls back once the peer has read everything that was written to the socket before. */
   ping(answered: () => void): void {
-    if (this.#session === undefined || this.#session.destroyed) return;
-    this.#session.ping((error) => {
-      if (error === null) answered();
-    });
+    if (this.#session === undefined) this.#earlyPings.push(answered);
+    else if (!this.#session.destroyed) this.#session.ping((error) => error === null && answered());
   }
 
   /** Ends all calls with `failure`. Idempotent. */
@@ -105,6 +105,7 @@ export class GrpcConnection {
     session.on('error', (error) => this.#fail(error)).on('close', () => this.#fail('the peer closed the connection'));
     this.#session = session;
     for (const [call, path] of this.#calls) this.#request(session, path, call);
+    for (const answered of this.#earlyPings.splice(0)) this.ping(answered);
   }
 
   #request(session: ClientHttp2Session, path: string, call: GrpcCall): void {

@@ -18,6 +18,7 @@ import type { NodeId } from '../../consensus/vocabulary/types.ts';
 import type { LaneName, LogRpc, PeerRefusal } from '../events.ts';
 import { GrpcStream } from './grpc-stream.ts';
 import type { OutgoingStream } from './outgoing-stream.ts';
+import { PeerProbe } from './peer-probe.ts';
 import { decodeStreamEnd, encodeStreamStart, newsOf, type StreamStart } from './peer-service.ts';
 import { PipeStream } from './pipe-stream.ts';
 import { FrameEncoder } from './repeated-frames.ts';
@@ -66,6 +67,8 @@ interface Connection {
 interface Attempt {
   /** Default: `PEER_HELLO_TIMEOUT_MS`. */
   readonly timeoutMs?: number;
+  /** The hello waits for this. */
+  readonly ready?: Promise<void>;
   readonly opened: (connection: Connection) => void;
   readonly failed: (reason: string, wasSilent: boolean) => void;
 }
@@ -80,6 +83,7 @@ export class PeerLane {
   #connection: Connection | undefined;
   /** Dialed while `#connection` is stalled. It takes over if it opens before the stalled stream resumes. */
   #replacement: Connection | undefined;
+  #probe: PeerProbe | undefined;
   readonly #watch = new StallWatch({
     stalled: () => this.#dialReplacement(),
     resumed: () => {
@@ -200,12 +204,15 @@ export class PeerLane {
   }
 
   /**
-   * The stalled stream stays open meanwhile. If the whole link is merely congested, the new connection is delayed as
-   * much, and the stream resumes without losing its data.
+   * The stalled stream stays open meanwhile. If the whole link is congested or the peer is paused, the probe is delayed
+   * as much, and the stream resumes without losing its data.
    */
   #dialReplacement(): void {
     if (this.#connection === undefined || this.#replacement !== undefined) return;
+    const { address, to, credentials } = this.#options;
+    this.#probe = new PeerProbe({ address, to, credentials }, this.#connection.stream);
     const replacement: Connection = this.#connect(this.#connection.kind, {
+      ready: this.#probe.stallConfirmed,
       // Generous, because on a congested link the peer may accept it late, and then ends the stalled stream.
       timeoutMs: REPLACEMENT_TIMEOUT_MS,
       opened: () => {
@@ -230,19 +237,21 @@ export class PeerLane {
   }
 
   #dropReplacement(): void {
+    this.#probe?.close();
+    this.#probe = undefined;
     clearTimeout(this.#replacement?.timer);
     this.#replacement?.stream.close();
     this.#replacement = undefined;
   }
 
-  #connect(Stream: StreamKind, { opened, failed, timeoutMs = PEER_HELLO_TIMEOUT_MS }: Attempt): Connection {
+  #connect(Stream: StreamKind, { opened, failed, ready, timeoutMs = PEER_HELLO_TIMEOUT_MS }: Attempt): Connection {
     const { lane, start, address, credentials, to } = this.#options;
     const hello = (): Buffer => {
       connection.hasSentHello = true;
       return encodeStreamStart(start());
     };
     const stream: OutgoingStream = new Stream(
-      { lane, address, to, credentials, start: hello },
+      { lane, address, to, credentials, ready, start: hello },
       {
         opened: () => opened(connection),
         ended: (end) => this.#handleEnd(end),
@@ -294,7 +303,7 @@ export class PeerLane {
     }
     const { lane, address, to } = this.#options;
     // The peer ends the stalled stream when it accepts the replacement, and either news may arrive first.
-    if (refusal?.code === 'REPLACED' && this.#replacement !== undefined) {
+    if (refusal?.code === 'REPLACED' && this.#replacement?.hasSentHello === true) {
       this.#switchToReplacement();
       return;
     }

@@ -11,6 +11,8 @@ export interface PeerTarget {
   /** The node whose certificate the peer must present. */
   readonly to: NodeId;
   readonly credentials: ChannelCredentials;
+  /** The socket connects at once, but is not used before this resolves. */
+  readonly ready?: Promise<void> | undefined;
 }
 
 export interface PeerSocketEvents {
@@ -40,13 +42,15 @@ export class PeerSocket {
     this.#socket?.destroy();
   }
 
-  async #open({ address, to, credentials }: PeerTarget, { connected, failed }: PeerSocketEvents): Promise<void> {
+  async #open({ address, to, credentials, ready }: PeerTarget, { connected, failed }: PeerSocketEvents): Promise<void> {
     await once(this.#tcp, 'connect');
     // The credentials verify the peer's certificate exactly as they do for grpc-js.
     const connector = credentials._createSecureConnector({ scheme: 'dns', path: address }, { 'grpc.ssl_target_name_override': to });
     const { socket } = await connector.connect(this.#tcp);
     this.#socket = socket.on('error', failed);
     if (this.#isDestroyed) socket.destroy();
+    await ready;
+    if (socket.destroyed) failed(new Error('the connection was closed'));
     else connected(socket.setNoDelay(true));
   }
 }

@@ -20,6 +20,7 @@ export class FaultyLink {
   connections = 0;
   readonly #flows: { readonly direction: Direction; isStalled: boolean }[] = [];
   readonly #sockets: Socket[] = [];
+  #resumed = Promise.resolve();
 
   static async to(ending: { after(run: () => void): void }, port: number): Promise<FaultyLink> {
     const link = new FaultyLink();
@@ -36,6 +37,12 @@ export class FaultyLink {
   /** The open connections deliver nothing more in this direction, not even their end. New connections work. */
   stall(direction: Direction): void {
     for (const flow of this.#flows) if (flow.direction === direction) flow.isStalled = true;
+  }
+
+  /** No connection delivers anything forward for this time, as if the event loop of the dialed process were blocked. */
+  pause(ms: number): Promise<void> {
+    this.#resumed = sleep(ms);
+    return this.#resumed;
   }
 
   #accept(near: Socket, port: number): void {
@@ -57,6 +64,7 @@ export class FaultyLink {
     let sent = Promise.resolve();
     let freeAt = performance.now() + (direction === 'forward' ? 3 * this.latencyMs : 0);
     const deliver = async (bytes: Buffer, dueAt: number): Promise<void> => {
+      if (direction === 'forward') await this.#resumed;
       const step = Number.isFinite(this.bytesPerSecond) ? PACKET_BYTES : bytes.length;
       for (let at = 0; at < bytes.length && !to.destroyed; at += step) {
         const packet = bytes.subarray(at, at + step);

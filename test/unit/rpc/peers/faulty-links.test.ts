@@ -61,6 +61,15 @@ for (const direction of ['forward', 'backward'] as const) {
   );
 }
 
+test('a peer that pauses for longer than the stall limit keeps its streams', { concurrency: true }, (t) =>
+  forEachSetup(t, async (t, setup) => {
+    const { receiver, link, sender, losses } = await connected(t, setup);
+    await link.pause((PEER_STALLED_PINGS + 2.25) * PEER_PING_MS);
+    await sleep(2 * PEER_PING_MS);
+    assert.deepEqual([losses(), sender.lost, receiver.accepted.length], [[], [], 2]);
+  }),
+);
+
 test('a frame that takes longer than the stall limits arrives without a reconnect', { concurrency: true }, (t) =>
   forEachSetup(t, async (t, setup) => {
     const { receiver, link, sender, losses } = await connected(t, setup);
