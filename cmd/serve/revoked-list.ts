@@ -137,8 +137,10 @@ export class RevokedList {
     }
     if (faults.length === 0 && !lists.some((list) => this.#isOfKnownAuthority(list)))
       faults.push(`${this.file} has a list of ${lists.map(({ issuer }) => issuer).join(' and of ')}, which is no authority in tls.ca`);
-    const isReplaced = (old: Crl): boolean =>
-      lists.some((list) => list.issuer === old.issuer && (this.#isOfKnownAuthority(list) || !this.#isOfKnownAuthority(old)));
+    const isReplaced = (old: Crl): boolean => {
+      const signers = this.#authorities.filter((authority) => old.names(authority) && old.isSignedBy(authority));
+      return lists.some((list) => list.scope === old.scope && signers.every((signer) => list.isSignedBy(signer)));
+    };
     this.#lists = [...lists, ...(faults.length === 0 ? [] : this.#lists.filter((old) => !isReplaced(old)))];
     return faults;
   }

@@ -22,10 +22,12 @@ const SOON_MS_MAX = 30 * 86_400_000;
 
 /**
  * The path from the first of `presented` to the topmost of `authorities`; `undefined` if there is none. Like OpenSSL,
- * it prefers a trusted issuer to a presented one. Among several paths it returns the one that expires last.
+ * it prefers a trusted issuer to a presented one. Among several paths it prefers those that are valid now, and then
+ * the one that expires last.
  */
 export function pathOf([leaf, ...others]: Chain, authorities: readonly X509Certificate[]): Chain | undefined {
   const intermediates = others.slice(0, INTERMEDIATES_MAX).filter(({ ca }) => ca);
+  const now = Date.now();
   const paths = new Map<X509Certificate, Chain | undefined>();
   const from = (certificate: X509Certificate): Chain | undefined => {
     if (paths.has(certificate)) return paths.get(certificate);
@@ -38,7 +40,7 @@ export function pathOf([leaf, ...others]: Chain, authorities: readonly X509Certi
     const [best] = issuers
       .map(from)
       .filter((path) => path !== undefined)
-      .sort((one, other) => expiryOf(other) - expiryOf(one));
+      .sort((one, other) => Number(isValidAt(other, now)) - Number(isValidAt(one, now)) || expiryOf(other) - expiryOf(one));
     const path: Chain | undefined = best !== undefined || isTrusted ? [certificate, ...(best ?? [])] : undefined;
     paths.set(certificate, path);
     return path;
@@ -61,12 +63,16 @@ export function presentedBy(socket: TLSSocket, authorities: readonly X509Certifi
   for (const { raw } of linked) presented.push(new X509Certificate(raw));
   if (authorities === undefined) return presented;
   const path = pathOf(presented, authorities);
-  if (path !== undefined && expiryOf(path) > Date.now()) return presented;
+  if (path !== undefined && isValidAt(path, Date.now())) return presented;
   // Node.js links only the first issuer with a matching name, and OpenSSL has used another one. This call returns all
   // of them, but is the last resort because it removes them from the socket.
   for (let next = socket.getPeerX509Certificate()?.issuerCertificate; next !== undefined; next = next.issuerCertificate)
     presented.push(next);
   return presented;
+}
+
+function isValidAt(path: Chain, now: number): boolean {
+  return expiryOf(path) > now && path.every(({ validFrom }) => Date.parse(validFrom) <= now);
 }
 
 /** The earliest expiry of these certificates, in milliseconds since 1970. */

@@ -7,6 +7,8 @@ import { childrenOf, contentOf, type Element, elementAt, hexOf, required, TAG, t
 
 /** Object identifiers are compared as the hexadecimal form of their DER content. */
 const OID = { crlNumber: '551d14', reasonCode: '551d15', certificateIssuer: '551d1d', rsaPss: '2a864886f70d01010a' } as const;
+/** The extensions that distinguish CRLs with one issuer name: delta indicator, distribution point, and key identifier. */
+const SCOPE_OIDS = ['551d1b', '551d1c', '551d23'];
 /** The reason code removeFromCRL as DER: the entry lifts a hold. */
 const REMOVE_FROM_CRL = '0a0108';
 
@@ -40,6 +42,8 @@ export class Crl {
   readonly nextUpdate: number | undefined;
   /** The extension cRLNumber; 0 if it is absent. */
   readonly number: bigint;
+  /** Equal for successive editions of one CRL. A CA can publish several CRLs, each with a part of its revocations. */
+  readonly scope: string;
   readonly #entries: Element | undefined;
   readonly #serials = new Set<string>();
   readonly #isSignedBy: (key: KeyObject) => boolean;
@@ -69,7 +73,9 @@ export class Crl {
     this.issuer = nameText(required(issuer, TAG.sequence));
     const nextUpdate = optional.find(({ tag }) => tag === TAG.utcTime || tag === TAG.generalizedTime);
     this.nextUpdate = nextUpdate === undefined ? undefined : timeOf(nextUpdate);
-    const number = extensionsIn(childrenOf(optional.find(({ tag }) => tag === TAG.context0))[0]).get(OID.crlNumber);
+    const extensions = extensionsIn(childrenOf(optional.find(({ tag }) => tag === TAG.context0))[0]);
+    this.scope = [this.issuer, ...SCOPE_OIDS.map((oid) => extensions.get(oid)).map((value) => value && hexOf(value))].join('/');
+    const number = extensions.get(OID.crlNumber);
     this.number = number === undefined ? 0n : BigInt(`0x${hexOf(elementAt(contentOf(number)))}`);
     this.#entries = optional.find(({ tag }) => tag === TAG.sequence);
   }

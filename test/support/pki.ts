@@ -29,7 +29,9 @@ export interface Profile {
   readonly keyOf?: string;
   /** For a CA: the options with which it signs, such as `-md sha384`. */
   readonly signing?: string;
-  /** Days until it expires. Its validity began 400 days ago. */
+  /** Days until its validity begins; by default that was 400 days ago. */
+  readonly from?: number;
+  /** Days until it expires. */
   readonly days?: number;
   /** Further lines of the OpenSSL extension file. */
   readonly extensions?: string;
@@ -68,7 +70,8 @@ export class Pki {
   }
 
   /** Writes NAME.crt and NAME.key. */
-  issue(name: string, { by, role, cn = name, key = 'p256', keyOf, signing = '', days = 300, extensions = '' }: Profile = {}): void {
+  issue(name: string, profile: Profile = {}): void {
+    const { by, role, cn = name, key = 'p256', keyOf, signing = '', from = -400, days = 300, extensions = '' } = profile;
     if (keyOf === undefined) this.openssl(`genpkey ${KEY_TYPES[key]} -out ${name}.key`);
     else this.write(`${name}.key`, this.read(`${keyOf}.key`));
     this.openssl(`req -new -key ${name}.key -subj /O=Example${role === undefined ? '' : `/O=ledgerline-${role}`}/CN=${cn} -out request`);
@@ -81,7 +84,7 @@ export class Pki {
     }
     const usage = role === undefined ? 'basicConstraints=critical,CA:true\nkeyUsage=keyCertSign,cRLSign' : 'keyUsage=digitalSignature';
     this.write('extensions', `${usage}\n${extensions}`);
-    const validity = `-startdate ${stamp(-400)} -enddate ${stamp(days)}`;
+    const validity = `-startdate ${stamp(from)} -enddate ${stamp(days)}`;
     const output = `-batch -notext -preserveDN -in request -extfile extensions -out ${name}.crt`;
     this.#ca(by ?? name, `${by === undefined ? '-selfsign' : ''} ${validity} ${output}`);
   }

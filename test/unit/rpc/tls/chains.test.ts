@@ -216,6 +216,54 @@ test('a revoked intermediate is found although an expired certificate with its k
   assert.equal(await pay(url, rootedFiles('of-sibling', ['sibling-before', 'sibling'])), 'paid');
 });
 
+test('a renewed CA certificate that is not valid yet does not displace the current one', async (t) => {
+  pki.issue('issuing-next', { by: 'policy', cn: 'issuing', keyOf: 'issuing', from: 1, days: 900 });
+  pki.issue('issuing-ending', { by: 'policy', cn: 'issuing', keyOf: 'issuing', days: 2 });
+  const files = pki.files('good', { ca: ['issuing-next', 'issuing-ending'] });
+  assert.ok(pki.verifies(files, ['-partial_chain']));
+  const { url } = await tlsNode(t, files);
+  assert.equal(await pay(url, files), 'paid');
+});
+
+test('a revoked intermediate is found although a certificate with its key that is not valid yet precedes it', async (t) => {
+  pki.issue('lost-next', { by: 'root', cn: 'lost', keyOf: 'lost', from: 1, days: 900 });
+  const { url } = await nodeWith(t, pki.crl('root'));
+  assert.match(await pay(url, rootedFiles('of-lost', ['lost-next', 'lost'])), /is from the CA 'lost', which was revoked/);
+});
+
+test('a damaged CRL lifts no revocation although the file has another CRL with the same issuer name', async (t) => {
+  pki.issue('rekeyed', { by: 'root', cn: 'issuing' });
+  pki.issue('split', { by: 'root' });
+  pki.issue('of-split', { by: 'split', role: 'writer' });
+  const scopes = '[delta]\n2.5.29.27=critical,DER:020101\n[part]\nissuingDistributionPoint=critical,fullname:URI:urn:part\n';
+  pki.write('split.cnf', pki.read('split.cnf') + scopes);
+  const base = pki.crl('split');
+  pki.revoke('of-split', { by: 'split' });
+  const cases = [
+    { intact: pki.crl('rekeyed'), damaged: pki.crl('issuing'), name: 'stolen' },
+    ...['delta', 'part'].map((scope) => ({ intact: base, damaged: pki.crl('split', { options: `-crlexts ${scope}` }), name: 'of-split' })),
+  ];
+  for (const [at, { intact, damaged, name }] of cases.entries()) {
+    const files = { ...pki.files('good', { ca: ['issuing', 'rekeyed', 'split'] }), revoked: pki.write(`${at}.crls`, intact + damaged) };
+    const { url, tls } = await tlsNode(t, files, { readAgainMs: 50 });
+    pki.write(`${at}.crls`, intact + damaged.slice(0, 200));
+    await until('the error is found', () => tls.hasCrlFault());
+    assert.match(await pay(url, pki.files(name, { ca: ['issuing'] })), /was revoked/, `case ${at}`);
+  }
+});
+
+test('a session is never resumed, so each connection presents its chain', async (t) => {
+  const { port } = await nodeWith(t, pki.crl('root'));
+  const options = { ...(await loadTls(rootedFiles('good'))), host: '127.0.0.1', port, ALPNProtocols: ['h2'], rejectUnauthorized: false };
+  const first = connectTls(options).resume();
+  const [session] = await once(first, 'session');
+  const second = connectTls({ ...options, session });
+  await once(second, 'secureConnect');
+  const isResumed = second.isSessionReused();
+  for (const socket of [first, second]) socket.destroy();
+  assert.equal(isResumed, false);
+});
+
 test('the CRL of a root that is not in ca revokes an intermediate trust anchor', async (t) => {
   const { url } = await tlsNode(t, { ...pki.files('good', { ca: ['issuing', 'lost'] }), revoked });
   assert.match(await pay(url, pki.files('of-lost', { ca: ['issuing'] })), /is from the CA 'lost', which was revoked/);
