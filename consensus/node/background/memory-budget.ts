@@ -10,9 +10,12 @@ import {
 } from '../../vocabulary/limits.ts';
 import { CachePool } from './cache-pool.ts';
 
+/** The part of a limit that is reserved beyond it for idle partitions. It exceeds the largest message of a client. */
+const RESERVE = 1 / 4;
+
 /**
- * A limit on the sum over all partitions. Each partition is also guaranteed an equal share, so that a busy one cannot
- * starve the others. The sum therefore stays below twice the limit.
+ * A limit on the sum over all partitions. A busy partition cannot starve the others: each is guaranteed an equal share,
+ * and an idle one may take a single larger request from the reserve. The sum stays below twice the limit plus the reserve.
  */
 export class SharedLimit {
   readonly #max: number;
@@ -35,10 +38,12 @@ export class SharedLimit {
 
   /** Whether the partition may use `more` in addition to what it uses now. */
   hasRoom(partition: number, { more }: { readonly more: number }): boolean {
-    if ((this.#usages.get(partition)?.() ?? 0) + more <= this.#share) return true;
+    const own = this.#usages.get(partition)?.() ?? 0;
+    if (own + more <= this.#share) return true;
     let total = more;
     for (const usage of this.#usages.values()) total += usage();
-    return total <= this.#max;
+    const reserve = RESERVE * this.#max;
+    return total <= this.#max + (own === 0 && more <= reserve ? reserve : 0);
   }
 }
 

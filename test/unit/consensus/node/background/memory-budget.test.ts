@@ -18,6 +18,16 @@ test('one partition may use the whole limit, and every other one keeps its share
   assert.deepEqual(roomFor(2, [95, 96]), [true, false]);
 });
 
+test('a busy partition does not starve an idle one whose request exceeds its share', () => {
+  const limit = new SharedLimit({ max: 64, partitions: 64 });
+  limit.track(1, () => 64);
+  assert.equal(limit.hasRoom(2, { more: 8 }), true);
+  limit.track(2, () => 8);
+  assert.equal(limit.hasRoom(2, { more: 8 }), false, 'one request at a time');
+  limit.track(3, () => 8);
+  assert.equal(limit.hasRoom(4, { more: 8 }), false, 'the reserve is used up');
+});
+
 test('a node refuses submits when its partitions together hold the limit of pending bytes', async () => {
   const cluster = await TestCluster.started(1, {}, { partitions: 4 });
   const partitions = [1, 2, 3].map((number) => cluster.partition(cluster.host(1), number));
