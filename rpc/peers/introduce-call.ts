@@ -1,7 +1,7 @@
 // One introduction to one node (`Introduce` of peer.proto): its answer, or why there is none. Used while a cluster
 // forms, and when a running cluster adds a node.
 import { type ChannelCredentials, type ChannelOptions, Client, type ServiceError, status as Status } from '@grpc/grpc-js';
-import { ANY_NODE, handshakeFailure } from '@ledgerline/client/internal';
+import { handshakeFailure } from '@ledgerline/client/internal';
 import type { FormingHello } from '../../consensus/ports/forming-protocol.ts';
 import { FORMING_INTRODUCE_MS, FORMING_TICK_MS, PEER_FRAME_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
@@ -33,8 +33,6 @@ export const FORMING_CHANNEL_OPTIONS: ChannelOptions = {
   'grpc.keepalive_time_ms': 2 * FORMING_INTRODUCE_MS,
   'grpc.keepalive_timeout_ms': 2 * FORMING_INTRODUCE_MS,
   'grpc.max_receive_message_length': PEER_FRAME_BYTES_MAX,
-  // Only with TLS: any node may answer.
-  'grpc.ssl_target_name_override': ANY_NODE,
   'grpc.initial_reconnect_backoff_ms': FORMING_TICK_MS / 2,
   'grpc.max_reconnect_backoff_ms': FORMING_TICK_MS,
   'grpc.dns_min_time_between_resolutions_ms': FORMING_TICK_MS,

@@ -25,7 +25,6 @@ import { ledgerService } from '../codec/service-definition.ts';
 import { Channels, type Place } from './channels.ts';
 import { DownloadChannel } from './download-channel.ts';
 import { holdOneMessage } from './hold-one-message.ts';
-import { ANY_NODE } from './tls.ts';
 
 export const CHANNEL_OPTIONS: ChannelOptions = {
   'grpc-node.flow_control_window': FLOW_CONTROL_WINDOW_BYTES,
@@ -47,8 +46,6 @@ export const CHANNEL_OPTIONS: ChannelOptions = {
   'grpc.service_config_disable_resolution': 1,
   'grpc.enable_http_proxy': 0,
   'grpc.use_local_subchannel_pool': 1,
-  // Only with TLS. Any node may answer at any address.
-  'grpc.ssl_target_name_override': ANY_NODE,
 };
 
 /** A call or stream that failed without an answer. */
