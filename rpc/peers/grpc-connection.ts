@@ -84,15 +84,23 @@ export class GrpcConnection {
   /** Calls back once the peer has read everything that was written to the socket before. */
   ping(answered: () => void): void {
     if (this.#session === undefined) this.#earlyPings.push(answered);
-    else if (!this.#session.destroyed) this.#session.ping((error) => error === null && answered());
+    else if (!this.#session.destroyed) this.#session.ping((error) => error === null && !this.#isClosed && answered());
   }
 
   /** Ends all calls with `failure`. Idempotent. */
   close(failure = new GrpcFailure(Status.CANCELLED, 'the connection was closed')): void {
+    if (this.#isClosed) return;
     this.#isClosed = true;
+    // Callers, and promises that they settle, run inside callbacks of nghttp2. Node.js 20 loops forever if the session
+    // is destroyed there while it handles the reset of a stream.
+    if (this.#session === undefined) this.#destroy();
+    else setImmediate(() => this.#destroy());
+    for (const call of [...this.#calls.keys()]) this.#end(call, failure);
+  }
+
+  #destroy(): void {
     this.#session?.destroy();
     this.#socket.destroy();
-    for (const call of [...this.#calls.keys()]) this.#end(call, failure);
   }
 
   #start(socket: Socket): void {
@@ -134,7 +142,7 @@ export class GrpcConnection {
       this.#widen(session, chunk.length);
       if (bytes <= PREFIX_BYTES + PEER_FRAME_BYTES_MAX) return;
       this.#end(call, new GrpcFailure(Status.RESOURCE_EXHAUSTED, `more than ${PEER_FRAME_BYTES_MAX} bytes`));
-      stream.destroy();
+      this.#fail('another reply was too large');
     });
     stream.on('error', (error) => this.#end(call, unavailable(error)));
     const finish = (): void => this.#end(call, resultOf(trailers, Buffer.concat(chunks.splice(0))));
