@@ -7,7 +7,7 @@ import { childrenOf, contentOf, type Element, elementAt, hexOf, required, TAG, t
 
 /** Object identifiers are compared as the hexadecimal form of their DER content. */
 const OID = { crlNumber: '551d14', reasonCode: '551d15', certificateIssuer: '551d1d', rsaPss: '2a864886f70d01010a' } as const;
-/** The extensions that distinguish CRLs with one issuer name: delta indicator, distribution point, and key identifier. */
+/** Extensions that distinguish CRLs with one issuer name: delta indicator, distribution point, key identifier. */
 const SCOPE_OIDS = ['551d1b', '551d1c', '551d23'];
 /** The reason code removeFromCRL as DER: the entry lifts a hold. */
 const REMOVE_FROM_CRL = '0a0108';

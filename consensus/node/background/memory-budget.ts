@@ -15,7 +15,7 @@ const RESERVE = 1 / 4;
 
 /**
  * A limit on the sum over all partitions. A busy partition cannot starve the others: each is guaranteed an equal share,
- * and an idle one may take a single larger request from the reserve. The sum stays below twice the limit plus the reserve.
+ * and an idle one may take a single larger request from the reserve. The sum stays below 2.25 times the limit.
  */
 export class SharedLimit {
   readonly #max: number;
