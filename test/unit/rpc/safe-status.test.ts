@@ -48,7 +48,8 @@ test('whatever a client writes into its texts is refused with a status, on singl
         assert.equal(failureOf(error).code, expected);
         return true;
       });
-      assert.equal((await openTail(world, { hello }).ended)?.code, expected);
+      // Streams refuse a hello of more than 16 KiB before they decode it.
+      assert.equal((await openTail(world, { hello }).ended)?.code, text.length > 16_384 ? 'INVALID' : expected);
       const to = sdk.encodeTransferLeadershipRequest({ hello: HELLO, partition: 1, to: `b${text}` });
       await assert.rejects(callUnary(world, 'transferLeadership', to), (error: ServiceError) => failureOf(error).code === 'INVALID');
       await assert.rejects(callUnary(world, 'describe', Buffer.from(text)), (error: ServiceError) => error.code !== 4);
