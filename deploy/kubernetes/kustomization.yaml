@@ -8,7 +8,7 @@ patches:
     patch: '[{ "op": "add", "path": "/spec/updateStrategy/rollingUpdate", "value": null }]'
 images:
   # Where you pushed the image of deploy/Dockerfile.
-  - { name: ledgerline, newName: ledgerline, newTag: 0.1.0 }
+  - { name: ledgerline, newName: ledgerline, newTag: 0.2.0 }
 configMapGenerator:
   # A changed file makes a new revision of the pods. The name must be unique, or Kustomize also rewrites it in the role.
   - name: ledgerline-node
