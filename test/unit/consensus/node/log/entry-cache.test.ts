@@ -77,7 +77,7 @@ test('thousands of evictions keep the held window right', () => {
   assert.equal(cache.get(1), undefined);
 });
 
-test('the caches of a node share one limit, and the oldest durable entries leave first, whoever holds them', () => {
+test('the caches of a node share one limit, and the oldest durable entries leave first, from any partition', () => {
   const pool = new CachePool(4 * ENTRY_BYTES);
   const [idle, writing, busy] = [new EntryCache(pool), new EntryCache(pool), new EntryCache(pool)];
   for (const cache of [writing, idle]) for (const index of [1, 2]) cache.put(sized(index));
