@@ -307,10 +307,14 @@ export async function checkNamedKeys(ledger: Ledgerline, load: Load): Promise<vo
 }
 
 /** Nothing is left to repair, nobody needs to look after anything, and the histories of all nodes are one. */
-export async function checkHealthy(cluster: DevCluster, ledger: Ledgerline): Promise<void> {
+export async function checkHealthy(cluster: DevCluster, ledger: Ledgerline, onAttention?: (line: string) => Promise<void>): Promise<void> {
+  let attention: readonly string[] = [];
   await until('nothing needs attention', async () => {
-    const status = (await commandsOf(cluster).json('status')) as { attention: string[] };
-    return status.attention.length === 0;
+    ({ attention } = (await commandsOf(cluster).json('status')) as { attention: string[] });
+    if (attention[0] !== undefined) await onAttention?.(attention[0]);
+    return attention.length === 0;
+  }).catch((cause: unknown) => {
+    throw new Error(`status still reports: ${attention.join('; ')}`, { cause });
   });
   // What is damaged in an old segment may be found at any time, when somebody reads it: what is checked is the answer
   // that shows none.

@@ -13,12 +13,15 @@ import { build } from 'esbuild';
 export const RELEASES = ['5da6cc2', '3da0ee5'] as const;
 export type Release = (typeof RELEASES)[number];
 
+const VERSIONS: Readonly<Record<Release, string | undefined>> = { '5da6cc2': undefined, '3da0ee5': '0.1.0' };
 const BUILD = join(process.cwd(), 'build');
 const run = promisify(execFile);
 
 export interface Released {
   /** The release's `ledgerline` command. */
   readonly main: string;
+  /** The version that its nodes report. */
+  readonly version: string | undefined;
   /** The release's client. It has fewer methods than this type declares. */
   readonly Ledgerline: typeof Ledgerline;
   /** The sample node configuration of the release. */
@@ -33,7 +36,7 @@ export async function releasedVersion(commit: Release = '5da6cc2'): Promise<Rele
   if (!existsSync(directory) && !(await maybeBuild(commit, directory))) return undefined;
   const client = (await import(pathToFileURL(join(directory, 'client.js')).href)) as Pick<Released, 'Ledgerline'>;
   const nodeYaml = join(directory, 'source', 'deploy', 'node.yaml');
-  return { main: join(directory, 'ledgerline.js'), Ledgerline: client.Ledgerline, nodeYaml, directory };
+  return { main: join(directory, 'ledgerline.js'), version: VERSIONS[commit], Ledgerline: client.Ledgerline, nodeYaml, directory };
 }
 
 async function maybeBuild(commit: Release, directory: string): Promise<boolean> {

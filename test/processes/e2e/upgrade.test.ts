@@ -58,11 +58,13 @@ const VARIANTS = { 'snapshots replace the log': SNAPSHOTS, ...(SECONDS > 0 ? { '
 /** Which build each node runs: first the released one, and new nodes either. */
 class Programs {
   readonly #released: string;
+  readonly #releasedVersion: string | undefined;
   readonly #random: Random;
   readonly #ofNode: Map<string, string>;
 
-  constructor(released: string, random: Random) {
+  constructor({ main: released, version }: Released, random: Random) {
     this.#released = released;
+    this.#releasedVersion = version;
     this.#random = random;
     this.#ofNode = new Map(NODES.map((node) => [node, released]));
   }
@@ -79,7 +81,7 @@ class Programs {
 
   /** What `status` says of this node. */
   versionOf(node: string): string | undefined {
-    return this.of(node) === MAIN ? VERSION : undefined;
+    return this.of(node) === MAIN ? VERSION : this.#releasedVersion;
   }
 }
 
@@ -206,7 +208,7 @@ for (const [commit, name, variant] of RELEASES.flatMap((commit) => Object.entrie
     const say = (words: string): void => context.diagnostic(words);
     say(`seed ${SEED}`);
     const random = new Random(SEED).fork(name);
-    const programs = new Programs(released.main, random.fork('new nodes'));
+    const programs = new Programs(released, random.fork('new nodes'));
     const exits = new Exits();
     const { storage } = variant;
     const cluster = await startCluster(context, {

@@ -123,7 +123,11 @@ const MOMENTS = { snapshot: duringSnapshot, repair: duringRepair, compaction: du
 
 async function checkAll({ cluster, ledger, load }: World): Promise<void> {
   await ready(cluster, { everyNode: true });
-  await checkHealthy(cluster, ledger);
+  await checkHealthy(cluster, ledger, async (line) => {
+    // If the damaged node was slow to restart, the others have compacted the entries that it needs. It drops them
+    // itself after its next snapshot, which does not come while the load is paused.
+    if (line.includes('only their history is lost')) await ledger.snapshots().take();
+  });
   await checkKeptLogs(cluster, load, ledger);
   await checkStates(cluster, ledger, load);
 }

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { closeSync, constants, existsSync, openSync, readSync } from 'node:fs';
 import { mkdtemp, readFile, rename, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { devNull, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { lineWriter, openLog } from '../../../../cmd/serve/node-logger.ts';
@@ -42,8 +42,9 @@ test('lines are in the file when the call returns', async (context) => {
 // read-only ended at the line that said so.
 test('lines that a full disk refuses throw nothing', { skip: existsSync(FULL) ? false : `there is no ${FULL}` }, (context) => {
   const fd = openSync(FULL, 'w');
-  context.after(() => closeSync(fd));
   const to = lineWriter(fd);
+  // The writer retries later. By then the descriptor could belong to a file of another test.
+  context.after(() => closeSync(to.moveTo(openSync(devNull, 'w'))));
   for (let count = 0; count < 3; count++) to.write('too little space is free\n');
 });
 
