@@ -2520,6 +2520,171 @@ export namespace ledgerline {
             }
 
             /**
+             * Properties of a SubmitOneRequest.
+             * @deprecated Use ledgerline.client.v1.SubmitOneRequest.$Properties instead.
+             */
+            interface ISubmitOneRequest extends ledgerline.client.v1.SubmitOneRequest.$Properties {
+            }
+
+            /** Represents a SubmitOneRequest. */
+            class SubmitOneRequest {
+
+                /**
+                 * Constructs a new SubmitOneRequest.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ledgerline.client.v1.SubmitOneRequest.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** SubmitOneRequest hello. */
+                hello: ledgerline.client.v1.ClientHello;
+
+                /** SubmitOneRequest partition. */
+                partition: number;
+
+                /** SubmitOneRequest transaction. */
+                transaction: ledgerline.client.v1.Transaction;
+
+                /**
+                 * Creates a new SubmitOneRequest instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns SubmitOneRequest instance
+                 */
+                static create(properties: ledgerline.client.v1.SubmitOneRequest.$Shape): ledgerline.client.v1.SubmitOneRequest & ledgerline.client.v1.SubmitOneRequest.$Shape;
+                static create(properties?: ledgerline.client.v1.SubmitOneRequest.$Properties): ledgerline.client.v1.SubmitOneRequest;
+
+                /**
+                 * Encodes the specified SubmitOneRequest message. Does not implicitly {@link ledgerline.client.v1.SubmitOneRequest.verify|verify} messages.
+                 * @param message SubmitOneRequest message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: ledgerline.client.v1.SubmitOneRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a SubmitOneRequest message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.SubmitOneRequest & ledgerline.client.v1.SubmitOneRequest.$Shape} SubmitOneRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.SubmitOneRequest & ledgerline.client.v1.SubmitOneRequest.$Shape;
+            }
+
+            namespace SubmitOneRequest {
+
+                /** Properties of a SubmitOneRequest. */
+                interface $Properties {
+
+                    /** SubmitOneRequest hello */
+                    hello?: ledgerline.client.v1.ClientHello.$Properties;
+
+                    /** SubmitOneRequest partition */
+                    partition?: number;
+
+                    /** SubmitOneRequest transaction */
+                    transaction?: ledgerline.client.v1.Transaction.$Properties;
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a SubmitOneRequest. */
+                type $Shape = {
+                  hello?: ledgerline.client.v1.ClientHello.$Shape;
+                  partition?: number;
+                  transaction?: ledgerline.client.v1.Transaction.$Shape;
+                  $unknowns?: Uint8Array[];
+                };
+            }
+
+            /**
+             * Properties of a SubmitOneResponse.
+             * @deprecated Use ledgerline.client.v1.SubmitOneResponse.$Properties instead.
+             */
+            interface ISubmitOneResponse extends ledgerline.client.v1.SubmitOneResponse.$Properties {
+            }
+
+            /** Represents a SubmitOneResponse. */
+            class SubmitOneResponse {
+
+                /**
+                 * Constructs a new SubmitOneResponse.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ledgerline.client.v1.SubmitOneResponse.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** SubmitOneResponse hello. */
+                hello: ledgerline.client.v1.ServerHello;
+
+                /** SubmitOneResponse result. */
+                result: ledgerline.client.v1.Result;
+
+                /** SubmitOneResponse entry. */
+                entry: ledgerline.client.v1.EntryPlace;
+
+                /** SubmitOneResponse leaderAddress. */
+                leaderAddress: string;
+
+                /**
+                 * Creates a new SubmitOneResponse instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns SubmitOneResponse instance
+                 */
+                static create(properties: ledgerline.client.v1.SubmitOneResponse.$Shape): ledgerline.client.v1.SubmitOneResponse & ledgerline.client.v1.SubmitOneResponse.$Shape;
+                static create(properties?: ledgerline.client.v1.SubmitOneResponse.$Properties): ledgerline.client.v1.SubmitOneResponse;
+
+                /**
+                 * Encodes the specified SubmitOneResponse message. Does not implicitly {@link ledgerline.client.v1.SubmitOneResponse.verify|verify} messages.
+                 * @param message SubmitOneResponse message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: ledgerline.client.v1.SubmitOneResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a SubmitOneResponse message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.SubmitOneResponse & ledgerline.client.v1.SubmitOneResponse.$Shape} SubmitOneResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.SubmitOneResponse & ledgerline.client.v1.SubmitOneResponse.$Shape;
+            }
+
+            namespace SubmitOneResponse {
+
+                /** Properties of a SubmitOneResponse. */
+                interface $Properties {
+
+                    /** SubmitOneResponse hello */
+                    hello?: ledgerline.client.v1.ServerHello.$Properties;
+
+                    /** SubmitOneResponse result */
+                    result?: ledgerline.client.v1.Result.$Properties;
+
+                    /** SubmitOneResponse entry */
+                    entry?: ledgerline.client.v1.EntryPlace.$Properties;
+
+                    /** SubmitOneResponse leaderAddress */
+                    leaderAddress?: string;
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a SubmitOneResponse. */
+                type $Shape = ledgerline.client.v1.SubmitOneResponse.$Properties;
+            }
+
+            /**
              * Properties of a TailRequest.
              * @deprecated Use ledgerline.client.v1.TailRequest.$Properties instead.
              */
@@ -4882,6 +5047,522 @@ export namespace ledgerline {
             }
 
             /**
+             * Properties of an ActivityRequest.
+             * @deprecated Use ledgerline.client.v1.ActivityRequest.$Properties instead.
+             */
+            interface IActivityRequest extends ledgerline.client.v1.ActivityRequest.$Properties {
+            }
+
+            /** Represents an ActivityRequest. */
+            class ActivityRequest {
+
+                /**
+                 * Constructs a new ActivityRequest.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ledgerline.client.v1.ActivityRequest.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** ActivityRequest hello. */
+                hello: ledgerline.client.v1.ClientHello;
+
+                /** ActivityRequest since. */
+                since: number;
+
+                /**
+                 * Creates a new ActivityRequest instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns ActivityRequest instance
+                 */
+                static create(properties: ledgerline.client.v1.ActivityRequest.$Shape): ledgerline.client.v1.ActivityRequest & ledgerline.client.v1.ActivityRequest.$Shape;
+                static create(properties?: ledgerline.client.v1.ActivityRequest.$Properties): ledgerline.client.v1.ActivityRequest;
+
+                /**
+                 * Encodes the specified ActivityRequest message. Does not implicitly {@link ledgerline.client.v1.ActivityRequest.verify|verify} messages.
+                 * @param message ActivityRequest message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: ledgerline.client.v1.ActivityRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes an ActivityRequest message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.ActivityRequest & ledgerline.client.v1.ActivityRequest.$Shape} ActivityRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ActivityRequest & ledgerline.client.v1.ActivityRequest.$Shape;
+            }
+
+            namespace ActivityRequest {
+
+                /** Properties of an ActivityRequest. */
+                interface $Properties {
+
+                    /** ActivityRequest hello */
+                    hello?: ledgerline.client.v1.ClientHello.$Properties;
+
+                    /** ActivityRequest since */
+                    since?: number;
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of an ActivityRequest. */
+                type $Shape = ledgerline.client.v1.ActivityRequest.$Properties;
+            }
+
+            /**
+             * Properties of an ActivityResponse.
+             * @deprecated Use ledgerline.client.v1.ActivityResponse.$Properties instead.
+             */
+            interface IActivityResponse extends ledgerline.client.v1.ActivityResponse.$Properties {
+            }
+
+            /** Represents an ActivityResponse. */
+            class ActivityResponse {
+
+                /**
+                 * Constructs a new ActivityResponse.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ledgerline.client.v1.ActivityResponse.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** ActivityResponse hello. */
+                hello: ledgerline.client.v1.ServerHello;
+
+                /** ActivityResponse now. */
+                now: number;
+
+                /** ActivityResponse startedAt. */
+                startedAt: number;
+
+                /** ActivityResponse roleChanges. */
+                roleChanges: ledgerline.client.v1.ActivityResponse.RoleChange[];
+
+                /** ActivityResponse intervals. */
+                intervals: ledgerline.client.v1.ActivityResponse.Interval[];
+
+                /** ActivityResponse clients. */
+                clients: ledgerline.client.v1.ActivityResponse.Client[];
+
+                /**
+                 * Creates a new ActivityResponse instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns ActivityResponse instance
+                 */
+                static create(properties: ledgerline.client.v1.ActivityResponse.$Shape): ledgerline.client.v1.ActivityResponse & ledgerline.client.v1.ActivityResponse.$Shape;
+                static create(properties?: ledgerline.client.v1.ActivityResponse.$Properties): ledgerline.client.v1.ActivityResponse;
+
+                /**
+                 * Encodes the specified ActivityResponse message. Does not implicitly {@link ledgerline.client.v1.ActivityResponse.verify|verify} messages.
+                 * @param message ActivityResponse message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: ledgerline.client.v1.ActivityResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes an ActivityResponse message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.ActivityResponse & ledgerline.client.v1.ActivityResponse.$Shape} ActivityResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ActivityResponse & ledgerline.client.v1.ActivityResponse.$Shape;
+            }
+
+            namespace ActivityResponse {
+
+                /** Properties of an ActivityResponse. */
+                interface $Properties {
+
+                    /** ActivityResponse hello */
+                    hello?: ledgerline.client.v1.ServerHello.$Properties;
+
+                    /** ActivityResponse now */
+                    now?: number;
+
+                    /** ActivityResponse startedAt */
+                    startedAt?: number;
+
+                    /** ActivityResponse roleChanges */
+                    roleChanges?: ledgerline.client.v1.ActivityResponse.RoleChange.$Properties[];
+
+                    /** ActivityResponse intervals */
+                    intervals?: ledgerline.client.v1.ActivityResponse.Interval.$Properties[];
+
+                    /** ActivityResponse clients */
+                    clients?: ledgerline.client.v1.ActivityResponse.Client.$Properties[];
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of an ActivityResponse. */
+                type $Shape = ledgerline.client.v1.ActivityResponse.$Properties;
+
+                /**
+                 * Properties of a RoleChange.
+                 * @deprecated Use ledgerline.client.v1.ActivityResponse.RoleChange.$Properties instead.
+                 */
+                interface IRoleChange extends ledgerline.client.v1.ActivityResponse.RoleChange.$Properties {
+                }
+
+                /** Represents a RoleChange. */
+                class RoleChange {
+
+                    /**
+                     * Constructs a new RoleChange.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.ActivityResponse.RoleChange.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** RoleChange at. */
+                    at: number;
+
+                    /** RoleChange partition. */
+                    partition: number;
+
+                    /** RoleChange role. */
+                    role: string;
+
+                    /** RoleChange term. */
+                    term: number;
+
+                    /**
+                     * Creates a new RoleChange instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns RoleChange instance
+                     */
+                    static create(properties: ledgerline.client.v1.ActivityResponse.RoleChange.$Shape): ledgerline.client.v1.ActivityResponse.RoleChange & ledgerline.client.v1.ActivityResponse.RoleChange.$Shape;
+                    static create(properties?: ledgerline.client.v1.ActivityResponse.RoleChange.$Properties): ledgerline.client.v1.ActivityResponse.RoleChange;
+
+                    /**
+                     * Encodes the specified RoleChange message. Does not implicitly {@link ledgerline.client.v1.ActivityResponse.RoleChange.verify|verify} messages.
+                     * @param message RoleChange message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.ActivityResponse.RoleChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a RoleChange message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ActivityResponse.RoleChange & ledgerline.client.v1.ActivityResponse.RoleChange.$Shape} RoleChange
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ActivityResponse.RoleChange & ledgerline.client.v1.ActivityResponse.RoleChange.$Shape;
+                }
+
+                namespace RoleChange {
+
+                    /** Properties of a RoleChange. */
+                    interface $Properties {
+
+                        /** RoleChange at */
+                        at?: number;
+
+                        /** RoleChange partition */
+                        partition?: number;
+
+                        /** RoleChange role */
+                        role?: string;
+
+                        /** RoleChange term */
+                        term?: number;
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of a RoleChange. */
+                    type $Shape = ledgerline.client.v1.ActivityResponse.RoleChange.$Properties;
+                }
+
+                /**
+                 * Properties of an Interval.
+                 * @deprecated Use ledgerline.client.v1.ActivityResponse.Interval.$Properties instead.
+                 */
+                interface IInterval extends ledgerline.client.v1.ActivityResponse.Interval.$Properties {
+                }
+
+                /** Represents an Interval. */
+                class Interval {
+
+                    /**
+                     * Constructs a new Interval.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.ActivityResponse.Interval.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** Interval at. */
+                    at: number;
+
+                    /** Interval acknowledged. */
+                    acknowledged: number;
+
+                    /** Interval failed. */
+                    failed: number;
+
+                    /** Interval p50Micros. */
+                    p50Micros: number;
+
+                    /** Interval p99Micros. */
+                    p99Micros: number;
+
+                    /**
+                     * Creates a new Interval instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns Interval instance
+                     */
+                    static create(properties: ledgerline.client.v1.ActivityResponse.Interval.$Shape): ledgerline.client.v1.ActivityResponse.Interval & ledgerline.client.v1.ActivityResponse.Interval.$Shape;
+                    static create(properties?: ledgerline.client.v1.ActivityResponse.Interval.$Properties): ledgerline.client.v1.ActivityResponse.Interval;
+
+                    /**
+                     * Encodes the specified Interval message. Does not implicitly {@link ledgerline.client.v1.ActivityResponse.Interval.verify|verify} messages.
+                     * @param message Interval message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.ActivityResponse.Interval.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes an Interval message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ActivityResponse.Interval & ledgerline.client.v1.ActivityResponse.Interval.$Shape} Interval
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ActivityResponse.Interval & ledgerline.client.v1.ActivityResponse.Interval.$Shape;
+                }
+
+                namespace Interval {
+
+                    /** Properties of an Interval. */
+                    interface $Properties {
+
+                        /** Interval at */
+                        at?: number;
+
+                        /** Interval acknowledged */
+                        acknowledged?: number;
+
+                        /** Interval failed */
+                        failed?: number;
+
+                        /** Interval p50Micros */
+                        p50Micros?: number;
+
+                        /** Interval p99Micros */
+                        p99Micros?: number;
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of an Interval. */
+                    type $Shape = ledgerline.client.v1.ActivityResponse.Interval.$Properties;
+                }
+
+                /**
+                 * Properties of a Client.
+                 * @deprecated Use ledgerline.client.v1.ActivityResponse.Client.$Properties instead.
+                 */
+                interface IClient extends ledgerline.client.v1.ActivityResponse.Client.$Properties {
+                }
+
+                /** Represents a Client. */
+                class Client {
+
+                    /**
+                     * Constructs a new Client.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.ActivityResponse.Client.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** Client name. */
+                    name: string;
+
+                    /** Client remote. */
+                    remote: string;
+
+                    /** Client who. */
+                    who: string;
+
+                    /** Client role. */
+                    role: string;
+
+                    /** Client onBehalfOf. */
+                    onBehalfOf: string;
+
+                    /** Client connectedAt. */
+                    connectedAt: number;
+
+                    /** Client certificateExpiresAt. */
+                    certificateExpiresAt: number;
+
+                    /** Client tails. */
+                    tails: ledgerline.client.v1.ActivityResponse.TailLag[];
+
+                    /**
+                     * Creates a new Client instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns Client instance
+                     */
+                    static create(properties: ledgerline.client.v1.ActivityResponse.Client.$Shape): ledgerline.client.v1.ActivityResponse.Client & ledgerline.client.v1.ActivityResponse.Client.$Shape;
+                    static create(properties?: ledgerline.client.v1.ActivityResponse.Client.$Properties): ledgerline.client.v1.ActivityResponse.Client;
+
+                    /**
+                     * Encodes the specified Client message. Does not implicitly {@link ledgerline.client.v1.ActivityResponse.Client.verify|verify} messages.
+                     * @param message Client message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.ActivityResponse.Client.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Client message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ActivityResponse.Client & ledgerline.client.v1.ActivityResponse.Client.$Shape} Client
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ActivityResponse.Client & ledgerline.client.v1.ActivityResponse.Client.$Shape;
+                }
+
+                namespace Client {
+
+                    /** Properties of a Client. */
+                    interface $Properties {
+
+                        /** Client name */
+                        name?: string;
+
+                        /** Client remote */
+                        remote?: string;
+
+                        /** Client who */
+                        who?: string;
+
+                        /** Client role */
+                        role?: string;
+
+                        /** Client onBehalfOf */
+                        onBehalfOf?: string;
+
+                        /** Client connectedAt */
+                        connectedAt?: number;
+
+                        /** Client certificateExpiresAt */
+                        certificateExpiresAt?: number;
+
+                        /** Client tails */
+                        tails?: ledgerline.client.v1.ActivityResponse.TailLag.$Properties[];
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of a Client. */
+                    type $Shape = ledgerline.client.v1.ActivityResponse.Client.$Properties;
+                }
+
+                /**
+                 * Properties of a TailLag.
+                 * @deprecated Use ledgerline.client.v1.ActivityResponse.TailLag.$Properties instead.
+                 */
+                interface ITailLag extends ledgerline.client.v1.ActivityResponse.TailLag.$Properties {
+                }
+
+                /** Represents a TailLag. */
+                class TailLag {
+
+                    /**
+                     * Constructs a new TailLag.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.ActivityResponse.TailLag.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** TailLag partition. */
+                    partition: number;
+
+                    /** TailLag lag. */
+                    lag: number;
+
+                    /**
+                     * Creates a new TailLag instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns TailLag instance
+                     */
+                    static create(properties: ledgerline.client.v1.ActivityResponse.TailLag.$Shape): ledgerline.client.v1.ActivityResponse.TailLag & ledgerline.client.v1.ActivityResponse.TailLag.$Shape;
+                    static create(properties?: ledgerline.client.v1.ActivityResponse.TailLag.$Properties): ledgerline.client.v1.ActivityResponse.TailLag;
+
+                    /**
+                     * Encodes the specified TailLag message. Does not implicitly {@link ledgerline.client.v1.ActivityResponse.TailLag.verify|verify} messages.
+                     * @param message TailLag message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.ActivityResponse.TailLag.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a TailLag message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ActivityResponse.TailLag & ledgerline.client.v1.ActivityResponse.TailLag.$Shape} TailLag
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ActivityResponse.TailLag & ledgerline.client.v1.ActivityResponse.TailLag.$Shape;
+                }
+
+                namespace TailLag {
+
+                    /** Properties of a TailLag. */
+                    interface $Properties {
+
+                        /** TailLag partition */
+                        partition?: number;
+
+                        /** TailLag lag */
+                        lag?: number;
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of a TailLag. */
+                    type $Shape = ledgerline.client.v1.ActivityResponse.TailLag.$Properties;
+                }
+            }
+
+            /**
              * Properties of an ExpiringClient.
              * @deprecated Use ledgerline.client.v1.ExpiringClient.$Properties instead.
              */
@@ -7199,8 +7880,11 @@ export namespace ledgerline {
                 /** ScanAccountsRequest totals. */
                 totals: (ledgerline.client.v1.ScanAccountsRequest.Totals|null);
 
+                /** ScanAccountsRequest tree. */
+                tree: (ledgerline.client.v1.ScanAccountsRequest.Tree|null);
+
                 /** ScanAccountsRequest query. */
-                query?: ("get"|"list"|"holds"|"totals");
+                query?: ("get"|"list"|"holds"|"totals"|"tree");
 
                 /**
                  * Creates a new ScanAccountsRequest instance using the specified properties.
@@ -7255,8 +7939,11 @@ export namespace ledgerline {
                     /** ScanAccountsRequest totals */
                     totals?: (ledgerline.client.v1.ScanAccountsRequest.Totals.$Properties|null);
 
+                    /** ScanAccountsRequest tree */
+                    tree?: (ledgerline.client.v1.ScanAccountsRequest.Tree.$Properties|null);
+
                     /** ScanAccountsRequest query */
-                    query?: ("get"|"list"|"holds"|"totals");
+                    query?: ("get"|"list"|"holds"|"totals"|"tree");
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -7271,9 +7958,10 @@ export namespace ledgerline {
                   list?: ledgerline.client.v1.ScanAccountsRequest.List.$Shape|null;
                   holds?: ledgerline.client.v1.ScanAccountsRequest.Holds.$Shape|null;
                   totals?: ledgerline.client.v1.ScanAccountsRequest.Totals.$Shape|null;
+                  tree?: ledgerline.client.v1.ScanAccountsRequest.Tree.$Shape|null;
                   $unknowns?: Uint8Array[];
                 } & (
-                  ({ query?: undefined; get?: null; list?: null; holds?: null; totals?: null }|{ query?: "get"; get: ledgerline.client.v1.ReadAccountsRequest.Get.$Shape; list?: null; holds?: null; totals?: null }|{ query?: "list"; get?: null; list: ledgerline.client.v1.ScanAccountsRequest.List.$Shape; holds?: null; totals?: null }|{ query?: "holds"; get?: null; list?: null; holds: ledgerline.client.v1.ScanAccountsRequest.Holds.$Shape; totals?: null }|{ query?: "totals"; get?: null; list?: null; holds?: null; totals: ledgerline.client.v1.ScanAccountsRequest.Totals.$Shape })
+                  ({ query?: undefined; get?: null; list?: null; holds?: null; totals?: null; tree?: null }|{ query?: "get"; get: ledgerline.client.v1.ReadAccountsRequest.Get.$Shape; list?: null; holds?: null; totals?: null; tree?: null }|{ query?: "list"; get?: null; list: ledgerline.client.v1.ScanAccountsRequest.List.$Shape; holds?: null; totals?: null; tree?: null }|{ query?: "holds"; get?: null; list?: null; holds: ledgerline.client.v1.ScanAccountsRequest.Holds.$Shape; totals?: null; tree?: null }|{ query?: "totals"; get?: null; list?: null; holds?: null; totals: ledgerline.client.v1.ScanAccountsRequest.Totals.$Shape; tree?: null }|{ query?: "tree"; get?: null; list?: null; holds?: null; totals?: null; tree: ledgerline.client.v1.ScanAccountsRequest.Tree.$Shape })
                 );
 
                 /**
@@ -7300,6 +7988,9 @@ export namespace ledgerline {
 
                     /** List after. */
                     after: string;
+
+                    /** List limit. */
+                    limit: number;
 
                     /**
                      * Creates a new List instance using the specified properties.
@@ -7339,12 +8030,98 @@ export namespace ledgerline {
                         /** List after */
                         after?: string;
 
+                        /** List limit */
+                        limit?: number;
+
                         /** Unknown fields preserved while decoding when enabled */
                         $unknowns?: Uint8Array[];
                     }
 
                     /** Shape of a List. */
                     type $Shape = ledgerline.client.v1.ScanAccountsRequest.List.$Properties;
+                }
+
+                /**
+                 * Properties of a Tree.
+                 * @deprecated Use ledgerline.client.v1.ScanAccountsRequest.Tree.$Properties instead.
+                 */
+                interface ITree extends ledgerline.client.v1.ScanAccountsRequest.Tree.$Properties {
+                }
+
+                /** Represents a Tree. */
+                class Tree {
+
+                    /**
+                     * Constructs a new Tree.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.ScanAccountsRequest.Tree.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** Tree prefix. */
+                    prefix: string;
+
+                    /** Tree delimiters. */
+                    delimiters: string;
+
+                    /** Tree after. */
+                    after: string;
+
+                    /** Tree limit. */
+                    limit: number;
+
+                    /**
+                     * Creates a new Tree instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns Tree instance
+                     */
+                    static create(properties: ledgerline.client.v1.ScanAccountsRequest.Tree.$Shape): ledgerline.client.v1.ScanAccountsRequest.Tree & ledgerline.client.v1.ScanAccountsRequest.Tree.$Shape;
+                    static create(properties?: ledgerline.client.v1.ScanAccountsRequest.Tree.$Properties): ledgerline.client.v1.ScanAccountsRequest.Tree;
+
+                    /**
+                     * Encodes the specified Tree message. Does not implicitly {@link ledgerline.client.v1.ScanAccountsRequest.Tree.verify|verify} messages.
+                     * @param message Tree message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.ScanAccountsRequest.Tree.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Tree message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ScanAccountsRequest.Tree & ledgerline.client.v1.ScanAccountsRequest.Tree.$Shape} Tree
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ScanAccountsRequest.Tree & ledgerline.client.v1.ScanAccountsRequest.Tree.$Shape;
+                }
+
+                namespace Tree {
+
+                    /** Properties of a Tree. */
+                    interface $Properties {
+
+                        /** Tree prefix */
+                        prefix?: string;
+
+                        /** Tree delimiters */
+                        delimiters?: string;
+
+                        /** Tree after */
+                        after?: string;
+
+                        /** Tree limit */
+                        limit?: number;
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of a Tree. */
+                    type $Shape = ledgerline.client.v1.ScanAccountsRequest.Tree.$Properties;
                 }
 
                 /**
@@ -7607,6 +8384,9 @@ export namespace ledgerline {
                     /** Part isLast. */
                     isLast: boolean;
 
+                    /** Part children. */
+                    children: ledgerline.client.v1.ScanAccountsMessage.Child[];
+
                     /**
                      * Creates a new Part instance using the specified properties.
                      * @param [properties] Properties to set
@@ -7654,12 +8434,98 @@ export namespace ledgerline {
                         /** Part isLast */
                         isLast?: boolean;
 
+                        /** Part children */
+                        children?: ledgerline.client.v1.ScanAccountsMessage.Child.$Properties[];
+
                         /** Unknown fields preserved while decoding when enabled */
                         $unknowns?: Uint8Array[];
                     }
 
                     /** Shape of a Part. */
                     type $Shape = ledgerline.client.v1.ScanAccountsMessage.Part.$Properties;
+                }
+
+                /**
+                 * Properties of a Child.
+                 * @deprecated Use ledgerline.client.v1.ScanAccountsMessage.Child.$Properties instead.
+                 */
+                interface IChild extends ledgerline.client.v1.ScanAccountsMessage.Child.$Properties {
+                }
+
+                /** Represents a Child. */
+                class Child {
+
+                    /**
+                     * Constructs a new Child.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.ScanAccountsMessage.Child.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** Child name. */
+                    name: string;
+
+                    /** Child isGroup. */
+                    isGroup: boolean;
+
+                    /** Child accounts. */
+                    accounts: number;
+
+                    /** Child totals. */
+                    totals: ledgerline.client.v1.ScanAccountsMessage.Total[];
+
+                    /**
+                     * Creates a new Child instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns Child instance
+                     */
+                    static create(properties: ledgerline.client.v1.ScanAccountsMessage.Child.$Shape): ledgerline.client.v1.ScanAccountsMessage.Child & ledgerline.client.v1.ScanAccountsMessage.Child.$Shape;
+                    static create(properties?: ledgerline.client.v1.ScanAccountsMessage.Child.$Properties): ledgerline.client.v1.ScanAccountsMessage.Child;
+
+                    /**
+                     * Encodes the specified Child message. Does not implicitly {@link ledgerline.client.v1.ScanAccountsMessage.Child.verify|verify} messages.
+                     * @param message Child message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.ScanAccountsMessage.Child.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Child message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ScanAccountsMessage.Child & ledgerline.client.v1.ScanAccountsMessage.Child.$Shape} Child
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ScanAccountsMessage.Child & ledgerline.client.v1.ScanAccountsMessage.Child.$Shape;
+                }
+
+                namespace Child {
+
+                    /** Properties of a Child. */
+                    interface $Properties {
+
+                        /** Child name */
+                        name?: string;
+
+                        /** Child isGroup */
+                        isGroup?: boolean;
+
+                        /** Child accounts */
+                        accounts?: number;
+
+                        /** Child totals */
+                        totals?: ledgerline.client.v1.ScanAccountsMessage.Total.$Properties[];
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of a Child. */
+                    type $Shape = ledgerline.client.v1.ScanAccountsMessage.Child.$Properties;
                 }
 
                 /**

@@ -6069,6 +6069,400 @@ export const ledgerline = $root.ledgerline = (() => {
                 return SubmitResponse;
             })();
 
+            v1.SubmitOneRequest = (function() {
+
+                /**
+                 * Properties of a SubmitOneRequest.
+                 * @typedef {Object} ledgerline.client.v1.SubmitOneRequest.$Properties
+                 * @property {ledgerline.client.v1.ClientHello.$Properties} [hello] SubmitOneRequest hello
+                 * @property {number} [partition] SubmitOneRequest partition
+                 * @property {ledgerline.client.v1.Transaction.$Properties} [transaction] SubmitOneRequest transaction
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of a SubmitOneRequest.
+                 * @memberof ledgerline.client.v1
+                 * @interface ISubmitOneRequest
+                 * @augments ledgerline.client.v1.SubmitOneRequest.$Properties
+                 * @deprecated Use ledgerline.client.v1.SubmitOneRequest.$Properties instead.
+                 */
+
+                /**
+                 * Shape of a SubmitOneRequest.
+                 * @typedef {{
+                 *   hello?: ledgerline.client.v1.ClientHello.$Shape;
+                 *   partition?: number;
+                 *   transaction?: ledgerline.client.v1.Transaction.$Shape;
+                 *   $unknowns?: Array.<Uint8Array>;
+                 * }} ledgerline.client.v1.SubmitOneRequest.$Shape
+                 */
+
+                /**
+                 * Constructs a new SubmitOneRequest.
+                 * @memberof ledgerline.client.v1
+                 * @classdesc Represents a SubmitOneRequest.
+                 * @constructor
+                 * @param {ledgerline.client.v1.SubmitOneRequest.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const SubmitOneRequest = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * SubmitOneRequest hello.
+                 * @member {ledgerline.client.v1.ClientHello} hello
+                 * @memberof ledgerline.client.v1.SubmitOneRequest
+                 * @instance
+                 */
+                SubmitOneRequest.prototype.hello = null;
+
+                /**
+                 * SubmitOneRequest partition.
+                 * @member {number} partition
+                 * @memberof ledgerline.client.v1.SubmitOneRequest
+                 * @instance
+                 */
+                SubmitOneRequest.prototype.partition = 0;
+
+                /**
+                 * SubmitOneRequest transaction.
+                 * @member {ledgerline.client.v1.Transaction} transaction
+                 * @memberof ledgerline.client.v1.SubmitOneRequest
+                 * @instance
+                 */
+                SubmitOneRequest.prototype.transaction = null;
+
+                /**
+                 * Creates a new SubmitOneRequest instance using the specified properties.
+                 * @function create
+                 * @memberof ledgerline.client.v1.SubmitOneRequest
+                 * @static
+                 * @param {ledgerline.client.v1.SubmitOneRequest.$Properties=} [properties] Properties to set
+                 * @returns {ledgerline.client.v1.SubmitOneRequest} SubmitOneRequest instance
+                 * @type {{
+                 *   (properties: ledgerline.client.v1.SubmitOneRequest.$Shape): ledgerline.client.v1.SubmitOneRequest & ledgerline.client.v1.SubmitOneRequest.$Shape;
+                 *   (properties?: ledgerline.client.v1.SubmitOneRequest.$Properties): ledgerline.client.v1.SubmitOneRequest;
+                 * }}
+                 */
+                SubmitOneRequest.create = function(properties) {
+                    return new SubmitOneRequest(properties);
+                };
+
+                /**
+                 * Encodes the specified SubmitOneRequest message. Does not implicitly {@link ledgerline.client.v1.SubmitOneRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof ledgerline.client.v1.SubmitOneRequest
+                 * @static
+                 * @param {ledgerline.client.v1.SubmitOneRequest.$Properties} message SubmitOneRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                SubmitOneRequest.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.hello != null && $Object.hasOwnProperty.call(message, "hello"))
+                        $root.ledgerline.client.v1.ClientHello.encode(message.hello, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                    if (message.partition != null && $Object.hasOwnProperty.call(message, "partition") && message.partition !== 0)
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.partition);
+                    if (message.transaction != null && $Object.hasOwnProperty.call(message, "transaction"))
+                        $root.ledgerline.client.v1.Transaction.encode(message.transaction, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a SubmitOneRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ledgerline.client.v1.SubmitOneRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.SubmitOneRequest & ledgerline.client.v1.SubmitOneRequest.$Shape} SubmitOneRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                SubmitOneRequest.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.ledgerline.client.v1.SubmitOneRequest();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                message.hello = $root.ledgerline.client.v1.ClientHello.decode(reader, reader.size(), $undefined, _depth + 1, message.hello);
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.partition = value;
+                                else
+                                    delete message.partition;
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 2)
+                                    break;
+                                message.transaction = $root.ledgerline.client.v1.Transaction.decode(reader, reader.size(), $undefined, _depth + 1, message.transaction);
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return SubmitOneRequest;
+            })();
+
+            v1.SubmitOneResponse = (function() {
+
+                /**
+                 * Properties of a SubmitOneResponse.
+                 * @typedef {Object} ledgerline.client.v1.SubmitOneResponse.$Properties
+                 * @property {ledgerline.client.v1.ServerHello.$Properties} [hello] SubmitOneResponse hello
+                 * @property {ledgerline.client.v1.Result.$Properties} [result] SubmitOneResponse result
+                 * @property {ledgerline.client.v1.EntryPlace.$Properties} [entry] SubmitOneResponse entry
+                 * @property {string} [leaderAddress] SubmitOneResponse leaderAddress
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of a SubmitOneResponse.
+                 * @memberof ledgerline.client.v1
+                 * @interface ISubmitOneResponse
+                 * @augments ledgerline.client.v1.SubmitOneResponse.$Properties
+                 * @deprecated Use ledgerline.client.v1.SubmitOneResponse.$Properties instead.
+                 */
+
+                /**
+                 * Shape of a SubmitOneResponse.
+                 * @typedef {ledgerline.client.v1.SubmitOneResponse.$Properties} ledgerline.client.v1.SubmitOneResponse.$Shape
+                 */
+
+                /**
+                 * Constructs a new SubmitOneResponse.
+                 * @memberof ledgerline.client.v1
+                 * @classdesc Represents a SubmitOneResponse.
+                 * @constructor
+                 * @param {ledgerline.client.v1.SubmitOneResponse.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const SubmitOneResponse = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * SubmitOneResponse hello.
+                 * @member {ledgerline.client.v1.ServerHello} hello
+                 * @memberof ledgerline.client.v1.SubmitOneResponse
+                 * @instance
+                 */
+                SubmitOneResponse.prototype.hello = null;
+
+                /**
+                 * SubmitOneResponse result.
+                 * @member {ledgerline.client.v1.Result} result
+                 * @memberof ledgerline.client.v1.SubmitOneResponse
+                 * @instance
+                 */
+                SubmitOneResponse.prototype.result = null;
+
+                /**
+                 * SubmitOneResponse entry.
+                 * @member {ledgerline.client.v1.EntryPlace} entry
+                 * @memberof ledgerline.client.v1.SubmitOneResponse
+                 * @instance
+                 */
+                SubmitOneResponse.prototype.entry = null;
+
+                /**
+                 * SubmitOneResponse leaderAddress.
+                 * @member {string} leaderAddress
+                 * @memberof ledgerline.client.v1.SubmitOneResponse
+                 * @instance
+                 */
+                SubmitOneResponse.prototype.leaderAddress = "";
+
+                /**
+                 * Creates a new SubmitOneResponse instance using the specified properties.
+                 * @function create
+                 * @memberof ledgerline.client.v1.SubmitOneResponse
+                 * @static
+                 * @param {ledgerline.client.v1.SubmitOneResponse.$Properties=} [properties] Properties to set
+                 * @returns {ledgerline.client.v1.SubmitOneResponse} SubmitOneResponse instance
+                 * @type {{
+                 *   (properties: ledgerline.client.v1.SubmitOneResponse.$Shape): ledgerline.client.v1.SubmitOneResponse & ledgerline.client.v1.SubmitOneResponse.$Shape;
+                 *   (properties?: ledgerline.client.v1.SubmitOneResponse.$Properties): ledgerline.client.v1.SubmitOneResponse;
+                 * }}
+                 */
+                SubmitOneResponse.create = function(properties) {
+                    return new SubmitOneResponse(properties);
+                };
+
+                /**
+                 * Encodes the specified SubmitOneResponse message. Does not implicitly {@link ledgerline.client.v1.SubmitOneResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof ledgerline.client.v1.SubmitOneResponse
+                 * @static
+                 * @param {ledgerline.client.v1.SubmitOneResponse.$Properties} message SubmitOneResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                SubmitOneResponse.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.hello != null && $Object.hasOwnProperty.call(message, "hello"))
+                        $root.ledgerline.client.v1.ServerHello.encode(message.hello, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                    if (message.result != null && $Object.hasOwnProperty.call(message, "result"))
+                        $root.ledgerline.client.v1.Result.encode(message.result, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                    if (message.entry != null && $Object.hasOwnProperty.call(message, "entry"))
+                        $root.ledgerline.client.v1.EntryPlace.encode(message.entry, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                    if (message.leaderAddress != null && $Object.hasOwnProperty.call(message, "leaderAddress") && message.leaderAddress !== "")
+                        writer.uint32(/* id 4, wireType 2 =*/34).string(message.leaderAddress);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a SubmitOneResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ledgerline.client.v1.SubmitOneResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.SubmitOneResponse & ledgerline.client.v1.SubmitOneResponse.$Shape} SubmitOneResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                SubmitOneResponse.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.ledgerline.client.v1.SubmitOneResponse();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                message.hello = $root.ledgerline.client.v1.ServerHello.decode(reader, reader.size(), $undefined, _depth + 1, message.hello);
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 2)
+                                    break;
+                                message.result = $root.ledgerline.client.v1.Result.decode(reader, reader.size(), $undefined, _depth + 1, message.result);
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 2)
+                                    break;
+                                message.entry = $root.ledgerline.client.v1.EntryPlace.decode(reader, reader.size(), $undefined, _depth + 1, message.entry);
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.leaderAddress = value;
+                                else
+                                    delete message.leaderAddress;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return SubmitOneResponse;
+            })();
+
             v1.TailRequest = (function() {
 
                 /**
@@ -12007,6 +12401,1336 @@ export const ledgerline = $root.ledgerline = (() => {
                 return DescribeResponse;
             })();
 
+            v1.ActivityRequest = (function() {
+
+                /**
+                 * Properties of an ActivityRequest.
+                 * @typedef {Object} ledgerline.client.v1.ActivityRequest.$Properties
+                 * @property {ledgerline.client.v1.ClientHello.$Properties} [hello] ActivityRequest hello
+                 * @property {number} [since] ActivityRequest since
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of an ActivityRequest.
+                 * @memberof ledgerline.client.v1
+                 * @interface IActivityRequest
+                 * @augments ledgerline.client.v1.ActivityRequest.$Properties
+                 * @deprecated Use ledgerline.client.v1.ActivityRequest.$Properties instead.
+                 */
+
+                /**
+                 * Shape of an ActivityRequest.
+                 * @typedef {ledgerline.client.v1.ActivityRequest.$Properties} ledgerline.client.v1.ActivityRequest.$Shape
+                 */
+
+                /**
+                 * Constructs a new ActivityRequest.
+                 * @memberof ledgerline.client.v1
+                 * @classdesc Represents an ActivityRequest.
+                 * @constructor
+                 * @param {ledgerline.client.v1.ActivityRequest.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const ActivityRequest = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * ActivityRequest hello.
+                 * @member {ledgerline.client.v1.ClientHello} hello
+                 * @memberof ledgerline.client.v1.ActivityRequest
+                 * @instance
+                 */
+                ActivityRequest.prototype.hello = null;
+
+                /**
+                 * ActivityRequest since.
+                 * @member {number} since
+                 * @memberof ledgerline.client.v1.ActivityRequest
+                 * @instance
+                 */
+                ActivityRequest.prototype.since = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Creates a new ActivityRequest instance using the specified properties.
+                 * @function create
+                 * @memberof ledgerline.client.v1.ActivityRequest
+                 * @static
+                 * @param {ledgerline.client.v1.ActivityRequest.$Properties=} [properties] Properties to set
+                 * @returns {ledgerline.client.v1.ActivityRequest} ActivityRequest instance
+                 * @type {{
+                 *   (properties: ledgerline.client.v1.ActivityRequest.$Shape): ledgerline.client.v1.ActivityRequest & ledgerline.client.v1.ActivityRequest.$Shape;
+                 *   (properties?: ledgerline.client.v1.ActivityRequest.$Properties): ledgerline.client.v1.ActivityRequest;
+                 * }}
+                 */
+                ActivityRequest.create = function(properties) {
+                    return new ActivityRequest(properties);
+                };
+
+                /**
+                 * Encodes the specified ActivityRequest message. Does not implicitly {@link ledgerline.client.v1.ActivityRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof ledgerline.client.v1.ActivityRequest
+                 * @static
+                 * @param {ledgerline.client.v1.ActivityRequest.$Properties} message ActivityRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ActivityRequest.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.hello != null && $Object.hasOwnProperty.call(message, "hello"))
+                        $root.ledgerline.client.v1.ClientHello.encode(message.hello, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                    if (message.since != null && $Object.hasOwnProperty.call(message, "since") && (typeof message.since === "object" ? message.since.low || message.since.high : message.since !== 0))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.since);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes an ActivityRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ledgerline.client.v1.ActivityRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.ActivityRequest & ledgerline.client.v1.ActivityRequest.$Shape} ActivityRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ActivityRequest.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.ledgerline.client.v1.ActivityRequest();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                message.hello = $root.ledgerline.client.v1.ClientHello.decode(reader, reader.size(), $undefined, _depth + 1, message.hello);
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.since = value;
+                                else
+                                    delete message.since;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return ActivityRequest;
+            })();
+
+            v1.ActivityResponse = (function() {
+
+                /**
+                 * Properties of an ActivityResponse.
+                 * @typedef {Object} ledgerline.client.v1.ActivityResponse.$Properties
+                 * @property {ledgerline.client.v1.ServerHello.$Properties} [hello] ActivityResponse hello
+                 * @property {number} [now] ActivityResponse now
+                 * @property {number} [startedAt] ActivityResponse startedAt
+                 * @property {Array.<ledgerline.client.v1.ActivityResponse.RoleChange.$Properties>} [roleChanges] ActivityResponse roleChanges
+                 * @property {Array.<ledgerline.client.v1.ActivityResponse.Interval.$Properties>} [intervals] ActivityResponse intervals
+                 * @property {Array.<ledgerline.client.v1.ActivityResponse.Client.$Properties>} [clients] ActivityResponse clients
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of an ActivityResponse.
+                 * @memberof ledgerline.client.v1
+                 * @interface IActivityResponse
+                 * @augments ledgerline.client.v1.ActivityResponse.$Properties
+                 * @deprecated Use ledgerline.client.v1.ActivityResponse.$Properties instead.
+                 */
+
+                /**
+                 * Shape of an ActivityResponse.
+                 * @typedef {ledgerline.client.v1.ActivityResponse.$Properties} ledgerline.client.v1.ActivityResponse.$Shape
+                 */
+
+                /**
+                 * Constructs a new ActivityResponse.
+                 * @memberof ledgerline.client.v1
+                 * @classdesc Represents an ActivityResponse.
+                 * @constructor
+                 * @param {ledgerline.client.v1.ActivityResponse.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const ActivityResponse = function (properties) {
+                    this.roleChanges = [];
+                    this.intervals = [];
+                    this.clients = [];
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * ActivityResponse hello.
+                 * @member {ledgerline.client.v1.ServerHello} hello
+                 * @memberof ledgerline.client.v1.ActivityResponse
+                 * @instance
+                 */
+                ActivityResponse.prototype.hello = null;
+
+                /**
+                 * ActivityResponse now.
+                 * @member {number} now
+                 * @memberof ledgerline.client.v1.ActivityResponse
+                 * @instance
+                 */
+                ActivityResponse.prototype.now = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * ActivityResponse startedAt.
+                 * @member {number} startedAt
+                 * @memberof ledgerline.client.v1.ActivityResponse
+                 * @instance
+                 */
+                ActivityResponse.prototype.startedAt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * ActivityResponse roleChanges.
+                 * @member {Array.<ledgerline.client.v1.ActivityResponse.RoleChange>} roleChanges
+                 * @memberof ledgerline.client.v1.ActivityResponse
+                 * @instance
+                 */
+                ActivityResponse.prototype.roleChanges = $util.emptyArray;
+
+                /**
+                 * ActivityResponse intervals.
+                 * @member {Array.<ledgerline.client.v1.ActivityResponse.Interval>} intervals
+                 * @memberof ledgerline.client.v1.ActivityResponse
+                 * @instance
+                 */
+                ActivityResponse.prototype.intervals = $util.emptyArray;
+
+                /**
+                 * ActivityResponse clients.
+                 * @member {Array.<ledgerline.client.v1.ActivityResponse.Client>} clients
+                 * @memberof ledgerline.client.v1.ActivityResponse
+                 * @instance
+                 */
+                ActivityResponse.prototype.clients = $util.emptyArray;
+
+                /**
+                 * Creates a new ActivityResponse instance using the specified properties.
+                 * @function create
+                 * @memberof ledgerline.client.v1.ActivityResponse
+                 * @static
+                 * @param {ledgerline.client.v1.ActivityResponse.$Properties=} [properties] Properties to set
+                 * @returns {ledgerline.client.v1.ActivityResponse} ActivityResponse instance
+                 * @type {{
+                 *   (properties: ledgerline.client.v1.ActivityResponse.$Shape): ledgerline.client.v1.ActivityResponse & ledgerline.client.v1.ActivityResponse.$Shape;
+                 *   (properties?: ledgerline.client.v1.ActivityResponse.$Properties): ledgerline.client.v1.ActivityResponse;
+                 * }}
+                 */
+                ActivityResponse.create = function(properties) {
+                    return new ActivityResponse(properties);
+                };
+
+                /**
+                 * Encodes the specified ActivityResponse message. Does not implicitly {@link ledgerline.client.v1.ActivityResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof ledgerline.client.v1.ActivityResponse
+                 * @static
+                 * @param {ledgerline.client.v1.ActivityResponse.$Properties} message ActivityResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ActivityResponse.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.hello != null && $Object.hasOwnProperty.call(message, "hello"))
+                        $root.ledgerline.client.v1.ServerHello.encode(message.hello, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                    if (message.now != null && $Object.hasOwnProperty.call(message, "now") && (typeof message.now === "object" ? message.now.low || message.now.high : message.now !== 0))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.now);
+                    if (message.startedAt != null && $Object.hasOwnProperty.call(message, "startedAt") && (typeof message.startedAt === "object" ? message.startedAt.low || message.startedAt.high : message.startedAt !== 0))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.startedAt);
+                    if (message.roleChanges != null && message.roleChanges.length)
+                        for (let i = 0; i < message.roleChanges.length; ++i)
+                            $root.ledgerline.client.v1.ActivityResponse.RoleChange.encode(message.roleChanges[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                    if (message.intervals != null && message.intervals.length)
+                        for (let i = 0; i < message.intervals.length; ++i)
+                            $root.ledgerline.client.v1.ActivityResponse.Interval.encode(message.intervals[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                    if (message.clients != null && message.clients.length)
+                        for (let i = 0; i < message.clients.length; ++i)
+                            $root.ledgerline.client.v1.ActivityResponse.Client.encode(message.clients[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes an ActivityResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ledgerline.client.v1.ActivityResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.ActivityResponse & ledgerline.client.v1.ActivityResponse.$Shape} ActivityResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ActivityResponse.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.ledgerline.client.v1.ActivityResponse();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                message.hello = $root.ledgerline.client.v1.ServerHello.decode(reader, reader.size(), $undefined, _depth + 1, message.hello);
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.now = value;
+                                else
+                                    delete message.now;
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.startedAt = value;
+                                else
+                                    delete message.startedAt;
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.roleChanges && message.roleChanges.length))
+                                    message.roleChanges = [];
+                                message.roleChanges.push($root.ledgerline.client.v1.ActivityResponse.RoleChange.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.intervals && message.intervals.length))
+                                    message.intervals = [];
+                                message.intervals.push($root.ledgerline.client.v1.ActivityResponse.Interval.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
+                        case 6: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.clients && message.clients.length))
+                                    message.clients = [];
+                                message.clients.push($root.ledgerline.client.v1.ActivityResponse.Client.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                ActivityResponse.RoleChange = (function() {
+
+                    /**
+                     * Properties of a RoleChange.
+                     * @typedef {Object} ledgerline.client.v1.ActivityResponse.RoleChange.$Properties
+                     * @property {number} [at] RoleChange at
+                     * @property {number} [partition] RoleChange partition
+                     * @property {string} [role] RoleChange role
+                     * @property {number} [term] RoleChange term
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a RoleChange.
+                     * @memberof ledgerline.client.v1.ActivityResponse
+                     * @interface IRoleChange
+                     * @augments ledgerline.client.v1.ActivityResponse.RoleChange.$Properties
+                     * @deprecated Use ledgerline.client.v1.ActivityResponse.RoleChange.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of a RoleChange.
+                     * @typedef {ledgerline.client.v1.ActivityResponse.RoleChange.$Properties} ledgerline.client.v1.ActivityResponse.RoleChange.$Shape
+                     */
+
+                    /**
+                     * Constructs a new RoleChange.
+                     * @memberof ledgerline.client.v1.ActivityResponse
+                     * @classdesc Represents a RoleChange.
+                     * @constructor
+                     * @param {ledgerline.client.v1.ActivityResponse.RoleChange.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const RoleChange = function (properties) {
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * RoleChange at.
+                     * @member {number} at
+                     * @memberof ledgerline.client.v1.ActivityResponse.RoleChange
+                     * @instance
+                     */
+                    RoleChange.prototype.at = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                    /**
+                     * RoleChange partition.
+                     * @member {number} partition
+                     * @memberof ledgerline.client.v1.ActivityResponse.RoleChange
+                     * @instance
+                     */
+                    RoleChange.prototype.partition = 0;
+
+                    /**
+                     * RoleChange role.
+                     * @member {string} role
+                     * @memberof ledgerline.client.v1.ActivityResponse.RoleChange
+                     * @instance
+                     */
+                    RoleChange.prototype.role = "";
+
+                    /**
+                     * RoleChange term.
+                     * @member {number} term
+                     * @memberof ledgerline.client.v1.ActivityResponse.RoleChange
+                     * @instance
+                     */
+                    RoleChange.prototype.term = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                    /**
+                     * Creates a new RoleChange instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.ActivityResponse.RoleChange
+                     * @static
+                     * @param {ledgerline.client.v1.ActivityResponse.RoleChange.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.ActivityResponse.RoleChange} RoleChange instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.ActivityResponse.RoleChange.$Shape): ledgerline.client.v1.ActivityResponse.RoleChange & ledgerline.client.v1.ActivityResponse.RoleChange.$Shape;
+                     *   (properties?: ledgerline.client.v1.ActivityResponse.RoleChange.$Properties): ledgerline.client.v1.ActivityResponse.RoleChange;
+                     * }}
+                     */
+                    RoleChange.create = function(properties) {
+                        return new RoleChange(properties);
+                    };
+
+                    /**
+                     * Encodes the specified RoleChange message. Does not implicitly {@link ledgerline.client.v1.ActivityResponse.RoleChange.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.ActivityResponse.RoleChange
+                     * @static
+                     * @param {ledgerline.client.v1.ActivityResponse.RoleChange.$Properties} message RoleChange message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    RoleChange.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.at != null && $Object.hasOwnProperty.call(message, "at") && (typeof message.at === "object" ? message.at.low || message.at.high : message.at !== 0))
+                            writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.at);
+                        if (message.partition != null && $Object.hasOwnProperty.call(message, "partition") && message.partition !== 0)
+                            writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.partition);
+                        if (message.role != null && $Object.hasOwnProperty.call(message, "role") && message.role !== "")
+                            writer.uint32(/* id 3, wireType 2 =*/26).string(message.role);
+                        if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                            writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.term);
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a RoleChange message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.ActivityResponse.RoleChange
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ActivityResponse.RoleChange & ledgerline.client.v1.ActivityResponse.RoleChange.$Shape} RoleChange
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    RoleChange.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.ActivityResponse.RoleChange();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                        message.at = value;
+                                    else
+                                        delete message.at;
+                                    continue;
+                                }
+                            case 2: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.uint32())
+                                        message.partition = value;
+                                    else
+                                        delete message.partition;
+                                    continue;
+                                }
+                            case 3: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.role = value;
+                                    else
+                                        delete message.role;
+                                    continue;
+                                }
+                            case 4: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                        message.term = value;
+                                    else
+                                        delete message.term;
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return RoleChange;
+                })();
+
+                ActivityResponse.Interval = (function() {
+
+                    /**
+                     * Properties of an Interval.
+                     * @typedef {Object} ledgerline.client.v1.ActivityResponse.Interval.$Properties
+                     * @property {number} [at] Interval at
+                     * @property {number} [acknowledged] Interval acknowledged
+                     * @property {number} [failed] Interval failed
+                     * @property {number} [p50Micros] Interval p50Micros
+                     * @property {number} [p99Micros] Interval p99Micros
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of an Interval.
+                     * @memberof ledgerline.client.v1.ActivityResponse
+                     * @interface IInterval
+                     * @augments ledgerline.client.v1.ActivityResponse.Interval.$Properties
+                     * @deprecated Use ledgerline.client.v1.ActivityResponse.Interval.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of an Interval.
+                     * @typedef {ledgerline.client.v1.ActivityResponse.Interval.$Properties} ledgerline.client.v1.ActivityResponse.Interval.$Shape
+                     */
+
+                    /**
+                     * Constructs a new Interval.
+                     * @memberof ledgerline.client.v1.ActivityResponse
+                     * @classdesc Represents an Interval.
+                     * @constructor
+                     * @param {ledgerline.client.v1.ActivityResponse.Interval.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const Interval = function (properties) {
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * Interval at.
+                     * @member {number} at
+                     * @memberof ledgerline.client.v1.ActivityResponse.Interval
+                     * @instance
+                     */
+                    Interval.prototype.at = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                    /**
+                     * Interval acknowledged.
+                     * @member {number} acknowledged
+                     * @memberof ledgerline.client.v1.ActivityResponse.Interval
+                     * @instance
+                     */
+                    Interval.prototype.acknowledged = 0;
+
+                    /**
+                     * Interval failed.
+                     * @member {number} failed
+                     * @memberof ledgerline.client.v1.ActivityResponse.Interval
+                     * @instance
+                     */
+                    Interval.prototype.failed = 0;
+
+                    /**
+                     * Interval p50Micros.
+                     * @member {number} p50Micros
+                     * @memberof ledgerline.client.v1.ActivityResponse.Interval
+                     * @instance
+                     */
+                    Interval.prototype.p50Micros = 0;
+
+                    /**
+                     * Interval p99Micros.
+                     * @member {number} p99Micros
+                     * @memberof ledgerline.client.v1.ActivityResponse.Interval
+                     * @instance
+                     */
+                    Interval.prototype.p99Micros = 0;
+
+                    /**
+                     * Creates a new Interval instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.ActivityResponse.Interval
+                     * @static
+                     * @param {ledgerline.client.v1.ActivityResponse.Interval.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.ActivityResponse.Interval} Interval instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.ActivityResponse.Interval.$Shape): ledgerline.client.v1.ActivityResponse.Interval & ledgerline.client.v1.ActivityResponse.Interval.$Shape;
+                     *   (properties?: ledgerline.client.v1.ActivityResponse.Interval.$Properties): ledgerline.client.v1.ActivityResponse.Interval;
+                     * }}
+                     */
+                    Interval.create = function(properties) {
+                        return new Interval(properties);
+                    };
+
+                    /**
+                     * Encodes the specified Interval message. Does not implicitly {@link ledgerline.client.v1.ActivityResponse.Interval.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.ActivityResponse.Interval
+                     * @static
+                     * @param {ledgerline.client.v1.ActivityResponse.Interval.$Properties} message Interval message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Interval.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.at != null && $Object.hasOwnProperty.call(message, "at") && (typeof message.at === "object" ? message.at.low || message.at.high : message.at !== 0))
+                            writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.at);
+                        if (message.acknowledged != null && $Object.hasOwnProperty.call(message, "acknowledged") && message.acknowledged !== 0)
+                            writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.acknowledged);
+                        if (message.failed != null && $Object.hasOwnProperty.call(message, "failed") && message.failed !== 0)
+                            writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.failed);
+                        if (message.p50Micros != null && $Object.hasOwnProperty.call(message, "p50Micros") && message.p50Micros !== 0)
+                            writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.p50Micros);
+                        if (message.p99Micros != null && $Object.hasOwnProperty.call(message, "p99Micros") && message.p99Micros !== 0)
+                            writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.p99Micros);
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes an Interval message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.ActivityResponse.Interval
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ActivityResponse.Interval & ledgerline.client.v1.ActivityResponse.Interval.$Shape} Interval
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Interval.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.ActivityResponse.Interval();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                        message.at = value;
+                                    else
+                                        delete message.at;
+                                    continue;
+                                }
+                            case 2: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.uint32())
+                                        message.acknowledged = value;
+                                    else
+                                        delete message.acknowledged;
+                                    continue;
+                                }
+                            case 3: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.uint32())
+                                        message.failed = value;
+                                    else
+                                        delete message.failed;
+                                    continue;
+                                }
+                            case 4: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.uint32())
+                                        message.p50Micros = value;
+                                    else
+                                        delete message.p50Micros;
+                                    continue;
+                                }
+                            case 5: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.uint32())
+                                        message.p99Micros = value;
+                                    else
+                                        delete message.p99Micros;
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return Interval;
+                })();
+
+                ActivityResponse.Client = (function() {
+
+                    /**
+                     * Properties of a Client.
+                     * @typedef {Object} ledgerline.client.v1.ActivityResponse.Client.$Properties
+                     * @property {string} [name] Client name
+                     * @property {string} [remote] Client remote
+                     * @property {string} [who] Client who
+                     * @property {string} [role] Client role
+                     * @property {string} [onBehalfOf] Client onBehalfOf
+                     * @property {number} [connectedAt] Client connectedAt
+                     * @property {number} [certificateExpiresAt] Client certificateExpiresAt
+                     * @property {Array.<ledgerline.client.v1.ActivityResponse.TailLag.$Properties>} [tails] Client tails
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a Client.
+                     * @memberof ledgerline.client.v1.ActivityResponse
+                     * @interface IClient
+                     * @augments ledgerline.client.v1.ActivityResponse.Client.$Properties
+                     * @deprecated Use ledgerline.client.v1.ActivityResponse.Client.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of a Client.
+                     * @typedef {ledgerline.client.v1.ActivityResponse.Client.$Properties} ledgerline.client.v1.ActivityResponse.Client.$Shape
+                     */
+
+                    /**
+                     * Constructs a new Client.
+                     * @memberof ledgerline.client.v1.ActivityResponse
+                     * @classdesc Represents a Client.
+                     * @constructor
+                     * @param {ledgerline.client.v1.ActivityResponse.Client.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const Client = function (properties) {
+                        this.tails = [];
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * Client name.
+                     * @member {string} name
+                     * @memberof ledgerline.client.v1.ActivityResponse.Client
+                     * @instance
+                     */
+                    Client.prototype.name = "";
+
+                    /**
+                     * Client remote.
+                     * @member {string} remote
+                     * @memberof ledgerline.client.v1.ActivityResponse.Client
+                     * @instance
+                     */
+                    Client.prototype.remote = "";
+
+                    /**
+                     * Client who.
+                     * @member {string} who
+                     * @memberof ledgerline.client.v1.ActivityResponse.Client
+                     * @instance
+                     */
+                    Client.prototype.who = "";
+
+                    /**
+                     * Client role.
+                     * @member {string} role
+                     * @memberof ledgerline.client.v1.ActivityResponse.Client
+                     * @instance
+                     */
+                    Client.prototype.role = "";
+
+                    /**
+                     * Client onBehalfOf.
+                     * @member {string} onBehalfOf
+                     * @memberof ledgerline.client.v1.ActivityResponse.Client
+                     * @instance
+                     */
+                    Client.prototype.onBehalfOf = "";
+
+                    /**
+                     * Client connectedAt.
+                     * @member {number} connectedAt
+                     * @memberof ledgerline.client.v1.ActivityResponse.Client
+                     * @instance
+                     */
+                    Client.prototype.connectedAt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                    /**
+                     * Client certificateExpiresAt.
+                     * @member {number} certificateExpiresAt
+                     * @memberof ledgerline.client.v1.ActivityResponse.Client
+                     * @instance
+                     */
+                    Client.prototype.certificateExpiresAt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                    /**
+                     * Client tails.
+                     * @member {Array.<ledgerline.client.v1.ActivityResponse.TailLag>} tails
+                     * @memberof ledgerline.client.v1.ActivityResponse.Client
+                     * @instance
+                     */
+                    Client.prototype.tails = $util.emptyArray;
+
+                    /**
+                     * Creates a new Client instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.ActivityResponse.Client
+                     * @static
+                     * @param {ledgerline.client.v1.ActivityResponse.Client.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.ActivityResponse.Client} Client instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.ActivityResponse.Client.$Shape): ledgerline.client.v1.ActivityResponse.Client & ledgerline.client.v1.ActivityResponse.Client.$Shape;
+                     *   (properties?: ledgerline.client.v1.ActivityResponse.Client.$Properties): ledgerline.client.v1.ActivityResponse.Client;
+                     * }}
+                     */
+                    Client.create = function(properties) {
+                        return new Client(properties);
+                    };
+
+                    /**
+                     * Encodes the specified Client message. Does not implicitly {@link ledgerline.client.v1.ActivityResponse.Client.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.ActivityResponse.Client
+                     * @static
+                     * @param {ledgerline.client.v1.ActivityResponse.Client.$Properties} message Client message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Client.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                            writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                        if (message.remote != null && $Object.hasOwnProperty.call(message, "remote") && message.remote !== "")
+                            writer.uint32(/* id 2, wireType 2 =*/18).string(message.remote);
+                        if (message.who != null && $Object.hasOwnProperty.call(message, "who") && message.who !== "")
+                            writer.uint32(/* id 3, wireType 2 =*/26).string(message.who);
+                        if (message.role != null && $Object.hasOwnProperty.call(message, "role") && message.role !== "")
+                            writer.uint32(/* id 4, wireType 2 =*/34).string(message.role);
+                        if (message.onBehalfOf != null && $Object.hasOwnProperty.call(message, "onBehalfOf") && message.onBehalfOf !== "")
+                            writer.uint32(/* id 5, wireType 2 =*/42).string(message.onBehalfOf);
+                        if (message.connectedAt != null && $Object.hasOwnProperty.call(message, "connectedAt") && (typeof message.connectedAt === "object" ? message.connectedAt.low || message.connectedAt.high : message.connectedAt !== 0))
+                            writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.connectedAt);
+                        if (message.certificateExpiresAt != null && $Object.hasOwnProperty.call(message, "certificateExpiresAt") && (typeof message.certificateExpiresAt === "object" ? message.certificateExpiresAt.low || message.certificateExpiresAt.high : message.certificateExpiresAt !== 0))
+                            writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.certificateExpiresAt);
+                        if (message.tails != null && message.tails.length)
+                            for (let i = 0; i < message.tails.length; ++i)
+                                $root.ledgerline.client.v1.ActivityResponse.TailLag.encode(message.tails[i], writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Client message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.ActivityResponse.Client
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ActivityResponse.Client & ledgerline.client.v1.ActivityResponse.Client.$Shape} Client
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Client.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.ActivityResponse.Client();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.name = value;
+                                    else
+                                        delete message.name;
+                                    continue;
+                                }
+                            case 2: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.remote = value;
+                                    else
+                                        delete message.remote;
+                                    continue;
+                                }
+                            case 3: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.who = value;
+                                    else
+                                        delete message.who;
+                                    continue;
+                                }
+                            case 4: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.role = value;
+                                    else
+                                        delete message.role;
+                                    continue;
+                                }
+                            case 5: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.onBehalfOf = value;
+                                    else
+                                        delete message.onBehalfOf;
+                                    continue;
+                                }
+                            case 6: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                        message.connectedAt = value;
+                                    else
+                                        delete message.connectedAt;
+                                    continue;
+                                }
+                            case 7: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                        message.certificateExpiresAt = value;
+                                    else
+                                        delete message.certificateExpiresAt;
+                                    continue;
+                                }
+                            case 8: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if (!(message.tails && message.tails.length))
+                                        message.tails = [];
+                                    message.tails.push($root.ledgerline.client.v1.ActivityResponse.TailLag.decode(reader, reader.size(), $undefined, _depth + 1));
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return Client;
+                })();
+
+                ActivityResponse.TailLag = (function() {
+
+                    /**
+                     * Properties of a TailLag.
+                     * @typedef {Object} ledgerline.client.v1.ActivityResponse.TailLag.$Properties
+                     * @property {number} [partition] TailLag partition
+                     * @property {number} [lag] TailLag lag
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a TailLag.
+                     * @memberof ledgerline.client.v1.ActivityResponse
+                     * @interface ITailLag
+                     * @augments ledgerline.client.v1.ActivityResponse.TailLag.$Properties
+                     * @deprecated Use ledgerline.client.v1.ActivityResponse.TailLag.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of a TailLag.
+                     * @typedef {ledgerline.client.v1.ActivityResponse.TailLag.$Properties} ledgerline.client.v1.ActivityResponse.TailLag.$Shape
+                     */
+
+                    /**
+                     * Constructs a new TailLag.
+                     * @memberof ledgerline.client.v1.ActivityResponse
+                     * @classdesc Represents a TailLag.
+                     * @constructor
+                     * @param {ledgerline.client.v1.ActivityResponse.TailLag.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const TailLag = function (properties) {
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * TailLag partition.
+                     * @member {number} partition
+                     * @memberof ledgerline.client.v1.ActivityResponse.TailLag
+                     * @instance
+                     */
+                    TailLag.prototype.partition = 0;
+
+                    /**
+                     * TailLag lag.
+                     * @member {number} lag
+                     * @memberof ledgerline.client.v1.ActivityResponse.TailLag
+                     * @instance
+                     */
+                    TailLag.prototype.lag = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                    /**
+                     * Creates a new TailLag instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.ActivityResponse.TailLag
+                     * @static
+                     * @param {ledgerline.client.v1.ActivityResponse.TailLag.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.ActivityResponse.TailLag} TailLag instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.ActivityResponse.TailLag.$Shape): ledgerline.client.v1.ActivityResponse.TailLag & ledgerline.client.v1.ActivityResponse.TailLag.$Shape;
+                     *   (properties?: ledgerline.client.v1.ActivityResponse.TailLag.$Properties): ledgerline.client.v1.ActivityResponse.TailLag;
+                     * }}
+                     */
+                    TailLag.create = function(properties) {
+                        return new TailLag(properties);
+                    };
+
+                    /**
+                     * Encodes the specified TailLag message. Does not implicitly {@link ledgerline.client.v1.ActivityResponse.TailLag.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.ActivityResponse.TailLag
+                     * @static
+                     * @param {ledgerline.client.v1.ActivityResponse.TailLag.$Properties} message TailLag message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    TailLag.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.partition != null && $Object.hasOwnProperty.call(message, "partition") && message.partition !== 0)
+                            writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.partition);
+                        if (message.lag != null && $Object.hasOwnProperty.call(message, "lag") && (typeof message.lag === "object" ? message.lag.low || message.lag.high : message.lag !== 0))
+                            writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.lag);
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a TailLag message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.ActivityResponse.TailLag
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ActivityResponse.TailLag & ledgerline.client.v1.ActivityResponse.TailLag.$Shape} TailLag
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    TailLag.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.ActivityResponse.TailLag();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.uint32())
+                                        message.partition = value;
+                                    else
+                                        delete message.partition;
+                                    continue;
+                                }
+                            case 2: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                        message.lag = value;
+                                    else
+                                        delete message.lag;
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return TailLag;
+                })();
+
+                return ActivityResponse;
+            })();
+
             v1.ExpiringClient = (function() {
 
                 /**
@@ -17548,7 +19272,8 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {ledgerline.client.v1.ScanAccountsRequest.List.$Properties|null} [list] ScanAccountsRequest list
                  * @property {ledgerline.client.v1.ScanAccountsRequest.Holds.$Properties|null} [holds] ScanAccountsRequest holds
                  * @property {ledgerline.client.v1.ScanAccountsRequest.Totals.$Properties|null} [totals] ScanAccountsRequest totals
-                 * @property {"get"|"list"|"holds"|"totals"} [query] ScanAccountsRequest query
+                 * @property {ledgerline.client.v1.ScanAccountsRequest.Tree.$Properties|null} [tree] ScanAccountsRequest tree
+                 * @property {"get"|"list"|"holds"|"totals"|"tree"} [query] ScanAccountsRequest query
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -17570,9 +19295,10 @@ export const ledgerline = $root.ledgerline = (() => {
                  *   list?: ledgerline.client.v1.ScanAccountsRequest.List.$Shape|null;
                  *   holds?: ledgerline.client.v1.ScanAccountsRequest.Holds.$Shape|null;
                  *   totals?: ledgerline.client.v1.ScanAccountsRequest.Totals.$Shape|null;
+                 *   tree?: ledgerline.client.v1.ScanAccountsRequest.Tree.$Shape|null;
                  *   $unknowns?: Array.<Uint8Array>;
                  * } & (
-                 *   ({ query?: undefined; get?: null; list?: null; holds?: null; totals?: null }|{ query?: "get"; get: ledgerline.client.v1.ReadAccountsRequest.Get.$Shape; list?: null; holds?: null; totals?: null }|{ query?: "list"; get?: null; list: ledgerline.client.v1.ScanAccountsRequest.List.$Shape; holds?: null; totals?: null }|{ query?: "holds"; get?: null; list?: null; holds: ledgerline.client.v1.ScanAccountsRequest.Holds.$Shape; totals?: null }|{ query?: "totals"; get?: null; list?: null; holds?: null; totals: ledgerline.client.v1.ScanAccountsRequest.Totals.$Shape })
+                 *   ({ query?: undefined; get?: null; list?: null; holds?: null; totals?: null; tree?: null }|{ query?: "get"; get: ledgerline.client.v1.ReadAccountsRequest.Get.$Shape; list?: null; holds?: null; totals?: null; tree?: null }|{ query?: "list"; get?: null; list: ledgerline.client.v1.ScanAccountsRequest.List.$Shape; holds?: null; totals?: null; tree?: null }|{ query?: "holds"; get?: null; list?: null; holds: ledgerline.client.v1.ScanAccountsRequest.Holds.$Shape; totals?: null; tree?: null }|{ query?: "totals"; get?: null; list?: null; holds?: null; totals: ledgerline.client.v1.ScanAccountsRequest.Totals.$Shape; tree?: null }|{ query?: "tree"; get?: null; list?: null; holds?: null; totals?: null; tree: ledgerline.client.v1.ScanAccountsRequest.Tree.$Shape })
                  * )} ledgerline.client.v1.ScanAccountsRequest.$Shape
                  */
 
@@ -17647,17 +19373,25 @@ export const ledgerline = $root.ledgerline = (() => {
                  */
                 ScanAccountsRequest.prototype.totals = null;
 
+                /**
+                 * ScanAccountsRequest tree.
+                 * @member {ledgerline.client.v1.ScanAccountsRequest.Tree|null} tree
+                 * @memberof ledgerline.client.v1.ScanAccountsRequest
+                 * @instance
+                 */
+                ScanAccountsRequest.prototype.tree = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
                 /**
                  * ScanAccountsRequest query.
-                 * @member {"get"|"list"|"holds"|"totals"|undefined} query
+                 * @member {"get"|"list"|"holds"|"totals"|"tree"|undefined} query
                  * @memberof ledgerline.client.v1.ScanAccountsRequest
                  * @instance
                  */
                 $Object.defineProperty(ScanAccountsRequest.prototype, "query", {
-                    get: $util.oneOfGetter($oneOfFields = ["get", "list", "holds", "totals"]),
+                    get: $util.oneOfGetter($oneOfFields = ["get", "list", "holds", "totals", "tree"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -17707,6 +19441,8 @@ export const ledgerline = $root.ledgerline = (() => {
                         $root.ledgerline.client.v1.ScanAccountsRequest.Holds.encode(message.holds, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                     if (message.totals != null && $Object.hasOwnProperty.call(message, "totals"))
                         $root.ledgerline.client.v1.ScanAccountsRequest.Totals.encode(message.totals, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
+                    if (message.tree != null && $Object.hasOwnProperty.call(message, "tree"))
+                        $root.ledgerline.client.v1.ScanAccountsRequest.Tree.encode(message.tree, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -17803,6 +19539,13 @@ export const ledgerline = $root.ledgerline = (() => {
                                 message.query = "totals";
                                 continue;
                             }
+                        case 8: {
+                                if (wireType !== 2)
+                                    break;
+                                message.tree = $root.ledgerline.client.v1.ScanAccountsRequest.Tree.decode(reader, reader.size(), $undefined, _depth + 1, message.tree);
+                                message.query = "tree";
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -17827,6 +19570,7 @@ export const ledgerline = $root.ledgerline = (() => {
                      * @typedef {Object} ledgerline.client.v1.ScanAccountsRequest.List.$Properties
                      * @property {string} [prefix] List prefix
                      * @property {string} [after] List after
+                     * @property {number} [limit] List limit
                      * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                      */
 
@@ -17875,6 +19619,14 @@ export const ledgerline = $root.ledgerline = (() => {
                     List.prototype.after = "";
 
                     /**
+                     * List limit.
+                     * @member {number} limit
+                     * @memberof ledgerline.client.v1.ScanAccountsRequest.List
+                     * @instance
+                     */
+                    List.prototype.limit = 0;
+
+                    /**
                      * Creates a new List instance using the specified properties.
                      * @function create
                      * @memberof ledgerline.client.v1.ScanAccountsRequest.List
@@ -17910,6 +19662,8 @@ export const ledgerline = $root.ledgerline = (() => {
                             writer.uint32(/* id 1, wireType 2 =*/10).string(message.prefix);
                         if (message.after != null && $Object.hasOwnProperty.call(message, "after") && message.after !== "")
                             writer.uint32(/* id 2, wireType 2 =*/18).string(message.after);
+                        if (message.limit != null && $Object.hasOwnProperty.call(message, "limit") && message.limit !== 0)
+                            writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.limit);
                         if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                             for (let i = 0; i < message.$unknowns.length; ++i)
                                 writer.raw(message.$unknowns[i]);
@@ -17972,6 +19726,15 @@ export const ledgerline = $root.ledgerline = (() => {
                                         delete message.after;
                                     continue;
                                 }
+                            case 3: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.uint32())
+                                        message.limit = value;
+                                    else
+                                        delete message.limit;
+                                    continue;
+                                }
                             }
                             reader.skipType(wireType, _depth, tag);
                             if (!reader.discardUnknown) {
@@ -17990,6 +19753,218 @@ export const ledgerline = $root.ledgerline = (() => {
                     };
 
                     return List;
+                })();
+
+                ScanAccountsRequest.Tree = (function() {
+
+                    /**
+                     * Properties of a Tree.
+                     * @typedef {Object} ledgerline.client.v1.ScanAccountsRequest.Tree.$Properties
+                     * @property {string} [prefix] Tree prefix
+                     * @property {string} [delimiters] Tree delimiters
+                     * @property {string} [after] Tree after
+                     * @property {number} [limit] Tree limit
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a Tree.
+                     * @memberof ledgerline.client.v1.ScanAccountsRequest
+                     * @interface ITree
+                     * @augments ledgerline.client.v1.ScanAccountsRequest.Tree.$Properties
+                     * @deprecated Use ledgerline.client.v1.ScanAccountsRequest.Tree.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of a Tree.
+                     * @typedef {ledgerline.client.v1.ScanAccountsRequest.Tree.$Properties} ledgerline.client.v1.ScanAccountsRequest.Tree.$Shape
+                     */
+
+                    /**
+                     * Constructs a new Tree.
+                     * @memberof ledgerline.client.v1.ScanAccountsRequest
+                     * @classdesc Represents a Tree.
+                     * @constructor
+                     * @param {ledgerline.client.v1.ScanAccountsRequest.Tree.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const Tree = function (properties) {
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * Tree prefix.
+                     * @member {string} prefix
+                     * @memberof ledgerline.client.v1.ScanAccountsRequest.Tree
+                     * @instance
+                     */
+                    Tree.prototype.prefix = "";
+
+                    /**
+                     * Tree delimiters.
+                     * @member {string} delimiters
+                     * @memberof ledgerline.client.v1.ScanAccountsRequest.Tree
+                     * @instance
+                     */
+                    Tree.prototype.delimiters = "";
+
+                    /**
+                     * Tree after.
+                     * @member {string} after
+                     * @memberof ledgerline.client.v1.ScanAccountsRequest.Tree
+                     * @instance
+                     */
+                    Tree.prototype.after = "";
+
+                    /**
+                     * Tree limit.
+                     * @member {number} limit
+                     * @memberof ledgerline.client.v1.ScanAccountsRequest.Tree
+                     * @instance
+                     */
+                    Tree.prototype.limit = 0;
+
+                    /**
+                     * Creates a new Tree instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.ScanAccountsRequest.Tree
+                     * @static
+                     * @param {ledgerline.client.v1.ScanAccountsRequest.Tree.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.ScanAccountsRequest.Tree} Tree instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.ScanAccountsRequest.Tree.$Shape): ledgerline.client.v1.ScanAccountsRequest.Tree & ledgerline.client.v1.ScanAccountsRequest.Tree.$Shape;
+                     *   (properties?: ledgerline.client.v1.ScanAccountsRequest.Tree.$Properties): ledgerline.client.v1.ScanAccountsRequest.Tree;
+                     * }}
+                     */
+                    Tree.create = function(properties) {
+                        return new Tree(properties);
+                    };
+
+                    /**
+                     * Encodes the specified Tree message. Does not implicitly {@link ledgerline.client.v1.ScanAccountsRequest.Tree.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.ScanAccountsRequest.Tree
+                     * @static
+                     * @param {ledgerline.client.v1.ScanAccountsRequest.Tree.$Properties} message Tree message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Tree.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.prefix != null && $Object.hasOwnProperty.call(message, "prefix") && message.prefix !== "")
+                            writer.uint32(/* id 1, wireType 2 =*/10).string(message.prefix);
+                        if (message.delimiters != null && $Object.hasOwnProperty.call(message, "delimiters") && message.delimiters !== "")
+                            writer.uint32(/* id 2, wireType 2 =*/18).string(message.delimiters);
+                        if (message.after != null && $Object.hasOwnProperty.call(message, "after") && message.after !== "")
+                            writer.uint32(/* id 3, wireType 2 =*/26).string(message.after);
+                        if (message.limit != null && $Object.hasOwnProperty.call(message, "limit") && message.limit !== 0)
+                            writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.limit);
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Tree message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.ScanAccountsRequest.Tree
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ScanAccountsRequest.Tree & ledgerline.client.v1.ScanAccountsRequest.Tree.$Shape} Tree
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Tree.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.ScanAccountsRequest.Tree();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.prefix = value;
+                                    else
+                                        delete message.prefix;
+                                    continue;
+                                }
+                            case 2: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.delimiters = value;
+                                    else
+                                        delete message.delimiters;
+                                    continue;
+                                }
+                            case 3: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.after = value;
+                                    else
+                                        delete message.after;
+                                    continue;
+                                }
+                            case 4: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.uint32())
+                                        message.limit = value;
+                                    else
+                                        delete message.limit;
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return Tree;
                 })();
 
                 ScanAccountsRequest.Holds = (function() {
@@ -18533,6 +20508,7 @@ export const ledgerline = $root.ledgerline = (() => {
                      * @property {Array.<ledgerline.client.v1.ScanAccountsMessage.Hold.$Properties>} [holds] Part holds
                      * @property {Array.<ledgerline.client.v1.ScanAccountsMessage.Total.$Properties>} [totals] Part totals
                      * @property {boolean} [isLast] Part isLast
+                     * @property {Array.<ledgerline.client.v1.ScanAccountsMessage.Child.$Properties>} [children] Part children
                      * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                      */
 
@@ -18561,6 +20537,7 @@ export const ledgerline = $root.ledgerline = (() => {
                         this.accounts = [];
                         this.holds = [];
                         this.totals = [];
+                        this.children = [];
                         if (properties)
                             for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                                 if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -18608,6 +20585,14 @@ export const ledgerline = $root.ledgerline = (() => {
                     Part.prototype.isLast = false;
 
                     /**
+                     * Part children.
+                     * @member {Array.<ledgerline.client.v1.ScanAccountsMessage.Child>} children
+                     * @memberof ledgerline.client.v1.ScanAccountsMessage.Part
+                     * @instance
+                     */
+                    Part.prototype.children = $util.emptyArray;
+
+                    /**
                      * Creates a new Part instance using the specified properties.
                      * @function create
                      * @memberof ledgerline.client.v1.ScanAccountsMessage.Part
@@ -18652,6 +20637,9 @@ export const ledgerline = $root.ledgerline = (() => {
                                 $root.ledgerline.client.v1.ScanAccountsMessage.Total.encode(message.totals[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
                         if (message.isLast != null && $Object.hasOwnProperty.call(message, "isLast") && message.isLast !== false)
                             writer.uint32(/* id 5, wireType 0 =*/40).bool(message.isLast);
+                        if (message.children != null && message.children.length)
+                            for (let i = 0; i < message.children.length; ++i)
+                                $root.ledgerline.client.v1.ScanAccountsMessage.Child.encode(message.children[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                         if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                             for (let i = 0; i < message.$unknowns.length; ++i)
                                 writer.raw(message.$unknowns[i]);
@@ -18738,6 +20726,14 @@ export const ledgerline = $root.ledgerline = (() => {
                                         delete message.isLast;
                                     continue;
                                 }
+                            case 6: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if (!(message.children && message.children.length))
+                                        message.children = [];
+                                    message.children.push($root.ledgerline.client.v1.ScanAccountsMessage.Child.decode(reader, reader.size(), $undefined, _depth + 1));
+                                    continue;
+                                }
                             }
                             reader.skipType(wireType, _depth, tag);
                             if (!reader.discardUnknown) {
@@ -18756,6 +20752,219 @@ export const ledgerline = $root.ledgerline = (() => {
                     };
 
                     return Part;
+                })();
+
+                ScanAccountsMessage.Child = (function() {
+
+                    /**
+                     * Properties of a Child.
+                     * @typedef {Object} ledgerline.client.v1.ScanAccountsMessage.Child.$Properties
+                     * @property {string} [name] Child name
+                     * @property {boolean} [isGroup] Child isGroup
+                     * @property {number} [accounts] Child accounts
+                     * @property {Array.<ledgerline.client.v1.ScanAccountsMessage.Total.$Properties>} [totals] Child totals
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a Child.
+                     * @memberof ledgerline.client.v1.ScanAccountsMessage
+                     * @interface IChild
+                     * @augments ledgerline.client.v1.ScanAccountsMessage.Child.$Properties
+                     * @deprecated Use ledgerline.client.v1.ScanAccountsMessage.Child.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of a Child.
+                     * @typedef {ledgerline.client.v1.ScanAccountsMessage.Child.$Properties} ledgerline.client.v1.ScanAccountsMessage.Child.$Shape
+                     */
+
+                    /**
+                     * Constructs a new Child.
+                     * @memberof ledgerline.client.v1.ScanAccountsMessage
+                     * @classdesc Represents a Child.
+                     * @constructor
+                     * @param {ledgerline.client.v1.ScanAccountsMessage.Child.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const Child = function (properties) {
+                        this.totals = [];
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * Child name.
+                     * @member {string} name
+                     * @memberof ledgerline.client.v1.ScanAccountsMessage.Child
+                     * @instance
+                     */
+                    Child.prototype.name = "";
+
+                    /**
+                     * Child isGroup.
+                     * @member {boolean} isGroup
+                     * @memberof ledgerline.client.v1.ScanAccountsMessage.Child
+                     * @instance
+                     */
+                    Child.prototype.isGroup = false;
+
+                    /**
+                     * Child accounts.
+                     * @member {number} accounts
+                     * @memberof ledgerline.client.v1.ScanAccountsMessage.Child
+                     * @instance
+                     */
+                    Child.prototype.accounts = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                    /**
+                     * Child totals.
+                     * @member {Array.<ledgerline.client.v1.ScanAccountsMessage.Total>} totals
+                     * @memberof ledgerline.client.v1.ScanAccountsMessage.Child
+                     * @instance
+                     */
+                    Child.prototype.totals = $util.emptyArray;
+
+                    /**
+                     * Creates a new Child instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.ScanAccountsMessage.Child
+                     * @static
+                     * @param {ledgerline.client.v1.ScanAccountsMessage.Child.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.ScanAccountsMessage.Child} Child instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.ScanAccountsMessage.Child.$Shape): ledgerline.client.v1.ScanAccountsMessage.Child & ledgerline.client.v1.ScanAccountsMessage.Child.$Shape;
+                     *   (properties?: ledgerline.client.v1.ScanAccountsMessage.Child.$Properties): ledgerline.client.v1.ScanAccountsMessage.Child;
+                     * }}
+                     */
+                    Child.create = function(properties) {
+                        return new Child(properties);
+                    };
+
+                    /**
+                     * Encodes the specified Child message. Does not implicitly {@link ledgerline.client.v1.ScanAccountsMessage.Child.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.ScanAccountsMessage.Child
+                     * @static
+                     * @param {ledgerline.client.v1.ScanAccountsMessage.Child.$Properties} message Child message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Child.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                            writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                        if (message.isGroup != null && $Object.hasOwnProperty.call(message, "isGroup") && message.isGroup !== false)
+                            writer.uint32(/* id 2, wireType 0 =*/16).bool(message.isGroup);
+                        if (message.accounts != null && $Object.hasOwnProperty.call(message, "accounts") && (typeof message.accounts === "object" ? message.accounts.low || message.accounts.high : message.accounts !== 0))
+                            writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.accounts);
+                        if (message.totals != null && message.totals.length)
+                            for (let i = 0; i < message.totals.length; ++i)
+                                $root.ledgerline.client.v1.ScanAccountsMessage.Total.encode(message.totals[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Child message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.ScanAccountsMessage.Child
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ScanAccountsMessage.Child & ledgerline.client.v1.ScanAccountsMessage.Child.$Shape} Child
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Child.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.ScanAccountsMessage.Child();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.name = value;
+                                    else
+                                        delete message.name;
+                                    continue;
+                                }
+                            case 2: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.bool())
+                                        message.isGroup = value;
+                                    else
+                                        delete message.isGroup;
+                                    continue;
+                                }
+                            case 3: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                        message.accounts = value;
+                                    else
+                                        delete message.accounts;
+                                    continue;
+                                }
+                            case 4: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if (!(message.totals && message.totals.length))
+                                        message.totals = [];
+                                    message.totals.push($root.ledgerline.client.v1.ScanAccountsMessage.Total.decode(reader, reader.size(), $undefined, _depth + 1));
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return Child;
                 })();
 
                 ScanAccountsMessage.Hold = (function() {

@@ -31,6 +31,7 @@ export type {
 export type * from './api/api-account-effects.ts';
 export type * from './api/api-account-reads.ts';
 export type * from './api/api-accounts.ts';
+export type * from './api/api-activity.ts';
 export type { ClockDifference, ClockStatus, TimeAhead } from './api/api-clocks.ts';
 export type { ConnectOptions, TlsOptions } from './api/api-connect.ts';
 export type {

@@ -1,0 +1,33 @@
+// The interface between the HTTP API in this folder and the gateway process that hosts it (cmd/gateway).
+import type { Ledgerline } from '@ledgerline/client';
+import type { FastifyRequest } from 'fastify';
+import type { Role } from '../roles.ts';
+
+/** The roles that an HTTP caller can have. */
+export type CallerRole = Exclude<Role, 'node'>;
+
+/** The authenticated sender of a request. */
+export interface HttpCaller {
+  /** The name of its token, or the CN of its certificate. `undefined` if the gateway runs without authentication. */
+  readonly name: string | undefined;
+  readonly role: CallerRole;
+}
+
+export interface ApiContext {
+  /**
+   * Authenticates the request with the current credentials, or throws a `Problem` with the status 401. An open stream
+   * calls it periodically, so that revocation ends the stream.
+   */
+  authenticate(request: FastifyRequest): HttpCaller;
+  /**
+   * Returns the client that acts on behalf of the caller, and connects it if necessary. The client stays open at least
+   * until the response to `request` has ended. Rejects with LedgerlineError.
+   */
+  ledgerFor(caller: HttpCaller, request: FastifyRequest): Ledgerline | Promise<Ledgerline>;
+  /** The deadline of each call to the cluster. */
+  readonly deadlineMs: number;
+  /** The maximum number of open event streams and exports, for each caller. */
+  readonly streamsMax: number;
+  /** Aborted when the gateway starts to shut down, which ends the open streams. */
+  readonly closing: AbortSignal;
+}
