@@ -42,10 +42,26 @@ const { metafile: browser } = await build({
   metafile: true,
   logLevel: 'warning',
 });
+// The console, which the gateway serves.
+const { metafile: consoleFiles } = await build({
+  entryPoints: [
+    { in: join('cmd', 'console', 'main.tsx'), out: 'console' },
+    { in: join('cmd', 'console', 'console.css'), out: 'console' },
+    { in: join('cmd', 'console', 'index.html'), out: 'index' },
+  ],
+  outdir: join(OUT, 'console'),
+  loader: { '.html': 'copy' },
+  bundle: true,
+  minify: true,
+  target: 'es2022',
+  banner: { js: `/*\n${licensesOf(['node_modules/preact', 'node_modules/uplot'])}*/` },
+  metafile: true,
+  logLevel: 'warning',
+});
 // Delete the files of earlier bundles.
 const outputs = { ...metafile.outputs, ...browser.outputs };
-for (const name of readdirSync(OUT)) if (outputs[`build/bin/${name}`] === undefined) rmSync(join(OUT, name));
-writeFileSync(join(OUT, 'LICENSES.txt'), licensesOf(Object.keys({ ...metafile.inputs, ...browser.inputs })));
+for (const name of readdirSync(OUT)) if (name !== 'console' && outputs[`build/bin/${name}`] === undefined) rmSync(join(OUT, name));
+writeFileSync(join(OUT, 'LICENSES.txt'), licensesOf(Object.keys({ ...metafile.inputs, ...browser.inputs, ...consoleFiles.inputs })));
 chmodSync(join(OUT, 'ledgerline.js'), 0o755);
 
 /** Collects the license texts of the bundled packages, which must be distributed with their code. */

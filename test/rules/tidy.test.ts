@@ -55,7 +55,7 @@ function read(path: string): string {
 
 test('every source file follows the house rules', () => {
   const found: string[] = [];
-  for (const path of files('*.ts').filter((name) => !name.includes('/gen/'))) {
+  for (const path of files('*.ts', '*.tsx').filter((name) => !name.includes('/gen/'))) {
     for (const rule of SOURCE_RULES) found.push(...rule({ path, text: read(path) }).map((problem) => `${path}: ${problem}`));
   }
   assert.deepEqual(found, []);
@@ -71,7 +71,7 @@ test('no text file names a machine, a registry or an external document', () => {
 });
 
 test('no page or comment uses a retired term', () => {
-  const paths = files('*.md', '*.ts', '*.mjs', '*.proto').filter((path) => !path.includes('/gen/'));
+  const paths = files('*.md', '*.ts', '*.tsx', '*.mjs', '*.proto').filter((path) => !path.includes('/gen/'));
   const found = paths.flatMap((path) => usesStandardTerms({ path, text: read(path) }).map((problem) => `${path}: ${problem}`));
   assert.deepEqual(found, []);
 });
@@ -131,7 +131,7 @@ test('test files that share a process have no top-level hook that affects the ot
 });
 
 test('no files and no folders import from each other, not even types', () => {
-  const product = files('cmd/*.ts', 'consensus/*.ts', 'log/*.ts', 'rpc/*.ts', 'client-sdk/src/*.ts');
+  const product = files('cmd/*.ts', 'cmd/*.tsx', 'consensus/*.ts', 'log/*.ts', 'rpc/*.ts', 'client-sdk/src/*.ts');
   const sources = product.map((path) => ({ path, text: read(path) }));
   assert.deepEqual(importsInCycles(sources, 'files'), []);
   assert.deepEqual(importsInCycles(sources, 'folders'), []);

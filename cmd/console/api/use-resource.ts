@@ -1,0 +1,60 @@
+// Loads data for a component: cancels obsolete requests, retries transient failures, and optionally refreshes.
+import { useEffect, useState } from 'preact/hooks';
+import { getJson, isTransient, type ProblemDocument, problemOf } from './http.ts';
+
+/** The delay before a retry doubles between these bounds. */
+const RETRY_MS = { min: 500, max: 5000 };
+
+/** Both fields are absent during the first load. After a failed refresh, `value` is the last known one. */
+export interface Resource<T> {
+  readonly value?: T | undefined;
+  readonly problem?: ProblemDocument | undefined;
+}
+
+export function retryDelayMs(failures: number): number {
+  return Math.min(RETRY_MS.max, RETRY_MS.min * 2 ** failures);
+}
+
+/**
+ * Calls `load` whenever `key` changes. `refreshMs` is the pause between loads, or a function of the last value that
+ * returns `undefined` once that value is final. A hidden tab does not refresh.
+ */
+export function useResource<T>(
+  key: string,
+  load: (signal: AbortSignal) => Promise<T>,
+  refreshMs?: number | ((value: T) => number | undefined),
+): Resource<T> {
+  const [state, setState] = useState<Resource<T> & { readonly key: string }>({ key });
+  useEffect(() => {
+    const abort = new AbortController();
+    let timer: number | undefined;
+    let failures = 0;
+    const schedule = (delayMs: number | undefined): void => {
+      if (delayMs !== undefined) timer = window.setTimeout(() => (document.hidden ? schedule(RETRY_MS.min) : void run()), delayMs);
+    };
+    const run = async (): Promise<void> => {
+      try {
+        const value = await load(abort.signal);
+        if (abort.signal.aborted) return;
+        failures = 0;
+        setState({ key, value });
+        schedule(typeof refreshMs === 'function' ? refreshMs(value) : refreshMs);
+      } catch (error) {
+        if (abort.signal.aborted) return;
+        const problem = problemOf(error);
+        setState((last) => ({ key, value: last.key === key ? last.value : undefined, problem }));
+        if (isTransient(problem)) schedule(retryDelayMs(failures++));
+      }
+    };
+    void run();
+    return () => {
+      abort.abort();
+      clearTimeout(timer);
+    };
+  }, [key]);
+  return state.key === key ? state : {};
+}
+
+export function useJson<T>(path: string, refreshMs?: number): Resource<T> {
+  return useResource(path, (signal) => getJson<T>(path, signal), refreshMs);
+}

@@ -1,0 +1,124 @@
+// The building blocks of every view: heading, card, badge, list of facts, and the loading, empty and error states.
+import type { ComponentChildren } from 'preact';
+import { useEffect } from 'preact/hooks';
+import { isTransient, type ProblemDocument } from '../api/http.ts';
+import type { Resource } from '../api/use-resource.ts';
+import { Text, visibleText } from './text.tsx';
+
+export type Tone = 'good' | 'bad' | 'unsure' | 'neutral';
+
+interface Parent {
+  readonly children?: ComponentChildren;
+}
+
+export function useTitle(title: string): void {
+  useEffect(() => {
+    document.title = `${visibleText(title)} · Ledgerline`;
+  }, [title]);
+}
+
+/** Also sets the document's title. `children` are placed beside the heading. */
+export function PageHeading({ title, above, children }: Parent & { readonly title: string; readonly above?: ComponentChildren }) {
+  useTitle(title);
+  return (
+    <div class="page-heading">
+      {above !== undefined && <div class="above">{above}</div>}
+      <h1>
+        <Text value={title} />
+      </h1>
+      {children}
+    </div>
+  );
+}
+
+export function Card({ title, actions, children }: Parent & { readonly title: string; readonly actions?: ComponentChildren }) {
+  return (
+    <section class="card">
+      <div class="card-heading">
+        <h2>{title}</h2>
+        {actions}
+      </div>
+      {children}
+    </section>
+  );
+}
+
+export function Badge({ tone, children }: Parent & { readonly tone: Tone }) {
+  return <span class={`badge ${tone}`}>{children}</span>;
+}
+
+/** An entry of a `<dl class="facts">` or a `<dl class="figures">`. */
+export function Fact({ name, children }: Parent & { readonly name: string }) {
+  return (
+    <div>
+      <dt>{name}</dt>
+      <dd>{children}</dd>
+    </div>
+  );
+}
+
+/** A table that scrolls sideways on a narrow screen. The heading of a numeric column starts with `>`. */
+export function Table({ label, columns, children }: Parent & { readonly label: string; readonly columns: readonly string[] }) {
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls must be reachable by keyboard.
+    <div class="scroll" tabIndex={0}>
+      <table aria-label={label}>
+        <thead>
+          <tr>
+            {columns.map((column) => (
+              <th scope="col" class={column.startsWith('>') ? 'number' : undefined}>
+                {column.replace(/^>/, '')}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>{children}</tbody>
+      </table>
+    </div>
+  );
+}
+
+export function Empty({ title, command, children }: Parent & { readonly title: string; readonly command?: string | undefined }) {
+  return (
+    <div class="empty">
+      <p>
+        <strong>{title}</strong>
+      </p>
+      <p class="muted">{children}</p>
+      {command !== undefined && <pre>{command}</pre>}
+    </div>
+  );
+}
+
+export function ProblemNotice({ problem }: { readonly problem: ProblemDocument | undefined }) {
+  if (problem === undefined) return null;
+  const advice = [problem.hint ?? '', isTransient(problem) ? 'The console retries automatically' : ''];
+  return (
+    <div class="notice bad" role="alert">
+      <p>
+        <strong>
+          <Text value={sentence(problem.detail)} />
+        </strong>{' '}
+        <code>{problem.code}</code>
+      </p>
+      <p>
+        <Text value={advice.filter(Boolean).map(sentence).join(' ')} />
+      </p>
+    </div>
+  );
+}
+
+/** Renders the value of a resource once it has one, below any problem. */
+export function Loaded<T>({ resource, children }: { readonly resource: Resource<T>; readonly children: (value: T) => ComponentChildren }) {
+  const { value, problem } = resource;
+  return (
+    <>
+      <ProblemNotice problem={problem} />
+      {value !== undefined ? children(value) : problem === undefined && <p class="loading">Loading…</p>}
+    </>
+  );
+}
+
+function sentence(text: string): string {
+  return text.replace(/^[a-z]+ /, (word) => word.charAt(0).toUpperCase() + word.slice(1)).replace(/(?<![.?])$/, '.');
+}
