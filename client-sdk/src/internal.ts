@@ -20,6 +20,7 @@ export { parseTarget, parseUrl } from './cluster/url.ts';
 export * from './codec/account-outcome.ts';
 export * from './codec/codec.ts';
 export * from './codec/codec-account-reads.ts';
+export * from './codec/codec-activity.ts';
 export * from './codec/codec-leadership.ts';
 export {
   decodeChangeMembersRequest,
@@ -51,6 +52,7 @@ export { ledgerService } from './codec/service-definition.ts';
 export { balanceOf, labelOf } from './codec/statement-fields.ts';
 export {
   accountOutcomesOf,
+  decodeRequestHello,
   decodeSubmitRequest,
   decodeSubmitResponse,
   encodeSubmitRequest,

@@ -19,6 +19,7 @@ import type {
   TransactionInput,
 } from './api/api.ts';
 import type { Accounts, AccountsOptions } from './api/api-accounts.ts';
+import type { ActivityOptions, ClusterActivity } from './api/api-activity.ts';
 import type { ConnectOptions } from './api/api-connect.ts';
 import type { ConsumeOptions, Consumer, View, ViewOptions } from './api/api-derive.ts';
 import type { ClusterMembers, MembersChange, MembersChanged } from './api/api-members.ts';
@@ -32,10 +33,8 @@ import { invalid, LedgerlineError } from './api/errors.ts';
 import { type CallScope, type ClientContext, checkDeadline, clientContext, withScope } from './cluster/call-scope.ts';
 import { Cluster } from './cluster/cluster.ts';
 import { firstContact } from './cluster/first-contact.ts';
-import { callLeader } from './cluster/leader-call.ts';
 import { TlsIdentity } from './cluster/tls.ts';
 import { parseTarget } from './cluster/url.ts';
-import { decodeTransferLeadershipResponse, encodeTransferLeadershipRequest } from './codec/codec-leadership.ts';
 import { LogConsumer } from './derive/consume/consumer.ts';
 import { LedgerView } from './derive/view/view.ts';
 import { viewPlanOf } from './derive/view/view-plan.ts';
@@ -43,10 +42,12 @@ import { checkOptionalText, checkOptions, checkTracer, checkTransactionRecord } 
 import { partitionOf } from './input/route.ts';
 import { checkOffset, checkPartition } from './input/transaction-input.ts';
 import { Payloads } from './payload/payloads.ts';
+import { clusterActivity } from './read/activity.ts';
 import { BatchedReads } from './read/batched-reads.ts';
 import { clusterTime, endOfLog } from './read/end-of-log.ts';
 import { KeyCalls } from './read/key-calls.ts';
 import { KeyResolver } from './read/key-resolver.ts';
+import { transferLeadership } from './read/leadership.ts';
 import { changeMembers, clusterMembers } from './read/members.ts';
 import { checkTime, offsetAt } from './read/offset-at.ts';
 import { openTail } from './read/open-tail.ts';
@@ -57,7 +58,6 @@ import { clusterStatus } from './read/status.ts';
 import type { Tail } from './read/tail.ts';
 import { clusterFormat, finalizeUpgrade } from './read/upgrade.ts';
 import { type BeginOptions, OpenTransaction } from './submit/open-transaction.ts';
-import { refusalError } from './submit/submit-call.ts';
 import { Submits } from './submit/submits.ts';
 import { DecisionClock } from './transact/decision-clock.ts';
 import { KeyQueues } from './transact/key-queues.ts';
@@ -279,16 +279,8 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
    */
   async transferLeadership(options: LeadershipTransferOptions = {}): Promise<LeadershipTransfer> {
     this.#checkOpen();
-    const { cluster } = this.#context;
     const to = checkOptionalText(checkOptions(options).to, 'to');
-    return withScope(this.#context, { ...options, partition: checkPartition(options.partition, this.partitions) }, async (scope) => {
-      const request = () => encodeTransferLeadershipRequest({ hello: cluster.hello(), partition: scope.partition, to });
-      const call = { method: 'transferLeadership', request, decode: decodeTransferLeadershipResponse, writes: false } as const;
-      const answer = await callLeader(cluster, scope, call);
-      if (answer.kind === 'refused') throw refusalError(scope, answer);
-      if (answer.kind === 'transferred') return { leader: answer.leader, isTaken: true, changed: answer.changed };
-      return { leader: undefined, isTaken: false, changed: false };
-    });
+    return this.#call(options, (scope) => transferLeadership(this.#context.cluster, scope, to));
   }
 
   /** Returns the intended membership, the addresses of all members, and the progress of each partition. */
@@ -444,6 +436,12 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
       scope.check();
       return status;
     });
+  }
+
+  /** Returns the recent role changes, write statistics and clients of each node that responds within a second. */
+  async activity(options: ActivityOptions = {}): Promise<ClusterActivity> {
+    this.#checkOpen();
+    return clusterActivity(this.#context, checkOptions(options));
   }
 
   /**

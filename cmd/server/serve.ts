@@ -429,6 +429,7 @@ async function startNode(
     observe: (event) => {
       logNodeEvent(log, event);
       metrics?.handleNodeEvent(event);
+      if (event.kind === 'core') servers.client.noteRaftEvent(event.partition);
     },
     entrySteps: tracing?.steps,
     trace,

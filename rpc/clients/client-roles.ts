@@ -11,6 +11,7 @@ const LEDGER: Readonly<Record<keyof typeof ledgerService, Role>> = {
   resolve: 'writer',
   committedOffset: 'reader',
   describe: 'reader',
+  activity: 'reader',
   digestAt: 'reader',
   readState: 'reader',
   readAccounts: 'reader',

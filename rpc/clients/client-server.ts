@@ -8,6 +8,7 @@ import { HEARTBEAT_MS } from '@ledgerline/client/internal';
 import type { UpgradeService } from '../../consensus/ports/cluster-format.ts';
 import type { NodeService, PartitionService, ReadScheduler } from '../../consensus/ports/service.ts';
 import { CLIENT_FIRST_WINDOW_BYTES, SERVER_CLOSE_MS, STATE_READ_VALUES_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
+import { Activity } from '../activity/activity.ts';
 import type { ClientAction, ClientMeter, LogRpc, SubmitTracer } from '../events.ts';
 import { HealthService } from '../health/health.ts';
 import { limitCalls } from '../limits/call-limits.ts';
@@ -60,6 +61,7 @@ interface Stream extends HeartbeatStream {
 interface ClientTracking {
   readonly clients: ConnectedClients;
   readonly held: HeldMemory;
+  readonly activity: Activity;
 }
 
 /** The timer interval while no stream is open. The timer then only updates the health status. */
@@ -75,9 +77,10 @@ export class ClientServer {
   readonly #server: Server;
   readonly #clients: ConnectedClients;
   readonly #held: HeldMemory;
+  readonly #activity: Activity;
   readonly #options: ClientServerOptions;
-  /** The open streams, with the names of their calls. */
-  readonly #streams = new Map<Stream, string>();
+  /** The open streams, with the names of their calls and the addresses of their clients. */
+  readonly #streams = new Map<Stream, { readonly name: string; readonly remote: string }>();
   readonly #tailScheduler = new TailScheduler();
   readonly #feeds = new Map<PartitionService, TailFeed>();
   readonly #submitScheduler = new SubmitScheduler();
@@ -93,10 +96,11 @@ export class ClientServer {
   #isClosing = false;
   #port = 0;
 
-  private constructor(server: Server, { clients, held }: ClientTracking, options: ClientServerOptions) {
+  private constructor(server: Server, { clients, held, activity }: ClientTracking, options: ClientServerOptions) {
     this.#server = server;
     this.#clients = clients;
     this.#held = held;
+    this.#activity = activity;
     this.#options = options;
     this.#timer = setTimeout(() => this.#sendHeartbeats(), IDLE_HEARTBEAT_MS);
   }
@@ -106,15 +110,17 @@ export class ClientServer {
     const { limits = DEFAULT_CLIENT_LIMITS, log } = options;
     const clients = new ConnectedClients(limits, log);
     const held = new HeldMemory(clients, log);
+    const activity = new Activity();
     const server = createServer(client.MESSAGE_BYTES_MAX, {
       windowBytes: CLIENT_FIRST_WINDOW_BYTES,
-      interceptors: [pinCertificate, auditCalls(log, options.onBulkRead), limitCalls(clients, held, log)],
+      interceptors: [pinCertificate, auditCalls(log, options.onBulkRead), limitCalls(clients, held, log), activity.connections.interceptor],
       watch: (http2Server) => {
         clients.watch(http2Server);
         held.watch(http2Server);
+        activity.connections.watch(http2Server);
       },
     });
-    const clientServer = new ClientServer(server, { clients, held }, options);
+    const clientServer = new ClientServer(server, { clients, held, activity }, options);
     clientServer.#addServices();
     try {
       clientServer.#port = await listen(server, options.address, options.credentials);
@@ -131,7 +137,7 @@ export class ClientServer {
 
   /** The call name of each open stream. */
   openStreams(): readonly string[] {
-    return [...this.#streams.values()];
+    return Array.from(this.#streams.values(), ({ name }) => name);
   }
 
   /** Starts serving this node. Call it only once. */
@@ -140,6 +146,16 @@ export class ClientServer {
     this.#upgrade = upgrade;
     this.#health.formed();
     this.#health.update(node);
+    for (let partition = 1; partition <= node.genesis.partitions; partition++) this.noteRaftEvent(partition);
+  }
+
+  /** Records the role of this node in a partition for Activity. Call it for every event of that partition's core. */
+  noteRaftEvent(partition: number): void {
+    // Deferred, because the driver is in the middle of a step.
+    queueMicrotask(() => {
+      const service = this.#isClosing ? undefined : this.#node?.partition(partition);
+      if (this.#node !== undefined && service !== undefined) this.#activity.sampleRole(this.#node.id, service);
+    });
   }
 
   /** Ends all streams with `SHUTTING_DOWN` and stops listening. Idempotent. */
@@ -182,6 +198,7 @@ export class ClientServer {
       resolve: this.#unary('resolve', calls.resolve),
       committedOffset: this.#unary('committedOffset', calls.readCommittedOffset),
       describe: this.#unary('describe', (node, request, call) => this.#describe(node, request, call)),
+      activity: this.#unary('activity', (node, request) => this.#reportActivity(node, request)),
       digestAt: this.#unaryRead('digestAt', calls.digestAt),
       readState: this.#unaryRead('readState', (node, request, schedule) =>
         calls.readState(node, request, schedule, this.#upgrade.format()),
@@ -203,7 +220,8 @@ export class ClientServer {
     const { meter, tracer, log, limitsRole = 'admin' } = this.#options;
     const guard = new AccountGuard({ caller: callerOf(call), limitsRole, log });
     this.#openStream(
-      (options) => new SubmitHandler(call, { ...options, share: this.#submitScheduler, meter, tracer, guard }),
+      (options) =>
+        new SubmitHandler(call, { ...options, share: this.#submitScheduler, statistics: this.#activity.writes, meter, tracer, guard }),
       call,
       'submit',
     );
@@ -229,7 +247,7 @@ export class ClientServer {
       },
     });
     if (hasEnded) return;
-    this.#streams.set(stream, name);
+    this.#streams.set(stream, { name, remote: call.getPeer() });
     if (this.#streams.size > 1 || this.#isClosing) return;
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => this.#sendHeartbeats(), BUSY_HEARTBEAT_MS);
@@ -266,6 +284,16 @@ export class ClientServer {
     const partition = leaderOf === undefined ? undefined : node.partition(leaderOf.partition);
     if (partition !== undefined) await this.#leaderLookups.waitForLeader({ partition, except: leaderOf?.except, call });
     return calls.describe(this.#requireNode(), request, this.#options, this.#upgrade.format());
+  }
+
+  #reportActivity(node: NodeService, request: Buffer): Buffer {
+    const { hello, since } = client.decodeActivityRequest(request);
+    const serverHello = negotiateProtocol(node, hello);
+    const tails = [...this.#streams].flatMap(([stream, { remote }]) => {
+      const lag = stream instanceof TailHandler ? stream.lag() : undefined;
+      return lag === undefined ? [] : [{ remote, ...lag }];
+    });
+    return client.encodeActivityResponse({ hello: serverHello, ...this.#activity.report(since, tails) });
   }
 
   #unary(name: string, serve: (node: NodeService, request: Buffer, call: ServerUnaryCall<Buffer, Buffer>) => Buffer | Promise<Buffer>) {

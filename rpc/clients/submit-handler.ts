@@ -23,6 +23,7 @@ import {
   DECODED_VALUE_BYTES,
 } from '../../consensus/vocabulary/limits.ts';
 import type { Submission } from '../../consensus/vocabulary/types.ts';
+import type { WriteStatistics } from '../activity/write-statistics.ts';
 import { BoundedWriter } from '../bounded-stream.ts';
 import type { ClientMeter, SubmitTracer } from '../events.ts';
 import { type AccountGuard, type PrivilegedOperation, privilegedOperationsOf } from './account-guard.ts';
@@ -33,6 +34,7 @@ import type { SubmitScheduler } from './submit-scheduler.ts';
 export interface SubmitCallOptions extends Omit<StreamOptions, 'schedule'> {
   /** Shared by all submit streams. */
   readonly share: SubmitScheduler;
+  readonly statistics: WriteStatistics;
   readonly meter: ClientMeter | undefined;
   readonly tracer: SubmitTracer | undefined;
   readonly guard: AccountGuard;
@@ -175,7 +177,10 @@ export class SubmitHandler {
     this.#unanswered += transactions.length;
     this.#unansweredBytes += messageBytes;
     let remaining = transactions.length;
-    const { meter, tracer } = this.#options;
+    let failed = 0;
+    let redirected = 0;
+    const receivedAt = performance.now();
+    const { meter, tracer, statistics } = this.#options;
     const { partition } = session.partition;
     const recordLatency = meter?.received(partition);
     const traced =
@@ -187,12 +192,18 @@ export class SubmitHandler {
       const { id, result } = run;
       this.#unanswered -= count;
       remaining -= count;
-      if (remaining === 0) this.#unansweredBytes -= messageBytes;
       if (result.kind === 'refused') {
         meter?.refused(partition, result.code);
+        if (result.code === 'NOT_LEADER') redirected += count;
+        else if (result.code !== 'DECLINED') failed += count;
         message.interruption ??= maybeInterruption(result);
         if (result.code === 'NOT_FINALIZED') message.accountRefusal = result;
       } else if (remaining === 0) recordLatency?.();
+      if (remaining === 0) {
+        this.#unansweredBytes -= messageBytes;
+        const acknowledged = transactions.length - failed - redirected;
+        statistics.record({ acknowledged, failed, latencyMs: performance.now() - receivedAt }, Date.now());
+      }
       if (traced !== undefined) {
         for (let at = 0; at < count; at++)
           traced.get(id + at)?.(result.kind === 'refused' ? result : { ...result, offset: result.offset + at });

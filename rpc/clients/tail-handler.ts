@@ -65,6 +65,13 @@ export class TailHandler {
     return wrote;
   }
 
+  /** The number of applied transactions in the requested range that have not been sent yet. */
+  lag(): { readonly partition: number; readonly lag: number } | undefined {
+    if (this.#partition === undefined) return undefined;
+    const { partition, appliedOffset } = this.#partition.status();
+    return { partition, lag: Math.max(0, Math.min(appliedOffset, this.#toOffset ?? appliedOffset) + 1 - this.#nextOffset) };
+  }
+
   /** Closes the stream with a status. */
   fail(failure: CallFailure): void {
     if (this.#hasEnded) return;

@@ -134,6 +134,7 @@ export type UnaryMethod =
   | 'resolve'
   | 'committedOffset'
   | 'describe'
+  | 'activity'
   | 'digestAt'
   | 'readState'
   | 'readAccounts'

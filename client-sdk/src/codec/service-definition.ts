@@ -31,6 +31,7 @@ export const ledgerService = {
   resolve: method('Resolve', UNARY),
   committedOffset: method('CommittedOffset', UNARY),
   describe: method('Describe', UNARY),
+  activity: method('Activity', UNARY),
   digestAt: method('DigestAt', UNARY),
   readState: method('ReadState', UNARY),
   readAccounts: method('ReadAccounts', UNARY),

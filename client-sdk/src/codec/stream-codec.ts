@@ -10,6 +10,7 @@ import {
   encodeServerHello,
   helloParts,
 } from './codec-parts.ts';
+import type { ClientHello } from './hello.ts';
 import type { IdentifiedResult, ResultRun, SubmitRequest, SubmitResponse, WireEntryRef, WireTraceContext } from './messages.ts';
 import {
   bytesField,
@@ -346,4 +347,15 @@ export function decodeResult(reader: WireReader, entries: readonly WireEntryRef[
     id,
     result: entry === undefined ? { kind, offset, duplicate, accountOutcome } : { kind, offset, duplicate, entry, accountOutcome },
   };
+}
+
+/** Decodes only the hello of a request of any call, where it is always field 1. */
+export function decodeRequestHello(bytes: Uint8Array): ClientHello | undefined {
+  const hello = helloParts();
+  for (const reader = new WireReader(bytes); !reader.isAtEnd; ) {
+    const fieldTag = reader.varint();
+    if (fieldTag === F1_BYTES) hello.read(reader);
+    else reader.skip(fieldTag);
+  }
+  return hello.decode(decodeClientHello);
 }

@@ -31,6 +31,7 @@ const LEAST: Readonly<Record<string, Role>> = {
   '/ledgerline.client.v1.Ledger/Resolve': 'writer',
   '/ledgerline.client.v1.Ledger/CommittedOffset': 'reader',
   '/ledgerline.client.v1.Ledger/Describe': 'reader',
+  '/ledgerline.client.v1.Ledger/Activity': 'reader',
   '/ledgerline.client.v1.Ledger/DigestAt': 'reader',
   '/ledgerline.client.v1.Ledger/ReadState': 'reader',
   '/ledgerline.client.v1.Ledger/ReadAccounts': 'reader',
