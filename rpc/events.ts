@@ -25,10 +25,13 @@ export interface PeerRefusal {
   readonly detail: string;
 }
 
-/** The identity in a valid certificate. */
+/** The identity of a caller. */
 export interface CallerFields {
+  /** The name in its valid certificate. */
   readonly who?: string;
-  /** `unprotected`: the connection has no TLS, so the caller is not authenticated. */
+  /** The party for which it acts as a proxy. The node does not verify this name. */
+  readonly onBehalfOf?: string;
+  /** The effective role. `unprotected`: the connection has no TLS and declares no role, so it is not restricted. */
   readonly role?: Role | 'unprotected' | undefined;
 }
 

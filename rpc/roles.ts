@@ -4,6 +4,14 @@
 export const ROLES = ['reader', 'writer', 'admin', 'node'] as const;
 export type Role = (typeof ROLES)[number];
 
+export function hasRole(role: Role, minimum: Role): boolean {
+  return ROLES.indexOf(role) >= ROLES.indexOf(minimum);
+}
+
+export function lowerRole(one: Role, other: Role): Role {
+  return hasRole(one, other) ? other : one;
+}
+
 export function organizationOf(role: Role): string {
   return `ledgerline-${role}`;
 }

@@ -33,6 +33,7 @@ import { invalid, LedgerlineError } from './api/errors.ts';
 import { type CallScope, type ClientContext, checkDeadline, clientContext, withScope } from './cluster/call-scope.ts';
 import { Cluster } from './cluster/cluster.ts';
 import { firstContact } from './cluster/first-contact.ts';
+import { proxyOptionsOf } from './cluster/on-behalf-of.ts';
 import { TlsIdentity } from './cluster/tls.ts';
 import { parseTarget } from './cluster/url.ts';
 import { LogConsumer } from './derive/consume/consumer.ts';
@@ -116,9 +117,10 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     const tracer = checkTracer(options.tracer);
     const { addresses, onlyGivenAddresses } = parseTarget(url, options);
     const defaultDeadlineMs = checkDeadline(options.defaultDeadlineMs ?? DEFAULT_DEADLINE_MS);
+    const clientOptions = proxyOptionsOf(options.onBehalfOf);
     const { deadlineMs, signal } = options;
     const tls = options.tls === undefined ? undefined : await TlsIdentity.open(options.tls);
-    const cluster = new Cluster(addresses, name, tls, { onlyGivenAddresses });
+    const cluster = new Cluster(addresses, name, tls, { onlyGivenAddresses, clientOptions });
     const context = clientContext(cluster, { payloads, defaultDeadlineMs, tracer });
     try {
       await withScope(context, { deadlineMs, signal, partition: 0 }, (scope) => firstContact(cluster, scope));

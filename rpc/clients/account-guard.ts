@@ -4,7 +4,7 @@ import { decodeAccountOutcome, textOfBytes, type WireRefusal, type WireResult } 
 import type { AccountOperation } from '../../consensus/vocabulary/accounts.ts';
 import type { Submission } from '../../consensus/vocabulary/types.ts';
 import type { ActionDetails, ClientAction, LogRpc } from '../events.ts';
-import { organizationOf, ROLES } from '../roles.ts';
+import { hasRole, organizationOf } from '../roles.ts';
 import type { ClientIdentity } from './caller.ts';
 
 /** The values of `accounts.limitsRole`: the minimum role for privileged operations. */
@@ -39,21 +39,24 @@ export class AccountGuard {
     this.#options = options;
   }
 
-  /** Returns and logs a refusal if the caller's role is insufficient. Without TLS there are no roles. */
+  /** Returns and logs a refusal if the caller's role is insufficient. Without TLS, only a declared role applies. */
   refusal(partition: number, [first]: readonly PrivilegedOperation[]): WireRefusal | undefined {
     const { caller, limitsRole } = this.#options;
-    const { who, role } = caller;
+    const { who, onBehalfOf, role } = caller;
     if (first === undefined || role === 'unprotected') return undefined;
-    if (role !== undefined && ROLES.indexOf(role) >= ROLES.indexOf(limitsRole)) return undefined;
+    if (role !== undefined && hasRole(role, limitsRole)) return undefined;
     this.#log(first, { partition, outcome: 'forbidden' });
     const account = JSON.stringify(textOfBytes(first.id));
     const action =
       first.kind === 'open'
         ? `opening account ${account} with a \`min\` below zero`
         : `changing a limit or the status of account ${account}`;
-    const detail =
-      `${action} needs a certificate with O=${organizationOf(limitsRole)}; the certificate of '${who}' has the role ${role}. ` +
-      'To allow it for writers, set accounts.limitsRole to writer on every node';
+    const proxy = who === undefined ? '' : ` through the proxy '${who}'`;
+    const needs =
+      onBehalfOf === undefined
+        ? `a certificate with O=${organizationOf(limitsRole)}; the certificate of '${who}' has the role ${role}`
+        : `the role ${limitsRole}; '${onBehalfOf}' has the role ${role}${proxy}`;
+    const detail = `${action} needs ${needs}. To allow it for writers, set accounts.limitsRole to writer on every node`;
     return { kind: 'refused', code: 'FORBIDDEN', outcome: 'none', detail };
   }
 

@@ -4,7 +4,7 @@ import { type Metadata, ServerInterceptingCall, type ServerInterceptor, status a
 import * as client from '@ledgerline/client/internal';
 import type { ActionDetails, ClientAction, LogRpc } from '../events.ts';
 import { BULK_READS, watchBulkRead } from './bulk-reads.ts';
-import { callerOf } from './caller.ts';
+import { type ClientIdentity, callerOf } from './caller.ts';
 
 type AuditedResponse =
   | client.ChangeMembersAnswer
@@ -78,21 +78,18 @@ const AUDITED_CALLS_BY_PATH = new Map(
   }),
 );
 
-/** Reports the audited calls of a port, except those that access.ts has refused. Bulk reads go to `onBulkRead`. */
+/** Reports the audited calls of a port, except those that were not authorized. Bulk reads go to `onBulkRead`. */
 export function auditCalls(log: LogRpc, onBulkRead: ((read: ClientAction) => void) | undefined): ServerInterceptor {
   return ({ path }, call) => {
     const audited = AUDITED_CALLS_BY_PATH.get(path);
     const bulkRead = BULK_READS.get(path);
-    if (bulkRead !== undefined && onBulkRead !== undefined) {
-      const reader = callerOf(call);
-      return watchBulkRead(call, bulkRead, (read) => onBulkRead({ kind: 'client-acted', ...reader, ...read }));
-    }
+    if (bulkRead !== undefined && onBulkRead !== undefined) return watchBulkRead(call, bulkRead, onBulkRead);
     // Other calls are not wrapped.
     if (audited === undefined) return call as ServerInterceptingCall;
-    const caller = callerOf(call);
+    let caller: ClientIdentity | undefined;
     let request: Buffer | undefined;
     const report = (outcome: CallOutcome | undefined): void => {
-      if (request === undefined) return;
+      if (caller === undefined || request === undefined) return;
       if (outcome !== undefined)
         log({ kind: 'client-acted', act: audited.act, ...caller, ...requestDetails(audited, request), ...outcome });
       request = undefined;
@@ -100,6 +97,10 @@ export function auditCalls(log: LogRpc, onBulkRead: ((read: ClientAction) => voi
     return new ServerInterceptingCall(call, {
       start: (next) =>
         next({
+          onReceiveMetadata: (metadata, pass) => {
+            caller = callerOf(call);
+            pass(metadata);
+          },
           onReceiveMessage: (message: Buffer, pass) => {
             request = message;
             pass(message);

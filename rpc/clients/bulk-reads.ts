@@ -4,6 +4,7 @@
 import { ServerInterceptingCall, type ServerInterceptingCallInterface } from '@grpc/grpc-js';
 import * as client from '@ledgerline/client/internal';
 import type { ActionDetails, ClientAction } from '../events.ts';
+import { type ClientIdentity, callerOf } from './caller.ts';
 
 /** A read of fewer keys than this is an ordinary lookup, as in a transaction function, and is not reported. */
 const BULK_KEYS_MIN = 100;
@@ -53,12 +54,16 @@ export const BULK_READS: ReadonlyMap<string, ReadDecoder> = new Map<string, Read
 export function watchBulkRead(
   call: ServerInterceptingCallInterface,
   decodeRead: ReadDecoder,
-  report: (read: Read & Pick<ClientAction, 'outcome'>) => void,
+  onRead: (read: ClientAction) => void,
 ): ServerInterceptingCall {
+  let caller: ClientIdentity | undefined;
   let request: Buffer | undefined;
   let read: Read | undefined;
   let bytes = 0;
   let reportAt = 0;
+  const report = (details: Read & Pick<ClientAction, 'outcome'>): void => {
+    if (caller !== undefined) onRead({ kind: 'client-acted', ...caller, ...details });
+  };
   const reportBytes = (): void => {
     if (read !== undefined && bytes > 0) report({ ...read, outcome: 'sent', bytes });
     bytes = 0;
@@ -78,6 +83,10 @@ export function watchBulkRead(
   return new ServerInterceptingCall(call, {
     start: (next) =>
       next({
+        onReceiveMetadata: (metadata, pass) => {
+          caller = callerOf(call);
+          pass(metadata);
+        },
         onReceiveMessage: (message: Buffer, pass) => {
           request = message;
           pass(message);

@@ -1,23 +1,33 @@
-// The identity of a caller at the client port: the name and role in its certificate, and its address.
+// The identity of a caller at the client port: the name and role in its certificate, the party for which it
+// acts, and its address.
 import type { PeerCertificate } from 'node:tls';
 import { ServerInterceptingCall, type ServerInterceptingCallInterface, type ServerInterceptor } from '@grpc/grpc-js';
+import type { OnBehalfOf } from '@ledgerline/client';
 import { commonNameOf, ledgerService, organizationsOf } from '@ledgerline/client/internal';
 import type { CallerFields } from '../events.ts';
-import { roleAmong } from '../roles.ts';
+import { lowerRole, roleAmong } from '../roles.ts';
 
 export interface ClientIdentity extends CallerFields {
   readonly remote: string;
 }
 
-/** Call this when the call starts: a closed connection has no certificate. For submit streams, see `pinCertificate`. */
-export function callerOf(call: Pick<ServerInterceptingCallInterface, 'getAuthContext' | 'getPeer'>): ClientIdentity {
-  return { ...callerFields(call.getAuthContext().sslPeerCertificate), remote: call.getPeer() };
+/** The auth context of a call. proxied-calls.ts adds `onBehalfOf` when the metadata arrives. */
+export interface CallerContext {
+  readonly sslPeerCertificate?: PeerCertificate;
+  readonly onBehalfOf?: OnBehalfOf;
 }
 
-/** Without TLS a client has no identity. */
-function callerFields(certificate: PeerCertificate | undefined): CallerFields {
-  if (certificate === undefined) return { role: 'unprotected' };
-  return { who: commonNameOf(certificate), role: roleAmong(organizationsOf(certificate)) };
+/** Call this when the metadata arrives: a closed connection has no certificate. For submits, see `pinCertificate`. */
+export function callerOf(call: Pick<ServerInterceptingCallInterface, 'getAuthContext' | 'getPeer'>): ClientIdentity {
+  return { ...callerFields(call.getAuthContext()), remote: call.getPeer() };
+}
+
+/** Without TLS a client has no identity, and only the role that it declares restricts it. */
+function callerFields({ sslPeerCertificate: certificate, onBehalfOf: party }: CallerContext): CallerFields {
+  if (certificate === undefined) return party === undefined ? { role: 'unprotected' } : { onBehalfOf: party.name, role: party.role };
+  const who = commonNameOf(certificate);
+  const role = roleAmong(organizationsOf(certificate));
+  return party === undefined ? { who, role } : { who, onBehalfOf: party.name, role: role && lowerRole(role, party.role) };
 }
 
 /**

@@ -26,6 +26,7 @@ import { callerOf, pinCertificate } from './caller.ts';
 import * as calls from './client-calls.ts';
 import { negotiateProtocol, type StreamOptions } from './client-session.ts';
 import { LeaderLookups } from './leader-lookups.ts';
+import { authorizeProxiedCalls } from './proxied-calls.ts';
 import { type OpenReadSource, ReadHandler } from './read-handler.ts';
 import { openEntries, openSnapshot } from './read-sources.ts';
 import { SubmitHandler } from './submit-handler.ts';
@@ -113,7 +114,13 @@ export class ClientServer {
     const activity = new Activity();
     const server = createServer(client.MESSAGE_BYTES_MAX, {
       windowBytes: CLIENT_FIRST_WINDOW_BYTES,
-      interceptors: [pinCertificate, auditCalls(log, options.onBulkRead), limitCalls(clients, held, log), activity.connections.interceptor],
+      interceptors: [
+        pinCertificate,
+        authorizeProxiedCalls(log),
+        auditCalls(log, options.onBulkRead),
+        limitCalls(clients, held, log),
+        activity.connections.interceptor,
+      ],
       watch: (http2Server) => {
         clients.watch(http2Server);
         held.watch(http2Server);

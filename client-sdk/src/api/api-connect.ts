@@ -23,6 +23,14 @@ export interface TlsOptions {
   readonly plain?: 'accepted' | undefined;
 }
 
+/** The party for which a proxy acts, such as a caller of the HTTP gateway. The proxy must authenticate it. */
+export interface OnBehalfOf {
+  /** Its name in the audit log: 1 to 64 bytes, without control characters. */
+  readonly name: string;
+  /** Its role. Calls have the lower of this role and the role in the client's certificate. */
+  readonly role: 'reader' | 'writer' | 'admin';
+}
+
 /** The options of `Ledgerline.connect()`. `deadlineMs` and `signal` apply only to connecting. */
 export interface ConnectOptions<Types extends PayloadTypes = NoTypes> extends CallOptions {
   /** The default `deadlineMs` of every call of this client, in milliseconds. Default: 10,000. */
@@ -41,6 +49,11 @@ export interface ConnectOptions<Types extends PayloadTypes = NoTypes> extends Ca
   readonly onlyGivenAddresses?: boolean | undefined;
   /** The credentials for a cluster with TLS. Default: plaintext connections. */
   readonly tls?: TlsOptions | undefined;
+  /**
+   * Makes every call on behalf of another party, with at most its role. Nodes before version 0.2.0 ignore this option.
+   * Default: the client acts for itself.
+   */
+  readonly onBehalfOf?: OnBehalfOf | undefined;
   /** An OpenTelemetry tracer, with which the client creates a span for each submit. Default: no tracing. */
   readonly tracer?: Tracer | undefined;
 }

@@ -90,7 +90,7 @@ const MEANINGS: Readonly<Record<ErrorCode, Meaning>> = {
   FORBIDDEN: {
     // A running client reloads replaced certificate files.
     retryable: true,
-    hint: 'give this client a certificate from the cluster’s CA, with O=ledgerline-reader, ledgerline-writer or ledgerline-admin in its subject',
+    hint: 'give this client a certificate from the cluster’s CA, with O=ledgerline-reader, ledgerline-writer or ledgerline-admin in its subject; a caller of the gateway needs a token or certificate with the required role',
   },
   VERSION_SKEW: { retryable: false, hint: 'client and nodes have no protocol version in common: update the older side' },
   COMPACTED: {

@@ -1,6 +1,6 @@
 // Reaches a particular node through an address that leads to several, such as a load balancer. It opens connections
 // until the node responds on one, and keeps one for each node that it reaches. routes.ts decides when to use it.
-import { type ChannelCredentials, type ChannelOptions, status } from '@grpc/grpc-js';
+import { type ChannelCredentials, type ChannelOptions, type ClientOptions, status } from '@grpc/grpc-js';
 import { tag, WIRE_BYTES, WireReader } from '../codec/wire.ts';
 import { CALLS_MAX, type CallSlot, Channels } from './channels.ts';
 import { CHANNEL_OPTIONS, sendUnary, TransportError, type UnaryMethod, type UnaryOptions } from './connection.ts';
@@ -56,6 +56,7 @@ interface Search {
 export class Balancer {
   readonly #address: string;
   readonly #credentials: ChannelCredentials | undefined;
+  readonly #options: ClientOptions;
   readonly #describeRequest: () => Buffer;
   readonly #links = new Set<Link>();
   readonly #searches = new Set<Search>();
@@ -67,9 +68,15 @@ export class Balancer {
   #isClosed = false;
 
   /** `describeRequest` encodes the call that identifies the node on a new connection. */
-  constructor(address: string, credentials: ChannelCredentials | undefined, describeRequest: () => Buffer) {
+  constructor(
+    address: string,
+    credentials: ChannelCredentials | undefined,
+    describeRequest: () => Buffer,
+    clientOptions: ClientOptions = {},
+  ) {
     this.#address = address;
     this.#credentials = credentials;
+    this.#options = { ...LINK_OPTIONS, ...clientOptions };
     this.#describeRequest = describeRequest;
   }
 
@@ -125,7 +132,7 @@ export class Balancer {
 
   #open(): Link {
     if (this.#isClosed) throw new Error('the connection was closed');
-    const channels = new Channels(this.#address, LINK_OPTIONS, undefined, this.#credentials);
+    const channels = new Channels(this.#address, this.#options, undefined, this.#credentials);
     const link: Link = { channels, calls: 0, node: undefined, isPerCall: false };
     this.#links.add(link);
     return link;

@@ -1,6 +1,7 @@
 // The client's view of the cluster: its id and limits, the leader of each partition, and committed offsets. Every
 // response updates it. routes.ts owns the connections.
 
+import type { ClientOptions } from '@grpc/grpc-js';
 import type { ClusterLimits } from '../api/api.ts';
 import { publishEvent } from '../api/api-events.ts';
 import { LedgerlineError } from '../api/errors.ts';
@@ -66,10 +67,20 @@ export class Cluster {
   #refreshes = 0;
 
   /** Takes ownership of `tls`, and closes it in `close`. */
-  constructor(addresses: readonly string[], client: string, tls?: TlsIdentity, { onlyGivenAddresses = false } = {}) {
+  constructor(
+    addresses: readonly string[],
+    client: string,
+    tls?: TlsIdentity,
+    { onlyGivenAddresses = false, clientOptions = {} as ClientOptions } = {},
+  ) {
     this.#tls = tls;
     const credentials = tls === undefined ? undefined : dialCredentials(tls);
-    this.#routes = new Routes({ addresses, onlyGivenAddresses }, credentials, () => encodeDescribeRequest({ hello: this.hello() }));
+    this.#routes = new Routes(
+      { addresses, onlyGivenAddresses },
+      credentials,
+      () => encodeDescribeRequest({ hello: this.hello() }),
+      clientOptions,
+    );
     this.#client = client;
   }
 

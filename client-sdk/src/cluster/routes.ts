@@ -1,6 +1,6 @@
 // The connections of a client, and the route to each node: the address at which the node has responded, the one that it
 // advertises, or a load balancer among the given addresses. cluster.ts decides which node to call.
-import type { ChannelCredentials } from '@grpc/grpc-js';
+import type { ChannelCredentials, ClientOptions } from '@grpc/grpc-js';
 import type { Member } from '../api/api-members.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { AddressBook } from './address-book.ts';
@@ -14,6 +14,7 @@ const HEAD_START_MS = 200;
 export class Routes {
   readonly #target: ConnectTarget;
   readonly #credentials: ChannelCredentials | undefined;
+  readonly #clientOptions: ClientOptions;
   readonly #describeRequest: () => Buffer;
   readonly #addresses = new AddressBook();
   /** By route: `host:port`, or `host:port/node` for a node behind a load balancer. */
@@ -23,9 +24,15 @@ export class Routes {
   readonly #responders = new Map<string, Set<string>>();
   #isClosed = false;
 
-  constructor(target: ConnectTarget, credentials: ChannelCredentials | undefined, describeRequest: () => Buffer) {
+  constructor(
+    target: ConnectTarget,
+    credentials: ChannelCredentials | undefined,
+    describeRequest: () => Buffer,
+    clientOptions: ClientOptions = {},
+  ) {
     this.#target = target;
     this.#credentials = credentials;
+    this.#clientOptions = clientOptions;
     this.#describeRequest = describeRequest;
   }
 
@@ -136,13 +143,13 @@ export class Routes {
     if (this.#isClosed) throw new LedgerlineError('CLOSED', 'the client was closed');
     const [address = route, node] = route.split('/');
     const via = node === undefined ? undefined : { node, balancer: this.#balancer(address) };
-    const connection = new NodeConnection(address, this.#credentials, via);
+    const connection = new NodeConnection(address, this.#credentials, via, this.#clientOptions);
     this.#connections.set(route, connection);
     return connection;
   }
 
   #balancer(address: string): Balancer {
-    const balancer = this.#balancers.get(address) ?? new Balancer(address, this.#credentials, this.#describeRequest);
+    const balancer = this.#balancers.get(address) ?? new Balancer(address, this.#credentials, this.#describeRequest, this.#clientOptions);
     this.#balancers.set(address, balancer);
     return balancer;
   }

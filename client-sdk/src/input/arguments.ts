@@ -52,6 +52,8 @@ const OPTION_NAMES: Names = new Map([
   ['timeout', 'deadlineMs'],
   ['signal', 'signal'],
   ['abortsignal', 'signal'],
+  ['onBehalfOf', 'onBehalfOf'],
+  ['onbehalfof', 'onBehalfOf'],
   ['partition', 'partition'],
   ['partitions', 'partition'],
   ['partion', 'partition'],

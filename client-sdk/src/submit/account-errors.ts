@@ -102,7 +102,7 @@ export function maybeAccountRefusal(
       return new LedgerlineError(code, detail ?? 'the memory for accounts and open holds is full', details);
     case 'FORBIDDEN': {
       const hint =
-        'use a certificate with O=ledgerline-admin, or grant this permission to writers in the configuration; the key is still unused';
+        'use a certificate with O=ledgerline-admin or a gateway token with the role admin, or grant this permission to writers in the configuration; the key is still unused';
       const message = 'the role of this client may not open an account that can go below zero, or change a limit or a status';
       return new LedgerlineError(code, detail ?? message, { ...details, hint });
     }

@@ -45,27 +45,26 @@ function auditedAction({ act, ...fields }: Fields): Audited {
   const record = { event: String(act), ...(fields as Omit<AuditRecord, 'event'>) };
   if (fields.outcome === 'done' && CHANGES.includes(act)) return { record };
   if (act === 'read-log' || act === 'read-state' || act === 'read-accounts')
-    return { record, counted: { group: 'reads', cause: causeOf([act, fields.who], fields) } };
+    return { record, counted: { group: 'reads', cause: causeOf([act], fields) } };
   if (act === 'open-account' || act === 'update-account') {
     if (LOGGED_OUTCOMES.includes(fields.outcome)) return { record, isBulk: true };
     // A service may reopen its accounts at every startup. That must not crowd out the records of forbidden attempts.
-    if (fields.outcome === 'unchanged')
-      return { record, counted: { group: 'acts', cause: causeOf([act, fields.who, fields.outcome], fields) } };
-    return { record, counted: { group: 'accounts', cause: causeOf([act, fields.who, fields.account, fields.outcome], fields) } };
+    if (fields.outcome === 'unchanged') return { record, counted: { group: 'acts', cause: causeOf([act, fields.outcome], fields) } };
+    return { record, counted: { group: 'accounts', cause: causeOf([act, fields.account, fields.outcome], fields) } };
   }
-  const cause = causeOf([act, fields.who, fields.change, fields.member, fields.outcome], fields);
+  const cause = causeOf([act, fields.change, fields.member, fields.outcome], fields);
   return { record, counted: { group: 'acts', cause } };
 }
 
 function refusalOf(fields: Fields): Audited {
-  const record = { event: 'refused', ...picked(fields, 'who', 'role', 'remote', 'call', 'claims', 'reason') };
+  const record = { event: 'refused', ...picked(fields, 'who', 'onBehalfOf', 'role', 'remote', 'call', 'claims', 'reason') };
   const group = fields.who === undefined ? 'unauthenticated' : 'refusals';
-  return { record, counted: { group, cause: causeOf([fields.who, fields.call], fields) } };
+  return { record, counted: { group, cause: causeOf([fields.call], fields) } };
 }
 
-/** The aggregation key. It omits the remote port, which differs for each connection. */
-function causeOf(parts: readonly unknown[], { remote }: Fields): string {
-  return JSON.stringify([...parts, String(remote).replace(/:\d+$/, '')]);
+/** The aggregation key: `parts` and the caller. It omits the remote port, which differs for each connection. */
+function causeOf(parts: readonly unknown[], { who, onBehalfOf, remote }: Fields): string {
+  return JSON.stringify([...parts, who, onBehalfOf, String(remote).replace(/:\d+$/, '')]);
 }
 
 function picked(fields: Fields, ...names: readonly string[]): Omit<AuditRecord, 'event'> {

@@ -48,6 +48,11 @@ export class Tally {
  * into the audit file's write queue.
  */
 const CLIENTS_MAX = 200;
+/**
+ * How many of the further entries can be parties that a proxy acts for. Any client can invent such names, so the rest
+ * is reserved for the names in certificates.
+ */
+const PARTIES_MAX = 100;
 
 interface Total {
   readonly first: AuditRecord;
@@ -65,10 +70,7 @@ export class ReadTally {
 
   /** Returns the line to write now, if any. `cause` identifies the kind of read, the client and its host. */
   take(record: AuditRecord, cause: string): AuditRecord | undefined {
-    const byName = JSON.stringify([record.event, record.who]);
-    const hasRoomFor = (key: string, size: number): boolean => this.#totals.has(key) || this.#totals.size < size;
-    const key = hasRoomFor(cause, CLIENTS_MAX) ? cause : hasRoomFor(byName, 2 * CLIENTS_MAX) ? byName : 'others';
-    const first = key === 'others' ? { event: 'others' } : record;
+    const { key, first } = this.#slotOf(record, cause);
     const total = this.#totals.get(key) ?? { first, since: new Date().toISOString(), reads: 0, bytes: 0 };
     this.#totals.set(key, total);
     if (record.outcome === 'begun') return ++total.reads === 1 && key !== 'others' ? record : undefined;
@@ -76,10 +78,22 @@ export class ReadTally {
     return undefined;
   }
 
+  /** Returns the most specific key that has room, and the record that identifies the client in its summary line. */
+  #slotOf(record: AuditRecord, cause: string): { readonly key: string; readonly first: AuditRecord } {
+    const hasRoomFor = (key: string, size: number): boolean => this.#totals.has(key) || this.#totals.size < size;
+    if (hasRoomFor(cause, CLIENTS_MAX)) return { key: cause, first: record };
+    const { onBehalfOf, ...client } = record;
+    const byParty = JSON.stringify([record.event, record.who, onBehalfOf]);
+    if (onBehalfOf !== undefined && hasRoomFor(byParty, CLIENTS_MAX + PARTIES_MAX)) return { key: byParty, first: record };
+    const byName = JSON.stringify([record.event, record.who]);
+    if (hasRoomFor(byName, 2 * CLIENTS_MAX)) return { key: byName, first: { ...client, event: record.event } };
+    return { key: 'others', first: { event: 'others' } };
+  }
+
   /** Returns the summary lines of the current hour and resets the counts. */
   end(): AuditRecord[] {
     const lines = [...this.#totals.values()].map(({ first, since, reads, bytes }) => {
-      const client = Object.entries(first).filter(([name]) => ['who', 'role', 'remote'].includes(name));
+      const client = Object.entries(first).filter(([name]) => ['who', 'onBehalfOf', 'role', 'remote'].includes(name));
       return { event: first.event, ...Object.fromEntries(client), outcome: 'sent', reads, bytes, since };
     });
     this.#totals.clear();

@@ -6,7 +6,7 @@ import { appendFile, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { promisify } from 'node:util';
-import { Ledgerline } from '@ledgerline/client';
+import { Ledgerline, type OnBehalfOf } from '@ledgerline/client';
 import { issue } from '../../../cmd/shared/authority.ts';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { tlsFilesOf } from '../../../cmd/testkit/dev-tls.ts';
@@ -22,9 +22,10 @@ let cluster: DevCluster;
 let auditFile: string;
 let admin: Ledgerline;
 let writer: Ledgerline;
+let directory: string;
 
 before(async () => {
-  const directory = await temporaryDirectory(cleanups);
+  directory = await temporaryDirectory(cleanups);
   cluster = await DevCluster.prepare({ directory, nodes: 1, partitions: 2, basePort: 0, isTls: true });
   cleanups.after(() => cluster.stop('SIGKILL'));
   auditFile = join(directory, 'audit.log');
@@ -102,12 +103,46 @@ test('the configuration lets writers set limits, and bounds the memory of accoun
   assert.ok((await metricLines()).includes('ledgerline_account_memory_limit_bytes{node="n1"} 65536'));
 });
 
+test('a proxied call has the lower of the two roles', async (t) => {
+  const proxy = async (certificate: string, onBehalfOf: OnBehalfOf): Promise<Ledgerline> => {
+    const ledger = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS, tls: tlsFilesOf(certificate, directory), onBehalfOf });
+    t.after(() => ledger.close());
+    return ledger;
+  };
+  const payment = { key: 'proxied', from: 'mint', to: 'alice', amount: 1n };
+  for (const name of ['ann', 'bob']) {
+    const reader = await proxy('operator', { name, role: 'reader' });
+    const message = new RegExp(`Submit needs the role writer; '${name}' has the role reader$`);
+    await assert.rejects(reader.accounts().transfer(payment), { code: 'FORBIDDEN', outcome: 'none', message });
+    await reader.accounts().totals();
+  }
+  const capped = await proxy('shop', { name: 'eve', role: 'admin' });
+  const message = /needs the role admin; 'eve' has the role writer through this proxy, because the certificate of 'shop' has O=/;
+  await assert.rejects(capped.snapshots().take(), { code: 'FORBIDDEN', message });
+  assert.equal((await capped.accounts().transfer(payment)).duplicate, false);
+  await (await proxy('operator', { name: 'joe', role: 'admin' })).snapshots().take();
+});
+
 test('the audit log records which client changed which account, and the released command verifies it', async (t) => {
   await cluster.stop();
   const lines = (await readFile(auditFile, 'utf8')).trimEnd().split('\n');
-  const changes = lines
-    .map((line) => JSON.parse(line) as Record<string, unknown>)
-    .filter(({ event }) => String(event).endsWith('-account'));
+  const records = lines.map((line) => JSON.parse(line) as Record<string, unknown>);
+  assert.deepEqual(
+    records
+      .filter((record) => 'onBehalfOf' in record)
+      .map(({ event, who, onBehalfOf, role, call, outcome }) => [event, who, onBehalfOf, role, call ?? outcome].join(' ')),
+    [
+      'refused operator ann reader Submit',
+      'read-accounts operator ann reader begun',
+      'refused operator bob reader Submit',
+      'read-accounts operator bob reader begun',
+      'refused shop eve writer TakeSnapshot',
+      'take-snapshot operator joe admin done',
+      'read-accounts operator ann reader sent',
+      'read-accounts operator bob reader sent',
+    ],
+  );
+  const changes = records.filter(({ event }) => String(event).endsWith('-account'));
   const fields = ['event', 'who', 'account', 'min', 'status', 'outcome', 'offset', 'duplicate', 'repeated'];
   assert.deepEqual(
     changes.map((change) => fields.flatMap((field) => change[field] ?? []).join(' ')),

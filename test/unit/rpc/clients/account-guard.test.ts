@@ -1,9 +1,10 @@
 // Roles and audit events for privileged account operations, over real TLS. A scripted partition supplies the results.
 import assert from 'node:assert/strict';
 import { after, before, type TestContext, test } from 'node:test';
-import { Client, type ServerInterceptingCallInterface } from '@grpc/grpc-js';
-import type { TlsOptions } from '@ledgerline/client';
+import { ChannelCredentials, Client, type ServerInterceptingCallInterface } from '@grpc/grpc-js';
+import type { OnBehalfOf, TlsOptions } from '@ledgerline/client';
 import * as sdk from '@ledgerline/client/internal';
+import { proxyOptionsOf } from '#client-sdk/dist/cluster/on-behalf-of.js';
 import { ledgerline } from '#client-sdk/gen/client.js';
 import { Random } from '../../../../cmd/shared/random.ts';
 import type { SubmitResult } from '../../../../consensus/vocabulary/types.ts';
@@ -43,7 +44,7 @@ before(async () => {
 });
 after(() => cleanups.run());
 
-async function tlsWorldOf(t: TestContext, role: string, options: { limitsRole?: LimitsRole } = {}): Promise<World> {
+async function tlsWorldOf(t: TestContext, role: string, options: { limitsRole?: LimitsRole } = {}, party?: OnBehalfOf): Promise<World> {
   const identityOf = (name: string) => sdk.TlsIdentity.open(certificates.get(name) ?? assert.fail());
   const events: RpcEvent[] = [];
   const log = (event: RpcEvent): void => void events.push(event);
@@ -51,7 +52,7 @@ async function tlsWorldOf(t: TestContext, role: string, options: { limitsRole?: 
   const server = await ClientServer.listen({ address: '127.0.0.1:0', credentials, log, waitingFor: () => '', ...options });
   const node = new FakeNode();
   server.serve(node);
-  const channel = { 'grpc.ssl_target_name_override': sdk.ANY_NODE };
+  const channel = { 'grpc.ssl_target_name_override': sdk.ANY_NODE, ...proxyOptionsOf(party) };
   const client = new Client(`127.0.0.1:${server.port}`, sdk.dialCredentials(await identityOf(role)), channel);
   t.after(async () => {
     client.close();
@@ -99,6 +100,29 @@ test('a writer is refused each privileged operation before admission, and the re
   assert.equal(acts.length, PRIVILEGED.length);
   const values = { account: 'bank', asset: 'EUR/2', min: 'none', max: 'none' };
   assert.deepEqual(acts[0], { act: 'open-account', who: 'shop', role: 'writer', ...values, partition: 1, outcome: 'forbidden' });
+});
+
+test('a proxy may use privileged operations only if both its certificate and its caller may', async (t) => {
+  for (const [certificate, who, declared, role, code] of [
+    ['admin', 'operator', 'writer', 'writer', 'FORBIDDEN'],
+    ['writer', 'shop', 'admin', 'writer', 'FORBIDDEN'],
+    ['admin', 'operator', 'admin', 'admin', 'committed'],
+  ] as const) {
+    const world = await tlsWorldOf(t, certificate, {}, { name: 'ann', role: declared });
+    const results = await submit(world, [withOperations(MINT)]);
+    assert.deepEqual(codesOf(results), [code]);
+    if (results[0]?.kind === 'refused') assert.match(results[0].detail ?? '', /needs the role admin; 'ann' has the role writer through/);
+    const [act] = actsOf(world);
+    assert.deepEqual(act, { ...act, who, onBehalfOf: 'ann', role });
+  }
+});
+
+test('without TLS, the declared role restricts privileged operations', async (t) => {
+  const world = await worldOf(t);
+  const options = proxyOptionsOf({ name: 'ann', role: 'writer' });
+  const client = new Client(`127.0.0.1:${world.server.port}`, ChannelCredentials.createInsecure(), options);
+  t.after(() => client.close());
+  assert.deepEqual(codesOf(await submit({ ...world, client }, [withOperations(MINT), withOperations(LEG)])), ['FORBIDDEN', 'committed']);
 });
 
 test('a writer is refused in every encoding of the transaction', async (t) => {

@@ -130,3 +130,21 @@ test('every account of a large transaction has a line, displaces no other line, 
     'stop',
   ]);
 });
+
+test('the reads of a proxy with too many callers are counted under its own name, and displace no other client', async (t) => {
+  const path = join(await temporaryDirectory({ after: (run) => t.after(run) }), 'audit.log');
+  const audit = new NodeAudit({ path, node: 'n1', log: () => undefined });
+  audit.begin();
+  const read = { act: 'read-log', role: 'reader', remote: '10.0.0.1:1', outcome: 'begun' };
+  for (let caller = 0; caller < 1_000; caller++) audit.handleEvent('client-acted', { ...read, who: 'gateway', onBehalfOf: `c${caller}` });
+  audit.handleEvent('client-acted', { ...read, who: 'reports' });
+  await audit.close();
+  const totals = (await readFile(path, 'utf8'))
+    .trimEnd()
+    .split('\n')
+    .map((line) => JSON.parse(line) as Record<string, unknown>)
+    .filter(({ outcome }) => outcome === 'sent')
+    .map(({ who, onBehalfOf, reads }) => [who, onBehalfOf, reads]);
+  const named = Array.from({ length: 300 }, (_, caller) => ['gateway', `c${caller}`, 1]);
+  assert.deepEqual(totals, [...named, ['gateway', undefined, 700], ['reports', undefined, 1]]);
+});
