@@ -50,9 +50,10 @@ test('the package contains the alerts, and every page that its messages, alerts 
   const [contents] = JSON.parse(listing.slice(listing.search(/^\[/m))) as { files: { path: string }[] }[];
   const packed = new Set(contents?.files.map(({ path }) => path));
   assert.ok(packed.has('deploy/monitoring/alerts.yaml'));
+  assert.ok(packed.has('build/bin/console/index.html'));
 
   const sources = [
-    ...readdirSync('build/bin').map((name) => `build/bin/${name}`),
+    ...[...packed].filter((path) => path.startsWith('build/bin/')),
     ...[...packed].filter((path) => /^deploy\/.*\.(yaml|json|service)$/.test(path)),
   ];
   const named = new Set(sources.flatMap((path) => read(path).match(/\b(?:docs|deploy|log|client-sdk)\/[\w/-]+\.(?:md|yaml)\b/g) ?? []));
