@@ -1,7 +1,104 @@
-// The frame of the console. It selects the view that the URL names.
+// The frame of the console: signs the user in, selects the view that the URL names, and manages the focus.
+import type { ClusterStatus } from '@ledgerline/client';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { AccountView } from './accounts/account-view.tsx';
+import { AccountsView } from './accounts/accounts-view.tsx';
+import { storeToken, UNAUTHENTICATED_EVENT } from './api/session.ts';
+import { type Resource, useJson } from './api/use-resource.ts';
 import { ClusterView } from './cluster/cluster-view.tsx';
-import { linkTo, useRoute } from './ui/route.ts';
+import { Header } from './header.tsx';
+import { LogView } from './log/log-view.tsx';
+import { HomeView } from './search/home-view.tsx';
+import { SEARCH_INPUT_ID } from './search/search-box.tsx';
+import { SearchView } from './search/search-view.tsx';
+import { SignIn } from './sign-in.tsx';
+import { useTheme } from './theme.ts';
+import { TransactionView } from './transactions/transaction-view.tsx';
+import { Empty, Loaded, PageHeading, ProblemNotice } from './ui/page.tsx';
+import { type Route, useRoute } from './ui/route.ts';
+
+const STATUS_REFRESH_MS = 2000;
 
 export function App() {
-  return <main>{useRoute().view === 'cluster' ? <ClusterView /> : <a href={linkTo('cluster')}>Cluster</a>}</main>;
+  const theme = useTheme();
+  const [needsToken, setNeedsToken] = useState(false);
+  const signOut = (): void => {
+    storeToken(null);
+    setNeedsToken(true);
+  };
+  useLayoutEffect(() => {
+    addEventListener(UNAUTHENTICATED_EVENT, signOut);
+    addEventListener('keydown', focusSearchOnSlash);
+  }, []);
+  return needsToken ? <SignIn onSignedIn={() => setNeedsToken(false)} /> : <Frame theme={theme} onSignOut={signOut} />;
+}
+
+function focusSearchOnSlash(event: KeyboardEvent): void {
+  if (event.key !== '/' || event.ctrlKey || event.metaKey || event.target instanceof HTMLInputElement) return;
+  event.preventDefault();
+  const input = document.querySelector<HTMLInputElement>(`#${SEARCH_INPUT_ID}`);
+  input?.focus();
+  input?.select();
+}
+
+function Frame(props: Pick<Parameters<typeof Header>[0], 'theme' | 'onSignOut'>) {
+  const route = useRoute();
+  const status = useJson<ClusterStatus>('v1/status', STATUS_REFRESH_MS);
+  const main = useRef<HTMLElement>(null);
+  // Filters and paging change only the query. They keep the focus and the scroll position.
+  const page = JSON.stringify([route.view, route.id, route.query.get('q') ?? '']);
+  const focusedPage = useRef(page);
+  useLayoutEffect(() => {
+    if (focusedPage.current === page) return;
+    focusedPage.current = page;
+    (main.current?.querySelector<HTMLElement>(`#${SEARCH_INPUT_ID}`) ?? main.current)?.focus({ preventScroll: true });
+    scrollTo(0, 0);
+  }, [page]);
+  return (
+    <>
+      <button type="button" class="skip" onClick={() => main.current?.focus()}>
+        Skip to content
+      </button>
+      <Header route={route} status={status} {...props} />
+      <main ref={main} tabIndex={-1}>
+        <View key={`${page} ${route.partition}`} route={route} status={status} />
+      </main>
+    </>
+  );
+}
+
+function View({ route, status }: { readonly route: Route; readonly status: Resource<ClusterStatus> }) {
+  const { view, id, partition, query } = route;
+  const partitions = status.value?.partitions;
+  const committed = partitions?.find((one) => one.partition === partition)?.committed;
+  const text = query.get('q') ?? '';
+  if (view === 'cluster') return <ClusterView />;
+  if (view === 'accounts') return id === '' ? <AccountsView route={route} /> : <AccountView route={route} />;
+  if (view === 'transactions' && id !== '') return <TransactionView route={route} committed={committed} />;
+  if (view === '' && text !== '')
+    return (
+      <Loaded resource={partitions === undefined ? { problem: status.problem } : { value: partitions }}>
+        {(all) => <SearchView text={text} partitions={all.map((one) => one.partition)} />}
+      </Loaded>
+    );
+  if ((view === '' || view === 'log') && partitions?.some((one) => one.partition === partition) !== false) {
+    // The log cannot start until its end is known.
+    const noQuorum = { status: 503, code: 'NO_QUORUM', detail: `Partition ${partition} has no leader`, hint: 'See the Cluster view' };
+    return (
+      <>
+        {committed === undefined && <ProblemNotice problem={status.problem ?? (partitions && noQuorum)} />}
+        {view === 'log' ? <LogView route={route} committed={committed} /> : <HomeView partition={partition} committed={committed} />}
+      </>
+    );
+  }
+  return (
+    <>
+      <PageHeading title="Page not found" />
+      <div class="card">
+        <Empty title="This address names no view or partition">
+          Check the link, or <a href="#/">go to the search</a>.
+        </Empty>
+      </div>
+    </>
+  );
 }

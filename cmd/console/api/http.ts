@@ -8,6 +8,8 @@ export interface ProblemDocument {
   readonly code: string;
   readonly detail: string;
   readonly hint?: string | undefined;
+  /** With COMPACTED, the first offset that is retained. */
+  readonly offset?: number | undefined;
 }
 
 /** A request that failed. */
@@ -62,6 +64,7 @@ export async function request(path: string, signal?: AbortSignal, headers: Reado
     code: body?.code ?? `HTTP_${status}`,
     detail: body?.detail ?? `The request failed with status ${status}`,
     hint: body?.hint,
+    offset: body?.offset,
   });
 }
 

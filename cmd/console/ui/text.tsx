@@ -26,3 +26,9 @@ export function Text({ value }: { readonly value: string }) {
     <bdi class="text">{value.split(INVISIBLE).map((part, at) => (at % 2 === 0 ? part : <span class="escape">{escaped(part)}</span>))}</bdi>
   );
 }
+
+/** Text of several lines. Indentation and line breaks are kept. */
+export function TextBlock({ value }: { readonly value: string }) {
+  const lines = value.split('\n').map((line) => line.replace(/[^ ].*/s, visibleText));
+  return <pre>{lines.join('\n')}</pre>;
+}

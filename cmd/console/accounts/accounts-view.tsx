@@ -1,0 +1,210 @@
+// The accounts of a partition: the totals by asset, and a tree by prefix that is loaded one page at a time.
+import type { ComponentChildren } from 'preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { getJson, withQuery } from '../api/http.ts';
+import type { List, Totals, TreeItem } from '../api/ledger.ts';
+import { type Resource, useResource } from '../api/use-resource.ts';
+import { firstPayment } from '../ui/examples.ts';
+import { FilterForm } from '../ui/filter-form.tsx';
+import { countText } from '../ui/format.ts';
+import { Badge, Card, Empty, Loaded, PageHeading, ProblemNotice, Table } from '../ui/page.tsx';
+import { linkTo, type Route } from '../ui/route.ts';
+import { Text } from '../ui/text.tsx';
+import { Amount } from '../ui/values.tsx';
+
+const PAGE_ROWS = 50;
+/** Totals scan accounts. The pause before a refresh is a multiple of the last request's duration, to bound the load. */
+const REFRESH = { minMs: 3000, durations: 100 };
+
+interface Place {
+  readonly partition: number;
+  readonly prefix: string;
+  readonly depth: number;
+}
+
+export function AccountsView({ route: { partition, query } }: { readonly route: Route }) {
+  const prefix = query.get('prefix') ?? '';
+  const filter = (
+    <div class="actions">
+      <FilterForm
+        fields={[{ name: 'prefix', label: 'Prefix' }]}
+        query={query}
+        linkFor={(values) => linkTo('accounts', { ...values, partition })}
+      />
+    </div>
+  );
+  const path = treePath({ partition, prefix, depth: 0 });
+  const first = useScan<List<TreeItem>>(path, ({ next }) => next === null);
+  return (
+    <>
+      <PageHeading title="Accounts" />
+      <TotalsCard partition={partition} prefix={prefix} />
+      <Card title="Accounts by prefix" actions={filter}>
+        <Loaded resource={first}>
+          {(list) =>
+            list.items.length === 0 ? (
+              <NoAccounts partition={partition} prefix={prefix} />
+            ) : (
+              <div class="tree" key={path}>
+                <Table label="Accounts by prefix" columns={['Name', '>Accounts', '>Debits', '>Credits', '>Balance']}>
+                  <Rows list={list} place={{ partition, prefix, depth: 0 }} />
+                </Table>
+              </div>
+            )
+          }
+        </Loaded>
+      </Card>
+    </>
+  );
+}
+
+function useScan<T>(path: string, shouldRefresh: (value: T) => boolean): Resource<T> {
+  const { value, problem } = useResource(
+    path,
+    async (signal) => {
+      const startMs = performance.now();
+      return { body: await getJson<T>(path, signal), durationMs: performance.now() - startMs };
+    },
+    ({ body, durationMs }) => (shouldRefresh(body) ? Math.max(REFRESH.minMs, REFRESH.durations * durationMs) : undefined),
+  );
+  return { value: value?.body, problem };
+}
+
+function treePath({ partition, prefix }: Place, cursor?: string): string {
+  return withQuery('v1/account-tree', { partition, prefix, cursor, limit: PAGE_ROWS });
+}
+
+function NoAccounts({ partition, prefix }: Omit<Place, 'depth'>) {
+  if (prefix !== '') return <Empty title="No account has this prefix">Prefixes are case-sensitive. Shorten it, or clear the filter.</Empty>;
+  return (
+    <Empty title="No accounts yet" command={firstPayment(partition)}>
+      Open two accounts and make a payment. Ids such as <code>users:alice</code> are grouped at each colon and slash.
+    </Empty>
+  );
+}
+
+function TotalsCard({ partition, prefix }: Omit<Place, 'depth'>) {
+  const totals = useScan<Totals>(withQuery('v1/totals', { partition, prefix }), () => true);
+  const assets = Object.entries(totals.value?.assets ?? {});
+  if (totals.value !== undefined && assets.length === 0) return null;
+  const title = prefix === '' ? 'Trial balance' : 'Totals of the prefix';
+  const isBalanced = assets.every(([, { balance }]) => BigInt(balance) === 0n);
+  const summary = totals.value !== undefined && (
+    <>
+      {prefix === '' && <Badge tone={isBalanced ? 'good' : 'bad'}>{isBalanced ? 'Balanced' : 'Not balanced'}</Badge>}
+      <span class="actions muted">At offset {totals.value.offset}</span>
+    </>
+  );
+  return (
+    <Card title={title} actions={summary}>
+      <Loaded resource={totals}>
+        {() => (
+          <div class="tree">
+            <Table label={title} columns={['Asset', '>Debits', '>Credits', '>Balance']}>
+              {assets.map(([asset, sums]) => (
+                <tr>
+                  <td>
+                    <Text value={asset} />
+                  </td>
+                  <TotalCells assets={{ [asset]: sums }} />
+                </tr>
+              ))}
+            </Table>
+          </div>
+        )}
+      </Loaded>
+    </Card>
+  );
+}
+
+function TotalCells({ assets }: Pick<Totals, 'assets'>) {
+  return (['debits', 'credits', 'balance'] as const).map((field) => (
+    <td class={`number ${field}`}>
+      {Object.entries(assets).map(([asset, sums]) => (
+        <div>
+          <Amount units={sums[field]} asset={asset} />
+        </div>
+      ))}
+    </td>
+  ));
+}
+
+/** One page below the root, or a later page of the root. */
+function Page({ place, cursor }: { readonly place: Place; readonly cursor?: string }) {
+  // A page that has neighbours is not refreshed, because their boundaries would shift.
+  const { value, problem } = useScan<List<TreeItem>>(treePath(place, cursor), ({ next }) => cursor === undefined && next === null);
+  if (value !== undefined) return <Rows list={value} place={place} takesFocus={cursor !== undefined} />;
+  return (
+    <WideRow place={place}>{problem === undefined ? <span class="muted">Loading…</span> : <ProblemNotice problem={problem} />}</WideRow>
+  );
+}
+
+function Rows({
+  list,
+  place,
+  takesFocus = false,
+}: {
+  readonly list: List<TreeItem>;
+  readonly place: Place;
+  readonly takesFocus?: boolean;
+}) {
+  const [isContinued, setIsContinued] = useState(false);
+  return (
+    <>
+      {list.items.map((item, at) => (
+        <Row key={`${item.isGroup} ${item.name}`} item={item} place={place} takesFocus={takesFocus && at === 0} />
+      ))}
+      {list.next !== null && isContinued && <Page place={place} cursor={list.next} />}
+      {list.next !== null && !isContinued && (
+        <WideRow place={place}>
+          <button type="button" onClick={() => setIsContinued(true)}>
+            Show more
+          </button>
+        </WideRow>
+      )}
+    </>
+  );
+}
+
+function WideRow({ place, children }: { readonly place: Place; readonly children: ComponentChildren }) {
+  return (
+    <tr>
+      <td colSpan={5} class="branch" style={{ '--depth': place.depth }}>
+        {children}
+      </td>
+    </tr>
+  );
+}
+
+function Row({ item, place, takesFocus }: { readonly item: TreeItem; readonly place: Place; readonly takesFocus: boolean }) {
+  const [isOpen, setIsOpen] = useState(false);
+  const cell = useRef<HTMLTableCellElement>(null);
+  // The button that loaded this row had the focus, and is gone.
+  useEffect(() => {
+    if (takesFocus && document.activeElement === document.body) cell.current?.querySelector<HTMLElement>('a, button')?.focus();
+  }, []);
+  const { partition, depth } = place;
+  return (
+    <>
+      <tr>
+        <td ref={cell} class="branch" style={{ '--depth': depth }}>
+          {item.isGroup ? (
+            <button type="button" class="group" aria-expanded={isOpen} onClick={() => setIsOpen(!isOpen)}>
+              <svg viewBox="0 0 16 16" aria-hidden="true" class="icon">
+                <path d="m6 4 4 4-4 4" />
+              </svg>
+              <Text value={item.name} />
+            </button>
+          ) : (
+            <a href={linkTo('accounts', { id: item.name, partition })}>
+              <Text value={item.name} />
+            </a>
+          )}
+        </td>
+        <td class="number muted">{item.isGroup && countText(item.accounts)}</td>
+        <TotalCells assets={item.assets} />
+      </tr>
+      {isOpen && <Page place={{ partition, prefix: item.name, depth: depth + 1 }} />}
+    </>
+  );
+}

@@ -1,0 +1,53 @@
+// Reads the statement of an account, and derives its balance over time with a bounded number of requests.
+import { getJson, type Parameters, problemOf } from '../api/http.ts';
+import { accountPath, type List, type StatementLine } from '../api/ledger.ts';
+
+/** A statement of up to this many lines is charted exactly. */
+const EXACT_LINES_MAX = 500;
+/** A longer statement is sampled at this many intervals, with one request each. */
+const SAMPLES = 32;
+
+export interface Period {
+  readonly id: string;
+  readonly partition: number;
+  readonly since: string | undefined;
+  readonly until: string | undefined;
+}
+
+export interface StatementPage extends List<StatementLine> {
+  /** Set if the period starts before the retained log: the first offset that was read. */
+  readonly retainedFrom?: number;
+}
+
+export interface History {
+  /** Oldest first. */
+  readonly points: readonly Pick<StatementLine, 'timestamp' | 'balance'>[];
+  readonly isSampled: boolean;
+}
+
+export async function readStatement({ id, ...period }: Period, parameters: Parameters, signal: AbortSignal): Promise<StatementPage> {
+  const read = (start: Parameters) =>
+    getJson<List<StatementLine>>(accountPath(id, '/statement', { ...period, ...parameters, ...start }), signal);
+  try {
+    return await read({});
+  } catch (error) {
+    const { code, offset } = problemOf(error);
+    if (code !== 'COMPACTED' || offset === undefined) throw error;
+    return { ...(await read({ since: offset })), retainedFrom: offset };
+  }
+}
+
+export async function readHistory(period: Period, signal: AbortSignal): Promise<History> {
+  const newest = await readStatement(period, { newestFirst: true, limit: EXACT_LINES_MAX }, signal);
+  const [last] = newest.items;
+  if (newest.next === null || last === undefined) return { points: newest.items.toReversed(), isSampled: false };
+  const [first = last] = (await readStatement(period, { limit: 1 }, signal)).items;
+  const points: History['points'][number][] = [first];
+  // One request at a time, so that the other parts of the page are not delayed.
+  for (let sample = 1; sample < SAMPLES; sample++) {
+    const timestamp = Math.round(first.timestamp + ((last.timestamp - first.timestamp) * sample) / SAMPLES);
+    const path = accountPath(period.id, '', { partition: period.partition, asOf: new Date(timestamp).toISOString() });
+    points.push({ timestamp, balance: (await getJson<{ balance: string }>(path, signal)).balance });
+  }
+  return { points: [...points, last], isSampled: true };
+}

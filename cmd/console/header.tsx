@@ -1,0 +1,90 @@
+// The header of every view: navigation, search, health, partition, caller and theme.
+import type { ClusterStatus } from '@ledgerline/client';
+import { storedToken } from './api/session.ts';
+import { type Resource, useJson } from './api/use-resource.ts';
+import { SearchBox } from './search/search-box.tsx';
+import type { useTheme } from './theme.ts';
+import { healthOf } from './ui/health.ts';
+import { linkTo, navigate, type Route } from './ui/route.ts';
+import { Text } from './ui/text.tsx';
+
+const SECTIONS = [
+  ['', 'Search'],
+  ['accounts', 'Accounts'],
+  ['log', 'Log'],
+  ['cluster', 'Cluster'],
+] as const;
+const SUN = 'M11 8a3 3 0 1 1-6 0 3 3 0 0 1 6 0M8 1v1m0 12v1M1 8h1m12 0h1M3 3l.8.8m8.4 8.4.8.8M3 13l.8-.8m8.4-8.4L13 3';
+const MOON = 'M13.5 9.5a5.7 5.7 0 1 1-7-7 5.5 5.5 0 0 0 7 7';
+
+interface Props {
+  readonly route: Route;
+  readonly status: Resource<ClusterStatus>;
+  readonly theme: ReturnType<typeof useTheme>;
+  readonly onSignOut: () => void;
+}
+
+export function Header({ route: { view, query, partition }, status, theme, onSignOut }: Props) {
+  const caller = useJson<{ readonly name: string; readonly role: string }>('v1/caller').value;
+  const section = view === 'transactions' ? 'log' : view;
+  const text = view === '' ? (query.get('q') ?? '') : '';
+  const partitions = status.value?.partitions ?? [];
+  const themeLabel = `Switch to the ${theme.isDark ? 'light' : 'dark'} theme`;
+  return (
+    <header class="top">
+      <a class="brand" href={linkTo('', { partition })}>
+        <svg viewBox="0 0 16 16" aria-hidden="true" class="icon">
+          <path d="M3 4h10M3 8h6m-6 4h10" />
+        </svg>
+        Ledgerline
+      </a>
+      <nav aria-label="Main">
+        {SECTIONS.map(([name, label]) => (
+          <a href={linkTo(name, { partition })} aria-current={name === section ? 'page' : undefined}>
+            {label}
+          </a>
+        ))}
+      </nav>
+      {(view !== '' || text !== '') && <SearchBox text={text} />}
+      <div class="actions">
+        <Health {...status} />
+        {partitions.length > 1 && (
+          <select
+            aria-label="Partition"
+            value={partition}
+            onChange={({ currentTarget }) => navigate(linkTo(section, { q: text, partition: Number(currentTarget.value) }))}
+          >
+            {partitions.map((one) => (
+              <option value={one.partition}>Partition {one.partition}</option>
+            ))}
+          </select>
+        )}
+        {caller?.name !== undefined && (
+          <span class="caller muted" title={`Role: ${caller.role}`}>
+            <Text value={caller.name} />
+          </span>
+        )}
+        {storedToken() !== null && (
+          <button type="button" class="quiet" onClick={onSignOut}>
+            Sign out
+          </button>
+        )}
+        <button type="button" class="quiet" aria-label={themeLabel} title={themeLabel} onClick={theme.toggle}>
+          <svg viewBox="0 0 16 16" aria-hidden="true" class="icon">
+            <path d={theme.isDark ? SUN : MOON} />
+          </svg>
+        </button>
+      </div>
+    </header>
+  );
+}
+
+function Health({ value, problem }: Resource<ClusterStatus>) {
+  const failure = problem && { tone: 'bad', text: problem.status === 0 ? 'Gateway unreachable' : 'Status unavailable' };
+  const { tone, text } = failure ?? (value === undefined ? { tone: 'neutral', text: 'Connecting…' } : healthOf(value));
+  return (
+    <a class={`health ${tone}`} href={linkTo('cluster')} aria-live="polite">
+      {text}
+    </a>
+  );
+}

@@ -1,0 +1,97 @@
+// A table of transactions, one row each.
+import type { ComponentChildren } from 'preact';
+import type { Transaction } from '../api/ledger.ts';
+import { type AssetOf, useAssets } from '../api/use-assets.ts';
+import { DeclineText, verdictOf } from '../transactions/verdict.tsx';
+import { firstPayment } from '../ui/examples.ts';
+import { counted } from '../ui/format.ts';
+import { Badge, Empty, Loaded, Table } from '../ui/page.tsx';
+import { Text } from '../ui/text.tsx';
+import { AccountLink, Amount, KeyText, OffsetLink, Time, TypeText } from '../ui/values.tsx';
+import type { Log } from './use-log.ts';
+
+const PREVIEW_CHARACTERS = 60;
+
+export function LogTable({ log, partition, empty }: { readonly log: Log; readonly partition: number; readonly empty?: ComponentChildren }) {
+  const movements = (log.rows ?? []).flatMap((row) => onlyMovement(row) ?? []);
+  const assetOf = useAssets(
+    partition,
+    movements.map(({ from, to }) => [from, to]),
+  );
+  const noRows = empty ?? (
+    <Empty title="No transactions yet" command={firstPayment(partition)}>
+      Open two accounts and make a payment. It will appear here immediately.
+    </Empty>
+  );
+  return (
+    <Loaded resource={{ value: log.rows, problem: log.problem }}>
+      {(rows) =>
+        rows.length === 0 ? (
+          noRows
+        ) : (
+          <div class="log">
+            <Table label="Transactions" columns={['Offset', 'Time (UTC)', 'Key', 'Type', 'Outcome', 'Summary', '>Amount']}>
+              {rows.map((row) => (
+                <Row key={row.offset} transaction={row} assetOf={assetOf} />
+              ))}
+            </Table>
+          </div>
+        )
+      }
+    </Loaded>
+  );
+}
+
+/** The leg of a transaction that has exactly one, or else its only hold. */
+function onlyMovement({ legs = [], holds = [] }: Transaction) {
+  const movements = legs.length > 0 ? legs : holds;
+  return movements.length === 1 ? movements[0] : undefined;
+}
+
+function Row({ transaction, assetOf }: { readonly transaction: Transaction; readonly assetOf: AssetOf }) {
+  const { tone, title } = verdictOf(transaction);
+  const movement = onlyMovement(transaction);
+  return (
+    <tr>
+      <td>
+        <OffsetLink offset={transaction.offset} partition={transaction.partition} />
+      </td>
+      <td class="muted">
+        <Time at={transaction.timestamp} />
+      </td>
+      <td>
+        <KeyText value={transaction.key} />
+      </td>
+      <td class="muted">
+        <TypeText type={transaction.type} />
+      </td>
+      <td>
+        <Badge tone={tone}>{title}</Badge>
+      </td>
+      <td>
+        <Summary transaction={transaction} />
+      </td>
+      <td class="number">{movement !== undefined && <Amount units={movement.amount} asset={assetOf(movement.from)} />}</td>
+    </tr>
+  );
+}
+
+function Summary({ transaction }: { readonly transaction: Transaction }) {
+  const { partition, declined, legs = [], holds = [], created = [], balances = {}, deltas, data = '' } = transaction;
+  if (declined !== undefined) return <DeclineText declined={declined} partition={partition} />;
+  const movement = onlyMovement(transaction);
+  if (movement !== undefined)
+    return (
+      <>
+        <AccountLink id={movement.from} partition={partition} /> <span class="muted">→</span>{' '}
+        <AccountLink id={movement.to} partition={partition} />
+      </>
+    );
+  if (legs.length > 0) return <>{counted(legs.length, 'leg')}</>;
+  if (holds.length > 0) return <>{counted(holds.length, 'hold')}</>;
+  if (created.length > 1) return <>{counted(created.length, 'account')}</>;
+  const id = created[0] ?? Object.keys(balances)[0];
+  if (id !== undefined) return <AccountLink id={id} partition={partition} />;
+  if (deltas.length > 0) return <>{counted(deltas.length, 'state change')}</>;
+  return <Text value={data.length > PREVIEW_CHARACTERS ? `${data.slice(0, PREVIEW_CHARACTERS)}…` : data} />;
+}

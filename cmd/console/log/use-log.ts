@@ -1,0 +1,125 @@
+// Follows the end of a partition's log, and resumes after a failure or a pause. Memory and rendering are bounded at any
+// rate of transactions: only the newest events are kept, and they are parsed only when they are displayed.
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import { ApiError, isTransient, type Parameters, type ProblemDocument, problemOf, request, withQuery } from '../api/http.ts';
+import type { Transaction } from '../api/ledger.ts';
+import { retryDelayMs } from '../api/use-resource.ts';
+import { readEvents } from './events.ts';
+
+const RENDER_INTERVAL_MS = 400;
+/** A filter starts this many transactions before the end. An unfiltered view that is further behind skips ahead. */
+export const LOOKBACK = 10_000;
+
+export interface LogOptions {
+  readonly partition: number;
+  /** The end of the log. The stream starts once it is known. */
+  readonly committed: number | undefined;
+  readonly filter: Parameters;
+  readonly rowsMax: number;
+  readonly isPaused: boolean;
+}
+
+export interface Log {
+  /** Newest first. `undefined` until the stream has started. */
+  readonly rows: readonly Transaction[] | undefined;
+  readonly problem: ProblemDocument | undefined;
+}
+
+/** The state of one filter's stream, which outlives its connections. */
+interface Feed {
+  options: LogOptions;
+  log: Log;
+  /** The events that are not displayed yet, oldest first. */
+  pending: string[];
+  lastEventId: string | undefined;
+  /** The first retained offset, once the gateway has reported it. */
+  firstOffset: number;
+  isConnected: boolean;
+  problem: ProblemDocument | undefined;
+}
+
+export function useLog(options: LogOptions): Log {
+  const feed = useMemo(() => newFeed(options), [withQuery(String(options.partition), options.filter)]);
+  feed.options = options;
+  const [, setRendered] = useState(feed.log);
+  // A browser has six connections to a host, so hidden tabs must not keep theirs.
+  const isActive = useIsVisible() && !options.isPaused && options.committed !== undefined;
+  useEffect(() => {
+    if (!isActive) return;
+    const abort = new AbortController();
+    void follow(feed, abort.signal);
+    const timer = setInterval(() => setRendered(flush(feed)), RENDER_INTERVAL_MS);
+    return () => {
+      abort.abort();
+      clearInterval(timer);
+    };
+  }, [feed, isActive]);
+  return feed.log;
+}
+
+function newFeed(options: LogOptions): Feed {
+  const log = { rows: undefined, problem: undefined };
+  return { options, log, pending: [], lastEventId: undefined, firstOffset: 1, isConnected: false, problem: undefined };
+}
+
+function flush(feed: Feed): Log {
+  const { log, pending, problem } = feed;
+  const hasRows = pending.length > 0 || (log.rows === undefined && feed.isConnected);
+  if (!hasRows && problem === log.problem) return log;
+  const added = pending.splice(0).map((data): Transaction => JSON.parse(data));
+  feed.log = { problem, rows: hasRows ? [...added.reverse(), ...(log.rows ?? [])].slice(0, feed.options.rowsMax) : log.rows };
+  return feed.log;
+}
+
+async function follow(feed: Feed, signal: AbortSignal): Promise<void> {
+  for (let failures = 0; !signal.aborted; failures++) {
+    try {
+      for await (const events of readEvents(await connect(feed, signal))) {
+        if (signal.aborted) return;
+        for (const { name, id, data } of events) {
+          if (name === 'problem') throw new ApiError(JSON.parse(data));
+          if (name === 'message' && data !== '') feed.pending.push(data);
+          feed.lastEventId = id ?? feed.lastEventId;
+          failures = 0;
+        }
+        feed.pending = feed.pending.slice(-feed.options.rowsMax);
+      }
+    } catch (error) {
+      if (signal.aborted) return;
+      const problem = problemOf(error);
+      if (problem.code === 'COMPACTED' || problem.code === 'OTHER_HISTORY') {
+        feed.lastEventId = undefined;
+        feed.firstOffset = problem.code === 'COMPACTED' ? (problem.offset ?? 1) : 1;
+      } else {
+        feed.problem = problem;
+        if (!isTransient(problem)) return;
+      }
+    }
+    await new Promise((resolve) => setTimeout(resolve, retryDelayMs(failures)));
+  }
+}
+
+async function connect(feed: Feed, signal: AbortSignal): Promise<Response> {
+  const { partition, committed = 0, filter, rowsMax } = feed.options;
+  const isFiltered = withQuery('', filter) !== '';
+  const isFarBehind = !isFiltered && committed - (feed.log.rows?.[0]?.offset ?? 0) > LOOKBACK;
+  const lastEventId = isFarBehind ? undefined : feed.lastEventId;
+  const from = Math.max(feed.firstOffset, committed + 1 - (isFiltered ? LOOKBACK : rowsMax));
+  const path = withQuery('v1/log/events', { partition, from, ...filter });
+  const response = await request(path, signal, lastEventId === undefined ? {} : { 'Last-Event-ID': lastEventId });
+  // Rows from before a skip would hide the gap.
+  if (lastEventId === undefined) Object.assign(feed, { lastEventId, pending: [], log: { ...feed.log, rows: undefined } });
+  feed.isConnected = true;
+  feed.problem = undefined;
+  return response;
+}
+
+function useIsVisible(): boolean {
+  const [isVisible, setIsVisible] = useState(!document.hidden);
+  useEffect(() => {
+    const update = (): void => setIsVisible(!document.hidden);
+    document.addEventListener('visibilitychange', update);
+    return () => document.removeEventListener('visibilitychange', update);
+  }, []);
+  return isVisible;
+}

@@ -1,0 +1,30 @@
+// The home page: the search box, and the latest transactions as they commit.
+import { LogTable } from '../log/log-table.tsx';
+import { useLog } from '../log/use-log.ts';
+import { Card, useTitle } from '../ui/page.tsx';
+import { linkTo } from '../ui/route.ts';
+import { SearchBox } from './search-box.tsx';
+
+const LATEST_ROWS = 8;
+
+export function HomeView({ partition, committed }: { readonly partition: number; readonly committed: number | undefined }) {
+  useTitle('Search');
+  const log = useLog({ partition, committed, filter: {}, rowsMax: LATEST_ROWS, isPaused: false });
+  const all = (
+    <a class="actions" href={linkTo('log', { partition })}>
+      Open the log
+    </a>
+  );
+  return (
+    <>
+      <div class="hero">
+        <h1>Did it go through?</h1>
+        <p class="muted">Find a payment by its idempotency key, an account by its id, or a transaction by its offset.</p>
+        <SearchBox text="" />
+      </div>
+      <Card title="Latest transactions" actions={all}>
+        <LogTable log={log} partition={partition} />
+      </Card>
+    </>
+  );
+}

@@ -1,0 +1,184 @@
+// Shows one transaction in full: the verdict, its effects on accounts, its details and its content.
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
+import { withQuery } from '../api/http.ts';
+import { type Bytes, keyText, type Transaction } from '../api/ledger.ts';
+import { type AssetOf, useAssets } from '../api/use-assets.ts';
+import { DownloadButton } from '../ui/download.tsx';
+import { countText } from '../ui/format.ts';
+import { Fact, Table } from '../ui/page.tsx';
+import { Text, TextBlock } from '../ui/text.tsx';
+import { AccountLink, Amount, OffsetLink, Time } from '../ui/values.tsx';
+import { Explanation, Verdict, verdictOf } from './verdict.tsx';
+
+/** A transaction can have thousands of legs or deltas. Each table grows by this many rows at a time. */
+const ROWS_STEP = 50;
+
+interface Props {
+  readonly transaction: Transaction;
+}
+
+export function TransactionCard({ transaction }: Props) {
+  const { partition, offset, place, legs = [], holds = [], balances = {}, locks, deltas } = transaction;
+  const [rowsMax, setRowsMax] = useState(ROWS_STEP);
+  const ids = Object.keys(balances);
+  const assetOf = useAssets(partition, [
+    ...[...legs.slice(0, rowsMax), ...holds.slice(0, rowsMax)].map(({ from, to }) => [from, to]),
+    ...ids.slice(0, rowsMax).map((id) => [id]),
+  ]);
+  const hidden = [legs, holds, ids, locks, deltas].reduce((sum, { length }) => sum + Math.max(0, length - rowsMax), 0);
+  const receipt = place !== undefined && (
+    <DownloadButton
+      label="Download receipt"
+      path={withQuery(`v1/receipts/${place}`, { partition })}
+      file={`receipt-${partition}-${offset}.txt`}
+    />
+  );
+  return (
+    <section class="card transaction">
+      <Verdict {...verdictOf(transaction)} actions={receipt}>
+        <Explanation outcome={transaction} assetOf={assetOf} />
+      </Verdict>
+      <div class="split">
+        <div class="effects">
+          <Effects transaction={transaction} assetOf={assetOf} rowsMax={rowsMax} />
+          <Content transaction={transaction} rowsMax={rowsMax} />
+          {hidden > 0 && (
+            <div class="card-body">
+              <button type="button" onClick={() => setRowsMax(rowsMax + ROWS_STEP)}>
+                Show more ({countText(hidden)} hidden)
+              </button>
+            </div>
+          )}
+        </div>
+        <Details transaction={transaction} />
+      </div>
+    </section>
+  );
+}
+
+function Part({ title, columns, rows }: { readonly title: string; readonly columns: string[]; readonly rows: ComponentChildren[][] }) {
+  if (rows.length === 0) return null;
+  return (
+    <div class="part">
+      <h3>{title}</h3>
+      <Table label={title} columns={columns}>
+        {rows.map((cells) => (
+          <tr>
+            {cells.map((cell, at) => (
+              <td class={columns[at]?.startsWith('>') ? 'number' : undefined}>{cell}</td>
+            ))}
+          </tr>
+        ))}
+      </Table>
+    </div>
+  );
+}
+
+function Effects({ transaction, assetOf, rowsMax }: Props & { readonly assetOf: AssetOf; readonly rowsMax: number }) {
+  const { partition, legs = [], holds = [], balances = {} } = transaction;
+  const link = (id: string) => <AccountLink id={id} partition={partition} />;
+  const amount = (units: string, id: string) => <Amount units={units} asset={assetOf(id)} />;
+  return (
+    <>
+      <Part
+        title="Legs"
+        columns={['From', 'To', '>Amount']}
+        rows={legs.slice(0, rowsMax).map((leg) => [link(leg.from), link(leg.to), amount(leg.amount, leg.from)])}
+      />
+      <Part
+        title="Holds after this transaction"
+        columns={['Hold', 'From', 'To', 'State', '>Reserved or freed']}
+        rows={holds.slice(0, rowsMax).map((hold) => [
+          <Text value={hold.id} />,
+          link(hold.from),
+          link(hold.to),
+          <>
+            {hold.state}
+            {hold.state === 'open' && hold.expiresAt !== undefined && (
+              <div class="muted">
+                until <Time at={hold.expiresAt} />
+              </div>
+            )}
+          </>,
+          amount(hold.amount, hold.from),
+        ])}
+      />
+      <Part
+        title="Balances after this transaction"
+        columns={['Account', '>Balance']}
+        rows={Object.entries(balances)
+          .slice(0, rowsMax)
+          .map(([id, balance]) => [link(id), amount(balance, id)])}
+      />
+    </>
+  );
+}
+
+function Content({ transaction, rowsMax }: Props & { readonly rowsMax: number }) {
+  const data = bytesText(transaction, 'data');
+  return (
+    <>
+      <Part
+        title="State changes"
+        columns={['Change', 'Key', 'Value']}
+        rows={transaction.deltas
+          .slice(0, rowsMax)
+          .map((delta) => [
+            delta.kind,
+            <Text value={bytesText(delta, 'key')} />,
+            <Text value={bytesText(delta, 'value') || bytesText(delta, 'data')} />,
+          ])}
+      />
+      <Part
+        title="Locks"
+        columns={['Name', 'Mode']}
+        rows={transaction.locks.slice(0, rowsMax).map((lock) => [<Text value={bytesText(lock, 'name')} />, lock.mode])}
+      />
+      {data !== '' && (
+        <div class="part">
+          <h3>Data</h3>
+          <TextBlock value={data} />
+        </div>
+      )}
+    </>
+  );
+}
+
+function Details({ transaction }: Props) {
+  const { key, timestamp, type, offset, partition, header, seen, declined, place } = transaction;
+  return (
+    <dl class="facts">
+      <Fact name={typeof key === 'string' ? 'Idempotency key' : 'generated' in key ? 'Generated key' : 'Key (base64)'}>
+        <Text value={keyText(key)} />
+      </Fact>
+      <Fact name="Time">
+        <Time at={timestamp} /> UTC
+      </Fact>
+      <Fact name="Type">
+        <Text value={type} />
+      </Fact>
+      {declined !== undefined && (
+        <Fact name="Reason">
+          <code>{declined.reason}</code>, leg {declined.leg}
+        </Fact>
+      )}
+      <Fact name="Offset">
+        <OffsetLink offset={offset} partition={partition} />
+      </Fact>
+      <Fact name="Partition">{partition}</Fact>
+      {header !== 0 && <Fact name="Header">{header}</Fact>}
+      {seen !== undefined && <Fact name="Read offset">{seen}</Fact>}
+      {place !== undefined && (
+        <Fact name="Cursor">
+          <code class="text muted">{place}</code>
+        </Fact>
+      )}
+    </dl>
+  );
+}
+
+function bytesText<Name extends string>(owner: NoInfer<Bytes<Name>>, name: Name): string {
+  const base64 = owner[`${name}Base64`];
+  return base64 === undefined ? (owner[name] ?? '') : `base64 ${base64}`;
+}

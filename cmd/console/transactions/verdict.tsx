@@ -1,0 +1,111 @@
+// States in plain words what became of a transaction.
+import type { AccountDecline, AccountDeclineReason } from '@ledgerline/client';
+import type { ComponentChildren } from 'preact';
+import type { Transaction } from '../api/ledger.ts';
+import type { AssetOf } from '../api/use-assets.ts';
+import { counted } from '../ui/format.ts';
+import type { Tone } from '../ui/page.tsx';
+import { AccountLink, Amount } from '../ui/values.tsx';
+
+/** Each text continues a sentence that begins with the account, if the decline names one. */
+const REASONS: Readonly<Record<AccountDeclineReason, string>> = {
+  INSUFFICIENT_FUNDS: 'had insufficient funds',
+  LIMIT_EXCEEDED: 'would have exceeded its maximum balance',
+  UNKNOWN_ACCOUNT: 'did not exist',
+  ACCOUNT_EXISTS: 'already existed with another asset or other limits',
+  ACCOUNT_CLOSED: 'was closed',
+  ACCOUNT_FROZEN: 'was frozen',
+  ASSET_MISMATCH: 'has a different asset than its counterparty',
+  OVERFLOW: 'would have exceeded the largest possible total',
+  HOLD_EXISTS: 'The id of the hold was already used',
+  UNKNOWN_HOLD: 'The hold did not exist',
+  HOLD_CAPTURED: 'The hold was already captured',
+  HOLD_RELEASED: 'The hold was already released',
+  HOLD_EXPIRED: 'The hold had expired',
+  EXCEEDS_HOLD: 'The amount exceeded what was left of the hold',
+  UNKNOWN_TRANSFER: 'The transfer to reverse did not exist',
+  ALREADY_REVERSED: 'The transfer was already reversed',
+};
+
+const ICONS: Readonly<Record<Tone, string>> = {
+  good: 'm3.5 8.5 3 3 6-7',
+  bad: 'm4 4 8 8m0-8-8 8',
+  unsure: 'M5.5 5.5A2.5 2.5 0 1 1 8 8v1.5M8 12.5v.1',
+  neutral: 'M4 8h8',
+};
+
+/** What a key lookup reports even if the transaction itself is no longer retained. */
+export type Outcome = Pick<Transaction, 'partition' | 'offset' | 'isVoid' | 'declined' | 'legs' | 'holds' | 'created'>;
+
+export function verdictOf({ declined, isVoid, legs = [], holds = [] }: Outcome): { readonly tone: Tone; readonly title: string } {
+  if (declined !== undefined) return { tone: 'bad', title: 'Declined' };
+  if (isVoid) return { tone: 'neutral', title: 'Void' };
+  if (legs.length > 0) return { tone: 'good', title: 'Went through' };
+  const state = holds[0]?.state;
+  if (state === undefined) return { tone: 'good', title: 'Committed' };
+  return state === 'open' ? { tone: 'unsure', title: 'Hold placed' } : { tone: 'neutral', title: `Hold ${state}` };
+}
+
+interface VerdictProps {
+  readonly tone: Tone;
+  readonly title: string;
+  readonly children: ComponentChildren;
+  readonly actions?: ComponentChildren;
+}
+
+export function Verdict({ tone, title, children, actions }: VerdictProps) {
+  return (
+    <div class={`verdict ${tone}`}>
+      <svg viewBox="0 0 16 16" aria-hidden="true" class="icon">
+        <path d={title === 'Hold placed' ? 'M6 4v8m4-8v8' : ICONS[tone]} />
+      </svg>
+      <div>
+        <h2>{title}</h2>
+        <p>{children}</p>
+      </div>
+      {actions !== undefined && <div class="actions">{actions}</div>}
+    </div>
+  );
+}
+
+export function DeclineText({
+  declined: { reason, account },
+  partition,
+}: {
+  readonly declined: AccountDecline;
+  readonly partition: number;
+}) {
+  const text: string = REASONS[reason] ?? `was declined with ${reason}`;
+  if (text.startsWith('The ')) return <>{text}</>;
+  return (
+    <>
+      {account === undefined ? 'An account' : <AccountLink id={account} partition={partition} />} {text}
+    </>
+  );
+}
+
+export function Explanation({ outcome, assetOf }: { readonly outcome: Outcome; readonly assetOf: AssetOf }) {
+  const { partition, declined, legs = [], holds = [], created = [] } = outcome;
+  if (declined !== undefined)
+    return (
+      <>
+        <DeclineText declined={declined} partition={partition} />. No money moved. A new attempt needs a new idempotency key.
+      </>
+    );
+  if (outcome.isVoid) return <>Nothing was committed under this key, and nothing ever can be. A new attempt needs a new idempotency key.</>;
+  if (legs.length > 1) return <>All {legs.length} legs were posted atomically.</>;
+  const movement = legs[0] ?? holds[0];
+  if (movement === undefined)
+    return <>{created.length > 0 ? `Opened ${counted(created.length, 'account')}.` : 'The transaction is in the log.'}</>;
+  const verb =
+    legs.length > 0 ? 'moved' : holds[0]?.state === 'open' ? 'was reserved for a payment' : 'was no longer reserved for a payment';
+  return (
+    <>
+      <strong>
+        <Amount units={movement.amount} asset={assetOf(movement.from)} />
+      </strong>{' '}
+      {verb} from <AccountLink id={movement.from} partition={partition} /> to <AccountLink id={movement.to} partition={partition} />.
+      {legs.length === 0 && ' This transaction moved no money.'}
+    </>
+  );
+}

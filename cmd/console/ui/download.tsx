@@ -1,0 +1,38 @@
+// Downloads a file from the gateway. A plain link would not send the bearer token.
+import { useState } from 'preact/hooks';
+import { type ProblemDocument, problemOf, request } from '../api/http.ts';
+import { Text } from './text.tsx';
+
+/** The browser must have started to save the file before its URL is revoked. */
+const REVOKE_AFTER_MS = 60_000;
+
+export function DownloadButton({ path, file, label }: { readonly path: string; readonly file: string; readonly label: string }) {
+  const [state, setState] = useState<'idle' | 'busy' | ProblemDocument>('idle');
+  const download = async (): Promise<void> => {
+    if (state === 'busy') return;
+    setState('busy');
+    try {
+      const href = URL.createObjectURL(await (await request(path)).blob());
+      Object.assign(document.createElement('a'), { href, download: file.replace(/[^\w.-]+/g, '-') }).click();
+      setTimeout(() => URL.revokeObjectURL(href), REVOKE_AFTER_MS);
+      setState('idle');
+    } catch (error) {
+      setState(problemOf(error));
+    }
+  };
+  return (
+    <>
+      {typeof state === 'object' && (
+        <span class="failure" role="alert">
+          <Text value={[state.detail, state.hint].filter(Boolean).join(': ')} />
+        </span>
+      )}
+      <button type="button" aria-disabled={state === 'busy'} onClick={download}>
+        <svg viewBox="0 0 16 16" aria-hidden="true" class="icon">
+          <path d="M8 2v8M4.5 7 8 10.5 11.5 7M3 13.5h10" />
+        </svg>
+        {state === 'busy' ? 'Downloading…' : label}
+      </button>
+    </>
+  );
+}

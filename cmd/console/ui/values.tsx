@@ -1,0 +1,46 @@
+// Displays the values that all views share: amounts, times, and links to accounts and transactions.
+import type { Account, Key } from '../api/ledger.ts';
+import { amountText, parseAsset, timeText } from './format.ts';
+import { Badge } from './page.tsx';
+import { linkTo } from './route.ts';
+import { Text } from './text.tsx';
+
+/** While the asset is unknown, the amount is shown in the smallest unit. */
+export function Amount({ units, asset }: { readonly units: string; readonly asset: string | undefined }) {
+  return (
+    <span class={asset === undefined ? 'amount muted' : 'amount'}>
+      {amountText(units, asset ?? '')}{' '}
+      <span class="asset">{asset === undefined ? 'units' : <Text value={parseAsset(asset).symbol} />}</span>
+    </span>
+  );
+}
+
+export function Time({ at }: { readonly at: number }) {
+  return <span class="time">{timeText(at)}</span>;
+}
+
+export function AccountLink({ id, partition }: { readonly id: string; readonly partition: number }) {
+  return (
+    <a href={linkTo('accounts', { id, partition })}>
+      <Text value={id} />
+    </a>
+  );
+}
+
+export function OffsetLink({ offset, partition }: { readonly offset: number; readonly partition: number }) {
+  return <a href={linkTo('transactions', { id: offset, partition })}>{offset}</a>;
+}
+
+export function KeyText({ value }: { readonly value: Key }) {
+  if (typeof value === 'string') return <Text value={value} />;
+  return <span class="muted text">{'generated' in value ? 'generated' : `base64 ${value.base64}`}</span>;
+}
+
+/** Built-in types are shown without their prefix. */
+export function TypeText({ type }: { readonly type: string }) {
+  return <Text value={type.replace(/^ledgerline\.(account\.)?/, '')} />;
+}
+
+export function StatusBadge({ status }: Pick<Account, 'status'>) {
+  return <Badge tone={({ open: 'good', frozen: 'unsure', closed: 'neutral' } as const)[status]}>{status}</Badge>;
+}
