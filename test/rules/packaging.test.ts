@@ -1,7 +1,7 @@
 // The server package declares everything that it runs, and contains every file that its messages refer to.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
 interface LockedPackage {
