@@ -16,20 +16,21 @@ export const SKIP_WITHOUT_BROWSER = EXECUTABLE === undefined && 'Chromium is not
 
 export interface BrowserPage {
   readonly page: Page;
-  /** Script errors, console errors, and requests for anything but a local file. */
-  readonly problems: readonly string[];
+  /** Script errors, console errors, and requests for anything but a local file or the given origins. */
+  readonly problems: string[];
 }
 
-/** Opens an empty page in a browser that is offline. */
-export async function openBrowser(scope: CleanupScope): Promise<BrowserPage> {
+/** Opens an empty page that may use these origins. Without any, the browser is offline. */
+export async function openBrowser(scope: CleanupScope, origins: readonly string[] = []): Promise<BrowserPage> {
   const browser = await chromium.launch({ executablePath: EXECUTABLE ?? 'chromium', timeout: TIMEOUT_MS });
   scope.after(() => browser.close());
-  const page = await browser.newPage({ offline: true, viewport: { width: 1200, height: 900 } });
+  const page = await browser.newPage({ offline: origins.length === 0, viewport: { width: 1200, height: 900 } });
   page.setDefaultTimeout(TIMEOUT_MS);
   const problems: string[] = [];
   page.on('pageerror', (error) => problems.push(error.message));
   page.on('console', (message) => void (message.type() === 'error' && problems.push(message.text())));
-  page.on('request', (request) => void (request.url().startsWith('file:') || problems.push(`requested ${request.url()}`)));
+  const isAllowed = (url: string): boolean => url.startsWith('file:') || origins.includes(new URL(url).origin);
+  page.on('request', (request) => void (isAllowed(request.url()) || problems.push(`requested ${request.url()}`)));
   return { page, problems };
 }
 
