@@ -15,7 +15,7 @@ import {
   ROW_WORDS,
   TRANSACTIONS,
 } from './account-row.ts';
-import type { Settings } from './settings.ts';
+import { assetOf, type Settings } from './settings.ts';
 
 /** A copy of one account. */
 export interface Account {
@@ -33,6 +33,13 @@ export interface Account {
   readonly transactions: number;
   /** The offset of the transaction that opened it. */
   readonly openedAt: number;
+}
+
+/** The part of an account that totals add up. */
+export interface Posted {
+  readonly asset: ByteString;
+  readonly debits: bigint;
+  readonly credits: bigint;
 }
 
 /** The current state of the accounts. */
@@ -110,6 +117,13 @@ export class TableView {
       lastOffset: numberAt(row, LAST_OFFSET),
       transactions: numberAt(row, TRANSACTIONS),
     };
+  }
+
+  /** Faster than `read`, because it decodes neither the id nor the limits. */
+  readPosted(account: number): Posted {
+    const row = this.#row;
+    this.copyRow(account, row);
+    return { asset: assetOf(this.encodedSettingsOf(account)), debits: counterAt(row, DEBITS), credits: counterAt(row, CREDITS) };
   }
 
   /** Fills `row` with the numeric fields of the account (account-row.ts), and allocates nothing. */

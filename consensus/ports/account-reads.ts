@@ -78,11 +78,20 @@ export interface LoggedDecoder {
   balanceOf(outcome: Uint8Array, account: ByteString): bigint;
 }
 
+export interface TreeQuery {
+  readonly kind: 'tree';
+  readonly prefix: ByteString;
+  readonly delimiters: ByteString;
+  readonly after: ByteString;
+  readonly limit: number;
+}
+
 export type AccountScanQuery =
   | { readonly kind: 'get'; readonly ids: readonly ByteString[] }
-  | { readonly kind: 'list'; readonly prefix: ByteString; readonly after: ByteString }
+  | { readonly kind: 'list'; readonly prefix: ByteString; readonly after: ByteString; readonly limit?: number | undefined }
   | { readonly kind: 'holds'; readonly account: ByteString; readonly afterOffset: number }
-  | { readonly kind: 'totals'; readonly prefix: ByteString };
+  | { readonly kind: 'totals'; readonly prefix: ByteString }
+  | TreeQuery;
 
 export interface ListedHold {
   readonly id: ByteString;
@@ -99,6 +108,14 @@ export interface AssetTotal {
   readonly credits: bigint;
 }
 
+/** If its totals do not fit in one part, the next part repeats the child with the remaining totals. */
+export interface TreeChild {
+  readonly name: ByteString;
+  readonly isGroup: boolean;
+  readonly accounts: number;
+  readonly totals: readonly AssetTotal[];
+}
+
 /** A part without items reports progress. */
 export interface ScanPart {
   readonly kind: 'part';
@@ -106,6 +123,7 @@ export interface ScanPart {
   readonly accounts: readonly (AccountState | undefined)[];
   readonly holds: readonly ListedHold[];
   readonly totals: readonly AssetTotal[];
+  readonly children: readonly TreeChild[];
   readonly isLast: boolean;
 }
 

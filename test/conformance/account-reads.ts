@@ -13,10 +13,12 @@ export interface ReplayedHistory {
 const PREFIXES = ['', 'users:', 'users:a', 'zoë', '口', 'none'];
 const PAST_READS = 20;
 
+const byId = (one: { id: string }, other: { id: string }): number => Buffer.compare(Buffer.from(one.id), Buffer.from(other.id));
+
 export async function compareReads(accounts: AccountReads, history: ReplayedHistory, random: Random): Promise<void> {
   const { books } = history.model;
   const offset = history.log.length;
-  const all = [...books.accounts.values()].sort((one, other) => Buffer.compare(Buffer.from(one.id), Buffer.from(other.id)));
+  const all = [...books.accounts.values()].sort(byId);
   const asRead = (account: Account) => {
     const { openedWith: _, ...fields } = account;
     return { ...fields, balance: balanceOf(account), available: availableOf(account), offset };
@@ -29,7 +31,9 @@ export async function compareReads(accounts: AccountReads, history: ReplayedHist
   }
   for (const id of ids) {
     const holds = openHoldsOf(books, id).map(({ state: _, ...hold }) => ({ ...hold, offset }));
-    assert.deepEqual(await collect(accounts.holds(id)), holds);
+    const listed = await collect(accounts.holds(id));
+    // The model does not record which holds one transaction placed, so account-paging.test.ts checks the order.
+    assert.deepEqual(listed.map(({ cursor: _, ...hold }) => hold).sort(byId), holds.sort(byId));
     await compareStatement(accounts, { ...history, id }, random);
   }
   for (let count = 0; count < PAST_READS; count++) await comparePast(accounts, { ...history, ids }, random);

@@ -1,11 +1,18 @@
-// Validates the arguments of account reads, and defines the format of a statement cursor. Failures throw INVALID.
+// Validates the arguments of account reads, and defines the cursors of statements and holds. Failures throw INVALID.
 import { types } from 'node:util';
 import type { CallOptions } from '../api/api.ts';
-import type { AccountStatementOptions } from '../api/api-account-reads.ts';
+import type { AccountStatementOptions, AccountTreeOptions } from '../api/api-account-reads.ts';
 import { invalid } from '../api/errors.ts';
 import { checkDeadline } from '../cluster/call-scope.ts';
-import { ACCOUNT_SCAN_IDS_MAX } from '../codec/codec-account-reads.ts';
-import type { WireLinePosition, WireLogBound, WireStatementLine, WireStatementQuery } from '../codec/messages-account-reads.ts';
+import { ACCOUNT_SCAN_IDS_MAX, ACCOUNT_TREE_CHILDREN_MAX, ACCOUNT_TREE_DELIMITERS } from '../codec/codec-account-reads.ts';
+import type {
+  WireLinePosition,
+  WireLogBound,
+  WireOpenHold,
+  WireStatementLine,
+  WireStatementQuery,
+  WireTreeQuery,
+} from '../codec/messages-account-reads.ts';
 import { type ByteString, byteStringOf } from '../codec/messages-accounts.ts';
 import { checkOptions, shown } from '../input/arguments.ts';
 import { checkOffset } from '../input/transaction-input.ts';
@@ -20,6 +27,12 @@ const IDS_BYTES_MAX = 8 * 1024 * 1024;
  */
 const CURSOR = /^s1-([1-9]\d{0,9})-([1-9]\d{0,14})-(\d{1,9})(-e)?$/;
 const LEG_AFTER_ALL = 2 ** 32 - 1;
+/** Partition, offset of the placing transaction, and the hold's id in base64url. */
+const HOLD_CURSOR = /^h1-([1-9]\d{0,9})-([1-9]\d{0,14})-([\w-]{2,})$/;
+const TREE_DELIMITERS = ':/';
+const TREE_LIMIT = 100;
+
+export type HoldPosition = Pick<WireOpenHold, 'placedAt' | 'id'>;
 
 type Cursor = Pick<WireStatementLine, 'offset' | 'leg' | 'isLastOfTransaction'>;
 
@@ -46,10 +59,24 @@ export function checkAccountIds(ids: readonly unknown[]): ByteString[] {
   return checked;
 }
 
-export function checkPrefix(prefix: unknown): ByteString {
-  const bytes = prefix === undefined ? '' : textBytes(prefix, 'prefix');
-  if (bytes.length > ID_BYTES_MAX) throw invalid(`prefix has ${bytes.length} bytes, but an account id has at most ${ID_BYTES_MAX}`);
+/** Validates a string that is compared with ids. Default: the empty string. */
+export function checkIdPart(text: unknown, what: 'prefix' | 'after'): ByteString {
+  const bytes = text === undefined ? '' : textBytes(text, what);
+  if (bytes.length > ID_BYTES_MAX) throw invalid(`${what} has ${bytes.length} bytes, but an account id has at most ${ID_BYTES_MAX}`);
   return bytes;
+}
+
+/** Returns `undefined` if there is no limit. */
+export function checkLimit(limit: number | undefined): number | undefined {
+  return limit === undefined || limit === Number.POSITIVE_INFINITY ? undefined : checkOffset(limit, { min: 0, what: 'limit' });
+}
+
+export function checkTree({ prefix, delimiters = TREE_DELIMITERS, after, limit = TREE_LIMIT }: AccountTreeOptions): WireTreeQuery {
+  if (typeof delimiters !== 'string' || !ACCOUNT_TREE_DELIMITERS.test(delimiters))
+    throw invalid(`delimiters is ${shown(delimiters)}: expected a string of 1 to 8 ASCII characters, such as ':/'`);
+  if (checkOffset(limit, { min: 1, what: 'limit' }) > ACCOUNT_TREE_CHILDREN_MAX)
+    throw invalid(`limit is ${limit}, but a page has at most ${ACCOUNT_TREE_CHILDREN_MAX} children: use \`after\` for more`);
+  return { kind: 'tree', prefix: checkIdPart(prefix, 'prefix'), delimiters, after: checkIdPart(after, 'after'), limit };
 }
 
 function textBytes(text: unknown, what: string): ByteString {
@@ -73,14 +100,13 @@ export function checkStatement(id: unknown, options: AccountStatementOptions, pa
     if (Reflect.get(options, wrong) !== undefined && Reflect.get(options, right) === undefined)
       throw invalid(`a statement has no option \`${wrong}\`: write \`${right}\``);
   }
-  const isUnlimited = limit === undefined || limit === Number.POSITIVE_INFINITY;
   return {
     kind: 'statement',
     account: checkAccountId(id),
     since: checkBound(since, 'since'),
     until: checkBound(until, 'until'),
     after: after === undefined ? undefined : positionAfter(parseCursor(after, partition), newestFirst),
-    limit: isUnlimited ? undefined : checkOffset(limit, { min: 0, what: 'limit' }),
+    limit: checkLimit(limit),
     newestFirst,
   };
 }
@@ -94,11 +120,26 @@ export function positionAfter({ offset, leg, isLastOfTransaction }: Cursor, newe
   return { offset, leg: isLastOfTransaction && !newestFirst ? LEG_AFTER_ALL : leg };
 }
 
+export function holdCursorOf(partition: number, { placedAt, id }: HoldPosition): string {
+  return `h1-${partition}-${placedAt}-${Buffer.from(id, 'latin1').toString('base64url')}`;
+}
+
+export function parseHoldCursor(cursor: unknown, partition: number): HoldPosition {
+  const found = matchCursor(cursor, partition, { format: HOLD_CURSOR, of: 'a hold' });
+  return { placedAt: Number(found[2]), id: Buffer.from(found[3] as string, 'base64url').toString('latin1') };
+}
+
 function parseCursor(cursor: unknown, partition: number): Cursor {
+  const found = matchCursor(cursor, partition, { format: CURSOR, of: 'a statement line' });
+  return { offset: Number(found[2]), leg: Number(found[3]), isLastOfTransaction: found[4] !== undefined };
+}
+
+/** The first group of `format` is the partition. */
+function matchCursor(cursor: unknown, partition: number, { format, of }: { readonly format: RegExp; readonly of: string }): string[] {
   // Some databases pad columns with spaces.
-  const found = typeof cursor === 'string' ? CURSOR.exec(cursor.trim()) : null;
-  if (found === null) throw invalid(`after is ${shown(cursor)}: expected the \`cursor\` of a statement line`);
+  const found = typeof cursor === 'string' ? format.exec(cursor.trim()) : null;
+  if (found === null) throw invalid(`after is ${shown(cursor)}: expected the \`cursor\` of ${of}`);
   if (Number(found[1]) !== partition)
     throw invalid(`the cursor belongs to partition ${found[1]}, but this handle reads partition ${partition}`);
-  return { offset: Number(found[2]), leg: Number(found[3]), isLastOfTransaction: found[4] !== undefined };
+  return found;
 }

@@ -8,18 +8,29 @@ import type {
   AccountBalance,
   AccountGetOptions,
   AccountHold,
+  AccountHoldsOptions,
+  AccountListOptions,
   AccountPrefixOptions,
   AccountReads,
   AccountStatementLine,
   AccountStatementOptions,
   AccountTotals,
+  AccountTree,
+  AccountTreeOptions,
 } from '../api/api-account-reads.ts';
-import { LedgerlineError } from '../api/errors.ts';
+import { invalid, LedgerlineError } from '../api/errors.ts';
 import type { ClientContext } from '../cluster/call-scope.ts';
 import type { NodeConnection } from '../cluster/connection.ts';
 import { ACCOUNT_READ_IDS_MAX } from '../codec/codec-account-reads.ts';
 import type { WireKey } from '../codec/messages.ts';
-import type { WireAccountState, WireLogBound, WireStatementLine, WireStatementQuery } from '../codec/messages-account-reads.ts';
+import type {
+  WireAccountState,
+  WireAssetTotal,
+  WireLogBound,
+  WireStatementLine,
+  WireStatementQuery,
+  WireTreeChild,
+} from '../codec/messages-account-reads.ts';
 import { type ByteString, textOfBytes } from '../codec/messages-accounts.ts';
 import { CursorFormatter } from '../input/cursor.ts';
 import { type AccountReadOptions, type Answered, queryAccounts, scanAccounts, unexpectedAnswer } from './account-read-calls.ts';
@@ -27,16 +38,26 @@ import {
   checkAccountId,
   checkAccountIds,
   checkBound,
-  checkPrefix,
+  checkIdPart,
+  checkLimit,
   checkReadOptions,
   checkStatement,
+  checkTree,
   cursorOf,
+  type HoldPosition,
+  holdCursorOf,
+  parseHoldCursor,
   positionAfter,
 } from './account-read-input.ts';
 
 const UINT32_MAX = 2 ** 32 - 1;
 
 type Found = Account | AccountBalance | undefined;
+
+interface Page<Position> {
+  readonly after: Position;
+  readonly limit: number | undefined;
+}
 
 export class AccountReader implements AccountReads {
   readonly #context: ClientContext;
@@ -63,16 +84,19 @@ export class AccountReader implements AccountReads {
     return isList ? found : found[0];
   }
 
-  list(options: AccountPrefixOptions = {}): AsyncIterable<Account> {
+  list(options: AccountListOptions = {}): AsyncIterable<Account> {
     const call = checkReadOptions(options, this.#partition);
-    const prefix = checkPrefix(options.prefix);
-    return { [Symbol.asyncIterator]: () => this.#list(prefix, call) };
+    const prefix = checkIdPart(options.prefix, 'prefix');
+    const page = { after: checkIdPart(options.after, 'after'), limit: checkLimit(options.limit) };
+    return { [Symbol.asyncIterator]: () => this.#list(prefix, page, call) };
   }
 
-  holds(id: string, options: CallOptions = {}): AsyncIterable<AccountHold> {
+  holds(id: string, options: AccountHoldsOptions = {}): AsyncIterable<AccountHold> {
     const call = checkReadOptions(options, this.#partition);
     const account = checkAccountId(id);
-    return { [Symbol.asyncIterator]: () => this.#holds(account, call) };
+    const after = options.after === undefined ? undefined : parseHoldCursor(options.after, this.#partition);
+    const page = { after, limit: checkLimit(options.limit) };
+    return { [Symbol.asyncIterator]: () => this.#holds(account, page, call) };
   }
 
   statement(id: string, options: AccountStatementOptions = {}): AsyncIterable<AccountStatementLine> {
@@ -83,19 +107,44 @@ export class AccountReader implements AccountReads {
 
   async totals(options: AccountPrefixOptions = {}): Promise<AccountTotals> {
     const call = checkReadOptions(options, this.#partition);
-    const prefix = checkPrefix(options.prefix);
-    let assets: [string, AccountAssetTotals][] = [];
+    const prefix = checkIdPart(options.prefix, 'prefix');
+    let totals: WireAssetTotal[] = [];
     let offset = 0;
     const restart = () => {
-      assets = [];
+      totals = [];
       return { kind: 'totals', prefix } as const;
     };
     for await (const part of scanAccounts(this.#context, restart, call)) {
       offset = part.offset;
-      for (const { asset, debits, credits } of part.totals)
-        assets.push([textOfBytes(asset), withJson({ debits, credits, balance: credits - debits })]);
+      totals.push(...part.totals);
     }
-    return { offset, assets: Object.fromEntries(assets) };
+    return { offset, assets: assetsOf(totals) };
+  }
+
+  async tree(options: AccountTreeOptions = {}): Promise<AccountTree> {
+    const call = checkReadOptions(options, this.#partition);
+    const query = checkTree(options);
+    let found: (WireTreeChild & { readonly totals: WireAssetTotal[] })[] = [];
+    let offset = 0;
+    const restart = () => {
+      found = [];
+      return query;
+    };
+    for await (const part of scanAccounts(this.#context, restart, call)) {
+      offset = part.offset;
+      for (const child of part.children) {
+        const previous = found.at(-1);
+        if (previous?.name === child.name) previous.totals.push(...child.totals);
+        else found.push({ ...child, totals: [...child.totals] });
+      }
+    }
+    const children = found.map(({ name, isGroup, accounts, totals }) => ({
+      name: textOfBytes(name),
+      isGroup,
+      accounts,
+      assets: assetsOf(totals),
+    }));
+    return { offset, children };
   }
 
   async #accounts(ids: readonly ByteString[], call: AccountReadOptions): Promise<(Account | undefined)[]> {
@@ -134,25 +183,40 @@ export class AccountReader implements AccountReads {
     return balances;
   }
 
-  async *#list(prefix: ByteString, call: AccountReadOptions): AsyncGenerator<Account, void> {
-    let after = '';
-    for await (const { accounts, offset } of scanAccounts(this.#context, () => ({ kind: 'list', prefix, after }), call)) {
+  async *#list(prefix: ByteString, page: Page<ByteString>, call: AccountReadOptions): AsyncGenerator<Account, void> {
+    let { after, limit: left = Number.POSITIVE_INFINITY } = page;
+    if (left === 0) return;
+    const rest = () => ({ kind: 'list', prefix, after, limit: left > UINT32_MAX ? undefined : left }) as const;
+    for await (const { accounts, offset } of scanAccounts(this.#context, rest, call)) {
       for (const account of accounts) {
         if (account === undefined) throw unexpectedAnswer();
         checkNotAborted(call);
         after = account.id;
         yield accountOf(account, offset);
+        if (--left === 0) return;
       }
     }
   }
 
-  async *#holds(account: ByteString, call: AccountReadOptions): AsyncGenerator<AccountHold, void> {
-    let afterOffset = 0;
-    for await (const { holds, offset } of scanAccounts(this.#context, () => ({ kind: 'holds', account, afterOffset }), call)) {
-      for (const { id, from, to, amount, expiresAt, placedAt } of holds) {
+  async *#holds(account: ByteString, page: Page<HoldPosition | undefined>, call: AccountReadOptions): AsyncGenerator<AccountHold, void> {
+    let { after, limit: left = Number.POSITIVE_INFINITY } = page;
+    if (left === 0) return;
+    // The transaction of the last hold is read again, because it may have placed further holds.
+    const rest = () => ({ kind: 'holds', account, afterOffset: after === undefined ? 0 : after.placedAt - 1 }) as const;
+    for await (const { holds, offset, isLast } of scanAccounts(this.#context, rest, call)) {
+      if (isLast && after !== undefined && after.placedAt > offset)
+        throw invalid(
+          `the cursor is at offset ${after.placedAt}, but the log ends at offset ${offset}: it is from another cluster or history`,
+        );
+      // A node never splits the holds of one transaction across parts.
+      for (const hold of holds.toSorted(compareHolds)) {
+        if (after !== undefined && compareHolds(hold, after) <= 0) continue;
         checkNotAborted(call);
-        afterOffset = placedAt;
-        yield withJson({ id: textOfBytes(id), from: textOfBytes(from), to: textOfBytes(to), amount, expiresAt, offset });
+        after = hold;
+        const { id, from, to, amount, expiresAt } = hold;
+        const cursor = holdCursorOf(this.#partition, hold);
+        yield withJson({ id: textOfBytes(id), from: textOfBytes(from), to: textOfBytes(to), amount, expiresAt, cursor, offset });
+        if (--left === 0) return;
       }
     }
   }
@@ -184,6 +248,20 @@ export class AccountReader implements AccountReads {
 /** Checked before each item, so that an abort also stops iteration over a page that has already arrived. */
 function checkNotAborted({ signal }: CallOptions): void {
   if (signal?.aborted) throw new LedgerlineError('ABORTED', 'the call was aborted by its signal', { cause: signal.reason });
+}
+
+/**
+ * Orders the holds of one transaction by id. Their position within the transaction is not stored, and their position
+ * among its open holds changes whenever one of them ends, so neither can serve as a cursor.
+ */
+function compareHolds(left: HoldPosition, right: HoldPosition): number {
+  return left.placedAt - right.placedAt || Number(left.id > right.id) - Number(left.id < right.id);
+}
+
+function assetsOf(totals: readonly WireAssetTotal[]): Record<string, AccountAssetTotals> {
+  return Object.fromEntries(
+    totals.map(({ asset, debits, credits }) => [textOfBytes(asset), withJson({ debits, credits, balance: credits - debits })]),
+  );
 }
 
 function accountOf(state: WireAccountState, offset: number): Account {

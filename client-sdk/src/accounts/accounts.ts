@@ -95,6 +95,7 @@ export class LedgerAccounts implements AccountReads {
   readonly holds: AccountReads['holds'];
   readonly statement: AccountReads['statement'];
   readonly totals: AccountReads['totals'];
+  readonly tree: AccountReads['tree'];
   readonly #context: ClientContext;
   readonly #submits: Submits;
 
@@ -108,6 +109,7 @@ export class LedgerAccounts implements AccountReads {
     this.holds = reader.holds.bind(reader);
     this.statement = reader.statement.bind(reader);
     this.totals = reader.totals.bind(reader);
+    this.tree = reader.tree.bind(reader);
   }
 
   /** An array cannot carry the other fields of a write, so `options` also accepts them. */

@@ -1,4 +1,4 @@
-// The public types of account reads: balances, listings, open holds, statements and totals.
+// The public types of account reads: balances, listings, open holds, statements, totals and the tree.
 import type { CallOptions, KeyInput } from './api.ts';
 import type { AccountStatus } from './api-account-effects.ts';
 
@@ -56,6 +56,8 @@ export interface AccountHold {
   readonly amount: bigint;
   /** The expiry time, in milliseconds since 1970. `undefined` if the hold never expires. */
   readonly expiresAt: number | undefined;
+  /** Identifies the hold. Pass it as `after` to continue with the next hold, even if this one has ended. */
+  readonly cursor: string;
   /** The log offset at which the hold was read. */
   readonly offset: number;
 }
@@ -100,6 +102,26 @@ export interface AccountTotals {
   readonly assets: Readonly<Record<string, AccountAssetTotals>>;
 }
 
+/** An account, or a group of accounts whose ids have a common prefix. */
+export interface AccountTreeChild {
+  /** The id of the account, or the prefix of the group, which ends with a delimiter. */
+  readonly name: string;
+  /** Whether the child is a group. Pass its name as `prefix` to read the next level. */
+  readonly isGroup: boolean;
+  /** The number of accounts in the group, at any depth. 1 for an account. */
+  readonly accounts: number;
+  /** The totals of those accounts, by asset. */
+  readonly assets: Readonly<Record<string, AccountAssetTotals>>;
+}
+
+/** The result of `accounts.tree()`. */
+export interface AccountTree {
+  /** The log offset at which all accounts were read. */
+  readonly offset: number;
+  /** Ordered by the UTF-8 bytes of their names. A page with fewer than `limit` children is the last. */
+  readonly children: readonly AccountTreeChild[];
+}
+
 /** The options of `accounts.get()` for a past balance. */
 export interface AccountAsOfOptions extends CallOptions {
   /** The offset or time of the balance, inclusive. An offset beyond the end of the log fails with INVALID. */
@@ -112,10 +134,36 @@ export interface AccountGetOptions extends CallOptions {
   readonly asOf?: number | Date | undefined;
 }
 
-/** The options of `accounts.list()` and `accounts.totals()`. */
+/** The options of `accounts.totals()`, which `list()` and `tree()` share. */
 export interface AccountPrefixOptions extends CallOptions {
   /** Selects the accounts whose id starts with this string. Default: all accounts. */
   readonly prefix?: string | undefined;
+}
+
+/** The options of `accounts.list()`. */
+export interface AccountListOptions extends AccountPrefixOptions {
+  /** Selects the ids above this one, which need not exist. Pass the last id of the previous page. */
+  readonly after?: string | undefined;
+  /** The maximum number of accounts. Default: no limit. */
+  readonly limit?: number | undefined;
+}
+
+/** The options of `accounts.holds()`. */
+export interface AccountHoldsOptions extends CallOptions {
+  /** The `cursor` of a hold. The listing continues with the next hold. */
+  readonly after?: string | undefined;
+  /** The maximum number of holds. Default: no limit. */
+  readonly limit?: number | undefined;
+}
+
+/** The options of `accounts.tree()`. */
+export interface AccountTreeOptions extends AccountPrefixOptions {
+  /** 1 to 8 ASCII characters, each of which separates the levels of an id. Default: `:/`. */
+  readonly delimiters?: string | undefined;
+  /** Selects the names above this one. Pass the last name of the previous page. */
+  readonly after?: string | undefined;
+  /** The maximum number of children, from 1 to 1,000. Default: 100. */
+  readonly limit?: number | undefined;
 }
 
 /** The options of `accounts.statement()`. */
@@ -136,8 +184,9 @@ export interface AccountStatementOptions extends CallOptions {
 
 /**
  * The read methods of `ledger.accounts()`. Reads are linearizable, and any node serves them. Each response is a
- * snapshot at one offset. For the iterables and `totals`, `deadlineMs` limits the time without progress, not the whole
- * call. In an upgraded cluster, every read rejects with NOT_FINALIZED until `ledgerline upgrade finalize` has run.
+ * snapshot at one offset. For the iterables, `totals` and `tree`, `deadlineMs` limits the time without progress, not
+ * the whole call. In an upgraded cluster, every read rejects with NOT_FINALIZED until `ledgerline upgrade finalize` has
+ * run.
  */
 export interface AccountReads {
   /** Returns the account, or `undefined` if it does not exist. */
@@ -156,9 +205,12 @@ export interface AccountReads {
   /** Returns several accounts, or their past balances if `asOf` is set. */
   get(ids: readonly string[], options?: AccountGetOptions): Promise<(Account | AccountBalance | undefined)[]>;
   /** Lists the accounts, ordered by the UTF-8 bytes of their ids. */
-  list(options?: AccountPrefixOptions): AsyncIterable<Account>;
-  /** Lists the open holds from or to the account, oldest first. An account that does not exist has none. */
-  holds(id: string, options?: CallOptions): AsyncIterable<AccountHold>;
+  list(options?: AccountListOptions): AsyncIterable<Account>;
+  /**
+   * Lists the open holds from or to the account, oldest first. The holds of one transaction are ordered by id. An
+   * account that does not exist has none.
+   */
+  holds(id: string, options?: AccountHoldsOptions): AsyncIterable<AccountHold>;
   /**
    * Yields one line for each posted leg of the account, oldest first by default. An account that does not exist has no
    * lines. Rejects with COMPACTED if a requested line may no longer be retained; a statement is never silently
@@ -167,4 +219,9 @@ export interface AccountReads {
   statement(id: string, options?: AccountStatementOptions): AsyncIterable<AccountStatementLine>;
   /** Sums the debits and credits by asset. Without a prefix this is the trial balance: every `balance` is zero. */
   totals(options?: AccountPrefixOptions): Promise<AccountTotals>;
+  /**
+   * Returns one level of the hierarchy below `prefix`, with the totals of each child. An account whose id has a
+   * delimiter after the prefix belongs to the group whose name is the id up to and including the first such delimiter.
+   */
+  tree(options?: AccountTreeOptions): Promise<AccountTree>;
 }

@@ -22,6 +22,7 @@ import type {
   WireAccountQuery,
   WireAccountScan,
   WireAccountState,
+  WireAssetTotal,
   WireLogBound,
   WireScanPart,
   WireStatementLine,
@@ -34,6 +35,8 @@ type ReadRequestFields = ledgerline.client.v1.ReadAccountsRequest.$Properties;
 type ReadResponseFields = ledgerline.client.v1.ReadAccountsResponse.$Properties;
 type ScanRequestFields = ledgerline.client.v1.ScanAccountsRequest.$Properties;
 type PartFields = ledgerline.client.v1.ScanAccountsMessage.Part.$Properties;
+type TotalFields = ledgerline.client.v1.ScanAccountsMessage.Total.$Properties;
+type TreeFields = ledgerline.client.v1.ScanAccountsRequest.Tree.$Properties;
 type AccountFields = ledgerline.client.v1.AccountState.$Properties;
 type LineFields = ledgerline.client.v1.ReadAccountsResponse.Line.$Properties;
 type BoundFields = ledgerline.client.v1.LogBound.$Properties;
@@ -42,6 +45,9 @@ type BoundFields = ledgerline.client.v1.LogBound.$Properties;
 export const ACCOUNT_READ_IDS_MAX = 1_024;
 /** The maximum number of ids in one ScanAccounts call. A node decodes them in one event loop iteration. */
 export const ACCOUNT_SCAN_IDS_MAX = 100_000;
+/** The maximum number of children in one page of the tree. It bounds the memory that a node uses to select them. */
+export const ACCOUNT_TREE_CHILDREN_MAX = 1_000;
+export const ACCOUNT_TREE_DELIMITERS = /^\p{ASCII}{1,8}$/u;
 
 /** Indexed by the enum value on the wire. */
 const STATUSES = [undefined, 'open', 'frozen', 'closed'] as const;
@@ -147,7 +153,11 @@ export function encodeScanAccountsRequest(request: AccountsRequest<WireAccountSc
     case 'get':
       return finished(v1.ScanAccountsRequest.encode({ ...common, get: { ids: query.ids.map(textOfBytes) } }));
     case 'list': {
-      const list = { prefix: textOfBytes(query.prefix), after: textOfBytes(query.after) };
+      const list = {
+        prefix: textOfBytes(query.prefix),
+        after: textOfBytes(query.after),
+        limit: checkUint32(query.limit ?? 0, 'limit'),
+      };
       return finished(v1.ScanAccountsRequest.encode({ ...common, list }));
     }
     case 'holds': {
@@ -156,6 +166,11 @@ export function encodeScanAccountsRequest(request: AccountsRequest<WireAccountSc
     }
     case 'totals':
       return finished(v1.ScanAccountsRequest.encode({ ...common, totals: { prefix: textOfBytes(query.prefix) } }));
+    case 'tree': {
+      const { prefix, delimiters, after, limit } = query;
+      const tree = { prefix: textOfBytes(prefix), delimiters, after: textOfBytes(after), limit: checkUint32(limit, 'limit') };
+      return finished(v1.ScanAccountsRequest.encode({ ...common, tree }));
+    }
   }
 }
 
@@ -165,12 +180,22 @@ export function decodeScanAccountsRequest(bytes: Uint8Array): AccountsRequest<Wi
   return { hello: clientHelloOf(message.hello), partition: message.partition, timeoutMs: message.timeoutMs, query: scanOf(message) };
 }
 
-function scanOf({ get, list, holds, totals }: ScanRequestFields): WireAccountScan {
+function scanOf({ get, list, holds, totals, tree }: ScanRequestFields): WireAccountScan {
   if (get) return { kind: 'get', ids: (get.ids ?? []).map(byteStringOf) };
-  if (list) return { kind: 'list', prefix: bytesOf(list.prefix), after: bytesOf(list.after) };
+  if (list) return { kind: 'list', prefix: bytesOf(list.prefix), after: bytesOf(list.after), limit: list.limit || undefined };
   if (holds) return { kind: 'holds', account: bytesOf(holds.account), afterOffset: decodedUint(holds.afterOffset ?? 0, 'after_offset') };
   if (totals) return { kind: 'totals', prefix: bytesOf(totals.prefix) };
+  if (tree) return treeOf(tree);
   throw new WireError('the query is missing');
+}
+
+function treeOf(tree: TreeFields): WireAccountScan {
+  const delimiters = tree.delimiters ?? '';
+  const limit = tree.limit ?? 0;
+  if (!ACCOUNT_TREE_DELIMITERS.test(delimiters)) throw new WireError('delimiters must have 1 to 8 ASCII characters');
+  if (limit < 1 || limit > ACCOUNT_TREE_CHILDREN_MAX)
+    throw new WireError(`limit is ${limit}, but must be 1 to ${ACCOUNT_TREE_CHILDREN_MAX}`);
+  return { kind: 'tree', prefix: bytesOf(tree.prefix), delimiters, after: bytesOf(tree.after), limit };
 }
 
 export function encodeScanAccountsMessage({ hello, content }: ScanAccountsMessage): Buffer {
@@ -188,10 +213,12 @@ export function encodeScanAccountsMessage({ hello, content }: ScanAccountsMessag
       expiresAt: expiresAt === undefined ? null : checkUint(expiresAt, 'expires_at'),
       placedAt: checkUint(placedAt, 'placed_at'),
     })),
-    totals: content.totals.map(({ asset, debits, credits }) => ({
-      asset: textOfBytes(asset),
-      debits: String(debits),
-      credits: String(credits),
+    totals: content.totals.map(totalFields),
+    children: content.children.map(({ name, isGroup, accounts, totals }) => ({
+      name: textOfBytes(name),
+      isGroup,
+      accounts: checkUint(accounts, 'accounts'),
+      totals: totals.map(totalFields),
     })),
     isLast: content.isLast,
   };
@@ -217,13 +244,23 @@ function partOf(part: PartFields): WireScanPart {
       expiresAt: expiresAt === null || expiresAt === undefined ? undefined : decodedUint(expiresAt, 'expires_at'),
       placedAt: decodedUint(placedAt ?? 0, 'placed_at'),
     })),
-    totals: (part.totals ?? []).map(({ asset, debits, credits }) => ({
-      asset: bytesOf(asset),
-      debits: integerOf(debits),
-      credits: integerOf(credits),
+    totals: (part.totals ?? []).map(totalOf),
+    children: (part.children ?? []).map(({ name, isGroup, accounts, totals }) => ({
+      name: bytesOf(name),
+      isGroup: isGroup ?? false,
+      accounts: decodedUint(accounts ?? 0, 'accounts'),
+      totals: (totals ?? []).map(totalOf),
     })),
     isLast: part.isLast ?? false,
   };
+}
+
+function totalFields({ asset, debits, credits }: WireAssetTotal): TotalFields {
+  return { asset: textOfBytes(asset), debits: String(debits), credits: String(credits) };
+}
+
+function totalOf({ asset, debits, credits }: TotalFields): WireAssetTotal {
+  return { asset: bytesOf(asset), debits: integerOf(debits), credits: integerOf(credits) };
 }
 
 function commonFields({ hello, partition, timeoutMs }: AccountsRequest<unknown>) {

@@ -40,11 +40,20 @@ export type WireAccountQuery =
   | { readonly kind: 'balances'; readonly ids: readonly ByteString[]; readonly asOf: WireLogBound }
   | WireStatementQuery;
 
+export interface WireTreeQuery {
+  readonly kind: 'tree';
+  readonly prefix: ByteString;
+  readonly delimiters: ByteString;
+  readonly after: ByteString;
+  readonly limit: number;
+}
+
 export type WireAccountScan =
   | { readonly kind: 'get'; readonly ids: readonly ByteString[] }
-  | { readonly kind: 'list'; readonly prefix: ByteString; readonly after: ByteString }
+  | { readonly kind: 'list'; readonly prefix: ByteString; readonly after: ByteString; readonly limit?: number | undefined }
   | { readonly kind: 'holds'; readonly account: ByteString; readonly afterOffset: number }
-  | { readonly kind: 'totals'; readonly prefix: ByteString };
+  | { readonly kind: 'totals'; readonly prefix: ByteString }
+  | WireTreeQuery;
 
 export interface AccountsRequest<Query> {
   readonly hello: ClientHello | undefined;
@@ -94,12 +103,20 @@ export interface WireAssetTotal {
   readonly credits: bigint;
 }
 
+export interface WireTreeChild {
+  readonly name: ByteString;
+  readonly isGroup: boolean;
+  readonly accounts: number;
+  readonly totals: readonly WireAssetTotal[];
+}
+
 export interface WireScanPart {
   readonly kind: 'part';
   readonly offset: number;
   readonly accounts: readonly (WireAccountState | undefined)[];
   readonly holds: readonly WireOpenHold[];
   readonly totals: readonly WireAssetTotal[];
+  readonly children: readonly WireTreeChild[];
   readonly isLast: boolean;
 }
 

@@ -81,7 +81,7 @@ async function showCurrent({ render, signal }: ClientContext, accounts: Accounts
   }
   await printListing(render, rows, {
     columns: DETAIL_COLUMNS,
-    json: (row) => ({ ...row, holds: row.holds.map((hold) => ({ ...hold, expiresAt: hold.expiresAt ?? null })) }),
+    json: (row) => ({ ...row, holds: row.holds.map(({ cursor: _, ...hold }) => ({ ...hold, expiresAt: hold.expiresAt ?? null })) }),
   });
   // A hold between two of the accounts is printed once.
   const holds = new Map(rows.flatMap(({ asset, holds }) => holds.map((hold) => [hold.id, { ...hold, asset }] as const)));

@@ -1,19 +1,22 @@
-// Reads that are too large for one event-loop iteration: a long list of ids, a listing, open holds, and totals. Each is
-// a generator whose steps take a few milliseconds, and whose result is consistent at one offset. open-scans.ts runs and
-// bounds them.
+// Reads that are too large for one event-loop iteration: a long list of ids, a listing, open holds, totals, and the
+// tree. Each is a generator whose steps take a few milliseconds, and whose result is consistent at one offset.
+// open-scans.ts runs and bounds them.
 import type { AccountBook } from '../../accounts/account-book.ts';
 import type { Hold } from '../../accounts/holds.ts';
 import type { Account, TableView } from '../../accounts/table-view.ts';
 import type { AccountScanQuery, AccountState, ScanPart } from '../../ports/account-reads.ts';
 import type { ByteString } from '../../vocabulary/accounts.ts';
-import { ACCOUNT_SCAN_PART_ITEMS, ACCOUNT_SCAN_STEP_ROWS } from '../../vocabulary/limits.ts';
+import { ACCOUNT_LIST_SELECTION_MAX, ACCOUNT_SCAN_PART_ITEMS, ACCOUNT_SCAN_STEP_ROWS } from '../../vocabulary/limits.ts';
+import { AssetSums } from './asset-sums.ts';
 import { IdOrder } from './id-order.ts';
+import { LowestNames } from './lowest-names.ts';
+import { TreeLevel } from './tree-level.ts';
 
-/** The estimated heap usage of one asset's totals, and of one hold in a copied list. */
-const TOTAL_BYTES = 160;
+/** The estimated heap usage of the longest id in a map, and of one hold in a copied list. */
+const SELECTED_ID_BYTES = 320;
 const LISTED_HOLD_BYTES = 64;
 
-const PROGRESS: ScanPart = { kind: 'part', offset: 0, accounts: [], holds: [], totals: [], isLast: false };
+const PROGRESS: ScanPart = { kind: 'part', offset: 0, accounts: [], holds: [], totals: [], children: [], isLast: false };
 
 type Query<Kind> = Extract<AccountScanQuery, { readonly kind: Kind }>;
 type Steps = Generator<ScanPart, void>;
@@ -29,9 +32,7 @@ export class ScanSteps {
   constructor(query: AccountScanQuery, book: AccountBook, appliedOffset: () => number) {
     this.#book = book;
     this.#appliedOffset = appliedOffset;
-    if (query.kind === 'get') this.#steps = this.#get(query);
-    else if (query.kind === 'list') this.#steps = this.#list(query);
-    else this.#steps = query.kind === 'holds' ? this.#holds(query) : this.#totals(query);
+    this.#steps = this.#stepsOf(query);
   }
 
   get memoryBytes(): number {
@@ -50,6 +51,21 @@ export class ScanSteps {
     this.#ownBytes = () => 0;
   }
 
+  #stepsOf(query: AccountScanQuery): Steps {
+    switch (query.kind) {
+      case 'get':
+        return this.#get(query);
+      case 'list':
+        return query.limit !== undefined && query.limit <= ACCOUNT_LIST_SELECTION_MAX ? this.#page(query, query.limit) : this.#list(query);
+      case 'holds':
+        return this.#holds(query);
+      case 'totals':
+        return this.#totals(query);
+      case 'tree':
+        return this.#tree(query);
+    }
+  }
+
   #openView(): { readonly view: TableView; readonly offset: number } {
     this.#view = this.#book.table.openView();
     return { view: this.#view, offset: this.#appliedOffset() };
@@ -66,18 +82,35 @@ export class ScanSteps {
     }
   }
 
-  *#list({ prefix, after }: Query<'list'>): Steps {
+  *#page({ prefix, after }: Query<'list'>, limit: number): Steps {
+    const { table } = this.#book;
+    const lowest = new LowestNames<number>(limit);
+    this.#ownBytes = () => lowest.size * SELECTED_ID_BYTES;
+    // Ids never change, so the view opens only after the pass, which includes the accounts that are opened meanwhile.
+    for (let number = 0; number < table.count; number++) {
+      if (number > 0 && number % ACCOUNT_SCAN_STEP_ROWS === 0) yield PROGRESS;
+      const id = table.idOf(number);
+      if (lowest.isCandidate(id) && id > after && id.startsWith(prefix)) lowest.add(id, number);
+    }
+    const { view, offset } = this.#openView();
+    for (const { items, isLast } of partsOf(lowest.sorted()))
+      yield { ...PROGRESS, offset, accounts: items.map((number) => stateOf(view.read(number))), isLast };
+  }
+
+  *#list({ prefix, after, limit = Number.POSITIVE_INFINITY }: Query<'list'>): Steps {
     const { table } = this.#book;
     const order = new IdOrder(table, (id) => id.startsWith(prefix) && id > after);
     this.#ownBytes = () => order.memoryBytes;
     // The view opens only once the sort has covered the whole table, so it keeps no before-images during the sort.
     for (order.addRun(ACCOUNT_SCAN_STEP_ROWS); order.examined < table.count; order.addRun(ACCOUNT_SCAN_STEP_ROWS)) yield PROGRESS;
     const { view, offset } = this.#openView();
-    do {
+    for (let left = limit, isLast = false; !isLast; ) {
       const accounts: AccountState[] = [];
-      while (accounts.length < ACCOUNT_SCAN_PART_ITEMS && !order.isEmpty) accounts.push(stateOf(view.read(order.take())));
-      yield { ...PROGRESS, offset, accounts, isLast: order.isEmpty };
-    } while (!order.isEmpty);
+      for (; accounts.length < ACCOUNT_SCAN_PART_ITEMS && left > 0 && !order.isEmpty; left--)
+        accounts.push(stateOf(view.read(order.take())));
+      isLast = left === 0 || order.isEmpty;
+      yield { ...PROGRESS, offset, accounts, isLast };
+    }
   }
 
   *#holds({ account, afterOffset }: Query<'holds'>): Steps {
@@ -101,26 +134,34 @@ export class ScanSteps {
   }
 
   *#totals({ prefix }: Query<'totals'>): Steps {
+    const sums = new AssetSums();
+    this.#ownBytes = () => sums.memoryBytes;
+    const offset = yield* this.#visitAll((view, number, id) => {
+      if (id.startsWith(prefix)) sums.add(view.readPosted(number));
+    });
+    for (const { items, isLast } of partsOf(sums.totals())) yield { ...PROGRESS, offset, totals: items, isLast };
+  }
+
+  *#tree(query: Query<'tree'>): Steps {
+    const level = new TreeLevel(query);
+    this.#ownBytes = () => level.memoryBytes;
+    const offset = yield* this.#visitAll((view, number, id) => level.add(view, number, id));
+    for (const { children, isLast } of level.parts()) yield { ...PROGRESS, offset, children, isLast };
+  }
+
+  /** Visits every account in one view, and returns the offset of that view. */
+  *#visitAll(visit: (view: TableView, number: number, id: ByteString) => void): Generator<ScanPart, number> {
     const { table } = this.#book;
     const { view, offset } = this.#openView();
-    const totals = new Map<ByteString, { readonly asset: ByteString; debits: bigint; credits: bigint }>();
-    this.#ownBytes = () => totals.size * TOTAL_BYTES;
     for (let number = 0; number < view.count; number++) {
       if (number > 0 && number % ACCOUNT_SCAN_STEP_ROWS === 0) {
         view.releaseBelow(number);
         yield PROGRESS;
       }
-      if (prefix !== '' && !table.idOf(number).startsWith(prefix)) continue;
-      const { settings, debits, credits } = view.read(number);
-      const total = totals.get(settings.asset);
-      if (total === undefined) totals.set(settings.asset, { asset: settings.asset, debits, credits });
-      else {
-        total.debits += debits;
-        total.credits += credits;
-      }
+      visit(view, number, table.idOf(number));
     }
     view.close();
-    for (const { items, isLast } of partsOf([...totals.values()])) yield { ...PROGRESS, offset, totals: items, isLast };
+    return offset;
   }
 }
 
@@ -130,11 +171,16 @@ export function stateOf({ id, settings, debits, credits, heldDebits, heldCredits
 }
 
 /** Splits the items into parts. Always yields at least one part. */
-function* partsOf<T>(all: readonly T[]): Generator<{ readonly items: T[]; readonly isLast: boolean }, void> {
-  for (let from = 0; from === 0 || from < all.length; from += ACCOUNT_SCAN_PART_ITEMS) {
-    const end = from + ACCOUNT_SCAN_PART_ITEMS;
-    yield { items: all.slice(from, end), isLast: end >= all.length };
+function* partsOf<T>(all: Iterable<T>): Generator<{ readonly items: T[]; readonly isLast: boolean }, void> {
+  let items: T[] = [];
+  for (const item of all) {
+    if (items.length === ACCOUNT_SCAN_PART_ITEMS) {
+      yield { items, isLast: false };
+      items = [];
+    }
+    items.push(item);
   }
+  yield { items, isLast: true };
 }
 
 /** `holds` must be in placement order. Returns `holds.length` if no hold was placed after `offset`. */

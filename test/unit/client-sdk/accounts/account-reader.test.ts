@@ -160,8 +160,8 @@ test('holds lists the open holds from and to an account, in the order of placing
   await accounts.release({ key: 'release', hold: 'released' });
   const { offset } = await accounts.capture({ key: 'part', hold: 'z', amount: 100n, keepRest: true });
   assert.deepEqual(await collect(accounts.holds('users:zoë')), [
-    { id: 'z', from: 'users:zoë', to: 'shop', amount: 200n, expiresAt: placed.holds?.[0]?.expiresAt, offset },
-    { id: 'hóld', from: 'bank', to: 'users:zoë', amount: 7n, expiresAt: undefined, offset },
+    { id: 'z', from: 'users:zoë', to: 'shop', amount: 200n, expiresAt: placed.holds?.[0]?.expiresAt, cursor: 'h1-1-4-eg', offset },
+    { id: 'hóld', from: 'bank', to: 'users:zoë', amount: 7n, expiresAt: undefined, cursor: 'h1-1-6-aMOzbGQ', offset },
   ]);
 
   const many = Array.from({ length: 1_300 }, (_, at) => accounts.hold({ key: `h${at}`, from: 'bank', to: 'shop', amount: 1n }));
@@ -223,7 +223,20 @@ test('malformed arguments are INVALID', async () => {
     ['get', ['bank', { partition: 2 }], /accounts\({ partition: 2 }\)/],
     ['list', ['users:'], /expected an object/],
     ['totals', [{ prefix: 1 }], /prefix/],
+    ['list', [{ after: 7 }], /after: expected a string/],
+    ['list', [{ limit: 1.5 }], /limit/],
     ['holds', [null], /expected a string/],
+    ['holds', ['bank', { limit: -1 }], /limit/],
+    ['holds', ['bank', { after: 's1-1-2-0' }], /`cursor` of a hold/],
+    ['holds', ['bank', { after: 'h1-2-2-eg' }], /belongs to partition 2/],
+    ['holds', ['bank', { after: 'h1-1-4-eg' }], /another cluster or history/],
+    ['tree', [{ delimiters: '' }], /1 to 8 ASCII/],
+    ['tree', [{ delimiters: '123456789' }], /1 to 8 ASCII/],
+    ['tree', [{ delimiters: '→' }], /1 to 8 ASCII/],
+    ['tree', [{ delimiters: [':'] }], /1 to 8 ASCII/],
+    ['tree', [{ limit: 0 }], /limit/],
+    ['tree', [{ limit: 1_001 }], /at most 1000/],
+    ['tree', [{ after: 'a'.repeat(257) }], /after has 257 bytes/],
     ['statement', ['bank', { limit: -1 }], /limit/],
     ['statement', ['bank', { newestFirst: 'yes' }], /true or false/],
     ['statement', ['bank', { after: 2 }], /`cursor` of a statement line/],

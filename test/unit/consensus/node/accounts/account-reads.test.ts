@@ -227,7 +227,7 @@ test('the entries that a statement reads follow its lines, not the length of the
     assert.ok((await readsOf('b', { ...options, limit: 2 })) <= 34, JSON.stringify(options));
 });
 
-test('an interrupted list or holds resumes after its last item, and totals and a long get start again', async (t) => {
+test('an interrupted list or holds resumes after its last item, and totals, the tree and a long get start again', async (t) => {
   const { leader, accounts, run, connect } = await worldOf(t);
   const ids = Array.from({ length: 1_200 }, (_, at) => `n${at}`);
   await run(Promise.all(ids.map((id) => accounts.open({ id, asset: id }))));
@@ -243,11 +243,14 @@ test('an interrupted list or holds resumes after its last item, and totals and a
   const reads: ((from: Accounts) => Promise<unknown>)[] = [
     (from) => collect(from.list()),
     (from) => collect(from.holds('b')),
+    (from) => collect(from.list({ after: 'n1', limit: 700 })),
+    (from) => collect(from.holds('b', { limit: 700 })),
     (from) => from.totals(),
+    (from) => from.tree({ delimiters: 'n' }),
     (from) => from.get(ids),
   ];
   for (const read of reads) assert.deepEqual(await run(read(reader)), await run(read(accounts)));
-  assert.equal(scans, 8);
+  assert.equal(scans, 2 * reads.length);
 });
 
 test('a scan is closed when its reader disconnects', async (t) => {
