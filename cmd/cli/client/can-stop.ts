@@ -3,9 +3,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ClusterMembers, ClusterStatus, NodeStatus, PartitionMembers } from '@ledgerline/client';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
+import { BLOCKED, canBecomeLeader } from '../../shared/status/concerns.ts';
 import type { ClientFlags } from '../common/client-settings.ts';
 import { type Context, withClient } from '../common/context.ts';
-import { BLOCKED } from './status.ts';
 
 /**
  * Under load, a follower always lags slightly. It counts as caught up if, within this time, it reaches the highest
@@ -124,11 +124,4 @@ function missingText({ id, lag, isFull }: MissingVoter, nodes: readonly NodeStat
   if (lag === null) return `${id} does not respond`;
   if (isFull) return `the disk of ${id} is full`;
   return `${id} lacks ${lag} ${lag === 1 ? 'entry' : 'entries'}`;
-}
-
-/** A node cannot lead if its disk is full, or if its log is corrupt or its tail is in doubt. */
-function canBecomeLeader({ role, storage }: NodeStatus): boolean {
-  if (storage === undefined || storage.isFull) return false;
-  const isIntact = storage.damagedRanges === 0 || storage.damage.every(({ to }) => to <= storage.snapshotIndex);
-  return role === 'leader' || (storage.claim === undefined && isIntact);
 }

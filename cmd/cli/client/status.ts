@@ -1,12 +1,12 @@
 // `ledgerline status`: prints a table for each partition, followed by the problems that need an operator's attention.
 import type { ClusterStatus, NodeStatus } from '@ledgerline/client';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
+import { BLOCKED, lagOf, warningsOf } from '../../shared/status/concerns.ts';
+import { withoutQuorum } from '../../shared/status/lost-entries.ts';
 import { bytesAmount } from '../../shared/units.ts';
 import { type ClientFlags, parseInteger } from '../common/client-settings.ts';
 import { type Context, withClient } from '../common/context.ts';
 import { tableText } from '../common/table.ts';
-import { clockWarnings } from './clock-text.ts';
-import { lostEntries, withoutQuorum } from './lost-entries.ts';
 
 /** The number of hex digits of a digest to display. */
 const DIGEST_DIGITS = 16;
@@ -53,11 +53,6 @@ export function exceededThresholds(status: ClusterStatus, maxima: { readonly lag
       ];
     }),
   );
-}
-
-/** The number of entries by which the node trails the highest applied index, or `null` if it is unreachable. */
-function lagOf({ applied, storage }: NodeStatus, nodes: readonly NodeStatus[]): number | null {
-  return storage === undefined ? null : Math.max(...nodes.map((node) => node.applied)) - applied;
 }
 
 /**
@@ -151,91 +146,4 @@ function nodeRow({ id, role, last, applied, digest, storage }: NodeStatus): stri
 
 function snapshotText(index: number): string {
   return index === 0 ? 'none' : String(index);
-}
-
-/** The category of a problem. `ledgerline doctor` maps each one to a finding. */
-type Topic =
-  | 'acknowledge'
-  | 'entries-lost'
-  | 'unreachable'
-  | 'cut-off'
-  | 'blocked'
-  | 'damage'
-  | 'unclear-end'
-  | 'disk-full'
-  | 'states-differ'
-  | 'histories-differ'
-  | 'clock';
-
-/** A problem that needs an operator's attention. */
-export interface Concern {
-  readonly topic: Topic;
-  readonly message: string;
-}
-
-/** One sentence for each problem. Empty if the cluster is healthy. */
-export function warningsOf(status: ClusterStatus): string[] {
-  return [...new Set(concernsOf(status).map(({ message }) => message))];
-}
-
-export function concernsOf(status: ClusterStatus): Concern[] {
-  const found: Concern[] = [];
-  const add = (topic: Topic, ...sentences: readonly string[]) => void found.push(...sentences.map((message) => ({ topic, message })));
-  if (status.acknowledge === 'received')
-    add(
-      'acknowledge',
-      'ACKNOWLEDGE: RECEIVED: transactions are acknowledged before the disks have them; a crash or power cut can lose them',
-    );
-  for (const each of status.partitions) {
-    const { partition, nodes, digestIndex } = each;
-    const where = status.partitions.length > 1 ? `, partition ${partition}` : '';
-    add('entries-lost', ...lostEntries(each));
-    // `no-space` is omitted here, because each full disk is reported for its own node.
-    if (each.blocked === 'not-acknowledged') add('blocked', `partition ${partition} commits nothing: ${BLOCKED[each.blocked]}`);
-    for (const node of nodes) found.push(...nodeConcerns(node, { name: `${node.id}${where}`, leader: each.leader }));
-    const digests = new Set(nodes.map(({ digest }) => digest).filter((digest) => digest !== ''));
-    if (digests.size > 1)
-      add(
-        'histories-differ',
-        `partition ${partition}: the nodes' histories differ at index ${digestIndex}: stop writing and keep all disks`,
-      );
-  }
-  if (status.clocks !== undefined) add('clock', ...clockWarnings(status.clocks));
-  return found;
-}
-
-/** Why a partition with a leader commits nothing. */
-export const BLOCKED = {
-  'no-space': 'too few voters have free disk space',
-  'not-acknowledged': 'the disks of a majority do not acknowledge writes',
-} as const;
-
-function nodeConcerns(node: NodeStatus, { name, leader }: { readonly name: string; readonly leader: string }): Concern[] {
-  const { id, storage, refusal } = node;
-  if (storage === undefined) {
-    if (refusal !== undefined) return [{ topic: 'unreachable', message: `${id}: cannot be queried: ${refusal}` }];
-    return [{ topic: 'unreachable', message: id === leader ? `${name}: leads, but cannot be reached from here` : `${id}: unreachable` }];
-  }
-  const found: Concern[] = [];
-  if (node.isCutOff) found.push({ topic: 'cut-off', message: `${name}: cut off from the leader, so it does not count towards the quorum` });
-  const lost = storage.damage.filter((range) => range.lost !== undefined).length;
-  const first = storage.damage.find((range) => range.lost === undefined);
-  if (first !== undefined) {
-    const ranges = storage.damagedRanges - lost === 1 ? '1 range' : `${storage.damagedRanges - lost} ranges`;
-    const where = `entries ${first.from} to ${first.to}, ${first.file} at byte ${first.position}: ${first.why}`;
-    found.push({ topic: 'damage', message: `${name}: log damaged, repairing ${ranges} (first: ${where})` });
-  }
-  // Omitted if the log has lost entries, which have their own message.
-  if (storage.claim !== undefined && lost === 0) {
-    const { index, term } = storage.claim;
-    const message = `${name}: the end of its log is unclear up to index ${index}, term ${term}: it cannot become leader until the other voters have resolved it: start all of them`;
-    found.push({ topic: 'unclear-end', message });
-  }
-  if (storage.isFull)
-    found.push({ topic: 'disk-full', message: `${node.id}: disk full, read-only (${bytesAmount(storage.freeBytes)} free)` });
-  if (storage.diverged.length > 0) {
-    const message = `${name}: its state differs from that of ${storage.diverged.join(', ')}: see ledgerline snapshot list`;
-    found.push({ topic: 'states-differ', message });
-  }
-  return found;
 }

@@ -3,8 +3,8 @@ import { ChannelCredentials, Client, type Metadata, type ServiceError } from '@g
 import { dialCredentials, TlsIdentity } from '@ledgerline/client/internal';
 import { CLOCK_TOLERANCE_MS } from '../../../consensus/vocabulary/limits.ts';
 import { healthService } from '../../../rpc/health/health.ts';
+import { clockWarnings } from '../../shared/status/clock-text.ts';
 import { timeAmount } from '../../shared/units.ts';
-import { clockWarnings } from '../client/clock-text.ts';
 import { type Finding, orOk, warn } from './finding.ts';
 import type { Cluster, Machine } from './subjects.ts';
 

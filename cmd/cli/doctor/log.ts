@@ -6,7 +6,7 @@ import { IDENTITY_FILE } from '../../../log/identity/identity-file.ts';
 import { isDamage } from '../../../log/inspect/finding.ts';
 import { takeInventory } from '../../../log/inspect/inventory.ts';
 import { readOnlyDisk } from '../../../log/inspect/read-only-disk.ts';
-import { type Concern, concernsOf } from '../client/status.ts';
+import { type Concern, concernsOf } from '../../shared/status/concerns.ts';
 import { type Finding, fail, ok, orOk, warn } from './finding.ts';
 import type { Cluster, Machine } from './subjects.ts';
 

@@ -1,6 +1,6 @@
 // The node checks of a cluster: reachability, peer connectivity, commit progress, lag and fault tolerance.
 import type { ClusterStatus, NodeStatus } from '@ledgerline/client';
-import { BLOCKED } from '../client/status.ts';
+import { BLOCKED } from '../../shared/status/concerns.ts';
 import { voterFindings } from './configuration.ts';
 import { type Finding, fail, orOk, warn } from './finding.ts';
 import type { Cluster } from './subjects.ts';

@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClusterStatus, NodeStatus, StorageStatus } from '@ledgerline/client';
-import { withoutQuorum } from '../../../../../cmd/cli/client/lost-entries.ts';
 import { differences } from '../../../../../cmd/cli/client/snapshot.ts';
-import { exceededThresholds, statusJson, statusText, warningsOf } from '../../../../../cmd/cli/client/status.ts';
+import { exceededThresholds, statusJson, statusText } from '../../../../../cmd/cli/client/status.ts';
+import { warningsOf } from '../../../../../cmd/shared/status/concerns.ts';
+import { withoutQuorum } from '../../../../../cmd/shared/status/lost-entries.ts';
 import { bytesAmount } from '../../../../../cmd/shared/units.ts';
 import { snapshotAt } from '../../../../support/fake-storage.ts';
 import { HEALTHY_STORAGE } from '../../../../support/storage-status.ts';

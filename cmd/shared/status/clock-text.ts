@@ -1,6 +1,6 @@
 // The clock warnings of `ledgerline status`, one sentence each.
 import type { ClockDifference, ClockStatus, TimeAhead } from '@ledgerline/client';
-import { timeAmount } from '../../shared/units.ts';
+import { timeAmount } from '../units.ts';
 
 export function clockWarnings({ differences, ahead }: ClockStatus): string[] {
   return [...differences.map(differenceText), ...ahead.map(aheadText)];
