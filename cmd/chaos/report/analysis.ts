@@ -1,9 +1,10 @@
 // Derives the measurements of a report from the events and calls of a run: the timeline, latencies, and the recovery
 // from each fault.
+
+import type { Lane, TimelineData } from '../../timeline/timeline-data.ts';
 import { writeGaps } from '../check/availability.ts';
 import { type Call, isWrite } from '../record/calls.ts';
 import type { FaultEvent, RunEvent } from '../record/run-record.ts';
-import type { Lane, TimelineData } from './browser/timeline-data.ts';
 
 /** A chart has at most this many points, and an interval is never shorter than `INTERVAL_MS_MIN`. */
 const POINTS_MAX = 4_000;

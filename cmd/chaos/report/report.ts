@@ -2,12 +2,12 @@
 import { createHash } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { timeAmount } from '../../shared/units.ts';
+import { clockText } from '../../timeline/timeline-data.ts';
 import { readRun } from '../record/read-run.ts';
 import type { CheckResult, RunResult, Violation } from '../record/result.ts';
 import { runFiles } from '../record/run-files.ts';
 import type { Run } from '../record/run-record.ts';
 import { type Analysis, analyze, type FaultRecovery, GAP_MS_MIN } from './analysis.ts';
-import { clockText } from './browser/timeline-data.ts';
 import { Html, html } from './html.ts';
 
 const VERDICTS = {
@@ -37,7 +37,7 @@ export async function writeReport(directory: string, result: RunResult): Promise
 <body><main>
 ${headerOf(run, result, analysis)}
 ${result.checks.filter(({ status }) => status === 'failed' || status === 'inconclusive').map(findingOf)}
-${events.length > 0 && timelineOf(analysis)}
+${events.length > 0 && timelineSection()}
 ${checksOf(result.checks)}
 ${analysis.recoveries.length > 0 && faultsOf(analysis)}
 <section><h2>Repeat this run</h2>
@@ -93,12 +93,8 @@ ${transactions.map(({ node, transaction }) => html`<p class="muted">In the log o
 </details>`;
 }
 
-function timelineOf({ timeline }: Analysis): Html {
-  const roles = new Set(timeline.lanes.flatMap((lane) => lane.roles.map(({ role }) => role)));
-  const names = { leader: 'Leader', follower: 'Follower', candidate: 'Candidate', learner: 'Joining', unreachable: 'Not responding' };
-  const keys = Object.entries(names).flatMap(([role, name]) => (roles.has(role) ? [[`role ${role}`, name]] : []));
+function timelineSection(): Html {
   return html`<section><h2>Timeline</h2>
-<ul class="legend muted">${[...keys, ['fault', 'Fault'], ['election', 'Elected']].map(([style, name]) => html`<li><span class="${style}"></span>${name}</li>`)}</ul>
 <div id="timeline"></div>
 <noscript><p>The timeline needs JavaScript.</p></noscript>
 <p class="muted">Drag across a chart to zoom in, and double-click to zoom out. Point at a bar for its details.</p></section>`;

@@ -1,4 +1,4 @@
-// The input of the timeline, and the formatting of its times. All times are seconds from its start.
+// The input of the timeline, and the formatting of its times. All times are in seconds.
 
 export interface Span {
   readonly from: number;
@@ -21,22 +21,30 @@ export interface Lane {
 }
 
 export interface TimelineData {
+  /** The left edge of the time axis. Default: 0. */
+  readonly start?: number;
+  /** The length of the time axis. */
   readonly seconds: number;
   readonly faults: readonly FaultSpan[];
   readonly lanes: readonly Lane[];
-  /** Columns of equal length, with one entry per interval. A latency is `null` if no write was acknowledged. */
+  /** Columns of equal length, with one entry per interval. `null` means that nothing was measured. */
   readonly series: {
     readonly time: number[];
-    readonly acknowledgedPerSecond: number[];
-    readonly failedPerSecond: number[];
+    readonly acknowledgedPerSecond: (number | null)[];
+    readonly failedPerSecond: (number | null)[];
     readonly p50Ms: (number | null)[];
     readonly p99Ms: (number | null)[];
   };
 }
 
-/** Formats a time as `1:05.3`. */
+/** Formats an elapsed time as `1:05.3`. */
 export function clockText(seconds: number): string {
   const tenths = Math.round(seconds * 10);
   const rest = (tenths % 600) / 10;
   return `${Math.floor(tenths / 600)}:${rest < 10 ? '0' : ''}${rest}`;
+}
+
+/** Formats seconds since 1970 as `14:05:09`, in the local time zone. */
+export function wallClockText(seconds: number): string {
+  return new Date(seconds * 1000).toTimeString().slice(0, 8);
 }
