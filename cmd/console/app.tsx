@@ -1,11 +1,10 @@
 // The frame of the console: signs the user in, selects the view that the URL names, and manages the focus.
-import type { ClusterStatus } from '@ledgerline/client';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { AccountView } from './accounts/account-view.tsx';
 import { AccountsView } from './accounts/accounts-view.tsx';
 import { storeToken, UNAUTHENTICATED_EVENT } from './api/session.ts';
-import { type Resource, useJson } from './api/use-resource.ts';
 import { ClusterView } from './cluster/cluster-view.tsx';
+import { type ClusterState, useCluster } from './cluster/use-cluster.ts';
 import { Header } from './header.tsx';
 import { LogView } from './log/log-view.tsx';
 import { HomeView } from './search/home-view.tsx';
@@ -16,8 +15,6 @@ import { useTheme } from './theme.ts';
 import { TransactionView } from './transactions/transaction-view.tsx';
 import { Empty, Loaded, PageHeading, ProblemNotice } from './ui/page.tsx';
 import { type Route, useRoute } from './ui/route.ts';
-
-const STATUS_REFRESH_MS = 2000;
 
 export function App() {
   const theme = useTheme();
@@ -43,7 +40,7 @@ function focusSearchOnSlash(event: KeyboardEvent): void {
 
 function Frame(props: Pick<Parameters<typeof Header>[0], 'theme' | 'onSignOut'>) {
   const route = useRoute();
-  const status = useJson<ClusterStatus>('v1/status', STATUS_REFRESH_MS);
+  const cluster = useCluster();
   const main = useRef<HTMLElement>(null);
   // Filters and paging change only the query. They keep the focus and the scroll position.
   const page = JSON.stringify([route.view, route.id, route.query.get('q') ?? '']);
@@ -59,20 +56,23 @@ function Frame(props: Pick<Parameters<typeof Header>[0], 'theme' | 'onSignOut'>)
       <button type="button" class="skip" onClick={() => main.current?.focus()}>
         Skip to content
       </button>
-      <Header route={route} status={status} {...props} />
+      <Header route={route} cluster={cluster} {...props} />
       <main ref={main} tabIndex={-1}>
-        <View key={`${page} ${route.partition}`} route={route} status={status} />
+        {route.view === 'cluster' ? (
+          <ClusterView cluster={cluster} route={route} />
+        ) : (
+          <View key={`${page} ${route.partition}`} route={route} status={cluster} />
+        )}
       </main>
     </>
   );
 }
 
-function View({ route, status }: { readonly route: Route; readonly status: Resource<ClusterStatus> }) {
+function View({ route, status }: { readonly route: Route; readonly status: ClusterState }) {
   const { view, id, partition, query } = route;
-  const partitions = status.value?.partitions;
+  const partitions = status.sample?.status.partitions;
   const committed = partitions?.find((one) => one.partition === partition)?.committed;
   const text = query.get('q') ?? '';
-  if (view === 'cluster') return <ClusterView />;
   if (view === 'accounts') return id === '' ? <AccountsView route={route} /> : <AccountView route={route} />;
   if (view === 'transactions' && id !== '') return <TransactionView route={route} committed={committed} />;
   if (view === '' && text !== '')

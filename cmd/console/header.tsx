@@ -1,10 +1,9 @@
 // The header of every view: navigation, search, health, partition, caller and theme.
-import type { ClusterStatus } from '@ledgerline/client';
 import { storedToken } from './api/session.ts';
-import { type Resource, useJson } from './api/use-resource.ts';
+import { useJson } from './api/use-resource.ts';
+import { type ClusterState, HEALTH_TONES } from './cluster/use-cluster.ts';
 import { SearchBox } from './search/search-box.tsx';
 import type { useTheme } from './theme.ts';
-import { healthOf } from './ui/health.ts';
 import { linkTo, navigate, type Route } from './ui/route.ts';
 import { Text } from './ui/text.tsx';
 
@@ -19,16 +18,16 @@ const MOON = 'M13.5 9.5a5.7 5.7 0 1 1-7-7 5.5 5.5 0 0 0 7 7';
 
 interface Props {
   readonly route: Route;
-  readonly status: Resource<ClusterStatus>;
+  readonly cluster: ClusterState;
   readonly theme: ReturnType<typeof useTheme>;
   readonly onSignOut: () => void;
 }
 
-export function Header({ route: { view, query, partition }, status, theme, onSignOut }: Props) {
+export function Header({ route: { view, query, partition }, cluster, theme, onSignOut }: Props) {
   const caller = useJson<{ readonly name: string; readonly role: string }>('v1/caller').value;
   const section = view === 'transactions' ? 'log' : view;
   const text = view === '' ? (query.get('q') ?? '') : '';
-  const partitions = status.value?.partitions ?? [];
+  const partitions = cluster.sample?.status.partitions ?? [];
   const themeLabel = `Switch to the ${theme.isDark ? 'light' : 'dark'} theme`;
   return (
     <header class="top">
@@ -47,7 +46,9 @@ export function Header({ route: { view, query, partition }, status, theme, onSig
       </nav>
       {(view !== '' || text !== '') && <SearchBox text={text} />}
       <div class="actions">
-        <Health {...status} />
+        <a class={`health ${HEALTH_TONES[cluster.health.level]}`} href={linkTo('cluster')} aria-live="polite">
+          {cluster.health.summary}
+        </a>
         {partitions.length > 1 && (
           <select
             aria-label="Partition"
@@ -76,15 +77,5 @@ export function Header({ route: { view, query, partition }, status, theme, onSig
         </button>
       </div>
     </header>
-  );
-}
-
-function Health({ value, problem }: Resource<ClusterStatus>) {
-  const failure = problem && { tone: 'bad', text: problem.status === 0 ? 'Gateway unreachable' : 'Status unavailable' };
-  const { tone, text } = failure ?? (value === undefined ? { tone: 'neutral', text: 'Connecting…' } : healthOf(value));
-  return (
-    <a class={`health ${tone}`} href={linkTo('cluster')} aria-live="polite">
-      {text}
-    </a>
   );
 }
