@@ -10,8 +10,8 @@ import { Ledgerline } from '@ledgerline/client';
 import { stringify } from 'yaml';
 import { readCommandsFile } from '../../cmd/chaos/targets/commands-file.ts';
 import { connectExternalTarget } from '../../cmd/chaos/targets/external-target.ts';
-import { keyJson } from '../../cmd/shared/transaction-json.ts';
 import type { DevCluster } from '../../cmd/testkit/dev-cluster.ts';
+import { keyJson } from '../../rpc/http/forms/transaction-json.ts';
 import {
   Cleanups,
   commandInProcess,

@@ -1,5 +1,5 @@
 // Compares a committed transaction with the request of a call.
-import { withoutWhiteSpace } from '../../shared/transaction-json.ts';
+import { withoutWhiteSpace } from '../../../rpc/http/forms/transaction-json.ts';
 import type { WriteCall } from '../record/calls.ts';
 import { type Leg, parseList, type Transaction } from './log-lines.ts';
 

@@ -1,9 +1,9 @@
 // `ledgerline hold`, `ledgerline capture` and `ledgerline release`.
 import { LedgerlineError } from '@ledgerline/client';
+import { decimalsOf } from '../../../rpc/http/forms/amounts.ts';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
 import { parseMilliseconds } from '../../shared/units.ts';
 import type { CommandHost } from '../common/flags.ts';
-import { decimalsOf } from './amounts.ts';
 import { type AmountFlags, either, inUnits, maybeAmount, maybeEither, requiredAmount } from './arguments.ts';
 import { runWrite, type WriteContext, type WriteFlags } from './write.ts';
 

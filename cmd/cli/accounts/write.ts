@@ -1,14 +1,14 @@
 // Shared code of the account write commands: the connection, the printed receipt, and the command that retries a write
 // whose outcome is unknown.
 import { type AccountHoldChange, type AccountReceipt, type Accounts, LedgerlineError } from '@ledgerline/client';
+import { decimalText } from '../../../rpc/http/forms/amounts.ts';
+import { keyJson } from '../../../rpc/http/forms/transaction-json.ts';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
-import { keyJson } from '../../shared/transaction-json.ts';
 import { receiptText } from '../client/submit.ts';
 import { type ClientContext, withClient } from '../common/context.ts';
 import { type CommandHost, parsePartition } from '../common/flags.ts';
 import { escapedLine } from '../common/printable.ts';
 import { repeatedCommand } from '../common/printed-commands.ts';
-import { decimalText } from './amounts.ts';
 import type { AccountFlags } from './arguments.ts';
 import { Assets } from './assets.ts';
 import { jsonText, tableOf, timeText } from './listing.ts';

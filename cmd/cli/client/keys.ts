@@ -1,11 +1,12 @@
 // `ledgerline lookup` and `ledgerline resolve`: report whether a key is committed, in one partition or in any.
 
 import type { KeyCommit } from '@ledgerline/client';
+import { keyJson } from '../../../rpc/http/forms/transaction-json.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
-import { keyJson, parseKey } from '../../shared/transaction-json.ts';
 import type { ClientFlags } from '../common/client-settings.ts';
 import { type Context, withClient } from '../common/context.ts';
 import { parsePartition } from '../common/flags.ts';
+import { parseKey } from './key-arguments.ts';
 import { withResolveHint } from './submit.ts';
 
 export interface KeyArguments extends ClientFlags {

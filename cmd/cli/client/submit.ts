@@ -2,16 +2,17 @@
 
 import type { DeltaInput, KeyInput, LedgerlineError, SubmitReceipt, TransactionInput } from '@ledgerline/client';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
-import { maybeText } from '../../shared/bytes-text.ts';
-import { parseDeltas } from '../../shared/delta-json.ts';
+import { maybeText } from '../../../rpc/http/forms/bytes-text.ts';
+import { parseDeltas } from '../../../rpc/http/forms/delta-json.ts';
+import { keyJson, keyText } from '../../../rpc/http/forms/transaction-json.ts';
 import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { isPasteable, shellLine } from '../../shared/shell.ts';
-import { keyJson, keyText, parseLock } from '../../shared/transaction-json.ts';
 import { type ClientFlags, parseInteger } from '../common/client-settings.ts';
 import { type Context, withClient } from '../common/context.ts';
 import { parsePartition } from '../common/flags.ts';
 import { connectionFlags, connectionVariables } from '../common/printed-commands.ts';
 import { readStandardInput } from '../common/standard-input.ts';
+import { parseLock } from './key-arguments.ts';
 
 export interface SubmitArguments extends ClientFlags {
   readonly data?: string | undefined;

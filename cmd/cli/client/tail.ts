@@ -3,9 +3,9 @@
 import type { CommittedTransaction, TailState } from '@ledgerline/client';
 import { parseCursor } from '@ledgerline/client/internal';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
+import { transactionJson } from '../../../rpc/http/forms/transaction-json.ts';
 import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
-import { transactionJson } from '../../shared/transaction-json.ts';
 import { type ClientFlags, parseInteger } from '../common/client-settings.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
 import { parsePartition } from '../common/flags.ts';

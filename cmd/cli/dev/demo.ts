@@ -4,6 +4,7 @@ import { randomInt } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { decimalText } from '../../../rpc/http/forms/amounts.ts';
 import { parseLogLine } from '../../chaos/check/log-lines.ts';
 import { type Call, isWrite } from '../../chaos/record/calls.ts';
 import { readLines } from '../../chaos/record/read-run.ts';
@@ -13,7 +14,6 @@ import { type RunEvent, replicasSchema } from '../../chaos/record/run-record.ts'
 import { type RunObserver, runChaos } from '../../chaos/run.ts';
 import { BANK_ASSET, OPENING_CENTS } from '../../chaos/workloads/bank.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
-import { decimalText } from '../accounts/amounts.ts';
 import { outputFormat, parseInteger } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';
 import { Renderer } from '../common/render.ts';

@@ -1,9 +1,9 @@
 // Determines a file's encoding, format, separator and header before anything is sent. Explicit flags take precedence,
 // and the rest is detected. If something is ambiguous, the import fails with a message that names the flag to use.
 
+import { isJson } from '../../../rpc/http/forms/transaction-json.ts';
 import { usageError } from '../../shared/exit.ts';
 import { decoded, detectEncoding, encodingNamed, type TextEncoding, UTF_8 } from '../../shared/text-encoding.ts';
-import { isJson } from '../../shared/transaction-json.ts';
 import { type CsvLayout, findLayout } from './csv-layout.ts';
 import { findRecordsPath, TOP_LEVEL } from './records-path.ts';
 

@@ -1,8 +1,9 @@
 // The JSON of a committed transaction, keys and locks as text.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { parseKey, parseLock } from '../../../../../cmd/cli/client/key-arguments.ts';
 import { CommandError } from '../../../../../cmd/shared/exit.ts';
-import { keyJson, keyText, parseKey, parseLock, transactionJson } from '../../../../../cmd/shared/transaction-json.ts';
+import { keyJson, keyText, transactionJson } from '../../../../../rpc/http/forms/transaction-json.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const notText = Uint8Array.of(0xff, 0xfe);

@@ -1,9 +1,7 @@
-// The JSON form of a committed transaction, shared by all commands that print one, and the text forms of keys and
-// locks.
+// The JSON form of a committed transaction, shared by the commands and the HTTP API, and the text form of a key.
 import type { CommittedTransaction, KeyInput, Lock } from '@ledgerline/client';
 import { maybeText } from './bytes-text.ts';
 import { deltaJson } from './delta-json.ts';
-import { usageError } from './exit.ts';
 
 /** A named key is a string. Keys that are not UTF-8, and generated keys, are tagged objects. */
 export type KeyJson = string | { readonly base64: string } | { readonly generated: string };
@@ -44,36 +42,6 @@ export function keyText(key: KeyInput): string {
   return 'generated' in json ? `generated ${json.generated}` : `base64 ${json.base64}`;
 }
 
-/** Parses a key argument: text, base64, or, with `generated`, the 32 hex digits that a receipt prints. */
-export function parseKey(text: string, options: { readonly generated: boolean; readonly base64?: boolean }): KeyInput {
-  if (options.base64 === true) {
-    if (options.generated) throw usageError('--base64 and --generated are mutually exclusive', 'give one of them');
-    const bytes = Buffer.from(text, 'base64');
-    if (bytes.toString('base64') !== text) throw usageError(`key '${text}' is not base64`, 'copy it whole, with its padding');
-    return { named: bytes };
-  }
-  if (!options.generated) return { named: text };
-  if (!/^[0-9a-f]{32}$/i.test(text)) {
-    throw usageError(
-      `generated key '${text}' is not 32 hexadecimal digits`,
-      'copy it from the key.generated of a receipt or of tail -o json',
-    );
-  }
-  return { generated: Uint8Array.from(Buffer.from(text, 'hex')) };
-}
-
-/** Parses `MODE:NAME`. */
-export function parseLock(text: string): Lock {
-  const colon = text.indexOf(':');
-  const mode = text.slice(0, colon);
-  const name = text.slice(colon + 1);
-  if (colon < 1 || (mode !== 'write' && mode !== 'read' && mode !== 'append')) {
-    throw usageError(`lock '${text}' is not MODE:NAME`, 'MODE is write, read or append, e.g. --lock write:account/alice');
-  }
-  if (name === '') throw usageError(`lock '${text}' has no name`, 'write the name after the colon, e.g. --lock write:account/alice');
-  return { mode, name };
-}
-
 /**
  * Formats a transaction as one line of JSON: the fields of `TransactionJson`, any account effects or decline, and then
  * its content. That is `deltas` if there are any, `data` if the data is JSON, and `dataBase64` otherwise. Apart from
@@ -81,15 +49,18 @@ export function parseLock(text: string): Lock {
  * `dataBase64` is added if white space was removed.
  */
 export function transactionJson(transaction: CommittedTransaction, { isExact = false } = {}): string {
-  const { partition, offset, place, index, term, timestamp, type, header } = transaction;
-  const locks = transaction.locks.map(lockJson);
-  const where = { partition, offset, ...(place === undefined ? {} : { place }), index, term };
-  const fields: TransactionJson = { ...where, timestamp, type, header, key: keyJson(transaction.key), locks };
   const content =
     transaction.deltas.length > 0
       ? `"deltas":${JSON.stringify(transaction.deltas.map(deltaJson))}`
       : dataMembers(transaction.data, isExact);
-  return `${JSON.stringify(fields).slice(0, -1)}${accountMembers(transaction)},${content}}`;
+  return `${JSON.stringify(transactionFields(transaction)).slice(0, -1)}${accountMembers(transaction)},${content}}`;
+}
+
+export function transactionFields(transaction: CommittedTransaction): TransactionJson {
+  const { partition, offset, place, index, term, timestamp, type, header } = transaction;
+  const locks = transaction.locks.map(lockJson);
+  const where = { partition, offset, ...(place === undefined ? {} : { place }), index, term };
+  return { ...where, timestamp, type, header, key: keyJson(transaction.key), locks };
 }
 
 /** With a leading comma; empty for a transaction without account operations. Amounts are strings of digits. */

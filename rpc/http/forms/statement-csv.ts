@@ -1,0 +1,48 @@
+// The columns of an account statement, and its CSV form for spreadsheets: RFC 4180 with a byte-order mark, and text
+// that cannot be evaluated as a formula.
+import type { AccountStatementLine } from '@ledgerline/client';
+import { decimalText } from './amounts.ts';
+import { keyText } from './transaction-json.ts';
+
+/** Without it, Excel decodes the file with the system code page instead of UTF-8. */
+const BYTE_ORDER_MARK = '\ufeff';
+
+/**
+ * A position at which a spreadsheet could start a formula. That includes the positions after a semicolon, a tab or a
+ * line break: where the list separator is not a comma, the spreadsheet splits cells there, even inside quotes.
+ */
+const FORMULA_START = /(?<=^|[;\t\r\n])(?=[\s"\p{C}]*[=+\-@＝＋－＠])|^(?=[\t\r])/gu;
+
+export interface StatementColumn {
+  readonly name: string;
+  readonly isNumber?: true;
+  readonly cell: (line: AccountStatementLine) => string;
+}
+
+export function statementColumns(asset: string): readonly StatementColumn[] {
+  return [
+    { name: 'offset', isNumber: true, cell: ({ offset }) => String(offset) },
+    { name: 'timestamp', cell: ({ timestamp }) => new Date(timestamp).toISOString() },
+    { name: 'key', cell: ({ key }) => (typeof key === 'string' ? key : keyText(key)) },
+    { name: 'type', cell: ({ type }) => type },
+    { name: 'counterparty', cell: ({ counterparty }) => counterparty },
+    { name: 'amount', isNumber: true, cell: ({ amount }) => decimalText(amount, asset) },
+    { name: 'balance', isNumber: true, cell: ({ balance }) => decimalText(balance, asset) },
+    { name: 'asset', cell: () => asset },
+    { name: 'cursor', cell: ({ cursor }) => cursor },
+  ];
+}
+
+export function csvHeader(columns: readonly StatementColumn[]): string {
+  return `${BYTE_ORDER_MARK}${columns.map(({ name }) => name).join(',')}\r\n`;
+}
+
+export function csvRow(line: AccountStatementLine, columns: readonly StatementColumn[], quote = textCell): string {
+  return `${columns.map(({ cell, isNumber }) => (isNumber ? cell(line) : quote(cell(line)))).join(',')}\r\n`;
+}
+
+/** Escapes untrusted text as a CSV cell. Inserts an apostrophe before anything that could start a formula. */
+export function textCell(text: string): string {
+  const escaped = text.replace(FORMULA_START, "'");
+  return /[",;\t\r\n]|^\s|\s$/.test(escaped) ? `"${escaped.replaceAll('"', '""')}"` : escaped;
+}
