@@ -1,4 +1,5 @@
 // Prints any number of records in bounded memory: as JSON, or as a table with a header and right-aligned numbers.
+import { jsonText } from '../../../rpc/http/forms/transaction-json.ts';
 import { escapedLine } from '../common/printable.ts';
 import type { Renderer } from '../common/render.ts';
 
@@ -14,11 +15,6 @@ export interface Column<Row> {
 export interface Listing<Row> {
   readonly columns: readonly Column<Row>[];
   readonly json: (row: Row) => unknown;
-}
-
-/** JSON in which each `bigint` is a string of digits. */
-export function jsonText(value: unknown): string {
-  return JSON.stringify(value, (_name, member: unknown) => (typeof member === 'bigint' ? String(member) : member));
 }
 
 /** If `rows` throws, a JSON array stays unclosed, so a truncated result cannot be parsed as a complete one. */

@@ -1,11 +1,12 @@
 // `ledgerline accounts show`, `list` and `totals`.
 import type { Account, AccountAssetTotals, AccountBalance, AccountHold, Accounts } from '@ledgerline/client';
 import { decimalText } from '../../../rpc/http/forms/amounts.ts';
+import { jsonText } from '../../../rpc/http/forms/transaction-json.ts';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
 import { parsePartition } from '../common/flags.ts';
 import { type AccountFlags, accountIds, type IdsFlags, parsePosition } from './arguments.ts';
-import { type Column, jsonText, printListing, tableOf, timeText } from './listing.ts';
+import { type Column, printListing, tableOf, timeText } from './listing.ts';
 
 export interface ShowArguments extends AccountFlags, IdsFlags {
   readonly asOf?: string | undefined;

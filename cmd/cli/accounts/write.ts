@@ -2,7 +2,7 @@
 // whose outcome is unknown.
 import { type AccountHoldChange, type AccountReceipt, type Accounts, LedgerlineError } from '@ledgerline/client';
 import { decimalText } from '../../../rpc/http/forms/amounts.ts';
-import { keyJson } from '../../../rpc/http/forms/transaction-json.ts';
+import { jsonText, keyJson } from '../../../rpc/http/forms/transaction-json.ts';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { receiptText } from '../client/submit.ts';
 import { type ClientContext, withClient } from '../common/context.ts';
@@ -11,7 +11,7 @@ import { escapedLine } from '../common/printable.ts';
 import { repeatedCommand } from '../common/printed-commands.ts';
 import type { AccountFlags } from './arguments.ts';
 import { Assets } from './assets.ts';
-import { jsonText, tableOf, timeText } from './listing.ts';
+import { tableOf, timeText } from './listing.ts';
 
 export interface WriteFlags extends AccountFlags {
   readonly key: string;

@@ -66,10 +66,12 @@ export function transactionFields(transaction: CommittedTransaction): Transactio
 /** With a leading comma; empty for a transaction without account operations. Amounts are strings of digits. */
 function accountMembers({ legs, balances, holds, created, declined }: CommittedTransaction): string {
   if (balances === undefined && declined === undefined) return '';
-  const text = JSON.stringify({ legs, balances, holds, created, declined }, (_, value: unknown) =>
-    typeof value === 'bigint' ? String(value) : value,
-  );
-  return `,${text.slice(1, -1)}`;
+  return `,${jsonText({ legs, balances, holds, created, declined }).slice(1, -1)}`;
+}
+
+/** JSON in which each `bigint` is a string of digits. */
+export function jsonText(value: unknown): string {
+  return JSON.stringify(value, (_name, member: unknown) => (typeof member === 'bigint' ? String(member) : member));
 }
 
 function lockJson(lock: CommittedTransaction['locks'][number]): LockJson {

@@ -1,0 +1,137 @@
+// Assembles the HTTP API (docs/http-api.md) on Fastify. Each request is authenticated and authorized before its body is
+// read, and validated before the cluster is contacted. The host owns listening, TLS, credentials and rate limits.
+import type { Server } from 'node:http';
+import type { ServerOptions as HttpsOptions } from 'node:https';
+import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
+import { type FastifyHttpOptions, type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
+import { ROLES } from '../roles.ts';
+import { ACCOUNT_ROUTES } from './account-routes.ts';
+import type { ApiContext, HttpCaller } from './api-context.ts';
+import { CLUSTER_ROUTES } from './cluster-routes.ts';
+import { badUrl, handleClientError, notFound, sendProblem } from './error-handlers.ts';
+import { checked } from './fields.ts';
+import { idempotencyKey } from './idempotency-key.ts';
+import { parseBody } from './json-body.ts';
+import { LOG_ROUTES } from './log-routes.ts';
+import { LOOKUP_ROUTES } from './lookup-routes.ts';
+import { openApiDocument } from './openapi.ts';
+import { Problem } from './problem.ts';
+import { STREAM_TIMING, Streams, type StreamTiming } from './response-stream.ts';
+import type { Call, Route } from './route.ts';
+import { WRITE_ROUTES } from './write-routes.ts';
+
+export const ROUTES: readonly Route[] = [...WRITE_ROUTES, ...ACCOUNT_ROUTES, ...LOOKUP_ROUTES, ...LOG_ROUTES, ...CLUSTER_ROUTES];
+
+const JSON_TYPE = 'application/json; charset=utf-8';
+/** Above the 768 characters of a percent-encoded id, so that an id that is slightly too long gets a precise error. */
+const SEGMENT_LENGTH_MAX = 2_048;
+const CALLER = 'apiCaller';
+
+/** Fastify's server options, such as `bodyLimit`, `loggerInstance` and `trustProxy`, and the following. */
+export interface ApiOptions extends FastifyHttpOptions<Server> {
+  readonly https?: HttpsOptions | null | undefined;
+  /** Adds the host's hooks, plugins and routes. They apply to the routes of the API, which are registered later. */
+  readonly extend?: (app: FastifyInstance) => void;
+  readonly streamTiming?: Partial<StreamTiming>;
+}
+
+/** Returns the server, which is not listening yet. A `Problem` that a hook or route of the host throws is sent too. */
+export function createApi(context: ApiContext, { extend, streamTiming, ...serverOptions }: ApiOptions = {}): FastifyInstance {
+  const app = fastify({
+    ...serverOptions,
+    routerOptions: { ...serverOptions.routerOptions, maxParamLength: SEGMENT_LENGTH_MAX },
+    // Fastify's own 503 is not a problem document. A request during shutdown is served, or fails in the SDK.
+    return503OnClosing: false,
+    frameworkErrors: sendProblem,
+    clientErrorHandler: handleClientError,
+  });
+  app.setErrorHandler(sendProblem);
+  app.setNotFoundHandler((request, reply) => sendProblem(notFound(request), request, reply));
+  app.removeAllContentTypeParsers();
+  app.addContentTypeParser('application/json', { parseAs: 'buffer' }, (request, bytes: Buffer, done) => {
+    let body: unknown;
+    try {
+      body = request.is404 ? undefined : parseBody(bytes);
+    } catch (error) {
+      return done(error as Error);
+    }
+    done(null, body);
+  });
+  app.decorateRequest(CALLER, null);
+  const streams = new Streams(context, { ...STREAM_TIMING, ...streamTiming });
+  extend?.(app);
+  void app.register(async (scope) => {
+    for (const route of ROUTES) addRoute(scope, route, { context, streams });
+    let document: string | undefined;
+    scope.get('/openapi.json', (_, reply) => {
+      document ??= JSON.stringify(openApiDocument(ROUTES));
+      void reply.type(JSON_TYPE).send(document);
+    });
+  });
+  return app;
+}
+
+function addRoute(
+  app: FastifyInstance,
+  route: Route,
+  { context, streams }: { readonly context: ApiContext; readonly streams: Streams },
+): void {
+  const options = { deadlineMs: context.deadlineMs };
+  const callOf = (request: FastifyRequest, reply: FastifyReply): Call => {
+    const caller = request.getDecorator<HttpCaller>(CALLER);
+    checkEncoding(request.url);
+    return {
+      params: route.params && checked(route.params, request.params, 'path'),
+      query: checked(route.query, request.query, 'query'),
+      body: route.body && checked(route.body, request.body, 'body'),
+      key: route.needsKey ? idempotencyKey(request.raw) : '',
+      caller,
+      request,
+      reply,
+      options,
+      stream: (send) => streams.run(caller, reply, send),
+    };
+  };
+  app.route({
+    method: route.method,
+    url: route.path.replace(/\{(\w+)\}/, ':$1'),
+    // A HEAD request would hold a stream open without ever reading it.
+    exposeHeadRoute: Object.keys(route.responses).every((type) => type === 'application/json'),
+    onRequest: (request, _, done) => {
+      const caller = context.authenticate(request);
+      if (ROLES.indexOf(caller.role) < ROLES.indexOf(route.role))
+        throw new Problem('FORBIDDEN', `${route.method} ${route.path} requires the role ${route.role}, but the caller is a ${caller.role}`);
+      request.setDecorator(CALLER, caller);
+      done();
+    },
+    handler: async (request, reply) => {
+      const call = callOf(request, reply);
+      let body: string | undefined;
+      if ('handle' in route) {
+        const ledger = context.ledgerFor(call.caller, request);
+        body = await route.handle(ledger instanceof Promise ? await connected(ledger) : ledger, call);
+      } else body = route.handleLocally(call);
+      if (body !== undefined && !reply.hasHeader('content-type')) reply.header('content-type', JSON_TYPE);
+      return body;
+    },
+  });
+}
+
+/** Fastify's query parser would keep a malformed escape as literal text, and so select another account or key. */
+function checkEncoding(url: string): void {
+  try {
+    if (url.includes('%')) decodeURIComponent(url);
+  } catch {
+    throw badUrl();
+  }
+}
+
+/** If the cluster rejects the gateway's own certificate or settings, the caller is not at fault and must not get a 4xx. */
+async function connected(connecting: Promise<Ledgerline>): Promise<Ledgerline> {
+  try {
+    return await connecting;
+  } catch (error) {
+    if (!LedgerlineError.is(error) || (error.code !== 'FORBIDDEN' && error.code !== 'INVALID')) throw error;
+    throw new Problem('UNAVAILABLE', `the gateway cannot connect to the cluster: ${error.message}`);
+  }
+}

@@ -1,0 +1,156 @@
+// The routes that describe the cluster and the caller, with the schemas of their responses.
+import { z } from 'zod';
+import { numberOrTimeParameter } from './fields.ts';
+import { integer, time } from './response-schemas.ts';
+import { json, type Route, route } from './route.ts';
+
+const READ = { method: 'GET', role: 'reader', tag: 'Cluster', query: z.strictObject({}) } as const;
+const ids = z.array(z.string());
+const optionalText = z.string().optional();
+
+const Damage = z
+  .object({
+    from: integer,
+    to: integer,
+    file: z.string(),
+    position: integer,
+    why: z.string(),
+    lost: z.object({ firstOffset: integer.optional(), lastOffset: integer.optional() }).optional(),
+  })
+  .meta({ id: 'Damage', description: 'A range of corrupt entries that awaits repair. `lost` is set if no node has a valid copy.' });
+
+const StorageStatus = z
+  .object({
+    firstIndex: integer,
+    logBytes: integer,
+    stateIndex: integer,
+    snapshotIndex: integer,
+    damage: z.array(Damage),
+    damagedRanges: integer,
+    repairedRanges: integer,
+    claim: z.object({ index: integer, term: integer }).optional(),
+    scrubbedAt: time,
+    scrubbedIndex: integer,
+    diverged: ids,
+    freeBytes: z.number(),
+    isFull: z.boolean(),
+  })
+  .meta({ id: 'StorageStatus', description: 'The storage of one partition on one node.' });
+
+const NodeStatus = z
+  .object({
+    id: z.string(),
+    role: z.enum(['leader', 'follower', 'pre-candidate', 'candidate', 'learner', 'unreachable']),
+    last: integer.describe('The index of the last log entry.'),
+    applied: integer.describe('The index of the last applied entry.'),
+    digest: z.string().describe('The chain digest at `digestIndex`, in hexadecimal.'),
+    storage: StorageStatus.optional(),
+    version: optionalText,
+    isProtected: z.boolean().optional(),
+    expiringClients: z.array(z.object({ name: z.string(), expiresAt: time })).optional(),
+    refusal: optionalText.describe('Why the node rejects the gateway, or is not trusted by it.'),
+    isCutOff: z.boolean().optional().describe('True if the node has no contact with the leader.'),
+  })
+  .meta({ id: 'NodeStatus', description: 'One partition on one node.' });
+
+const PartitionStatus = z
+  .object({
+    partition: integer,
+    leader: z.string().describe('The id of the leader. Empty if there is none.'),
+    term: integer,
+    committed: integer.optional().describe('The last committed offset. Absent without a quorum.'),
+    blocked: z.enum(['no-space', 'not-acknowledged']).optional().describe('Why the leader cannot commit.'),
+    digestIndex: integer,
+    joint: z.object({ outgoing: ids, voters: ids }).optional(),
+    nodes: z.array(NodeStatus),
+  })
+  .meta({ id: 'PartitionStatus', description: 'One partition and its members.' });
+
+const ClockStatus = z
+  .object({
+    differences: z.array(z.object({ node: z.string(), aheadMs: z.number(), than: optionalText })),
+    ahead: z.array(z.object({ partition: integer, aheadMs: z.number(), until: time })),
+  })
+  .meta({ id: 'ClockStatus', description: 'Skewed clocks, and partitions whose last timestamp is in the future.' });
+
+const ClusterStatus = z
+  .object({
+    cluster: z.string().describe('The cluster id.'),
+    acknowledge: z.enum(['durable', 'received']),
+    partitions: z.array(PartitionStatus),
+    clocks: ClockStatus.optional(),
+    isUpgradePending: z.boolean().optional(),
+  })
+  .meta({ id: 'ClusterStatus', description: 'The status of the cluster.' });
+
+const RoleChange = z
+  .object({ at: time, partition: integer, role: z.string(), term: integer })
+  .meta({ id: 'RoleChange', description: 'The moment at which a node took a Raft role.' });
+const ActivityInterval = z
+  .object({ at: time, acknowledged: integer, failed: integer, p50Ms: z.number(), p99Ms: z.number() })
+  .meta({ id: 'ActivityInterval', description: 'The writes to which a node responded in one second.' });
+const ConnectedClient = z
+  .object({
+    name: z.string(),
+    remote: z.string(),
+    who: optionalText,
+    role: optionalText,
+    onBehalfOf: optionalText,
+    connectedAt: time,
+    certificateExpiresAt: time.optional(),
+    tails: z.array(z.object({ partition: integer, lag: integer })),
+  })
+  .meta({ id: 'ConnectedClient', description: 'A connection to the client port of a node.' });
+const NodeActivity = z
+  .object({
+    id: z.string(),
+    now: time,
+    startedAt: time,
+    roleChanges: z.array(RoleChange),
+    intervals: z.array(ActivityInterval),
+    clients: z.array(ConnectedClient),
+  })
+  .meta({ id: 'NodeActivity', description: 'The recent activity of one node.' });
+const ClusterActivity = z
+  .object({ nodes: z.array(NodeActivity) })
+  .meta({ id: 'ClusterActivity', description: 'The nodes that responded.' });
+
+const Caller = z
+  .object({
+    name: optionalText.describe('Absent if the gateway runs without authentication.'),
+    role: z.enum(['reader', 'writer', 'admin']),
+  })
+  .meta({ id: 'Caller', description: 'The authenticated sender of the request.' });
+
+export const CLUSTER_ROUTES: readonly Route[] = [
+  route({
+    ...READ,
+    path: '/v1/status',
+    operationId: 'getStatus',
+    summary: 'Get the status of the cluster',
+    description: 'Returns the leader and the committed offset of each partition, and the progress of each node.',
+    responses: json(ClusterStatus),
+    handle: async (ledger, { options }) => JSON.stringify(await ledger.status(options)),
+  }),
+  route({
+    ...READ,
+    path: '/v1/activity',
+    operationId: 'getActivity',
+    summary: 'Get recent activity',
+    description: 'Returns the role changes, write statistics and clients of each node.',
+    query: z.strictObject({
+      since: numberOrTimeParameter('milliseconds since 1970', 'Omits earlier role changes and intervals.').optional(),
+    }),
+    responses: json(ClusterActivity),
+    handle: async (ledger, { query, options }) => JSON.stringify(await ledger.activity({ ...options, since: query.since?.valueOf() })),
+  }),
+  route({
+    ...READ,
+    path: '/v1/caller',
+    operationId: 'getCaller',
+    summary: 'Identify the caller',
+    description: 'Returns the name and role of the token or certificate. It works while the cluster is down.',
+    responses: json(Caller),
+    handleLocally: ({ caller: { name, role } }) => JSON.stringify({ name, role }),
+  }),
+];

@@ -1,0 +1,39 @@
+// Rewords the hints of SDK errors for HTTP callers, who have routes and headers instead of methods and options.
+import type { ErrorCode, LedgerlineError } from '@ledgerline/client';
+
+export const RETRY_WRITE =
+  'the write may have committed: wait for `Retry-After`, then repeat the same request with the same Idempotency-Key, through any gateway. Do not use a new key';
+export const RETRY_READ = 'wait for `Retry-After`, then repeat the request';
+
+/** The hints of these codes are replaced. */
+const BY_CODE: Partial<Record<ErrorCode, string>> = {
+  INVALID: 'correct the request: /openapi.json describes it',
+  FORBIDDEN: 'use a token or a certificate with the role admin, or ask the operator to check the permissions of writers and of the gateway',
+  NO_QUORUM: `${RETRY_READ}. A majority of the nodes must be up: see \`GET /v1/status\``,
+  UNREACHABLE: `${RETRY_READ}. If this persists, check that the nodes are running and that the gateway can reach them`,
+  WRONG_CLUSTER: 'the cluster was restored or replaced: restart the gateway, and check which recent transactions the new log has',
+  VERSION_SKEW: 'upgrade the older of the gateway and the nodes',
+  PROTOCOL: 'a node sent an invalid response: report this, and compare the digests in `GET /v1/status`',
+  DEADLINE: RETRY_READ,
+  OVERLOADED: RETRY_READ,
+  ABORTED: RETRY_READ,
+  CLOSED: RETRY_READ,
+};
+
+/** In the other hints, these references to the SDK are replaced. */
+const PHRASES: readonly (readonly [RegExp, string])[] = [
+  [/`update\(\{ status: 'open' \}\)`/g, '`PATCH /v1/accounts/{id}` and {"status": "open"}'],
+  [/`update`/g, '`PATCH /v1/accounts/{id}`'],
+  [/`(?:ledger\.)?accounts\(\{ partition[^`]*`/g, '`partition`'],
+  [/`state\([^`]*`/g, '`GET /v1/state`'],
+  [/`status\(\)`/g, '`GET /v1/status`'],
+  [/`transfer`/g, '`POST /v1/transfers`'],
+  [/`reverse`/g, 'reverse'],
+  [/the `hold` call/g, 'the request that placed it'],
+  [/`transact`/g, 'other transaction'],
+];
+
+export function httpHint({ code, hint, outcome }: LedgerlineError): string {
+  if (outcome === 'unknown') return `a write under this key is in doubt: ${RETRY_READ}`;
+  return BY_CODE[code] ?? PHRASES.reduce((text, [phrase, replacement]) => text.replace(phrase, replacement), hint);
+}

@@ -1,0 +1,31 @@
+// Reads the `Idempotency-Key` header. The result must equal the key that an SDK caller would pass for the same text,
+// or a payment that is retried by the other route would be made twice.
+import type { IncomingMessage } from 'node:http';
+import { maybeText } from './forms/bytes-text.ts';
+import { Problem } from './problem.ts';
+
+const HEADER = 'idempotency-key';
+const KEY_BYTES_MAX = 64;
+const HINT =
+  'send one header such as `Idempotency-Key: invoice-4711`, with a value that identifies the payment and is the same in every retry';
+
+/** Throws INVALID. */
+export function idempotencyKey({ headers, rawHeaders }: Pick<IncomingMessage, 'headers' | 'rawHeaders'>): string {
+  const value = headers[HEADER];
+  if (typeof value !== 'string') throw invalid('is missing');
+  // Node.js joins the values of a repeated header with commas.
+  if (value.includes(',') && rawHeaders.filter((name, at) => at % 2 === 0 && name.toLowerCase() === HEADER).length > 1)
+    throw invalid('is repeated');
+  const isQuoted = value.length >= 2 && value.startsWith('"') && value.endsWith('"');
+  // Node.js decodes headers as Latin-1, so each character is one byte. RFC 8941 defines the escapes within quotes.
+  const bytes = isQuoted ? value.slice(1, -1).replace(/\\(["\\])/g, '$1') : value;
+  if (bytes === '') throw invalid('is empty');
+  if (bytes.length > KEY_BYTES_MAX) throw invalid(`has ${bytes.length} bytes, but at most ${KEY_BYTES_MAX} are allowed`);
+  const key = /[\x80-\xff]/.test(bytes) ? maybeText(Buffer.from(bytes, 'latin1')) : bytes;
+  if (key === undefined) throw invalid('is not UTF-8', 'encode the value as UTF-8, or use an ASCII key: many HTTP clients send Latin-1');
+  return key;
+}
+
+function invalid(why: string, hint = HINT): Problem {
+  return new Problem('INVALID', `the header Idempotency-Key ${why}`, { hint });
+}

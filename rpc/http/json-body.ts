@@ -1,0 +1,68 @@
+// Parses a request body. It refuses what `JSON.parse` would silently alter: invalid UTF-8, numbers that a double cannot
+// hold, and repeated members.
+import { isUtf8 } from 'node:buffer';
+import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import { Problem } from './problem.ts';
+
+/** Bounds the recursion of everything that walks a body. */
+const DEPTH_MAX = 64;
+/** A double holds every integer with this many digits. */
+const EXACT_DIGITS = 15;
+const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*|[:{}[\]]/g;
+
+/** Returns `undefined` for an empty body. Throws INVALID. */
+export function parseBody(bytes: Buffer): unknown {
+  if (bytes.length === 0) return undefined;
+  if (!isUtf8(bytes)) throw new Problem('INVALID', 'the body is not UTF-8', { hint: 'encode the JSON as UTF-8' });
+  const text = bytes.toString();
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch (cause) {
+    throw new Problem('INVALID', `the body is not JSON: ${messageOf(cause)}`);
+  }
+  if (checkTokens(text) !== memberCount(value))
+    throw new Problem('INVALID', 'an object in the body has two members with the same name', { hint: 'send each field once' });
+  return value;
+}
+
+/** Checks the numbers and the depth of valid JSON, and returns how many members its objects have. */
+function checkTokens(text: string): number {
+  let members = 0;
+  let depth = 0;
+  for (const token of text.match(TOKENS) ?? []) {
+    if (token === ':') members++;
+    else if (token === '}' || token === ']') depth--;
+    else if (token === '{' || token === '[') depth++;
+    else if (!token.startsWith('"')) checkExact(token);
+    if (depth > DEPTH_MAX) throw new Problem('INVALID', `the body is nested more than ${DEPTH_MAX} levels deep`);
+  }
+  return members;
+}
+
+function checkExact(token: string): void {
+  if (token.length <= EXACT_DIGITS && !/[eE]/.test(token)) return;
+  const value = Number(token);
+  if (Number.isFinite(value) && normalized(token) === normalized(String(value))) return;
+  throw new Problem('INVALID', `the number ${token.slice(0, 60)} would be rounded to ${value}`, { hint: 'send it as a string' });
+}
+
+/** The significant digits and the exponent of a number, which are equal for all spellings of one magnitude. */
+function normalized(number: string): string {
+  const [mantissa = '', exponent = '0'] = number.replace(/^-/, '').split(/e/i);
+  const [whole = '', fraction = ''] = mantissa.split('.');
+  const digits = whole + fraction;
+  const first = digits.search(/[1-9]/);
+  if (first < 0) return '0';
+  let end = digits.length;
+  while (digits[end - 1] === '0') end--;
+  return `${digits.slice(first, end)}e${Number(exponent) + whole.length - first}`;
+}
+
+function memberCount(value: unknown): number {
+  if (typeof value !== 'object' || value === null) return 0;
+  const children = Object.values(value);
+  let count = Array.isArray(value) ? 0 : children.length;
+  for (const child of children) count += memberCount(child);
+  return count;
+}

@@ -1,0 +1,135 @@
+// The routes that read the log: in pages, and as server-sent events.
+import { type Ledgerline, LedgerlineError, type Tail, type TailFilter, type TailPage } from '@ledgerline/client';
+import { z } from 'zod';
+import { integerParameter, numberOrTimeParameter, pageParameters, partitionParameter, repeatedParameter } from './fields.ts';
+import { type LogRange, logRange, placeAt } from './log-range.ts';
+import { problemResponse } from './problem.ts';
+import { Page, transactionText } from './response-json.ts';
+import { LogPage } from './response-schemas.ts';
+import type { ResponseStream } from './response-stream.ts';
+import { type Call, json, type Route, route } from './route.ts';
+
+const READ = { method: 'GET', role: 'reader', tag: 'Log' } as const;
+/** How long a browser waits before it reconnects. */
+const RECONNECT_MS = 1_000;
+
+const EventsQuery = z.strictObject({
+  from: integerParameter('The first offset. Default: 1.', { min: 1 }).optional(),
+  after: z.string().optional().describe('Instead of `from`: continues after the transaction with this `place`.'),
+  since: numberOrTimeParameter('milliseconds since 1970', 'Instead of `from`: starts at this time, inclusive.').optional(),
+  type: repeatedParameter(z.string(), 'Selects the transactions of this type.'),
+  header: repeatedParameter(integerParameter('A header.', { max: 2 ** 32 - 1 }), 'Selects the transactions with this header.'),
+  lockPrefix: repeatedParameter(z.string(), 'Selects the transactions with a write or append lock that has this prefix.'),
+  account: repeatedParameter(z.string(), 'Selects the transactions that touched this account.'),
+  partition: partitionParameter,
+});
+const PageQuery = EventsQuery.extend({
+  to: integerParameter('The last offset, inclusive. Default: the last committed transaction.').optional(),
+  ...pageParameters,
+});
+
+function filterOf({ type, header, lockPrefix, account }: z.infer<typeof EventsQuery>): TailFilter {
+  return { types: type, headers: header, lockPrefixes: lockPrefix, accounts: account };
+}
+
+/** A tail retries indefinitely, so the gateway bounds each wait for transactions that it knows to be committed. */
+async function nextPage(tail: Tail, pages: AsyncIterator<TailPage, undefined>, deadlineMs: number): Promise<TailPage> {
+  const timer = setTimeout(() => tail.close(), deadlineMs);
+  try {
+    const { value } = await pages.next();
+    if (value === undefined) throw new LedgerlineError('DEADLINE', `no node sent the log within ${deadlineMs} ms`);
+    return value;
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** The place just before a range that starts at the end of the log. A range beyond the end has none. */
+async function placeBefore(ledger: Ledgerline, { start, first }: LogRange, options: Call['options']): Promise<string | undefined> {
+  return start.after ?? placeAt(ledger, first - 1, { ...options, partition: start.partition });
+}
+
+async function readPage(ledger: Ledgerline, { query, options }: Call<unknown, z.infer<typeof PageQuery>>): Promise<string> {
+  const range = await logRange(ledger, query, query.cursor, options);
+  const to = Math.min(query.to ?? range.committed, range.committed);
+  const page = new Page(query.limit);
+  const end = ({ offset, place }: Pick<TailPage, 'offset' | 'place'>) => page.text(offset < to ? place : undefined, { offset, place });
+  const tail = ledger.tail({ ...range.start, ...filterOf(query), to });
+  try {
+    if (range.first > to)
+      return end({ offset: Math.min(range.first - 1, range.committed), place: await placeBefore(ledger, range, options) });
+    for (const pages = tail.pages(); ; ) {
+      const read = await nextPage(tail, pages, options.deadlineMs);
+      for (const transaction of read.transactions) {
+        page.add(transactionText(transaction));
+        if (page.isFull && transaction !== read.transactions.at(-1)) return end(transaction);
+      }
+      if (page.isFull || read.offset >= to) return end(read);
+    }
+  } finally {
+    tail.close();
+  }
+}
+
+async function sendEvents(ledger: Ledgerline, call: Call<unknown, z.infer<typeof EventsQuery>>, stream: ResponseStream): Promise<void> {
+  const { query, options, request } = call;
+  const { signal } = stream;
+  const lastEventId = request.headers['last-event-id'];
+  const range = await logRange(ledger, query, lastEventId ? String(lastEventId) : undefined, { ...options, signal });
+  const tail = ledger.tail({ ...range.start, ...filterOf(query), signal });
+  try {
+    const pages = tail.pages();
+    const first =
+      range.first <= range.committed
+        ? await nextPage(tail, pages, options.deadlineMs)
+        : { transactions: [], place: await placeBefore(ledger, range, options) };
+    // The connection is not reused, so that a stream that ends during shutdown does not leave it idle.
+    stream.begin({ 'content-type': 'text/event-stream; charset=utf-8', connection: 'close' }, { heartbeat: ': heartbeat\n\n' });
+    await stream.write(`retry: ${RECONNECT_MS}\n\n`);
+    await sendPage(stream, first);
+    for await (const page of pages) await sendPage(stream, page);
+    stream.end();
+  } catch (error) {
+    if (!stream.hasBegun) throw error;
+    const { document } = problemResponse(stream.causeOf(error), { isWrite: false });
+    if (document.code === 'INTERNAL') request.log.error({ err: error }, 'an event stream failed unexpectedly');
+    stream.end(`event: problem\ndata: ${JSON.stringify(document)}\n\n`);
+  } finally {
+    tail.close();
+  }
+}
+
+/** A block without `data` dispatches no event, but moves `Last-Event-ID` past the transactions that a filter skipped. */
+async function sendPage(stream: ResponseStream, { transactions, place }: Pick<TailPage, 'transactions' | 'place'>): Promise<void> {
+  for (const transaction of transactions) {
+    const id = transaction.place === undefined ? '' : `id: ${transaction.place}\n`;
+    await stream.write(`${id}data: ${transactionText(transaction)}\n\n`);
+  }
+  if (place !== undefined && place !== transactions.at(-1)?.place) await stream.write(`id: ${place}\n\n`);
+  await stream.flush();
+}
+
+export const LOG_ROUTES: readonly Route[] = [
+  route({
+    ...READ,
+    path: '/v1/log',
+    operationId: 'listTransactions',
+    summary: 'Read the log in pages',
+    description: 'Lists committed transactions in log order. With filters, a page can be empty without being the last.',
+    query: PageQuery,
+    responses: json(LogPage),
+    handle: readPage,
+  }),
+  route({
+    ...READ,
+    path: '/v1/log/events',
+    operationId: 'streamTransactions',
+    summary: 'Follow the log',
+    description:
+      'Sends each transaction as a server-sent event whose `data` is a Transaction and whose `id` is its `place`. A stream that fails sends an event named `problem`, and ends.',
+    query: EventsQuery,
+    headers: { 'Last-Event-ID': z.string().optional().describe('The last `id` received. It overrides `from`, `after` and `since`.') },
+    responses: { 'text/event-stream': z.string() },
+    handle: (ledger, call) => call.stream((stream) => sendEvents(ledger, call, stream)),
+  }),
+];

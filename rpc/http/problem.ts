@@ -1,0 +1,121 @@
+// The errors of the HTTP API, and their RFC 9457 problem documents. This file decides the status and the `outcome` that
+// a caller sees: a 4xx never hides a write that may have committed, and a 5xx never claims that a write did not.
+import { type ErrorCode, LedgerlineError } from '@ledgerline/client';
+import type { z } from 'zod';
+import { bytesMember } from './forms/bytes-text.ts';
+import { httpHint, RETRY_READ, RETRY_WRITE } from './hints.ts';
+import type { ProblemDocument } from './response-schemas.ts';
+
+export const PROBLEM_TYPE = 'application/problem+json';
+const RETRY_AFTER_SECONDS = '1';
+
+/** The status and the default hint of each code that the gateway itself reports. */
+export const GATEWAY_CODES = {
+  INVALID: [400, 'correct the request: /openapi.json describes it'],
+  UNAUTHENTICATED: [401, 'send `Authorization: Bearer TOKEN`, or a client certificate'],
+  FORBIDDEN: [403, 'use a token or a certificate with a higher role'],
+  WRONG_ORIGIN: [403, 'call the gateway from a server, or from a page that the gateway serves'],
+  NOT_FOUND: [404, 'check the id and the partition'],
+  METHOD_NOT_ALLOWED: [405, 'use one of the methods in the header `Allow`'],
+  REQUEST_TIMEOUT: [408, 'send the whole request without pausing'],
+  TOO_LARGE: [413, 'split the request, or keep large data elsewhere and submit its digest'],
+  URL_TOO_LONG: [414, 'an id has at most 256 bytes, and an idempotency key at most 64'],
+  UNSUPPORTED_MEDIA_TYPE: [415, "add the header `Content-Type: application/json`; with curl, -H 'Content-Type: application/json'"],
+  WRONG_HOST: [421, 'use a host name that the gateway is configured to serve'],
+  RATE_LIMITED: [429, 'wait for `Retry-After`, then repeat the request with the same Idempotency-Key, if it has one'],
+  TOO_MANY_STREAMS: [429, 'close another event stream or export, or poll `GET /v1/log`'],
+  HEADERS_TOO_LARGE: [431, 'send a shorter URL or fewer headers'],
+  INTERNAL: [500, 'repeat the request. If it fails again, report the error in the log of the gateway'],
+  SHUTTING_DOWN: [503, 'repeat the request, which another gateway can serve'],
+  UNAVAILABLE: [503, RETRY_READ],
+} as const satisfies Record<string, readonly [number, string]>;
+
+export type ProblemCode = keyof typeof GATEWAY_CODES;
+
+/** The status of an SDK error whose outcome is `none`. Any other code gives 503. */
+const SDK_STATUSES: Partial<Record<ErrorCode, number>> = {
+  INVALID: 400,
+  TOO_MANY_LOCKS: 400,
+  UNKNOWN_PARTITION: 400,
+  FORBIDDEN: 403,
+  CONFLICT: 409,
+  STALE: 409,
+  SEEN_AHEAD: 409,
+  VOID: 409,
+  KEY_REUSED: 409,
+  KEY_EXPIRED: 409,
+  TOO_LATE: 409,
+  NOT_FINALIZED: 409,
+  ACCOUNTS_FULL: 409,
+  OTHER_HISTORY: 409,
+  COMPACTED: 410,
+  TOO_LARGE: 413,
+  DECLINED: 422,
+};
+
+interface ProblemDetails {
+  readonly hint?: string | undefined;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  readonly offset?: number | undefined;
+}
+
+/** An error of the gateway. On a write, throw one with a 4xx code only before anything is sent to the cluster. */
+export class Problem extends Error {
+  override readonly name = 'Problem';
+  readonly code: ProblemCode;
+  readonly status: number;
+  readonly hint: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly offset: number | undefined;
+
+  constructor(code: ProblemCode, detail: string, { hint, headers = {}, offset }: ProblemDetails = {}) {
+    super(detail);
+    this.code = code;
+    this.status = GATEWAY_CODES[code][0];
+    this.hint = hint ?? GATEWAY_CODES[code][1];
+    this.headers = headers;
+    this.offset = offset;
+  }
+}
+
+export interface ProblemResponse {
+  readonly headers: Readonly<Record<string, string>>;
+  readonly document: z.infer<typeof ProblemDocument>;
+}
+
+/** Converts any thrown value. The message of an unexpected exception is not disclosed. */
+export function problemResponse(thrown: unknown, { isWrite }: { readonly isWrite: boolean }): ProblemResponse {
+  const error =
+    thrown instanceof Problem || LedgerlineError.is(thrown) ? thrown : new Problem('INTERNAL', 'the gateway failed unexpectedly');
+  const { code, message, offset } = error;
+  const status = error instanceof Problem ? error.status : sdkStatus(error);
+  const isUnknown = isWrite ? status >= 500 : !(error instanceof Problem) && error.outcome === 'unknown';
+  const ownHint = error instanceof Problem ? error.hint : httpHint(error);
+  const document = {
+    type: `urn:ledgerline:error:${code}`,
+    title: code.charAt(0) + code.slice(1).toLowerCase().replaceAll('_', ' '),
+    status,
+    detail: message,
+    code,
+    outcome: isUnknown ? 'unknown' : 'none',
+    reason: null,
+    hint: isUnknown && isWrite ? RETRY_WRITE : ownHint,
+    offset,
+    ...(error instanceof Problem ? {} : sdkMembers(error)),
+  } as const;
+  const headers = {
+    ...(status >= 500 || status === 429 ? { 'retry-after': RETRY_AFTER_SECONDS } : {}),
+    ...(status === 401 ? { 'www-authenticate': 'Bearer' } : {}),
+    ...(error instanceof Problem ? error.headers : {}),
+  };
+  return { headers, document };
+}
+
+function sdkStatus({ code, outcome }: LedgerlineError): number {
+  if (code === 'DEADLINE') return 504;
+  return outcome === 'unknown' ? 503 : (SDK_STATUSES[code] ?? 503);
+}
+
+function sdkMembers({ reason, leg, account, lock, duplicate, declined }: LedgerlineError) {
+  return { reason: reason ?? null, leg, account, ...(lock === undefined ? {} : bytesMember('lock', lock)), duplicate, declined };
+}

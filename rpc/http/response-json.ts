@@ -1,0 +1,85 @@
+// Serializes the results of the SDK for responses, and collects the items of a list into a bounded page.
+import type { CommittedTransaction, SubmitReceipt } from '@ledgerline/client';
+import { bytesMember } from './forms/bytes-text.ts';
+import { deltaJson } from './forms/delta-json.ts';
+import { jsonText, keyJson, transactionFields } from './forms/transaction-json.ts';
+import { Problem } from './problem.ts';
+
+/** A page ends with the item that reaches this size, which bounds the memory of a request. */
+const PAGE_BYTES = 1024 * 1024;
+/** A page ends with the first item after this time, so that a slow scan does not run into the timeouts of proxies. */
+const PAGE_MS = 2_000;
+
+/** Avoids the replacer of `jsonText`, which is several times slower, because every payment passes through here. */
+export function receiptText({ partition, offset, duplicate, durable, key, place, legs, balances, holds, created }: SubmitReceipt): string {
+  return JSON.stringify({
+    partition,
+    offset,
+    duplicate,
+    durable,
+    key: keyJson(key),
+    place,
+    legs: legs?.map(({ from, to, amount }) => ({ from, to, amount: String(amount) })),
+    balances: balances && Object.fromEntries(Object.entries(balances).map(([id, balance]) => [id, String(balance)])),
+    holds: holds?.map((hold) => ({ ...hold, amount: String(hold.amount) })),
+    created,
+  });
+}
+
+/** Unlike the CLI's form, `data` is always a string, so that it has one type and is returned exactly as submitted. */
+export function transactionText(transaction: CommittedTransaction): string {
+  const { seen, isVoid, legs, balances, holds, created, declined, data, deltas } = transaction;
+  const content = deltas.length > 0 ? { deltas: deltas.map(deltaJson) } : bytesMember('data', data);
+  return jsonText({ ...transactionFields(transaction), seen, isVoid, legs, balances, holds, created, declined, ...content });
+}
+
+/** The items of one page, as JSON. */
+export class Page {
+  readonly #items: string[] = [];
+  readonly #limit: number;
+  readonly #endsAt = performance.now() + PAGE_MS;
+  #bytes = 0;
+
+  constructor(limit: number) {
+    this.#limit = limit;
+  }
+
+  get isEmpty(): boolean {
+    return this.#items.length === 0;
+  }
+
+  get isFull(): boolean {
+    return this.#items.length >= this.#limit || this.#bytes >= PAGE_BYTES || performance.now() >= this.#endsAt;
+  }
+
+  add(item: string): void {
+    this.#items.push(item);
+    this.#bytes += Buffer.byteLength(item);
+  }
+
+  /** Adds items until the page is full, and returns the last one added if more follow. It adds at least one. */
+  async fill<Item>(items: AsyncIterable<Item> | Iterable<Item>, textOf: (item: Item) => string): Promise<Item | undefined> {
+    let last: Item | undefined;
+    for await (const item of items) {
+      if (last !== undefined && this.isFull) return last;
+      this.add(textOf(item));
+      last = item;
+    }
+    return undefined;
+  }
+
+  text(next: string | undefined, fields: object = {}): string {
+    return `{"items":[${this.#items.join(',')}],${JSON.stringify({ next: next ?? null, ...fields }).slice(1)}`;
+  }
+}
+
+/** The cursor of a list that is ordered by name. */
+export function nameCursor(name: string | Uint8Array): string {
+  return `n1-${Buffer.from(name).toString('base64url')}`;
+}
+
+export function nameOfCursor(cursor: string): Buffer {
+  const name = Buffer.from(cursor.slice('n1-'.length), 'base64url');
+  if (nameCursor(name) !== cursor) throw new Problem('INVALID', 'the parameter `cursor` is not the `next` of a page of this list');
+  return name;
+}

@@ -1,0 +1,154 @@
+// A response that is written incrementally, with backpressure: an event stream or an export. It is interrupted when
+// the caller disconnects, stops reading or loses its credentials, and when the gateway shuts down.
+import { once } from 'node:events';
+import type { ServerResponse } from 'node:http';
+import type { FastifyReply } from 'fastify';
+import type { ApiContext, HttpCaller } from './api-context.ts';
+import { Problem } from './problem.ts';
+
+export interface StreamTiming {
+  /** How often an open stream authenticates its caller again. */
+  readonly authenticateMs: number;
+  /** How often an event stream sends a comment, which keeps proxies from closing an idle connection. */
+  readonly heartbeatMs: number;
+  /** How long a reader may accept no data before it is disconnected. */
+  readonly stallMs: number;
+}
+
+export const STREAM_TIMING: StreamTiming = { authenticateMs: 1_000, heartbeatMs: 15_000, stallMs: 60_000 };
+
+/** Text is collected up to this length before it is written. With one item, it bounds what a slow reader can pin. */
+const CHUNK_LENGTH = 32 * 1024;
+
+/** Counts the open streams of each caller. */
+export class Streams {
+  readonly #context: ApiContext;
+  readonly #timing: StreamTiming;
+  readonly #open = new Map<string | undefined, Set<ResponseStream>>();
+
+  constructor(context: ApiContext, timing: StreamTiming) {
+    this.#context = context;
+    this.#timing = timing;
+    context.closing.addEventListener('abort', () => this.#interruptAll(), { once: true });
+  }
+
+  #interruptAll(): void {
+    for (const streams of this.#open.values()) for (const stream of streams) stream.interrupt(shuttingDown());
+  }
+
+  /** Rejects only if `send` fails before the response has begun. After that, a failure aborts the connection. */
+  async run({ name }: HttpCaller, reply: FastifyReply, send: (stream: ResponseStream) => Promise<void>): Promise<undefined> {
+    const { closing, streamsMax } = this.#context;
+    if (closing.aborted) throw shuttingDown();
+    const open = this.#open.get(name) ?? new Set();
+    if (open.size >= streamsMax) throw new Problem('TOO_MANY_STREAMS', `a caller can have at most ${streamsMax} open streams and exports`);
+    const stream = new ResponseStream(reply, this.#timing);
+    this.#open.set(name, open.add(stream));
+    const timer = setInterval(() => this.#authenticate(stream, reply), this.#timing.authenticateMs);
+    try {
+      await send(stream);
+    } catch (error) {
+      if (!stream.hasBegun) throw stream.causeOf(error);
+      if (!stream.signal.aborted) reply.log.warn({ err: error }, 'aborted a streamed response');
+      reply.raw.destroy();
+    } finally {
+      clearInterval(timer);
+      stream.release();
+      open.delete(stream);
+      if (open.size === 0) this.#open.delete(name);
+    }
+    return undefined;
+  }
+
+  #authenticate(stream: ResponseStream, { request }: FastifyReply): void {
+    try {
+      this.#context.authenticate(request);
+    } catch (error) {
+      stream.interrupt(error);
+    }
+  }
+}
+
+export class ResponseStream {
+  readonly #reply: FastifyReply;
+  readonly #response: ServerResponse;
+  readonly #timing: StreamTiming;
+  readonly #interruption = new AbortController();
+  #heartbeat: NodeJS.Timeout | undefined;
+  #chunk = '';
+  #hasBegun = false;
+
+  constructor(reply: FastifyReply, timing: StreamTiming) {
+    this.#reply = reply;
+    this.#response = reply.raw;
+    this.#timing = timing;
+    const onClose = (): void => this.interrupt(new Problem('UNAVAILABLE', 'the caller disconnected'));
+    if (reply.raw.destroyed) onClose();
+    else reply.raw.once('close', onClose);
+  }
+
+  /** Aborted when the stream is interrupted. */
+  get signal(): AbortSignal {
+    return this.#interruption.signal;
+  }
+
+  get hasBegun(): boolean {
+    return this.#hasBegun;
+  }
+
+  interrupt(reason: unknown): void {
+    this.#interruption.abort(reason);
+  }
+
+  /** An interruption surfaces as the SDK's ABORTED. This returns the reason behind it. */
+  causeOf(error: unknown): unknown {
+    return this.signal.aborted ? this.signal.reason : error;
+  }
+
+  /** Sends the status 200 and the headers, including those that the host's hooks have set. */
+  begin(headers: Readonly<Record<string, string>>, { heartbeat }: { readonly heartbeat?: string } = {}): void {
+    this.#hasBegun = true;
+    this.#reply.headers({ 'cache-control': 'no-store', 'x-accel-buffering': 'no', ...headers }).hijack();
+    for (const [name, value] of Object.entries(this.#reply.getHeaders())) if (value !== undefined) this.#response.setHeader(name, value);
+    this.#response.writeHead(200).flushHeaders();
+    if (heartbeat === undefined) return;
+    this.#heartbeat = setInterval(() => {
+      if (!this.#response.writableNeedDrain) this.#response.write(heartbeat);
+    }, this.#timing.heartbeatMs);
+  }
+
+  /** Buffers whole items, so that a heartbeat never splits one. */
+  async write(item: string): Promise<void> {
+    this.#chunk += item;
+    if (this.#chunk.length >= CHUNK_LENGTH) await this.flush();
+  }
+
+  /** Resolves when the connection accepts more data. Rejects if the stream is interrupted. */
+  async flush(): Promise<void> {
+    this.signal.throwIfAborted();
+    const chunk = this.#chunk;
+    this.#chunk = '';
+    if (chunk === '' || this.#response.write(chunk)) return;
+    const stall = setTimeout(() => this.interrupt(new Problem('REQUEST_TIMEOUT', 'the caller stopped reading')), this.#timing.stallMs);
+    try {
+      await once(this.#response, 'drain', { signal: this.signal });
+    } finally {
+      clearTimeout(stall);
+    }
+  }
+
+  /** Ends the response as complete. A reader that is not accepting data is disconnected instead. */
+  end(last = ''): void {
+    this.release();
+    if (this.#response.writableNeedDrain) this.#response.destroy();
+    else this.#response.end(this.#chunk + last);
+  }
+
+  release(): void {
+    clearInterval(this.#heartbeat);
+  }
+}
+
+function shuttingDown(): Problem {
+  return new Problem('SHUTTING_DOWN', 'the gateway is shutting down');
+}

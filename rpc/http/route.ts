@@ -1,0 +1,60 @@
+// The description of a route, from which api.ts serves it and openapi.ts documents it.
+import type { Ledgerline } from '@ledgerline/client';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { z } from 'zod';
+import type { HttpCaller } from './api-context.ts';
+import type { ResponseStream } from './response-stream.ts';
+
+/** A request that is authenticated, authorized and valid. */
+export interface Call<Params = unknown, Query = unknown, Body = unknown> {
+  readonly params: Params;
+  readonly query: Query;
+  readonly body: Body;
+  /** The idempotency key. Empty if the route needs none. */
+  readonly key: string;
+  readonly caller: HttpCaller;
+  readonly request: FastifyRequest;
+  readonly reply: FastifyReply;
+  /** The options of each SDK call. They have no signal, so a write continues if its caller disconnects. */
+  readonly options: { readonly deadlineMs: number };
+  /** Takes one of the caller's streams, and releases it when `send` settles. */
+  stream(send: (stream: ResponseStream) => Promise<void>): Promise<undefined>;
+}
+
+interface RouteFields<Params, Query, Body> {
+  readonly method: 'GET' | 'POST' | 'PATCH';
+  /** In OpenAPI's notation: `/v1/accounts/{id}`. */
+  readonly path: string;
+  readonly role: 'reader' | 'writer';
+  readonly operationId: string;
+  readonly tag: 'Accounts' | 'Payments' | 'Keys' | 'Log' | 'State' | 'Cluster';
+  readonly summary: string;
+  readonly description: string;
+  readonly needsKey?: true;
+  readonly params?: z.ZodType<Params>;
+  readonly query: z.ZodType<Query>;
+  /** Request headers to document, by name. */
+  readonly headers?: Readonly<Record<string, z.ZodType>>;
+  readonly body?: z.ZodType<Body>;
+  /** The schema of the 200 response for each media type. */
+  readonly responses: Readonly<Record<string, z.ZodType>>;
+}
+
+/** The body of a 200 response, which is JSON unless the handler set another type. `undefined` if it was streamed. */
+type Result = string | undefined;
+
+export type Route<Params = unknown, Query = unknown, Body = unknown> = RouteFields<Params, Query, Body> &
+  (
+    | { handle(ledger: Ledgerline, call: Call<Params, Query, Body>): Promise<Result> }
+    /** For a route that works while the cluster is down. */
+    | { handleLocally(call: Call<Params, Query, Body>): Result }
+  );
+
+/** Infers the types of a handler's arguments from the schemas. */
+export function route<Params, Query, Body>(definition: Route<Params, Query, Body>): Route {
+  return definition;
+}
+
+export function json(schema: z.ZodType): Route['responses'] {
+  return { 'application/json': schema };
+}

@@ -1,0 +1,306 @@
+// The routes that write to the ledger. Each validates its whole request first, and then makes exactly one SDK call, so
+// no error of the gateway's own can follow a commit.
+import type { AccountKey, AccountTransfer, DeltaInput, Lock } from '@ledgerline/client';
+import { z } from 'zod';
+import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import {
+  accountId,
+  amount,
+  balanceLimit,
+  base64,
+  bytesField,
+  generatedKey,
+  idParameter,
+  isTime,
+  keyOfUrl,
+  keyQuery,
+  metadata,
+  partitionField,
+  partitionParameter,
+  partitionQuery,
+  segmentOr,
+  text,
+  uint32,
+} from './fields.ts';
+import { parseDeltas } from './forms/delta-json.ts';
+import { Problem } from './problem.ts';
+import { receiptText } from './response-json.ts';
+import { AccountStatus, KeyResolution, LockMode, Receipt } from './response-schemas.ts';
+import { json, type Route, route } from './route.ts';
+
+const WRITE = { method: 'POST', role: 'writer', query: partitionQuery, responses: json(Receipt) } as const;
+const PAYMENT = { ...WRITE, tag: 'Payments', needsKey: true } as const;
+
+const content = {
+  type: z.string().optional().describe('The type of the transaction, 1 to 64 bytes. Default: `ledgerline.account.` and the operation.'),
+  data: text.optional().describe('Opaque content for readers of the log.'),
+  dataBase64: base64.optional().describe('Instead of `data`, for bytes that are not UTF-8.'),
+  partition: partitionField,
+};
+
+const account = {
+  id: accountId,
+  asset: z.string().describe('The unit of the account, 1 to 32 bytes. A suffix such as `/2` in `EUR/2` is the number of decimals.'),
+  min: balanceLimit('The lowest allowed available balance, or null for no limit. Default: 0.'),
+  max: balanceLimit('The highest allowed balance, or null for no limit. Default: null.'),
+  metadata: metadata.optional(),
+};
+const NewAccount = z.strictObject(account).meta({ id: 'NewAccount', description: 'An account to open.' });
+const OpenRequest = z
+  .union([
+    z.strictObject({ ...account, ...content }).meta({ id: 'OpenAccountRequest', description: 'One account.' }),
+    z.strictObject({ accounts: z.array(NewAccount), ...content }).meta({ id: 'OpenAccountsRequest', description: 'Several accounts.' }),
+    z.array(NewAccount),
+  ])
+  .meta({ id: 'OpenRequest', description: 'One account, an object with `accounts`, or a list.' });
+
+const UpdateRequest = z
+  .strictObject({
+    min: balanceLimit('The new lowest available balance, or null to remove the limit.'),
+    max: balanceLimit('The new highest balance, or null to remove the limit.'),
+    status: AccountStatus.optional(),
+    metadata: metadata.optional(),
+    ...content,
+  })
+  .meta({ id: 'UpdateRequest', description: 'An absent field stays unchanged. `metadata` replaces all existing metadata.' });
+
+const movement = { from: accountId.describe('The account to debit.'), to: accountId.describe('The account to credit.'), amount };
+const LegRequest = z
+  .strictObject({ ...movement, upTo: z.boolean().optional().describe('Moves as much of `amount` as the limits allow, possibly zero.') })
+  .meta({ id: 'LegRequest', description: 'A movement between two accounts with the same asset.' });
+const TransferRequest = z
+  .strictObject({ ...LegRequest.partial().shape, legs: z.array(LegRequest).optional(), ...content })
+  .meta({ id: 'TransferRequest', description: 'Either `from`, `to` and `amount`, or `legs`, which apply atomically and in order.' });
+
+const HoldRequest = z
+  .strictObject({
+    ...movement,
+    id: z.string().optional().describe('The id of the hold, 1 to 256 bytes. It cannot be reused. Default: the idempotency key.'),
+    expiresInMs: z.int().min(1).optional().meta({ format: 'int64', description: 'The lifetime of the hold. Default: it never expires.' }),
+    ...content,
+  })
+  .meta({ id: 'HoldRequest', description: 'An amount to reserve.' });
+
+const hold = z.string().describe('The id of the hold.');
+const CaptureRequest = z
+  .strictObject({ hold, amount: amount.optional(), keepRest: z.boolean().optional().describe('Keeps the remainder on hold.'), ...content })
+  .meta({ id: 'CaptureRequest', description: 'Without `amount`, the whole remaining amount is posted.' });
+const ReleaseRequest = z.strictObject({ hold, ...content }).meta({ id: 'ReleaseRequest', description: 'A hold to release.' });
+const ReversalRequest = z
+  .strictObject({
+    of: z
+      .union([text, z.strictObject({ base64 }), z.strictObject({ generated: generatedKey })])
+      .describe('The idempotency key of the transaction to reverse, as in its receipt.'),
+    ...content,
+  })
+  .meta({ id: 'ReversalRequest', description: 'A transaction to reverse.' });
+
+const bytes = text.optional();
+const encoded = base64.optional();
+const LockRequest = z
+  .strictObject({ mode: LockMode, name: bytes, nameBase64: encoded })
+  .meta({ id: 'LockRequest', description: 'A conflict key with a name of 1 to 256 bytes.' });
+const DeltaRequest = z
+  .strictObject({
+    put: bytes,
+    putBase64: encoded,
+    value: bytes,
+    valueBase64: encoded,
+    delete: bytes,
+    deleteBase64: encoded,
+    record: bytes,
+    recordBase64: encoded,
+  })
+  .meta({ id: 'DeltaRequest', description: 'Exactly one of `put` with `value`, `delete`, and `record`.' });
+const TransactionRequest = z
+  .strictObject({
+    ...content,
+    type: z.string().describe('The type of the transaction, 1 to 64 bytes, such as `order.v1`.'),
+    deltas: z.array(DeltaRequest).optional().describe('Changes to the state, applied atomically and in order.'),
+    locks: z.array(LockRequest).optional().describe('Each key that a delta writes gets a write lock automatically.'),
+    seen: z.int().min(0).optional().meta({ format: 'int64', description: 'Fails with CONFLICT if a lock was written after this offset.' }),
+    header: uint32.optional().meta({ format: 'int64', description: "A number for the application's own use. Default: 0." }),
+    commitBefore: z
+      .custom<number | string>(
+        (value) => Number.isSafeInteger(value) || isTime(value),
+        'is neither milliseconds since 1970 nor an RFC 3339 time',
+      )
+      .optional()
+      .meta({
+        type: 'integer',
+        format: 'int64',
+        description: 'Fails with TOO_LATE from this time on, in milliseconds since 1970. An RFC 3339 time is also accepted.',
+      }),
+  })
+  .meta({ id: 'TransactionRequest', description: 'A transaction with either data or `deltas`.' });
+
+interface Partitioned {
+  readonly partition?: number | undefined;
+}
+
+/** A retry in another partition would pay again, so a contradiction is never resolved by precedence. */
+function partitionOf(query: Partitioned, body: Partitioned): Partitioned {
+  if (query.partition !== undefined && body.partition !== undefined && query.partition !== body.partition)
+    throw new Problem('INVALID', `\`partition\` is ${query.partition} in the query, but ${body.partition} in the body`, {
+      hint: 'give it once',
+    });
+  return { partition: body.partition ?? query.partition };
+}
+
+function transferOf({ from, to, amount, upTo, legs }: z.infer<typeof TransferRequest>): AccountTransfer {
+  if (legs === undefined && from !== undefined && to !== undefined && amount !== undefined) return { from, to, amount, upTo };
+  if (legs !== undefined && (from ?? to ?? amount ?? upTo) === undefined) return { legs };
+  const missing = from === undefined ? 'from' : to === undefined ? 'to' : 'amount';
+  const detail = legs === undefined ? `the field \`${missing}\` is missing` : 'the body has both `legs` and the fields of a single leg';
+  throw new Problem('INVALID', detail, { hint: 'send either `from`, `to` and `amount`, or `legs`' });
+}
+
+function keyOf(key: z.infer<typeof ReversalRequest>['of']): AccountKey {
+  if (typeof key === 'string') return key;
+  return 'base64' in key ? Buffer.from(key.base64, 'base64') : { generated: Buffer.from(key.generated, 'hex') };
+}
+
+function lockOf(lock: z.infer<typeof LockRequest>): Lock {
+  const name = bytesField(lock, 'name');
+  if (name === undefined) throw new Problem('INVALID', 'a lock has no `name`');
+  return { mode: lock.mode, name };
+}
+
+function deltasOf(deltas: unknown): DeltaInput[] {
+  try {
+    return parseDeltas(deltas);
+  } catch (cause) {
+    throw new Problem('INVALID', messageOf(cause));
+  }
+}
+
+export const WRITE_ROUTES: readonly Route[] = [
+  route({
+    ...WRITE,
+    path: '/v1/accounts',
+    tag: 'Accounts',
+    operationId: 'openAccounts',
+    summary: 'Open accounts',
+    description: 'Opens accounts atomically. It needs no idempotency key: an account with the same asset and limits is left as it is.',
+    body: OpenRequest,
+    handle: async (ledger, { query, body: given, options }) => {
+      const body = Array.isArray(given) ? { accounts: given } : given;
+      const accounts =
+        'accounts' in body ? body.accounts : { id: body.id, asset: body.asset, min: body.min, max: body.max, metadata: body.metadata };
+      const fields = { ...options, type: body.type, data: bytesField(body, 'data') };
+      return receiptText(await ledger.accounts(partitionOf(query, body)).open(accounts, fields));
+    },
+  }),
+  route({
+    ...PAYMENT,
+    method: 'PATCH',
+    path: '/v1/accounts/{id}',
+    tag: 'Accounts',
+    operationId: 'updateAccount',
+    summary: 'Update an account',
+    description: 'Changes the limits, status or metadata of an account.',
+    params: z.object({ id: accountId }),
+    query: z.strictObject({ id: idParameter, partition: partitionParameter }),
+    body: UpdateRequest,
+    handle: async (ledger, { params, query, body, key, options }) => {
+      const { min, max, status, metadata, type } = body;
+      const input = { id: segmentOr(params.id, [query.id]), min, max, status, metadata, key, type, data: bytesField(body, 'data') };
+      return receiptText(await ledger.accounts(partitionOf(query, body)).update(input, options));
+    },
+  }),
+  route({
+    ...PAYMENT,
+    path: '/v1/transfers',
+    operationId: 'transfer',
+    summary: 'Move money',
+    description: 'Posts one or several legs atomically, or is declined with 422.',
+    body: TransferRequest,
+    handle: async (ledger, { query, body, key, options }) => {
+      const input = Object.assign(transferOf(body), { key, type: body.type, data: bytesField(body, 'data') });
+      return receiptText(await ledger.accounts(partitionOf(query, body)).transfer(input, options));
+    },
+  }),
+  route({
+    ...PAYMENT,
+    path: '/v1/holds',
+    operationId: 'hold',
+    summary: 'Place a hold',
+    description: 'Reserves an amount on both accounts until it is captured, is released or expires.',
+    body: HoldRequest,
+    handle: async (ledger, { query, body, key, options }) => {
+      const { from, to, amount, id, expiresInMs, type } = body;
+      const input = { from, to, amount, id, expiresInMs, key, type, data: bytesField(body, 'data') };
+      return receiptText(await ledger.accounts(partitionOf(query, body)).hold(input, options));
+    },
+  }),
+  route({
+    ...PAYMENT,
+    path: '/v1/captures',
+    operationId: 'capture',
+    summary: 'Capture a hold',
+    description: 'Posts all or part of a held amount, and releases the remainder unless `keepRest` is true.',
+    body: CaptureRequest,
+    handle: async (ledger, { query, body, key, options }) => {
+      const input = { hold: body.hold, amount: body.amount, keepRest: body.keepRest, key, type: body.type, data: bytesField(body, 'data') };
+      return receiptText(await ledger.accounts(partitionOf(query, body)).capture(input, options));
+    },
+  }),
+  route({
+    ...PAYMENT,
+    path: '/v1/releases',
+    operationId: 'release',
+    summary: 'Release a hold',
+    description: 'Ends a hold and frees its remaining amount.',
+    body: ReleaseRequest,
+    handle: async (ledger, { query, body, key, options }) => {
+      const input = { hold: body.hold, key, type: body.type, data: bytesField(body, 'data') };
+      return receiptText(await ledger.accounts(partitionOf(query, body)).release(input, options));
+    },
+  }),
+  route({
+    ...PAYMENT,
+    path: '/v1/reversals',
+    operationId: 'reverse',
+    summary: 'Reverse a transaction',
+    description: 'Posts the legs of an earlier transaction in the opposite direction. A transaction can be reversed only once.',
+    body: ReversalRequest,
+    handle: async (ledger, { query, body, key, options }) => {
+      const input = { of: keyOf(body.of), key, type: body.type, data: bytesField(body, 'data') };
+      return receiptText(await ledger.accounts(partitionOf(query, body)).reverse(input, options));
+    },
+  }),
+  route({
+    ...PAYMENT,
+    path: '/v1/transactions',
+    tag: 'Log',
+    operationId: 'submit',
+    summary: 'Submit a transaction',
+    description: 'Appends a transaction with opaque data, or with deltas that change the key-value state.',
+    body: TransactionRequest,
+    handle: async (ledger, { query, body, key, options }) => {
+      const { type, seen, header, commitBefore: time } = body;
+      const commitBefore = typeof time === 'string' ? new Date(time) : time;
+      const parts = { data: bytesField(body, 'data'), deltas: body.deltas && deltasOf(body.deltas), locks: body.locks?.map(lockOf) };
+      return receiptText(await ledger.submit({ type, seen, header, commitBefore, key, ...parts, ...partitionOf(query, body) }, options));
+    },
+  }),
+  route({
+    ...WRITE,
+    path: '/v1/keys/{key}/resolve',
+    tag: 'Keys',
+    operationId: 'resolveKey',
+    summary: 'Resolve a write that is in doubt',
+    description: 'Returns the transaction that is committed under the key, or makes the key void so that nothing can commit under it.',
+    params: z.object({ key: z.string().describe('The idempotency key.') }),
+    query: keyQuery,
+    body: z
+      .strictObject({ partition: partitionField.describe('The partition. Default: the query parameter, or all partitions.') })
+      .optional(),
+    responses: json(KeyResolution),
+    handle: async (ledger, { params, query, body = {}, options }) => {
+      const { partition } = partitionOf(query, body);
+      const answer = await ledger.resolve(keyOfUrl(params.key, query), { ...options, partition });
+      return JSON.stringify(answer.kind === 'committed' ? { ...answer, partition: answer.partition ?? partition ?? 1 } : answer);
+    },
+  }),
+];
