@@ -41,6 +41,12 @@ export class LowestNames<Value> {
     return [...this.#entries.values()];
   }
 
+  /** Drops all entries, but keeps the bound that they imply. The same names must be added again. */
+  restart(): void {
+    for (const value of this.sorted()) this.#onDrop?.(value);
+    this.#entries.clear();
+  }
+
   #trim(): void {
     const all = this.#entries;
     const names = [...all.keys()].sort((left, right) => (left < right ? -1 : 1));
@@ -49,6 +55,6 @@ export class LowestNames<Value> {
       if (this.#entries.size < this.#limit) this.#entries.set(name, all.get(name) as Value);
       else this.#onDrop?.(all.get(name) as Value);
     }
-    this.#bound = names[this.#limit - 1];
+    this.#bound = names[this.#limit - 1] ?? this.#bound;
   }
 }

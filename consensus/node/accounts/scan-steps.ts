@@ -15,6 +15,8 @@ import { TreeLevel } from './tree-level.ts';
 /** The estimated heap usage of the longest id in a map, and of one hold in a copied list. */
 const SELECTED_ID_BYTES = 320;
 const LISTED_HOLD_BYTES = 64;
+/** The tree first samples one account in this many. */
+const TREE_SAMPLE_STRIDE = 64;
 
 const PROGRESS: ScanPart = { kind: 'part', offset: 0, accounts: [], holds: [], totals: [], children: [], isLast: false };
 
@@ -136,7 +138,8 @@ export class ScanSteps {
   *#totals({ prefix }: Query<'totals'>): Steps {
     const sums = new AssetSums();
     this.#ownBytes = () => sums.memoryBytes;
-    const offset = yield* this.#visitAll((view, number, id) => {
+    const { view, offset } = this.#openView();
+    yield* this.#visitAll(view, (number, id) => {
       if (id.startsWith(prefix)) sums.add(view.readPosted(number));
     });
     for (const { items, isLast } of partsOf(sums.totals())) yield { ...PROGRESS, offset, totals: items, isLast };
@@ -145,23 +148,29 @@ export class ScanSteps {
   *#tree(query: Query<'tree'>): Steps {
     const level = new TreeLevel(query);
     this.#ownBytes = () => level.memoryBytes;
-    const offset = yield* this.#visitAll((view, number, id) => level.add(view, number, id));
+    const { view, offset } = this.#openView();
+    // The sample bounds the names of the page. Without it, if the accounts were opened in descending order of id, each
+    // one would become a child and then be displaced.
+    for (let number = 0; number < view.count; number += TREE_SAMPLE_STRIDE) {
+      if (number > 0 && number % (TREE_SAMPLE_STRIDE * ACCOUNT_SCAN_STEP_ROWS) === 0) yield PROGRESS;
+      level.add(view, number, this.#book.table.idOf(number));
+    }
+    level.restart();
+    yield* this.#visitAll(view, (number, id) => level.add(view, number, id));
     for (const { children, isLast } of level.parts()) yield { ...PROGRESS, offset, children, isLast };
   }
 
-  /** Visits every account in one view, and returns the offset of that view. */
-  *#visitAll(visit: (view: TableView, number: number, id: ByteString) => void): Generator<ScanPart, number> {
+  /** Visits every account of the view, and closes it. */
+  *#visitAll(view: TableView, visit: (number: number, id: ByteString) => void): Steps {
     const { table } = this.#book;
-    const { view, offset } = this.#openView();
     for (let number = 0; number < view.count; number++) {
       if (number > 0 && number % ACCOUNT_SCAN_STEP_ROWS === 0) {
         view.releaseBelow(number);
         yield PROGRESS;
       }
-      visit(view, number, table.idOf(number));
+      visit(number, table.idOf(number));
     }
     view.close();
-    return offset;
   }
 }
 

@@ -52,6 +52,11 @@ export class TreeLevel {
     if (known === undefined) this.#children.add(name, { name, isGroup: at < id.length, sums });
   }
 
+  /** Forgets the accounts that were added, but not which names are too high for the page. They must be added again. */
+  restart(): void {
+    this.#children.restart();
+  }
+
   /** Yields at least one part, each with a bounded number of totals. A child can continue in the next part. */
   *parts(): Generator<{ readonly children: TreeChild[]; readonly isLast: boolean }, void> {
     let children: TreeChild[] = [];
