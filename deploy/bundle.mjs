@@ -70,8 +70,10 @@ function licensesOf(files) {
     files.map((file) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file)?.[0]).filter((folder) => folder !== undefined),
   );
   const texts = [...folders].sort().map((folder) => {
-    const { name, version } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+    const { name, version, license, author } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
     const file = readdirSync(folder).find((one) => /^licen[cs]e/i.test(one));
+    // This dependency of Fastify declares its license, but ships no text.
+    if (file === undefined && name === 'abstract-logging') return `${name} ${version}\n\n${license} License, by ${author}\n`;
     if (file === undefined) throw new Error(`${folder} has no licence file`);
     return `${name} ${version}\n\n${readFileSync(join(folder, file), 'utf8').trim()}\n`;
   });

@@ -19,6 +19,7 @@ import { takeLiterals, withLiterals, withoutMarks } from './common/literals.ts';
 import { completeCommands } from './common/printed-commands.ts';
 import { Renderer } from './common/render.ts';
 import { addDoctorCommands } from './doctor/doctor-commands.ts';
+import { addGatewayCommands } from './gateway/gateway-commands.ts';
 import { addLogCommands } from './log/log-commands.ts';
 import { addMembersCommands } from './members/members-commands.ts';
 import { addServerCommands } from './serve/server-commands.ts';
@@ -99,7 +100,8 @@ function parser(host: CommandHost): Argv {
 /** Declares all commands. `make pages` also generates docs/reference/cli.md from these declarations. */
 export function addCommands(base: Argv, host: CommandHost): Argv {
   const client = addStorageCommands(addMembersCommands(addClientCommands(addAccountCommands(base, host), host), host), host);
-  const operator = addChaosCommands(addServerCommands(addBackupCommands(addReceiptCommands(client, host), host), host), host);
+  const servers = addGatewayCommands(addServerCommands(addBackupCommands(addReceiptCommands(client, host), host), host), host);
+  const operator = addChaosCommands(servers, host);
   return addLogCommands(addAuditCommands(addDoctorCommands(addCertsCommands(operator, host), host), host), host);
 }
 

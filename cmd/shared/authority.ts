@@ -197,7 +197,9 @@ function certsError(message: string, hint: string, cause?: unknown): CommandErro
 }
 
 function extensionsFor({ name, role, hosts = [] }: CertificateRequest): Extension[] {
-  const purposes = role === 'node' ? [ExtendedKeyUsage.serverAuth, ExtendedKeyUsage.clientAuth] : [ExtendedKeyUsage.clientAuth];
+  // A client with host names, such as the gateway, can also serve them. Its role keeps it from posing as a node.
+  const isServer = role === 'node' || hosts.length > 0;
+  const purposes = isServer ? [ExtendedKeyUsage.serverAuth, ExtendedKeyUsage.clientAuth] : [ExtendedKeyUsage.clientAuth];
   const names = [...new Set(role === 'node' ? [name, ...hosts] : hosts)].map((value) => ({
     type: isIP(value) === 0 ? ('dns' as const) : ('ip' as const),
     value,

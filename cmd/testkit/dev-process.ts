@@ -15,6 +15,7 @@ const STDERR_TAIL_MAX = 2_000;
 /** The output of `ledgerline dev -o json`. */
 interface ClusterDescription {
   readonly url: string;
+  readonly http: string;
   readonly nodes: readonly { readonly id: string }[];
 }
 

@@ -19,7 +19,7 @@ export const startDevCluster: typeof api.startDevCluster = async <Types extends 
   const [process, described] = await DevProcess.start({ nodes, partitions });
   try {
     const ledger = await Ledgerline.connect(described.url, { name: 'testing', types: options.types });
-    return new RunningDevCluster({ url: described.url, nodes: described.nodes.map(({ id }) => id), process, ledger });
+    return new RunningDevCluster({ url: described.url, http: described.http, nodes: described.nodes.map(({ id }) => id), process, ledger });
   } catch (error) {
     await process.close();
     throw error;
@@ -28,12 +28,14 @@ export const startDevCluster: typeof api.startDevCluster = async <Types extends 
 
 class RunningDevCluster<Types extends PayloadTypes> implements api.DevCluster<Types> {
   readonly url: string;
+  readonly http: string;
   readonly nodes: readonly string[];
   readonly ledger: Ledgerline<Types>;
   readonly #process: DevProcess;
 
-  constructor(parts: Pick<api.DevCluster<Types>, 'url' | 'nodes' | 'ledger'> & { readonly process: DevProcess }) {
+  constructor(parts: Pick<api.DevCluster<Types>, 'url' | 'http' | 'nodes' | 'ledger'> & { readonly process: DevProcess }) {
     this.url = parts.url;
+    this.http = parts.http;
     this.nodes = parts.nodes;
     this.ledger = parts.ledger;
     this.#process = parts.process;

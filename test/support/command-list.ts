@@ -14,16 +14,18 @@ export interface ListedCommand {
 export async function allCommands(path: readonly string[] = []): Promise<ListedCommand[]> {
   const { out } = await commandInProcess([...path, '--help']);
   const section = /^Commands:\n([\s\S]*?)\n\n/m.exec(out)?.[1];
+  const found: ListedCommand[] = [];
   if (section !== undefined) {
     const children = [...section.matchAll(/^ {2}ledgerline((?: [a-z-]+)+)/gm)].map(([, words = '']) => words.trim().split(' '));
-    const found: ListedCommand[] = [];
     for (const child of children) found.push(...(await allCommands(child)));
-    return found;
   }
   const options = (/^Options:\n([\s\S]*?)(?:\n\n|$(?![\s\S]))/m.exec(out)?.[1] ?? '').split(/^ {2}(?:-\w, | {4})--/m).slice(1);
   const namesOf = (texts: readonly string[]): string[] => texts.map((text) => /^[\w-]+/.exec(text)?.[0] ?? '');
   const withValue = options.filter((text) => !text.includes('[boolean]'));
+  // A group of commands is itself a command if it has flags, as `gateway` does.
+  if (section !== undefined && withValue.length === 0) return found;
   return [
+    ...found,
     {
       name: path.join(' '),
       positionals: [...(out.split('\n')[0] ?? '').matchAll(/<(\w+)/g)].map(([, name = '']) => name),

@@ -90,6 +90,8 @@ export interface DevClusterOptions<Types extends PayloadTypes = NoTypes> {
 export interface DevCluster<Types extends PayloadTypes = NoTypes> extends AsyncDisposable {
   /** The connect URL of the cluster. */
   readonly url: string;
+  /** The base URL of its HTTP gateway, which needs no credentials. */
+  readonly http: string;
   /** A connected client, which closes with the cluster. */
   readonly ledger: Ledgerline<Types>;
   /** The ids of the nodes. `ledger.status()` reports the leader. */

@@ -1,5 +1,5 @@
-// `ledgerline dev`: runs a local cluster until it is interrupted. A node that exits is reported, and is restarted only
-// with `--restart`.
+// `ledgerline dev`: runs a local cluster and a gateway until it is interrupted. A node that exits is reported, and is
+// restarted only with `--restart`.
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,6 +17,7 @@ import type { Context } from '../common/context.ts';
 import { Renderer } from '../common/render.ts';
 import { tableText } from '../common/table.ts';
 import { withTemporaryDirectory } from '../common/temporary-directory.ts';
+import type { DevGateway } from './dev-gateway.ts';
 
 /** Long enough for bootstrap and the first election, even on a busy machine. */
 const READY_MS = 30_000;
@@ -73,16 +74,22 @@ async function runCluster(options: DevClusterOptions, { render, signal, restart,
     },
   });
   exits.cluster = cluster;
+  let gateway: DevGateway | undefined;
   try {
+    // Loaded while the nodes start.
+    const { startDevGateway } = await import('./dev-gateway.ts');
     const status = await ready(cluster, signal);
+    gateway = await startDevGateway(cluster.url, options);
+    const gatewayLines = gateway.lines;
     if (takeOrders) handleParentRequests(cluster);
-    const described = { url: cluster.url, nodes: cluster.nodes(), ...cluster.connectTls };
-    render.document(described, () => devText(cluster, status, { directory: options.directory, isTemporary }));
+    const described = { url: cluster.url, ...gateway.described, nodes: cluster.nodes(), ...cluster.connectTls };
+    render.document(described, () => devText(cluster, status, { directory: options.directory, isTemporary, gatewayLines }));
     await untilAborted(signal);
   } catch (error) {
     if (!signal.aborted) throw error;
   } finally {
     exits.stop();
+    await gateway?.close();
     await cluster.stop();
   }
 }
@@ -143,7 +150,11 @@ class ExitMonitor {
   }
 }
 
-function devText(cluster: DevCluster, status: ClusterStatus, where: { readonly directory: string; readonly isTemporary: boolean }): string {
+function devText(
+  cluster: DevCluster,
+  status: ClusterStatus,
+  where: { readonly directory: string; readonly isTemporary: boolean; readonly gatewayLines: readonly string[] },
+): string {
   const first = status.partitions[0];
   const table = tableText({
     columns: ['node', 'role', 'client', 'peer', 'pid'],
@@ -160,6 +171,7 @@ function devText(cluster: DevCluster, status: ClusterStatus, where: { readonly d
     '',
     `connect:  export LEDGERLINE_URL='${cluster.url}'`,
     ...tlsVariables(cluster).map((variable) => `          ${shellLine(['export', variable])}`),
+    ...where.gatewayLines,
     'to start a node manually:',
     ...cluster.nodes().map((node) => `  ${node.id}:  ${node.command}`),
     '',

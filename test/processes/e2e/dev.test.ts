@@ -1,16 +1,18 @@
 // `ledgerline dev` end to end: its output, and its behaviour when a node dies or when it is killed itself.
 import assert from 'node:assert/strict';
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, execSync, spawn, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
 import type { DevNode } from '../../../cmd/testkit/dev-cluster.ts';
+import { HttpClient } from '../../support/http-client.ts';
 import { commandInProcess, exitOf, firstLine, isAlive, startCommand, temporaryDirectory, until } from '../../support/processes.ts';
 
 interface Described {
   readonly url: string;
+  readonly http: string;
   readonly nodes: readonly DevNode[];
 }
 
@@ -31,7 +33,7 @@ function collectError(child: ChildProcess): () => string {
 test('dev describes its cluster once there is a leader, reports a dead node, leaves it dead, and stops all on Ctrl-C', async () => {
   const child = startCommand(['dev', '--base-port', '0', '--partitions', '2', '-o', 'json']);
   const error = collectError(child);
-  const { url, nodes } = JSON.parse(await firstLine(child)) as Described;
+  const { url, http, nodes } = JSON.parse(await firstLine(child)) as Described;
   assert.deepEqual(
     nodes.map((node) => node.id),
     ['n1', 'n2', 'n3'],
@@ -47,6 +49,7 @@ test('dev describes its cluster once there is a leader, reports a dead node, lea
   }
   const committed = await commandInProcess(['submit', '--key', 'k', 'hello', '-o', 'json'], { url });
   assert.equal(committed.code, 0, committed.err);
+  assert.equal((await new HttpClient(http).get('/v1/keys/k')).json.kind, 'committed');
 
   const [first] = nodes;
   assert.ok(first !== undefined);
@@ -63,8 +66,11 @@ test('dev describes its cluster once there is a leader, reports a dead node, lea
   byHand.kill('SIGTERM');
   assert.equal(await ended(byHand), 0);
 
+  // An open stream does not keep dev from exiting.
+  const stream = await new HttpClient(http).open('/v1/log/events');
   child.kill('SIGINT');
   assert.equal(await ended(child), 0);
+  await stream.ended;
   for (const node of nodes) assert.equal(isAlive(node.pid), false);
   assert.equal(existsSync(first.data), false);
 });
@@ -156,6 +162,12 @@ test('with --tls a client needs the printed variables to connect, and --keep pre
   assert.equal((await ledger.members()).intended.voters.join(), 'n1');
   await ledger.close();
   await assert.rejects(Ledgerline.connect(url, { deadlineMs: 500 }), { code: 'UNREACHABLE' });
+
+  const [, curl = '', http = ''] = /^HTTP API: (curl .* (https:\/\/127\.0\.0\.1:\d+)\S+)$/m.exec(text) ?? assert.fail(text);
+  assert.match(execSync(`${curl} -sS --noproxy '*'`, { encoding: 'utf8' }), /"leader":"n1"/);
+  assert.equal((await new HttpClient(http, { ca: tls.ca }).get('/v1/caller')).status, 401);
+  const byCertificate = await new HttpClient(http, tls).get('/v1/caller', { host: 'localhost' });
+  assert.deepEqual(byCertificate.json, { name: 'operator', role: 'admin' });
 
   const [, byHand = ''] = /^ {2}n1: {2}(.*)$/m.exec(text) ?? [];
   const checked = spawnSync('sh', ['-c', `${byHand} --check-config`], { env: { ...process.env, ...env }, encoding: 'utf8' });

@@ -9,7 +9,7 @@ import { Cleanups, commandInProcess, commandsOf, startCluster, temporaryDirector
 
 /** Commands that never connect to a cluster that the caller names. */
 const OFFLINE =
-  /^(?:serve|dev|demo|restore|backup verify|receipt verify|audit verify|certs .*|chaos (?:check|faults)|log (?:ls|dump|verify|stats))$/;
+  /^(?:serve|dev|demo|restore|backup verify|receipt verify|audit verify|certs .*|gateway token .*|chaos (?:check|faults)|log (?:ls|dump|verify|stats))$/;
 
 const cleanups = new Cleanups();
 let cluster: DevCluster;
@@ -82,6 +82,8 @@ test('every command that connects uses the certificates of its flags', { timeout
   const flags = ['--tls-ca', String(ca), '--tls-certificate', String(certificate), '--tls-key', String(key)];
   for (const { name, flags: known } of await allCommands()) {
     if (OFFLINE.test(name) && !known.includes('tls-ca')) continue;
+    // It runs until it is stopped. gateway.test.ts starts it with these flags.
+    if (name === 'gateway') continue;
     const [args, answer] = cases[name] ?? assert.fail(`add the command ${name} to this test`);
     const { out, err } = await commandInProcess([...name.split(' '), ...args, ...flags], { url: cluster.url });
     assert.match(out + err, answer, `${name}: ${out}${err}`);

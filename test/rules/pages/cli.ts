@@ -59,7 +59,7 @@ export function cliReference(): string {
   // Only the handlers use the host, and none runs.
   addCommands(root as unknown as Argv, {} as CommandHost);
   const groups = root.commands.toSorted((left, right) => (left.name < right.name ? -1 : 1));
-  const commands = groups.flatMap((group) => (group.commands.length === 0 ? [group] : group.commands));
+  const commands = groups.flatMap(runnable);
   return blocks(
     commands
       .map(({ name, summary }) => item(`${link(`\`${name.replace('ledgerline ', '')}\``, name)}: ${summary.split(';')[0]}.`))
@@ -75,9 +75,16 @@ export function cliReference(): string {
   );
 }
 
+/** A group of commands is itself a command if it has flags, as `gateway` does. */
+function runnable(command: Command): Command[] {
+  const isCommand = command.commands.length === 0 || Object.keys(command.flags).length > 0;
+  return [...(isCommand ? [command] : []), ...command.commands.flatMap(runnable)];
+}
+
 function commandText({ name, usage, summary, positionals, flags, examples }: Command): string {
-  const connects = flags.url === CONNECTION.url;
-  const own = Object.entries(flags).filter(([flag, options]) => options.hidden !== true && !(connects && options === CONNECTION[flag]));
+  const isShared = (flag: string): boolean => flag in CONNECTION && flags[flag]?.describe === CONNECTION[flag]?.describe;
+  const connects = isShared('url');
+  const own = Object.entries(flags).filter(([flag, options]) => options.hidden !== true && !(connects && isShared(flag)));
   const required = own.filter(([, { demandOption }]) => demandOption === true).map(([flag]) => `--${flag} <value>`);
   const positionalItems = Object.entries(positionals).map(([key, options]) => item(definition(key, [], meaningOf(key, options))));
   return blocks(

@@ -75,6 +75,8 @@ describe('the arguments of commands', () => {
       'certs show @',
       'dev --data @ --base-port 0',
       'debug bundle --out @',
+      'gateway --listen 0 --tokens @',
+      'gateway token create shop --role reader --tokens @',
       'serve --config @',
       'status --config @',
       'status --tls-ca @',

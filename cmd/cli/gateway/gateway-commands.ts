@@ -1,0 +1,73 @@
+// Declares `ledgerline gateway` and its `token` commands. Handlers are loaded on demand.
+import type { Argv } from 'yargs';
+import { DEFAULT_LIMITS } from '../../gateway/settings.ts';
+import { type CommandHost, handler, OUTPUT, SHARED, text, texts } from '../common/flags.ts';
+
+const TOKENS = text('File of token hashes (LEDGERLINE_GATEWAY_TOKENS)');
+const NAME = { type: 'string', demandOption: true, describe: 'Name of the caller, as the audit log shows it' } as const;
+const ROLES = ['reader', 'writer', 'admin'] as const;
+
+const GATEWAY_FLAGS = {
+  listen: text('Address to listen on, as HOST:PORT; port 0 selects a free one (default 127.0.0.1:7400)'),
+  'https-certificate': text('Server certificate and its intermediates, a PEM file'),
+  'https-key': text('Private key of the server certificate'),
+  'https-client-ca': text('Accept client certificates from the CAs in this file'),
+  'https-revoked': text('Revocation lists of those CAs (default: crl.pem beside the client CA, if it exists)'),
+  tokens: text('Accept the bearer tokens of this file'),
+  'behind-tls-proxy': { type: 'boolean', describe: 'A proxy terminates TLS; authentication is still required' },
+  'allow-host': texts('Another name to accept in the Host header, or *; repeatable'),
+  'max-body': text(`Size of a request body (default ${DEFAULT_LIMITS.bodyBytesMax / 1024 ** 2}MiB)`),
+  'max-rate': text(`Requests per second of one caller (default ${DEFAULT_LIMITS.requestsPerSecondMax})`),
+  'max-streams': text(`Open event streams and exports of one caller (default ${DEFAULT_LIMITS.streamsMax})`),
+  'max-failed-auth': text(`Failed authentications per minute from one address (default ${DEFAULT_LIMITS.failuresPerMinuteMax})`),
+  'max-callers': text(`Callers with requests in flight (default ${DEFAULT_LIMITS.callersMax})`),
+  'max-connections': text(`Open connections (default ${DEFAULT_LIMITS.connectionsMax})`),
+  'header-timeout': text(`Time for the TLS handshake, and for the headers (default ${DEFAULT_LIMITS.headerTimeoutMs / 1000}s)`),
+  'request-timeout': text(`Time to send a whole request (default ${DEFAULT_LIMITS.requestTimeoutMs / 1000}s)`),
+} as const;
+
+export function addGatewayCommands(parser: Argv, host: CommandHost): Argv {
+  const { context, done } = host;
+  // These flags do not apply to the `token` commands.
+  const flags = Object.entries({ ...GATEWAY_FLAGS, ...SHARED });
+  const local = Object.fromEntries(flags.map(([name, flag]) => [name, { ...flag, global: false }]));
+  return parser.command(
+    'gateway',
+    'Serve the HTTP API and the console',
+    (gateway) =>
+      gateway
+        .command('token', 'Manage the bearer tokens of a gateway', (token) => addTokenCommands(token, host))
+        .options(local)
+        .example('$0 gateway', 'on loopback, without authentication')
+        .example('$0 gateway --listen 0.0.0.0:7400 --behind-tls-proxy --tokens tokens.txt', 'behind a load balancer'),
+    handler(done, ['allow-host', 'allowHost'], async (argv) => (await import('./run-gateway.ts')).runGateway(argv, context)),
+  );
+}
+
+function addTokenCommands(parser: Argv, { context, done }: CommandHost): Argv {
+  return parser
+    .command(
+      'create <name>',
+      'Create a token and print it; the file keeps only its hash',
+      (command) =>
+        command
+          .positional('name', NAME)
+          .option('role', { choices: ROLES, requiresArg: true, demandOption: true, describe: 'The role to grant' })
+          .options({ tokens: TOKENS, output: OUTPUT })
+          .example('$0 gateway token create shop --role writer --tokens tokens.txt', 'for a payment service'),
+      handler(done, [], async (argv) => (await import('./tokens.ts')).runCreate(argv, context)),
+    )
+    .command(
+      'list',
+      'List the names and roles of the tokens',
+      (command) => command.options({ tokens: TOKENS, output: OUTPUT }),
+      handler(done, [], async (argv) => (await import('./tokens.ts')).runList(argv, context)),
+    )
+    .command(
+      'revoke <name>',
+      'Revoke a token; gateways that read the file reject it within a second',
+      (command) => command.positional('name', NAME).options({ tokens: TOKENS, output: OUTPUT }),
+      handler(done, [], async (argv) => (await import('./tokens.ts')).runRevoke(argv, context)),
+    )
+    .demandCommand(1, 'name a command');
+}

@@ -1,0 +1,28 @@
+// `ledgerline gateway`: runs a gateway until it is interrupted. Its URL goes to stdout, and its log to stderr.
+import { once } from 'node:events';
+import { startGateway } from '../../gateway/gateway.ts';
+import { openGatewayLog } from '../../gateway/gateway-log.ts';
+import { EXIT, type ExitCode } from '../../shared/exit.ts';
+import { type ClientFlags, clientSettings } from '../common/client-settings.ts';
+import type { Context } from '../common/context.ts';
+import { Renderer } from '../common/render.ts';
+import { gatewaySettings } from './gateway-flags.ts';
+
+export async function runGateway(
+  flags: ClientFlags & Readonly<Record<string, unknown>>,
+  { env, streams, signal }: Context,
+): Promise<ExitCode> {
+  const { url, tls, timeoutMs, output } = await clientSettings(flags, env);
+  const settings = gatewaySettings(flags, env, { url, tls, deadlineMs: timeoutMs });
+  const gateway = await startGateway(settings, openGatewayLog(process.stderr.fd));
+  try {
+    new Renderer(output, streams).document(
+      { http: gateway.url },
+      () => `ledgerline gateway: the API and the console are at ${gateway.url}`,
+    );
+    if (!signal.aborted) await once(signal, 'abort');
+  } finally {
+    await gateway.close();
+  }
+  return EXIT.ok;
+}

@@ -1,0 +1,49 @@
+// Identifies the caller of a request by its bearer token or its client certificate. The API and the nodes check roles.
+import type { FastifyRequest } from 'fastify';
+import type { HttpCaller } from '../../rpc/http/api-context.ts';
+import { Problem } from '../../rpc/http/problem.ts';
+import type { HttpsPort } from './https-port.ts';
+import type { TokenStore } from './token-store.ts';
+
+const ANONYMOUS: HttpCaller = { name: undefined, role: 'admin' };
+/** The limit of the client protocol for the name of a caller. */
+const NAME_BYTES_MAX = 64;
+
+/** Each is `undefined` if the gateway does not accept that kind of credential. */
+export interface Credentials {
+  readonly tokens: Pick<TokenStore, 'callerOf' | 'hasFault'> | undefined;
+  readonly certificates: Pick<HttpsPort, 'callerOf'> | undefined;
+}
+
+/**
+ * Throws UNAUTHENTICATED. A token takes precedence, even if it is invalid, so that a revoked token cannot fall back to
+ * the certificate of a proxy.
+ */
+export function authenticate(request: FastifyRequest, { tokens, certificates }: Credentials): HttpCaller {
+  if (tokens === undefined && certificates === undefined) return ANONYMOUS;
+  const { authorization } = request.headers;
+  if (tokens !== undefined && authorization !== undefined) return byToken(authorization, tokens);
+  const owner = certificates?.callerOf(request.raw.socket);
+  if (owner === undefined) {
+    const accepted = [tokens && 'the header `Authorization: Bearer TOKEN`', certificates && 'a client certificate'];
+    throw unauthenticated('the request has no credentials that this gateway accepts', `send ${accepted.filter(Boolean).join(', or ')}`);
+  }
+  const hint = 'use a valid client certificate, such as one from `ledgerline certs issue`';
+  if ('why' in owner) throw unauthenticated(owner.why.replace('this node', 'the gateway'), hint);
+  if (owner.name === '' || Buffer.byteLength(owner.name) > NAME_BYTES_MAX)
+    throw unauthenticated(`the common name (CN) of the certificate must have 1 to ${NAME_BYTES_MAX} bytes`, hint);
+  return { name: owner.name, role: owner.role === 'node' ? 'admin' : owner.role };
+}
+
+function byToken(authorization: string, tokens: NonNullable<Credentials['tokens']>): HttpCaller {
+  const token = /^Bearer +(\S+)$/i.exec(authorization)?.[1];
+  if (token === undefined) throw unauthenticated('the Authorization header has no bearer token', 'write `Authorization: Bearer TOKEN`');
+  const caller = tokens.callerOf(token);
+  if (caller !== undefined) return caller;
+  if (tokens.hasFault) throw unauthenticated('the gateway cannot use its tokens file', "correct the file: the gateway's log has the cause");
+  throw unauthenticated('the token is unknown or was revoked', 'create one with `ledgerline gateway token create`');
+}
+
+function unauthenticated(detail: string, hint: string): Problem {
+  return new Problem('UNAUTHENTICATED', detail, { hint });
+}

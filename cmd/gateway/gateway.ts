@@ -1,0 +1,172 @@
+// Assembles a gateway: the HTTP API of rpc/http, its credentials, its clients of the cluster, the probes and the
+// console. Owns the listening port and the order of shutdown.
+import { setMaxListeners } from 'node:events';
+import type { Server } from 'node:https';
+import { type AddressInfo, isIPv6 } from 'node:net';
+import { loadTls, parseTarget } from '@ledgerline/client/internal';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { Logger } from 'pino';
+import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import { createApi } from '../../rpc/http/api.ts';
+import type { ApiContext } from '../../rpc/http/api-context.ts';
+import { CommandError, EXIT } from '../shared/exit.ts';
+import { authenticate } from './authentication.ts';
+import { ClientPool, type Use } from './client-pool.ts';
+import { addConsoleFiles } from './console-files.ts';
+import { addGuards } from './guards.ts';
+import { HttpsPort } from './https-port.ts';
+import { OpenConnections } from './open-connections.ts';
+import { Readiness } from './readiness.ts';
+import { checkProtected, type GatewaySettings, hasAuthentication } from './settings.ts';
+import { TokenStore } from './token-store.ts';
+
+/** Longer than the idle timeout of common load balancers (60 s), so that they close a connection first. */
+const KEEP_ALIVE_MS = 72_000;
+/** How often Node.js checks the header and request timeouts. */
+const TIMEOUT_CHECK_MS = 1_000;
+/** Added to the deadline of a call, for the time that a shutdown waits. */
+const DRAIN_MARGIN_MS = 5_000;
+
+export interface Gateway {
+  /** Without a trailing slash. */
+  readonly url: string;
+  /** Stops listening, ends the streams, and finishes the requests in flight. Idempotent. */
+  close(): Promise<void>;
+}
+
+interface Parts {
+  readonly settings: GatewaySettings;
+  readonly log: Logger;
+  readonly tokens: TokenStore | undefined;
+  readonly https: HttpsPort | undefined;
+  readonly pool: ClientPool;
+  readonly readiness: Readiness;
+  readonly closing: AbortSignal;
+}
+
+/** Resolves when the gateway listens, even if the cluster is down. Throws if a setting or a file is unusable. */
+export async function startGateway(settings: GatewaySettings, log: Logger): Promise<Gateway> {
+  checkProtected(settings);
+  // Clients connect later, but a wrong setting must fail now.
+  parseTarget(settings.cluster.url, {});
+  if (settings.cluster.tls !== undefined) await loadTls(settings.cluster.tls);
+  const closing = new AbortController();
+  // Every open stream listens.
+  setMaxListeners(0, closing.signal);
+  const pool = new ClientPool(settings.cluster, settings.limits);
+  const readiness = new Readiness(() => pool.connect({ name: undefined, role: 'admin' }), log);
+  let tokens: TokenStore | undefined;
+  let https: HttpsPort | undefined;
+  const release = async (): Promise<void> => {
+    tokens?.close();
+    https?.close();
+    await Promise.all([readiness.close(), pool.close()]);
+  };
+  try {
+    if (settings.tokensFile !== undefined) tokens = await TokenStore.open(settings.tokensFile, log);
+    if (settings.https !== undefined) https = await HttpsPort.open(settings.https, log);
+    const app = createApp({ settings, log, tokens, https, pool, readiness, closing: closing.signal });
+    const connections = new OpenConnections(app.server);
+    const url = await listen(app, settings);
+    log.info({ event: 'listening', url, authentication: hasAuthentication(settings) }, 'the gateway is listening');
+    // Logs whether the cluster is reachable, and never rejects.
+    void readiness.state();
+    const shutDown = async (): Promise<void> => {
+      log.info({ event: 'stopping' }, 'finishing the requests in flight');
+      closing.abort();
+      const [interrupted] = await Promise.all([connections.drain(settings.cluster.deadlineMs + DRAIN_MARGIN_MS), app.close()]);
+      await release();
+      log[interrupted === 0 ? 'info' : 'warn']({ event: 'stopped', interrupted }, 'the gateway has stopped');
+    };
+    let closed: Promise<void> | undefined;
+    return { url, close: () => (closed ??= shutDown()) };
+  } catch (error) {
+    await release();
+    throw error;
+  }
+}
+
+declare module 'fastify' {
+  interface FastifyRequest {
+    response: FastifyReply['raw'] | null;
+  }
+}
+
+function createApp({ settings, log, tokens, https, pool, readiness, closing }: Parts): FastifyInstance {
+  const { limits, isBehindProxy } = settings;
+  const credentials = { tokens, certificates: settings.https?.clientCa === undefined ? undefined : https };
+  const context: ApiContext = {
+    authenticate: (request) => authenticate(request, credentials),
+    ledgerFor: (caller, request) => pool.clientFor(caller, useOf(request)),
+    deadlineMs: settings.cluster.deadlineMs,
+    streamsMax: limits.streamsMax,
+    closing,
+  };
+  const hosts = {
+    listenHost: settings.listen.host,
+    allowedHosts: settings.allowedHosts,
+    isInCertificate: (host: string) => https?.isInCertificate(host) === true,
+  };
+  const scheme = https !== undefined || isBehindProxy ? 'https' : 'http';
+  const timeouts = {
+    headersTimeout: limits.headerTimeoutMs,
+    requestTimeout: limits.requestTimeoutMs,
+    connectionsCheckingInterval: TIMEOUT_CHECK_MS,
+  };
+  const app = createApi(context, {
+    ...(https === undefined
+      ? { http: timeouts }
+      : { https: { ...https.serverOptions, ...timeouts, handshakeTimeout: limits.headerTimeoutMs } }),
+    bodyLimit: limits.bodyBytesMax,
+    requestTimeout: limits.requestTimeoutMs,
+    keepAliveTimeout: KEEP_ALIVE_MS,
+    // Only the last address of X-Forwarded-For comes from the proxy. The caller can forge the others.
+    trustProxy: isBehindProxy && ((_address: string, hop: number) => hop === 0),
+    loggerInstance: log.child({}, { level: 'warn' }),
+    childLoggerFactory: (logger) => logger,
+    extend: (server) => {
+      server.decorateRequest('response', null);
+      server.addHook('onRequest', (request, reply, done) => {
+        request.response = reply.raw;
+        done();
+      });
+      addGuards(server, { hosts, scheme, limits, authenticate: context.authenticate, log });
+    },
+  });
+  addProbes(app, { readiness, closing });
+  addConsoleFiles(app);
+  app.server.maxConnections = limits.connectionsMax;
+  https?.attachTo(app.server as Server);
+  return app;
+}
+
+function useOf({ response, raw: { socket } }: FastifyRequest): Use {
+  return {
+    isOpen: () => !socket.destroyed && response?.writableFinished === false,
+    onEnd: (listener) => response?.once('close', listener),
+  };
+}
+
+function addProbes(app: FastifyInstance, { readiness, closing }: Pick<Parts, 'readiness' | 'closing'>): void {
+  app.get('/livez', async () => 'ok\n');
+  app.get('/readyz', async (_request, reply) => {
+    const state = closing.aborted ? 'STOPPING' : await readiness.state();
+    return state === 'READY' ? 'ok\n' : reply.code(503).send(`not ready: ${state}\n`);
+  });
+}
+
+/** Returns the URL. */
+async function listen(app: FastifyInstance, { listen: { host, port }, https }: GatewaySettings): Promise<string> {
+  const shownHost = isIPv6(host) ? `[${host}]` : host;
+  await app.ready();
+  // For `localhost`, Fastify would open a second server that lacks the limits and the certificate checks of the first.
+  await app.listen({ host: host === 'localhost' ? '127.0.0.1' : host, port }).catch((cause: unknown) => {
+    throw new CommandError(`cannot listen on ${shownHost}:${port}: ${messageOf(cause)}`, {
+      exit: EXIT.failed,
+      code: 'LISTEN',
+      hint: 'stop the process that uses the port, or choose another address with --listen',
+      cause,
+    });
+  });
+  return `${https === undefined ? 'http' : 'https'}://${shownHost}:${(app.server.address() as AddressInfo).port}`;
+}

@@ -1,0 +1,122 @@
+// The checks that precede every route: `Host`, `Origin`, authentication and rates. Also sets the security headers, and
+// logs refused requests.
+import { fastifyRateLimit } from '@fastify/rate-limit';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { Logger } from 'pino';
+import type { HttpCaller } from '../../rpc/http/api-context.ts';
+import { Problem } from '../../rpc/http/problem.ts';
+import { RepeatSuppressor } from '../server/node-logger.ts';
+import { type HostRules, isAllowedHost, isSameOrigin } from './hosts.ts';
+import type { GatewayLimits } from './settings.ts';
+
+/** Probes address the gateway by any name, and have no credentials. */
+const PROBES = ['/livez', '/readyz'];
+const LOGGED_STATUSES = [401, 403, 421, 429];
+/** The number of characters of a header or an error that a message quotes. */
+const QUOTED_MAX = 200;
+
+const SECURITY_HEADERS = {
+  'content-security-policy': "default-src 'none'; frame-ancestors 'none'",
+  'cross-origin-resource-policy': 'same-origin',
+  'x-content-type-options': 'nosniff',
+  'referrer-policy': 'no-referrer',
+  'cache-control': 'no-store',
+};
+
+export interface GuardOptions {
+  readonly hosts: HostRules;
+  /** As the caller sees it, which is `https` behind a proxy. */
+  readonly scheme: 'http' | 'https';
+  readonly limits: GatewayLimits;
+  readonly authenticate: (request: FastifyRequest) => HttpCaller;
+  readonly log: Logger;
+}
+
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** Set once the guards have authenticated the request. */
+    authenticated: HttpCaller | null;
+  }
+}
+
+export function addGuards(app: FastifyInstance, options: GuardOptions): void {
+  app.decorateRequest('authenticated', null);
+  let limitRate: (request: FastifyRequest) => Promise<void>;
+  app.register(fastifyRateLimit, { global: false }).after(() => {
+    limitRate = rateLimiter(app, options);
+  });
+  app.addHook('onRequest', async (request, reply) => {
+    // Set on the raw response, so that streams have them too.
+    for (const [name, value] of Object.entries(SECURITY_HEADERS)) reply.raw.setHeader(name, value);
+    const route = request.routeOptions.url ?? '';
+    if (!PROBES.includes(route)) checkHost(request, options);
+    checkOrigin(request, options);
+    if (route.startsWith('/v1/')) await limitRate(request);
+  });
+  logRefusals(app, options.log);
+}
+
+function checkHost({ headers: { host = '' } }: FastifyRequest, { hosts }: GuardOptions): void {
+  if (isAllowedHost(host, hosts)) return;
+  throw new Problem('WRONG_HOST', `this gateway does not serve the host '${host.slice(0, QUOTED_MAX)}'`, {
+    hint: 'use the URL that the gateway printed, or start it with --allow-host NAME',
+  });
+}
+
+function checkOrigin({ headers: { origin, host = '' } }: FastifyRequest, { scheme }: GuardOptions): void {
+  if (origin === undefined || isSameOrigin(origin, { host, scheme })) return;
+  throw new Problem('WRONG_ORIGIN', `a page from '${origin.slice(0, QUOTED_MAX)}' must not call this gateway`, {
+    hint: 'call the gateway from a server; a proxy must pass the Host header on unchanged',
+  });
+}
+
+/**
+ * Authenticates a request, and counts it for its caller, or a failure for its address. Valid credentials are accepted
+ * from a throttled address: tokens cannot be guessed, and one broken client must not lock out its neighbors.
+ */
+function rateLimiter(app: FastifyInstance, { limits, authenticate }: GuardOptions): (request: FastifyRequest) => Promise<void> {
+  const { requestsPerSecondMax, failuresPerMinuteMax } = limits;
+  const countFailure = app.createRateLimit({ max: failuresPerMinuteMax, timeWindow: 60_000 });
+  const countRequest = app.createRateLimit({
+    max: requestsPerSecondMax,
+    timeWindow: 1_000,
+    keyGenerator: ({ authenticated }) => authenticated?.name ?? '',
+  });
+  const check = (count: Awaited<ReturnType<typeof countRequest>>, detail: string, hint: string): void => {
+    if (count.isAllowed || !count.isExceeded) return;
+    throw new Problem('RATE_LIMITED', detail, { hint, headers: { 'retry-after': String(Math.max(1, count.ttlInSeconds)) } });
+  };
+  const tooManyFailures = `more than ${failuresPerMinuteMax} authentications from this address failed within a minute`;
+  const tooManyRequests = `this caller sent more than ${requestsPerSecondMax} requests within a second`;
+  return async (request) => {
+    try {
+      request.authenticated = authenticate(request);
+    } catch (error) {
+      check(await countFailure(request), tooManyFailures, 'correct the credentials: valid ones are accepted at once');
+      throw error;
+    }
+    check(await countRequest(request), tooManyRequests, 'wait for Retry-After and retry under the same key, or raise --max-rate');
+  };
+}
+
+/** Logs the route instead of the path, which can contain an idempotency key. Repeats are counted for a minute. */
+function logRefusals(app: FastifyInstance, log: Logger): void {
+  const repeats = new RepeatSuppressor(() => performance.now());
+  const errors = new WeakMap<FastifyRequest, Error>();
+  app.addHook('onError', (request, _reply, error, done) => {
+    errors.set(request, error);
+    done();
+  });
+  app.addHook('onSend', (request, { statusCode }, _payload, done) => {
+    if (LOGGED_STATUSES.includes(statusCode)) {
+      const { name: who, role } = request.authenticated ?? {};
+      const call = `${request.method} ${request.routeOptions.url ?? '(unknown route)'}`;
+      const detail = errors.get(request)?.message.slice(0, QUOTED_MAX);
+      // The caller is part of the cause, so that callers which share an address are each logged.
+      const admitted = repeats.take('client-refused', { remote: `${request.ip} ${who}`, call, code: statusCode });
+      const fields = { event: 'request-refused', who, role, remote: request.ip, call, status: statusCode, detail };
+      if (admitted !== undefined) log.warn({ ...fields, repeated: admitted.repeated }, 'refused a request');
+    }
+    done();
+  });
+}

@@ -1,0 +1,36 @@
+// Tracks the connections of the HTTP server and their responses, so that a shutdown waits for the requests in flight
+// but not for idle connections, such as those that a browser opens in advance.
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+const POLL_MS = 20;
+
+export class OpenConnections {
+  /** The TCP sockets, including those in a TLS handshake. */
+  readonly #sockets = new Set<Socket>();
+  /** Responses are sent in order, so a connection is idle if its latest one has finished. */
+  readonly #latestResponses = new Map<Socket, ServerResponse>();
+
+  constructor(server: Server) {
+    server.on('connection', (socket: Socket) => {
+      this.#sockets.add(socket);
+      socket.once('close', () => this.#sockets.delete(socket));
+    });
+    server.prependListener('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
+      if (!this.#latestResponses.has(socket)) socket.once('close', () => this.#latestResponses.delete(socket));
+      this.#latestResponses.set(socket, response);
+    });
+  }
+
+  /** Waits for the requests in flight, then closes all connections. Returns how many requests it interrupted. */
+  async drain(timeoutMs: number): Promise<number> {
+    const deadline = performance.now() + timeoutMs;
+    const busy = (): number => [...this.#latestResponses.values()].filter(({ writableFinished }) => !writableFinished).length;
+    do await sleep(POLL_MS);
+    while (busy() > 0 && performance.now() < deadline);
+    const interrupted = busy();
+    for (const socket of this.#sockets) socket.destroy();
+    return interrupted;
+  }
+}

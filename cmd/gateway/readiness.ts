@@ -1,0 +1,63 @@
+// Whether the gateway can reach its cluster, for `/readyz`. One responding node is enough: without a quorum, the status
+// and the console are still needed, and another gateway would do no better.
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Ledgerline } from '@ledgerline/client';
+import type { Logger } from 'pino';
+import { describeError } from '../shared/exit.ts';
+
+/** The minimum interval between checks. `/readyz` is unauthenticated, so it must not pass its load on to the nodes. */
+const CHECK_INTERVAL_MS = 1_000;
+/** After this time, a probe gets the previous result. The default timeout of a Kubernetes probe is one second. */
+const WAIT_MS = 500;
+
+export class Readiness {
+  readonly #connect: () => Promise<Ledgerline>;
+  readonly #log: Logger;
+  #ledger: Ledgerline | undefined;
+  #checking: Promise<void> | undefined;
+  #checkedAt = Number.NEGATIVE_INFINITY;
+  #state = 'CONNECTING';
+  #isClosed = false;
+
+  constructor(connect: () => Promise<Ledgerline>, log: Logger) {
+    this.#connect = connect;
+    this.#log = log;
+  }
+
+  /** Resolves with `READY`, `CONNECTING`, or the code of the SDK's error. Never rejects. */
+  async state(): Promise<string> {
+    if (performance.now() - this.#checkedAt >= CHECK_INTERVAL_MS) this.#checking ??= this.#check();
+    if (this.#checking !== undefined) await Promise.race([this.#checking, sleep(WAIT_MS, undefined, { ref: false })]);
+    return this.#state;
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#ledger?.close();
+  }
+
+  async #check(): Promise<void> {
+    try {
+      this.#ledger ??= await this.#connect();
+      if (this.#isClosed) return await this.#ledger.close();
+      const { cluster, partitions } = await this.#ledger.status();
+      if (!partitions.some(({ nodes }) => nodes.some(({ role }) => role !== 'unreachable')))
+        return this.#fail('UNREACHABLE', 'no node responds');
+      if (this.#state !== 'READY') this.#log.info({ event: 'cluster-reachable', cluster }, 'connected to the cluster');
+      this.#state = 'READY';
+    } catch (error) {
+      const { code, message } = describeError(error);
+      this.#fail(code, message);
+    } finally {
+      this.#checkedAt = performance.now();
+      this.#checking = undefined;
+    }
+  }
+
+  #fail(code: string, reason: string): void {
+    if (code === this.#state || this.#isClosed) return;
+    this.#state = code;
+    const next = code === 'WRONG_CLUSTER' ? 'reconcile recent payments, then restart the gateway' : 'check the nodes, --url and --tls-*';
+    this.#log.error({ event: 'cluster-unavailable', code, reason, next }, 'cannot use the cluster');
+  }
+}

@@ -1,0 +1,58 @@
+// Starts `ledgerline gateway` processes for the process tests. The assertions are in the tests.
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { DevCluster } from '../../cmd/testkit/dev-cluster.ts';
+import { type CleanupScope, firstLine, MAIN, variablesFor } from './processes.ts';
+
+export interface TestGateway {
+  /** The base URL, without a trailing slash. */
+  readonly http: string;
+  readonly process: ChildProcess;
+  /** What it has logged so far. */
+  log(): string;
+  /** Sends the signal, by default SIGTERM, and resolves with the exit code. Idempotent. */
+  stop(signal?: NodeJS.Signals): Promise<number | null>;
+}
+
+export interface TestGatewayOptions {
+  /** Further flags of `ledgerline gateway`. */
+  readonly args?: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+  /** Default: a free port on 127.0.0.1. */
+  readonly listen?: string;
+}
+
+/**
+ * Starts a gateway for a cluster, with the operator's certificate if it has TLS, or for a URL. Resolves when the
+ * gateway listens. Cleanup kills it.
+ */
+export async function startGateway(
+  scope: CleanupScope,
+  cluster: DevCluster | string,
+  options: TestGatewayOptions = {},
+): Promise<TestGateway> {
+  const { args = [], listen = '127.0.0.1:0' } = options;
+  const variables = typeof cluster === 'string' ? { LEDGERLINE_URL: cluster } : variablesFor(cluster);
+  const child = spawn(process.execPath, [MAIN, 'gateway', '--listen', listen, '-o', 'json', ...args], {
+    env: { XDG_CONFIG_HOME: join(tmpdir(), 'no-such-directory'), ...variables, ...options.env },
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  const exited = once(child, 'close');
+  let log = '';
+  child.stderr.setEncoding('utf8').on('data', (text: string) => {
+    log += text;
+  });
+  const stop = async (signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> => {
+    child.kill(signal);
+    await exited;
+    return child.exitCode;
+  };
+  scope.after(async () => void (await stop('SIGKILL')));
+  const line = await firstLine(child).catch(async (cause: unknown) => {
+    await exited;
+    throw new Error(`the gateway did not start: ${log}`, { cause });
+  });
+  return { http: (JSON.parse(line) as { readonly http: string }).http, process: child, log: () => log, stop };
+}
