@@ -181,6 +181,7 @@ kubernetes-test: build
 proto: $(INSTALLED)
 	sh client-sdk/proto.sh
 	sh rpc/proto.sh
+	sh rpc/reflection/descriptors.sh >rpc/reflection/gen/descriptors.ts
 
 # Regenerates docs/reference and the list of metrics from the code; the result is committed.
 pages: build

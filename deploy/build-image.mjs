@@ -18,8 +18,8 @@ function copy(path) {
 
 for (const path of ['build/bin', 'package.json', 'LICENSE']) copy(path);
 
-// All runtime dependencies, in the versions of the lock file. The command loads only `level` from them; the others are
-// in its bundle. Image scanners identify packages by their package.json files.
+// All runtime dependencies, in the versions of the lock file. The command loads only `level` and `@grpc/reflection`
+// from them; the others are in its bundle. Image scanners identify packages by their package.json files.
 const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8'));
 for (const [path, entry] of Object.entries(packages)) {
   if (!path.startsWith('node_modules/') || entry.dev || entry.devOptional || entry.link || !existsSync(path)) continue;

@@ -22,8 +22,8 @@ const { metafile } = await build({
   format: 'esm',
   platform: 'node',
   target: 'node20',
-  // LevelDB's native addon is loaded from its own package.
-  external: ['level'],
+  // These load files from their own packages: LevelDB its native addon, and reflection its .proto files.
+  external: ['level', '@grpc/reflection'],
   // Bundled CommonJS packages call `require` for built-in modules.
   banner: { js: "import { createRequire as requireFrom } from 'node:module';\nconst require = requireFrom(import.meta.url);" },
   legalComments: 'none',

@@ -31,6 +31,7 @@ export {
 } from './codec/codec-members.ts';
 export * from './codec/codec-snapshots.ts';
 export * from './codec/codec-state.ts';
+export * from './codec/codec-submit-one.ts';
 export * from './codec/codec-upgrade.ts';
 export { DELTAS_MAX, STATE_VALUE_BYTES_MAX, type WireDelta } from './codec/deltas.ts';
 export { contentDigest, shortDigest } from './codec/digests.ts';

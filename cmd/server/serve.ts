@@ -332,6 +332,7 @@ async function listen(
     onBulkRead: context.audit.onBulkRead,
     limits: config.limits,
     limitsRole: config.accounts.limitsRole,
+    loadReflector: () => import('../../rpc/reflection/reflector.ts'),
   });
   opened.push(() => client.close());
   return { peer, client };

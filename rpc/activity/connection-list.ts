@@ -4,7 +4,7 @@ import type { Http2Server, ServerHttp2Session } from 'node:http2';
 import type { TLSSocket } from 'node:tls';
 import { ServerInterceptingCall, type ServerInterceptor } from '@grpc/grpc-js';
 import type { ConnectedClient } from '@ledgerline/client';
-import { commonNameOf, decodeRequestHello, ledgerService, organizationsOf, WireError } from '@ledgerline/client/internal';
+import { commonNameOf, decodeRequestHello, ledgerService, organizationsOf, readOnBehalfOf, WireError } from '@ledgerline/client/internal';
 import { roleAmong } from '../roles.ts';
 import { expiryOf, presentedBy } from '../tls/chain.ts';
 
@@ -36,6 +36,11 @@ export class ConnectionList {
     return new ServerInterceptingCall(call, {
       start: (next) =>
         next({
+          onReceiveMetadata: (metadata, proceed) => {
+            const party = readOnBehalfOf(metadata);
+            if (party !== undefined && 'name' in party) connection.onBehalfOf = party.name;
+            proceed(metadata);
+          },
           onReceiveMessage: (message: Buffer, proceed) => {
             connection.name ??= clientNameOf(message);
             proceed(message);

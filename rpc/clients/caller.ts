@@ -3,8 +3,9 @@
 import type { PeerCertificate } from 'node:tls';
 import { ServerInterceptingCall, type ServerInterceptingCallInterface, type ServerInterceptor } from '@grpc/grpc-js';
 import type { OnBehalfOf } from '@ledgerline/client';
-import { commonNameOf, ledgerService, organizationsOf } from '@ledgerline/client/internal';
+import { commonNameOf, organizationsOf } from '@ledgerline/client/internal';
 import type { CallerFields } from '../events.ts';
+import { isSubmit } from '../limits/client-usage.ts';
 import { lowerRole, roleAmong } from '../roles.ts';
 
 export interface ClientIdentity extends CallerFields {
@@ -31,11 +32,11 @@ function callerFields({ sslPeerCertificate: certificate, onBehalfOf: party }: Ca
 }
 
 /**
- * Makes a submit stream keep the certificate that it started with. A rate limit can delay its handler until the
- * connection has closed, and the stream would then be treated as a plaintext stream, which bypasses the role checks.
+ * Makes a submit call keep the certificate that it started with. A rate limit can delay its handler until the
+ * connection has closed, and the call would then be treated as a plaintext call, which bypasses the role checks.
  */
 export const pinCertificate: ServerInterceptor = ({ path }, call) => {
-  if (path !== ledgerService.submit.path) return call as ServerInterceptingCall;
+  if (!isSubmit(path)) return call as ServerInterceptingCall;
   const context = call.getAuthContext();
   return Object.assign(new ServerInterceptingCall(call), { getAuthContext: () => context });
 };

@@ -2,9 +2,11 @@
 import { ledgerService } from '@ledgerline/client/internal';
 import { healthService } from '../health/health.ts';
 import type { Role } from '../roles.ts';
+import { reflectionService } from './reflection.ts';
 
 const LEDGER: Readonly<Record<keyof typeof ledgerService, Role>> = {
   submit: 'writer',
+  submitOne: 'writer',
   tail: 'reader',
   lookup: 'reader',
   // `resolve` can write a void (a tombstone), after which nothing commits under the idempotency key.
@@ -27,6 +29,7 @@ const LEDGER: Readonly<Record<keyof typeof ledgerService, Role>> = {
 };
 
 const HEALTH: Readonly<Record<keyof typeof healthService, Role>> = { check: 'reader', watch: 'reader', list: 'reader' };
+const REFLECTION: Readonly<Record<keyof typeof reflectionService, Role>> = { v1: 'reader', v1alpha: 'reader' };
 
 function rolesOf<Name extends string>(
   service: Readonly<Record<Name, { readonly path: string }>>,
@@ -36,4 +39,8 @@ function rolesOf<Name extends string>(
 }
 
 /** Keyed by the gRPC method path. */
-export const CLIENT_ROLES: ReadonlyMap<string, Role> = new Map([...rolesOf(ledgerService, LEDGER), ...rolesOf(healthService, HEALTH)]);
+export const CLIENT_ROLES: ReadonlyMap<string, Role> = new Map([
+  ...rolesOf(ledgerService, LEDGER),
+  ...rolesOf(healthService, HEALTH),
+  ...rolesOf(reflectionService, REFLECTION),
+]);

@@ -29,7 +29,9 @@ import { LeaderLookups } from './leader-lookups.ts';
 import { authorizeProxiedCalls } from './proxied-calls.ts';
 import { type OpenReadSource, ReadHandler } from './read-handler.ts';
 import { openEntries, openSnapshot } from './read-sources.ts';
-import { SubmitHandler } from './submit-handler.ts';
+import { addReflection, type LoadReflector } from './reflection.ts';
+import { type SubmitChannel, SubmitHandler } from './submit-handler.ts';
+import { submitStreamOf } from './submit-one.ts';
 import { SubmitScheduler } from './submit-scheduler.ts';
 import { TailFeed } from './tail-feed.ts';
 import { TailHandler } from './tail-handler.ts';
@@ -53,6 +55,8 @@ export interface ClientServerOptions extends calls.TlsStatus {
   readonly limits?: ClientLimits;
   /** The minimum role that may open an account which can go below zero, or set a limit or a status. Default: admin. */
   readonly limitsRole?: LimitsRole;
+  /** Enables server reflection. The in-memory ledger omits it, to keep its dependencies out of the client package. */
+  readonly loadReflector?: LoadReflector | undefined;
 }
 
 interface Stream extends HeartbeatStream {
@@ -92,6 +96,7 @@ export class ClientServer {
   readonly #health = new HealthService();
   readonly #heartbeats = new Heartbeats();
   #timer: NodeJS.Timeout;
+  #isTimerIdle = true;
   #node: NodeService | undefined;
   #upgrade = ALWAYS_FINALIZED;
   #isClosing = false;
@@ -188,7 +193,8 @@ export class ClientServer {
     const nextMs = this.#heartbeats.send(this.#streams.keys());
     this.#held.enforce();
     this.#updateHealth();
-    this.#timer = setTimeout(() => this.#sendHeartbeats(), this.#streams.size === 0 ? IDLE_HEARTBEAT_MS : nextMs);
+    this.#isTimerIdle = this.#streams.size === 0;
+    this.#timer = setTimeout(() => this.#sendHeartbeats(), this.#isTimerIdle ? IDLE_HEARTBEAT_MS : nextMs);
   }
 
   #updateHealth(): void {
@@ -197,8 +203,10 @@ export class ClientServer {
 
   #addServices(): void {
     this.#health.addTo(this.#server, () => this.#updateHealth());
+    if (this.#options.loadReflector !== undefined) addReflection(this.#server, this.#options.loadReflector);
     this.#server.addService(client.ledgerService, {
-      submit: (call: ServerDuplexStream<Buffer, Buffer>) => this.#submit(call),
+      submit: (call: ServerDuplexStream<Buffer, Buffer>) => this.#submit(call, call, 'submit'),
+      submitOne: (call: ServerUnaryCall<Buffer, Buffer>, respond: sendUnaryData<Buffer>) => this.#submitOne(call, respond),
       tail: (call: ServerWritableStream<Buffer, Buffer>) =>
         this.#openStream((options) => new TailHandler(call, { ...options, feed: (partition) => this.#feedOf(partition) }), call, 'tail'),
       lookup: this.#unary('lookup', calls.lookUp),
@@ -223,14 +231,27 @@ export class ClientServer {
     });
   }
 
-  #submit(call: ServerDuplexStream<Buffer, Buffer>): void {
+  #submitOne(call: ServerUnaryCall<Buffer, Buffer>, respond: sendUnaryData<Buffer>): void {
+    // The call may have ended while it was delayed.
+    if (call.cancelled) return;
+    const addressOf = (node: string) => this.#node?.members().members.find(({ id }) => id === node)?.clientAddress;
+    try {
+      this.#submit(call, submitStreamOf(call, respond, addressOf), 'submitOne');
+    } catch (cause) {
+      const failure = failureOf(cause);
+      this.#logFailure(failure, call.getPeer(), 'submitOne');
+      respond(statusOf(failure));
+    }
+  }
+
+  #submit(call: Parameters<typeof callerOf>[0], stream: SubmitChannel, name: string): void {
     const { meter, tracer, log, limitsRole = 'admin' } = this.#options;
     const guard = new AccountGuard({ caller: callerOf(call), limitsRole, log });
     this.#openStream(
       (options) =>
-        new SubmitHandler(call, { ...options, share: this.#submitScheduler, statistics: this.#activity.writes, meter, tracer, guard }),
+        new SubmitHandler(stream, { ...options, share: this.#submitScheduler, statistics: this.#activity.writes, meter, tracer, guard }),
       call,
-      'submit',
+      name,
     );
   }
 
@@ -255,7 +276,9 @@ export class ClientServer {
     });
     if (hasEnded) return;
     this.#streams.set(stream, { name, remote: call.getPeer() });
-    if (this.#streams.size > 1 || this.#isClosing) return;
+    // If every short call restarted the timer, a steady sequence of them would keep it from firing.
+    if (!this.#isTimerIdle || this.#isClosing) return;
+    this.#isTimerIdle = false;
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => this.#sendHeartbeats(), BUSY_HEARTBEAT_MS);
   }

@@ -1,7 +1,7 @@
 // Serves one submit stream. It splits messages into transactions, submits them to the node in order, and batches the
 // results of one event-loop iteration into one response. The number of unanswered transactions is limited. Above the
 // limit the stream is paused, and HTTP/2 flow control applies backpressure to the client.
-import type { ServerDuplexStream } from '@grpc/grpc-js';
+import type { Readable, Writable } from 'node:stream';
 import {
   accountOutcomesOf,
   decodeSubmitRequest,
@@ -30,6 +30,9 @@ import { type AccountGuard, type PrivilegedOperation, privilegedOperationsOf } f
 import { CallFailure, failureOf, statusOf } from './call-failure.ts';
 import { negotiateProtocol, partitionOf, type StreamOptions } from './client-session.ts';
 import type { SubmitScheduler } from './submit-scheduler.ts';
+
+/** Carries encoded messages: a gRPC stream, or the adapter of a SubmitOne call. */
+export type SubmitChannel = Readable & Writable;
 
 export interface SubmitCallOptions extends Omit<StreamOptions, 'schedule'> {
   /** Shared by all submit streams. */
@@ -77,7 +80,7 @@ type Refused = Extract<IdentifiedResult['result'], { readonly kind: 'refused' }>
 const OVERLOADED = { kind: 'refused', code: 'OVERLOADED', outcome: 'none' } as const;
 
 export class SubmitHandler {
-  readonly #call: ServerDuplexStream<Buffer, Buffer>;
+  readonly #call: SubmitChannel;
   readonly #options: SubmitCallOptions;
   readonly #writer: BoundedWriter;
   #session: Session | undefined;
@@ -100,7 +103,7 @@ export class SubmitHandler {
   #hasEnded = false;
   #wroteSinceHeartbeat = false;
 
-  constructor(call: ServerDuplexStream<Buffer, Buffer>, options: SubmitCallOptions) {
+  constructor(call: SubmitChannel, options: SubmitCallOptions) {
     this.#call = call;
     this.#options = options;
     this.#writer = new BoundedWriter(call, () => this.#flush());

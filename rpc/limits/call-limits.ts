@@ -16,6 +16,7 @@ import { IncomingMessages } from './incoming-messages.ts';
  */
 const LONG_REQUESTS: ReadonlySet<string> = new Set([
   ledgerService.submit.path,
+  ledgerService.submitOne.path,
   ledgerService.readState.path,
   ledgerService.tail.path,
   ledgerService.scanAccounts.path,
@@ -27,7 +28,7 @@ export function limitCalls(clients: ConnectedClients, held: HeldMemory, log: Log
     const remote = call.getPeer();
     const client = clients.at(remote);
     const rates = client.ratesOf(path);
-    const isSubmit = rates === client.submits;
+    const isSubmitStream = path === ledgerService.submit.path;
     incoming.limit(call, LONG_REQUESTS.has(path) ? MESSAGE_BYTES_MAX : CLIENT_REQUEST_BYTES_MAX);
     let isOpen = false;
     let requestBytes = 0;
@@ -49,11 +50,13 @@ export function limitCalls(clients: ConnectedClients, held: HeldMemory, log: Log
             client.streams++;
             isOpen = true;
             throttle(client, rates, () => proceed(metadata));
+            // The submit handler charges SubmitOne as a transaction, so it must not delay the client's other calls.
+            if (path !== ledgerService.submitOne.path) client.calls.countRequest();
           },
           onReceiveMessage: (message: Uint8Array, proceed) => {
             held.count(message.length);
-            // The submit handler accounts for its own messages. Every other call keeps its request until it ends.
-            if (isOpen && !isSubmit) {
+            // A submit stream accounts for its own messages. Every other call keeps its request until it ends.
+            if (isOpen && !isSubmitStream) {
               const bytes = decodedBytesMax(message);
               if (!rates.maybeHoldRequest(bytes)) {
                 refuse('holds too much memory with the requests of its open calls: make fewer concurrent calls');
@@ -94,7 +97,6 @@ function decodedBytesMax({ length }: Uint8Array): number {
  */
 function throttle({ calls }: ClientUsage, rates: Rates, begin: () => void): void {
   const waitMs = rates === calls ? calls.waitMs() : rates.suspendedMs();
-  calls.countRequest();
   if (waitMs === 0) begin();
   else setTimeout(begin, waitMs).unref();
 }

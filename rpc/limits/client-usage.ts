@@ -110,7 +110,7 @@ export class ClientUsage {
   readonly submits: Rates;
   /** Server-streaming calls. */
   readonly reads: Rates;
-  /** Unary calls. */
+  /** Unary calls, except SubmitOne. */
   readonly calls: Rates;
 
   constructor(name: string, limits: ClientLimits = DEFAULT_CLIENT_LIMITS, options: ClientUsageOptions = {}) {
@@ -129,9 +129,14 @@ export class ClientUsage {
 
   /** The class of traffic to which a call with this path belongs. */
   ratesOf(path: string): Rates {
-    if (path === ledgerService.submit.path) return this.submits;
+    if (isSubmit(path)) return this.submits;
     return READ_STREAMS.has(path) ? this.reads : this.calls;
   }
+}
+
+/** Whether the call with this path submits transactions. */
+export function isSubmit(path: string): boolean {
+  return path === ledgerService.submit.path || path === ledgerService.submitOne.path;
 }
 
 const READ_STREAMS: ReadonlySet<string> = new Set([

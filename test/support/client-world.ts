@@ -15,6 +15,7 @@ import * as sdk from '@ledgerline/client/internal';
 import { encodeBatch } from '../../consensus/vocabulary/batch.ts';
 import type { Entry } from '../../consensus/vocabulary/types.ts';
 import { ClientServer } from '../../rpc/clients/client-server.ts';
+import type { LoadReflector } from '../../rpc/clients/reflection.ts';
 import type { RpcEvent } from '../../rpc/events.ts';
 import { type ClientLimits, DEFAULT_CLIENT_LIMITS } from '../../rpc/limits/client-usage.ts';
 import { FakeNode, type FakePartition } from './fake-node.ts';
@@ -29,7 +30,13 @@ export interface World {
   readonly events: RpcEvent[];
 }
 
-export async function worldOf(t: TestContext, options: { serves?: boolean; limits?: Partial<ClientLimits> } = {}): Promise<World> {
+interface WorldOptions {
+  readonly serves?: boolean;
+  readonly limits?: Partial<ClientLimits>;
+  readonly loadReflector?: LoadReflector;
+}
+
+export async function worldOf(t: TestContext, options: WorldOptions = {}): Promise<World> {
   const node = new FakeNode();
   const events: RpcEvent[] = [];
   const server = await ClientServer.listen({
@@ -38,6 +45,7 @@ export async function worldOf(t: TestContext, options: { serves?: boolean; limit
     log: (event) => events.push(event),
     waitingFor: () => 'n2',
     limits: { ...DEFAULT_CLIENT_LIMITS, ...options.limits },
+    loadReflector: options.loadReflector,
   });
   if (options.serves !== false) server.serve(node);
   const client = new Client(`127.0.0.1:${server.port}`, credentials.createInsecure(), {
@@ -158,6 +166,11 @@ export function transactionOf(number: number, changes: Partial<sdk.TransactionFi
 
 export function submitRequest(firstId: number, transactions: readonly Uint8Array[], changes: Partial<sdk.SubmitRequest> = {}): Buffer {
   return sdk.encodeSubmitRequest({ hello: firstId === 1 ? HELLO : undefined, partition: 1, firstId, transactions, ...changes });
+}
+
+/** A SubmitOneRequest without a hello or a partition. It differs from an encoded transaction only in the first tag. */
+export function submitOneRequest(transaction: Uint8Array): Buffer {
+  return Buffer.concat([Buffer.of(0x1a), transaction.subarray(1)]);
 }
 
 const BIG_BATCH = encodeBatch([

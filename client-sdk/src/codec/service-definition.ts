@@ -26,6 +26,7 @@ const UNARY = { request: false, response: false };
 /** `Ledger` of client.proto, for `server.addService` and for clients. */
 export const ledgerService = {
   submit: method('Submit', { request: true, response: true }),
+  submitOne: method('SubmitOne', UNARY),
   tail: method('Tail', { request: false, response: true }),
   lookup: method('Lookup', UNARY),
   resolve: method('Resolve', UNARY),

@@ -56,7 +56,7 @@ test('the role history includes the last change before `since`, and elections el
 
 test('a node reports its roles, its acknowledged and failed writes, and its clients with their tails', async (t) => {
   const memory = await memoryLedger({ partitions: 2 });
-  const reader = await Ledgerline.connect(memory.url, { name: 'reader' });
+  const reader = await Ledgerline.connect(memory.url, { name: 'reader', onBehalfOf: { name: 'ana', role: 'reader' } });
   t.after(async () => {
     await reader.close();
     await memory.close();
@@ -74,8 +74,10 @@ test('a node reports its roles, its acknowledged and failed writes, and its clie
     node.roleChanges.map(({ partition, role }) => `${partition} ${role}`),
     ['1 leader', '2 leader'],
   );
-  const tailing = node.clients.filter(({ tails }) => tails.length > 0).map(({ name, who, tails }) => ({ name, who, tails }));
-  assert.deepEqual(tailing, [{ name: 'reader', who: undefined, tails: [{ partition: 1, lag: 0 }] }]);
+  const tailing = node.clients
+    .filter(({ tails }) => tails.length > 0)
+    .map(({ name, who, onBehalfOf, tails }) => ({ name, who, onBehalfOf, tails }));
+  assert.deepEqual(tailing, [{ name: 'reader', who: undefined, onBehalfOf: 'ana', tails: [{ partition: 1, lag: 0 }] }]);
   await reader.close();
   await activityWhen(ledger, ({ clients }) => clients.every(({ name }) => name === 'testing'));
   await assert.rejects(ledger.activity({ since: -1 }), { code: 'INVALID' });

@@ -16,7 +16,16 @@ import type { RpcEvent } from '../../../../rpc/events.ts';
 import { accessBy } from '../../../../rpc/tls/access.ts';
 import { tlsServerCredentials } from '../../../../rpc/tls/server-credentials.ts';
 import { Authority } from '../../../support/certificates.ts';
-import { openSubmit, resultsOf, submitRequest, transactionOf, type World, worldOf } from '../../../support/client-world.ts';
+import {
+  callUnary,
+  openSubmit,
+  resultsOf,
+  submitOneRequest,
+  submitRequest,
+  transactionOf,
+  type World,
+  worldOf,
+} from '../../../support/client-world.ts';
 import { FakeNode } from '../../../support/fake-node.ts';
 import { Cleanups, until } from '../../../support/processes.ts';
 import { reencode } from '../../../support/reencode.ts';
@@ -125,6 +134,17 @@ test('without TLS, the declared role restricts privileged operations', async (t)
   assert.deepEqual(codesOf(await submit({ ...world, client }, [withOperations(MINT), withOperations(LEG)])), ['FORBIDDEN', 'committed']);
 });
 
+test('SubmitOne has the same guard and audit records as the stream', async (t) => {
+  for (const role of ['writer', 'admin']) {
+    const [unary, streaming] = await Promise.all([tlsWorldOf(t, role), tlsWorldOf(t, role)]);
+    await callUnary(unary, 'submitOne', submitOneRequest(withOperations(MINT)));
+    await submit(streaming, [withOperations(MINT)]);
+    assert.equal(unary.partition.submitted, role === 'admin' ? 1 : 0);
+    assert.equal(actsOf(unary).length, 1);
+    assert.deepEqual(actsOf(unary), actsOf(streaming));
+  }
+});
+
 test('a writer is refused in every encoding of the transaction', async (t) => {
   const world = await tlsWorldOf(t, 'writer');
   const random = new Random(1);
@@ -203,11 +223,11 @@ test('a change is reported although the client has disconnected before the resul
   await until('the stream is closed at the partition', () => partition.openStreams === 0);
 });
 
-test('a submit stream keeps its role if the connection closes before its handler starts', () => {
+test('a submit call keeps its role if the connection closes before its handler starts', () => {
   // grpc-js returns an empty context for a closed connection, as for one without TLS.
   let context: object = { sslPeerCertificate: { subject: { O: 'ledgerline-writer', CN: 'shop' } } };
   const call = { getAuthContext: () => context, getPeer: () => '127.0.0.1:1' } as ServerInterceptingCallInterface;
-  const pinned = pinCertificate(sdk.ledgerService.submit, call);
+  const pinned = [sdk.ledgerService.submit, sdk.ledgerService.submitOne].map((method) => pinCertificate(method, call));
   context = {};
-  assert.deepEqual(callerOf(pinned), { who: 'shop', role: 'writer', remote: '127.0.0.1:1' });
+  for (const one of pinned) assert.deepEqual(callerOf(one), { who: 'shop', role: 'writer', remote: '127.0.0.1:1' });
 });

@@ -9,6 +9,7 @@ import { Ledgerline, LedgerlineError, type TlsOptions } from '@ledgerline/client
 import { ANY_NODE, CODE_TRAILER, dialCredentials, ledgerService, TlsIdentity } from '@ledgerline/client/internal';
 import { CLIENT_ROLES } from '../../../../rpc/clients/client-roles.ts';
 import { ClientServer } from '../../../../rpc/clients/client-server.ts';
+import { reflectionService } from '../../../../rpc/clients/reflection.ts';
 import type { RpcEvent } from '../../../../rpc/events.ts';
 import { healthService } from '../../../../rpc/health/health.ts';
 import { queryHealth } from '../../../../rpc/health/health-client.ts';
@@ -26,6 +27,7 @@ import { until } from '../../../support/until.ts';
 /** The minimum role for each call. A call that is missing here fails the test. */
 const LEAST: Readonly<Record<string, Role>> = {
   '/ledgerline.client.v1.Ledger/Submit': 'writer',
+  '/ledgerline.client.v1.Ledger/SubmitOne': 'writer',
   '/ledgerline.client.v1.Ledger/Tail': 'reader',
   '/ledgerline.client.v1.Ledger/Lookup': 'reader',
   '/ledgerline.client.v1.Ledger/Resolve': 'writer',
@@ -47,6 +49,8 @@ const LEAST: Readonly<Record<string, Role>> = {
   '/grpc.health.v1.Health/Check': 'reader',
   '/grpc.health.v1.Health/Watch': 'reader',
   '/grpc.health.v1.Health/List': 'reader',
+  '/grpc.reflection.v1.ServerReflection/ServerReflectionInfo': 'reader',
+  '/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo': 'reader',
   '/ledgerline.peer.v1.Peer/Introduce': 'node',
   '/ledgerline.peer.v1.Peer/Control': 'node',
   '/ledgerline.peer.v1.Peer/Bulk': 'node',
@@ -65,7 +69,8 @@ before(async () => {
   own = await TlsIdentity.open(await authority.issue('/O=ledgerline-node/CN=n1'));
   const log = (event: RpcEvent): void => void events.push(event);
   const common = { address: '127.0.0.1:0', log, waitingFor: () => 'n2' };
-  clients = await ClientServer.listen({ ...common, credentials: tlsServerCredentials(own, accessBy(CLIENT_ROLES, log)) });
+  const loadReflector = () => import('../../../../rpc/reflection/reflector.ts');
+  clients = await ClientServer.listen({ ...common, loadReflector, credentials: tlsServerCredentials(own, accessBy(CLIENT_ROLES, log)) });
   cleanups.after(() => clients.close());
   clients.serve(new FakeNode());
   peers = await PeerServer.listen({
@@ -106,7 +111,9 @@ async function withCertificate(subject: string, options: { from?: Authority; day
 }
 
 test('the table has every call of both protocols', () => {
-  const paths = [ledgerService, healthService, peerService].flatMap((service) => Object.values(service).map(({ path }) => path));
+  const paths = [ledgerService, healthService, reflectionService, peerService].flatMap((service) =>
+    Object.values(service).map(({ path }) => path),
+  );
   assert.deepEqual(Object.keys(LEAST).sort(), paths.sort());
 });
 
