@@ -1,5 +1,7 @@
 // The routes that read accounts: balances, lists, open holds, statements and totals.
+
 import type { Account, AccountStatementLine, Accounts, CallOptions } from '@ledgerline/client';
+import { ACCOUNT_TREE_CHILDREN_MAX } from '@ledgerline/client/internal';
 import { z } from 'zod';
 import {
   accountId,
@@ -165,9 +167,11 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
     responses: json(schemas.TreePage),
     handle: async (ledger, { query: { prefix, delimiters, cursor, limit, partition }, options }) => {
       const after = cursor === undefined ? undefined : nameOfCursor(cursor).toString();
-      const { offset, children } = await ledger.accounts({ partition }).tree({ ...options, prefix, delimiters, after, limit: limit + 1 });
+      // An extra child shows whether more follow. The largest page has no room for one, and may precede an empty page.
+      const asked = Math.min(limit + 1, ACCOUNT_TREE_CHILDREN_MAX);
+      const { offset, children } = await ledger.accounts({ partition }).tree({ ...options, prefix, delimiters, after, limit: asked });
       const page = new Page(limit);
-      const last = await page.fill(children, jsonText);
+      const last = (await page.fill(children, jsonText)) ?? children[asked - 1];
       return page.text(last && nameCursor(last.name), { offset });
     },
   }),
