@@ -142,7 +142,7 @@ bench-peers: build
 	@$(NODE) build/test/bench/peers/main.js $(if $(SHORT),--short) $(if $(JSON),--json '$(JSON)')
 
 # Runs the same payments on Ledgerline and replicated PostgreSQL: docs/performance.md. SHORT=1 is a smoke test.
-# ONLY is a list of rows or their prefixes: pairs, merchant, treasury, checkout, many, transact. For example,
+# ONLY is a list of rows or their prefixes: pairs, merchant, treasury, checkout, many, transact, http. For example,
 # ONLY=pairs-64,transact.
 bench-transfers: build
 	@$(NODE) build/test/bench/transfers/main.js $(if $(SHORT),--short) $(if $(ONLY),--only '$(ONLY)') $(if $(JSON),--json '$(JSON)')

@@ -27,13 +27,15 @@ export interface Round {
 
 export class Driver {
   readonly system: PaymentSystem;
-  readonly #expected = new Array<number>(ACCOUNTS).fill(FUNDS);
+  readonly #expected: number[];
   /** The failed calls of the current round. */
   readonly #failed = new Map<string, readonly Leg[]>();
   #keys = 0;
 
-  constructor(system: PaymentSystem) {
+  /** Pass `sharing` if another driver pays between the same accounts. The two systems must use distinct keys. */
+  constructor(system: PaymentSystem, sharing?: Driver) {
     this.system = system;
+    this.#expected = sharing === undefined ? new Array<number>(ACCOUNTS).fill(FUNDS) : sharing.#expected;
   }
 
   /** The work is comparable only if the system declines an overdraft, and pays once for each key. */

@@ -9,6 +9,7 @@ import { figure, markdownTable } from '../markdown-table.ts';
 import { median, whole } from '../measure.ts';
 import { machineText } from '../server-usage.ts';
 import { Driver, type Load, type Round } from './driver.ts';
+import { withGateway } from './http.ts';
 import { withAccounts, withTransact } from './ledgerline.ts';
 import { startPostgres } from './postgres.ts';
 import { type Row, selectRows } from './rows.ts';
@@ -53,12 +54,13 @@ async function startSystems(cleanups: Cleanups): Promise<Record<Row['api'] | 'po
   const pids = cluster.nodes().map(({ pid }) => pid);
   const accounts = new Driver(await withAccounts(ledger, pids));
   const transact = new Driver(await withTransact(ledger, pids));
+  const http = new Driver(await withGateway(cleanups, cluster.url, accounts.system), accounts);
   const postgres = new Driver(await startPostgres(cleanups));
-  for (const driver of [accounts, transact, postgres]) {
+  for (const driver of [accounts, transact, http, postgres]) {
     console.log(`${driver.system.name}: ${driver.system.description}`);
     await driver.checkGuards(driver === transact ? 'random pairs' : 'checkout, three legs');
   }
-  return { accounts, transact, postgres };
+  return { accounts, transact, http, postgres };
 }
 
 /** Each round covers all cells, so that a growing ledger and a busy machine affect all of them alike. */

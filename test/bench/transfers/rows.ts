@@ -1,5 +1,6 @@
 // The rows of the transfer benchmark: what Ledgerline runs, the PostgreSQL run that it is compared with, and the goal.
 import type { Load } from './driver.ts';
+import { HTTP_CONNECTIONS } from './http.ts';
 import { LIST_LENGTH, LISTS_IN_FLIGHT } from './ledgerline.ts';
 import type { Workload } from './workloads.ts';
 
@@ -7,15 +8,17 @@ export interface Row {
   /** For `--only`. */
   readonly name: string;
   readonly title: string;
-  readonly api: 'accounts' | 'transact';
+  readonly api: 'accounts' | 'transact' | 'http';
   readonly load: Load;
   readonly postgres: Load;
   /** Ledgerline's rate divided by PostgreSQL's. */
   readonly goal: number;
 }
 
+const CALLS: Record<Row['api'], string> = { accounts: 'transfer', transact: 'transact', http: 'POST /v1/transfers' };
+
 function row(api: Row['api'], name: string, load: { readonly workload: Workload; readonly inFlight: number }, goal: number): Row {
-  const title = `\`${api === 'accounts' ? 'transfer' : api}\`, ${load.workload}`;
+  const title = `\`${CALLS[api]}\`, ${load.workload}`;
   return { name: `${name}-${load.inFlight}`, title, api, load, postgres: load, goal };
 }
 
@@ -40,6 +43,7 @@ const ROWS: readonly Row[] = [
   },
   row('transact', 'transact-pairs', { workload: 'random pairs', inFlight: 1024 }, 3),
   row('transact', 'transact-merchant', { workload: 'one merchant', inFlight: 1024 }, 1),
+  row('http', 'http', { workload: 'random pairs', inFlight: HTTP_CONNECTIONS }, 2),
 ];
 
 /** `only` is a comma-separated list of names, or of their parts before a hyphen. Without it, all rows are selected. */
