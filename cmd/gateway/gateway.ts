@@ -30,8 +30,11 @@ const DRAIN_MARGIN_MS = 5_000;
 export interface Gateway {
   /** Without a trailing slash. */
   readonly url: string;
-  /** Stops listening, ends the streams, and finishes the requests in flight. Idempotent. */
-  close(): Promise<void>;
+  /**
+   * Stops listening, ends the streams, and waits up to `drainMs` for the requests in flight. By default that is longer
+   * than their deadline. Idempotent.
+   */
+  close(drainMs?: number): Promise<void>;
 }
 
 interface Parts {
@@ -71,15 +74,15 @@ export async function startGateway(settings: GatewaySettings, log: Logger): Prom
     log.info({ event: 'listening', url, authentication: hasAuthentication(settings) }, 'the gateway is listening');
     // Logs whether the cluster is reachable, and never rejects.
     void readiness.state();
-    const shutDown = async (): Promise<void> => {
+    const shutDown = async (drainMs = settings.cluster.deadlineMs + DRAIN_MARGIN_MS): Promise<void> => {
       log.info({ event: 'stopping' }, 'finishing the requests in flight');
       closing.abort();
-      const [interrupted] = await Promise.all([connections.drain(settings.cluster.deadlineMs + DRAIN_MARGIN_MS), app.close()]);
+      const [interrupted] = await Promise.all([connections.drain(drainMs), app.close()]);
       await release();
       log[interrupted === 0 ? 'info' : 'warn']({ event: 'stopped', interrupted }, 'the gateway has stopped');
     };
     let closed: Promise<void> | undefined;
-    return { url, close: () => (closed ??= shutDown()) };
+    return { url, close: (drainMs) => (closed ??= shutDown(drainMs)) };
   } catch (error) {
     await release();
     throw error;

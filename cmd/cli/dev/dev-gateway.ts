@@ -14,7 +14,11 @@ import { ensureGatewayCertificate } from '../../testkit/dev-tls.ts';
 
 const HOST = '127.0.0.1';
 const DEADLINE_MS = 10_000;
+/** Ctrl-C also stops the nodes, so a request in flight would otherwise delay the exit until its deadline. */
+const DRAIN_MS = 1_000;
 const TOKEN_NAME = 'dev';
+const EXAMPLE_ACCOUNTS = '[{"id": "bank", "asset": "EUR/2", "min": null}, {"id": "alice", "asset": "EUR/2"}]';
+const EXAMPLE_TRANSFER = '{"from": "bank", "to": "alice", "amount": "1200"}';
 
 export interface DevGateway {
   /** The gateway's fields in `-o json`. */
@@ -43,14 +47,20 @@ export async function startDevGateway(url: string, { directory, basePort, isTls 
     throw error;
   });
   const credentials = tls === undefined ? [] : ['--cacert', tls.ca, '-H', `Authorization: Bearer ${token}`];
+  const post = (path: string, body: string, ...headers: string[]): string => {
+    const flags = ['Content-Type: application/json', ...headers].flatMap((header) => ['-H', header]);
+    return `  ${shellLine(['curl', ...credentials, `${gateway.url}${path}`, ...flags])} \\\n    ${shellLine(['-d', body])}`;
+  };
   return {
     described: { http: gateway.url, ...(token === undefined ? {} : { token }) },
     lines: [
       `console:  ${gateway.url}/`,
       ...(token === undefined ? [] : [`token:    ${token}`]),
-      `HTTP API: ${shellLine(['curl', ...credentials, `${gateway.url}/v1/status`])}`,
+      `HTTP API: ${gateway.url}; to open two accounts and make a payment:`,
+      post('/v1/accounts', EXAMPLE_ACCOUNTS),
+      post('/v1/transfers', EXAMPLE_TRANSFER, 'Idempotency-Key: first-payment'),
     ],
-    close: () => gateway.close(),
+    close: () => gateway.close(DRAIN_MS),
   };
 }
 

@@ -163,8 +163,9 @@ test('with --tls a client needs the printed variables to connect, and --keep pre
   await ledger.close();
   await assert.rejects(Ledgerline.connect(url, { deadlineMs: 500 }), { code: 'UNREACHABLE' });
 
-  const [, curl = '', http = ''] = /^HTTP API: (curl .* (https:\/\/127\.0\.0\.1:\d+)\S+)$/m.exec(text) ?? assert.fail(text);
-  assert.match(execSync(`${curl} -sS --noproxy '*'`, { encoding: 'utf8' }), /"leader":"n1"/);
+  const [, http = '', curls = ''] = /^HTTP API: (https:\/\/127\.0\.0\.1:\d+);.*\n((?: {2}.*\n)+)/m.exec(text) ?? assert.fail(text);
+  execSync(curls, { env: { PATH: process.env.PATH }, stdio: 'pipe' });
+  assert.equal((await new HttpClient(http, tls).get('/v1/accounts/alice')).json.balance, '1200');
   assert.equal((await new HttpClient(http, { ca: tls.ca }).get('/v1/caller')).status, 401);
   const byCertificate = await new HttpClient(http, tls).get('/v1/caller', { host: 'localhost' });
   assert.deepEqual(byCertificate.json, { name: 'operator', role: 'admin' });

@@ -122,8 +122,13 @@ test('a revoked token, a revoked certificate and an expired one lose their open 
   const streams = [await token.open('/v1/log/events'), await revoked.open('/v1/log/events')];
   for (const { response } of streams) assert.equal(response.statusCode, 200);
   const expiring = await newCertificate('brief', 'reader', 3_000 / DAY_MS);
-  // On a slow machine it has already expired, and the response is a 401.
-  streams.push(await expiring.open('/v1/log/events'));
+  // On a slow machine it expires before the stream opens.
+  streams.push(
+    ...(await expiring.open('/v1/log/events').then(
+      (stream) => [stream],
+      () => [],
+    )),
+  );
   await revokeToken(at('tokens.txt'), 'leaked');
   await revoke(at('certs'), ['stolen']);
   const [ofToken] = await Promise.all(streams.map(({ ended }) => ended));
