@@ -3,11 +3,11 @@ import type { ErrorCode, LedgerlineError } from '@ledgerline/client';
 
 export const RETRY_WRITE =
   'the write may have committed: wait for `Retry-After`, then repeat the same request with the same Idempotency-Key, through any gateway. Do not use a new key';
+export const CORRECT_REQUEST = 'correct the request: /openapi.json describes it';
 export const RETRY_READ = 'wait for `Retry-After`, then repeat the request';
 
 /** The hints of these codes are replaced. */
 const BY_CODE: Partial<Record<ErrorCode, string>> = {
-  INVALID: 'correct the request: /openapi.json describes it',
   FORBIDDEN: 'use a token or a certificate with the role admin, or ask the operator to check the permissions of writers and of the gateway',
   NO_QUORUM: `${RETRY_READ}. A majority of the nodes must be up: see \`GET /v1/status\``,
   UNREACHABLE: `${RETRY_READ}. If this persists, check that the nodes are running and that the gateway can reach them`,
@@ -23,6 +23,7 @@ const BY_CODE: Partial<Record<ErrorCode, string>> = {
 /** In the other hints, these references to the SDK are replaced. */
 const PHRASES: readonly (readonly [RegExp, string])[] = [
   [/`update\(\{ status: 'open' \}\)`/g, '`PATCH /v1/accounts/{id}` and {"status": "open"}'],
+  [/^correct the arguments$/g, CORRECT_REQUEST],
   [/`update`/g, '`PATCH /v1/accounts/{id}`'],
   [/`(?:ledger\.)?accounts\(\{ partition[^`]*`/g, '`partition`'],
   [/`state\([^`]*`/g, '`GET /v1/state`'],

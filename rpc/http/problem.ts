@@ -3,7 +3,7 @@
 import { type ErrorCode, LedgerlineError } from '@ledgerline/client';
 import type { z } from 'zod';
 import { bytesMember } from './forms/bytes-text.ts';
-import { httpHint, RETRY_READ, RETRY_WRITE } from './hints.ts';
+import { CORRECT_REQUEST, httpHint, RETRY_READ, RETRY_WRITE } from './hints.ts';
 import type { ProblemDocument } from './response-schemas.ts';
 
 export const PROBLEM_TYPE = 'application/problem+json';
@@ -11,7 +11,7 @@ const RETRY_AFTER_SECONDS = '1';
 
 /** The status and the default hint of each code that the gateway itself reports. */
 export const GATEWAY_CODES = {
-  INVALID: [400, 'correct the request: /openapi.json describes it'],
+  INVALID: [400, CORRECT_REQUEST],
   UNAUTHENTICATED: [401, 'send `Authorization: Bearer TOKEN`, or a client certificate'],
   FORBIDDEN: [403, 'use a token or a certificate with a higher role'],
   WRONG_ORIGIN: [403, 'call the gateway from a server, or from a page that the gateway serves'],

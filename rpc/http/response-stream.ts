@@ -74,6 +74,7 @@ export class ResponseStream {
   readonly #response: ServerResponse;
   readonly #timing: StreamTiming;
   readonly #interruption = new AbortController();
+  readonly #onClose = (): void => this.interrupt(new Problem('UNAVAILABLE', 'the caller disconnected'));
   #heartbeat: NodeJS.Timeout | undefined;
   #chunk = '';
   #hasBegun = false;
@@ -82,9 +83,10 @@ export class ResponseStream {
     this.#reply = reply;
     this.#response = reply.raw;
     this.#timing = timing;
-    const onClose = (): void => this.interrupt(new Problem('UNAVAILABLE', 'the caller disconnected'));
-    if (reply.raw.destroyed) onClose();
-    else reply.raw.once('close', onClose);
+    // The socket is watched instead of the response, which gets no event while it is queued behind a pipelined one.
+    const { socket } = reply.request.raw;
+    if (socket.destroyed) this.#onClose();
+    else socket.once('close', this.#onClose);
   }
 
   /** Aborted when the stream is interrupted. */
@@ -146,6 +148,7 @@ export class ResponseStream {
 
   release(): void {
     clearInterval(this.#heartbeat);
+    this.#reply.request.raw.socket.off('close', this.#onClose);
   }
 }
 

@@ -1,0 +1,156 @@
+// The event stream and the CSV export over time: resumption, slow readers, limits, revocation and shutdown.
+import assert from 'node:assert/strict';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { text } from 'node:stream/consumers';
+import { after, type TestContext, test } from 'node:test';
+import { Ledgerline } from '@ledgerline/client';
+import { memoryLedger } from '../../../../cmd/testkit/index.ts';
+import type { ApiContext } from '../../../../rpc/http/api-context.ts';
+import { Transaction } from '../../../../rpc/http/response-schemas.ts';
+import type { StreamTiming } from '../../../../rpc/http/response-stream.ts';
+import { until } from '../../../support/processes.ts';
+import { assertProblem, checkSchema, type ServedApi, serveApi } from './served-api.ts';
+
+const WAIT_MS = 60_000;
+const memory = await memoryLedger({ partitions: 2 });
+const { ledger } = memory;
+after(() => memory.close());
+const submit = (type: string) => ledger.submit({ type, data: 'line\n\nid: forged' });
+
+async function serve(t: TestContext, context: Partial<ApiContext> = {}, timing: Partial<StreamTiming> = {}): Promise<ServedApi> {
+  const api = await serveApi(memory, context, { streamTiming: { authenticateMs: 10, ...timing } });
+  t.after(api.close);
+  return api;
+}
+
+/** Reads a stream up to the first block that contains `wanted`, closes it, and returns the blocks. */
+async function blocksUntil(response: IncomingMessage, wanted: string): Promise<string[]> {
+  let received = '';
+  for await (const chunk of response.setEncoding('utf8')) {
+    received += chunk;
+    const end = received.includes(wanted) ? received.indexOf('\n\n', received.indexOf(wanted)) : -1;
+    if (end >= 0) return received.slice(0, end).split('\n\n');
+  }
+  assert.fail(`the stream ended without ${wanted}: ${received.slice(-500)}`);
+}
+
+function offsetsOf(blocks: readonly string[]): number[] {
+  return blocks.flatMap((block) => {
+    const [, id, data] = /^id: (.*)\ndata: (.*)$/.exec(block) ?? [];
+    if (data === undefined) return [];
+    const transaction = JSON.parse(data);
+    checkSchema(Transaction, transaction);
+    assert.equal(id, transaction.place);
+    return [transaction.offset];
+  });
+}
+
+/** Opens a stream without reading it, and waits until the server is blocked by backpressure. */
+async function stalled(api: ServedApi, path: string): Promise<{ response: IncomingMessage; served: ServerResponse }> {
+  const request = new Promise<ServerResponse>((resolve) => {
+    api.app.server.prependOnceListener('request', (_, served: ServerResponse) => {
+      // A corked socket accepts nothing, whatever the size of the kernel's buffers.
+      const write = served.write.bind(served);
+      served.write = (chunk: string) => {
+        served.socket?.cork();
+        return write(chunk);
+      };
+      resolve(served);
+    });
+  });
+  const response = await api.open('GET', path);
+  const served = await request;
+  await until('backpressure', () => served.writableNeedDrain || served.destroyed, WAIT_MS);
+  return { response, served };
+}
+
+const LINES = 3_000;
+await ledger.accounts({ partition: 2 }).open([
+  { id: 'a', asset: 'X', min: null },
+  { id: 'b', asset: 'X' },
+]);
+await ledger
+  .accounts({ partition: 2 })
+  .transferMany(Array.from({ length: LINES }, (_, at) => ({ key: `k${at}`, from: 'a', to: 'b', amount: 1 })));
+const EVENTS = '/v1/log/events?partition=2';
+const CSV = '/v1/accounts/b/statement?partition=2&format=csv';
+
+test('a stream delivers old and new transactions, and `Last-Event-ID` overrides its start', async (t) => {
+  const api = await serve(t);
+  const first = await submit('a');
+  const response = await api.open('GET', '/v1/log/events');
+  assert.equal(response.headers['content-type'], 'text/event-stream; charset=utf-8');
+  const second = await submit('a');
+  assert.deepEqual(offsetsOf(await blocksUntil(response, `id: ${second.place}`)), [1, 2]);
+  const resumed = await api.open('GET', '/v1/log/events?from=1', { headers: { 'last-event-id': first.place } });
+  assert.deepEqual(offsetsOf(await blocksUntil(resumed, `id: ${second.place}`)), [2]);
+  assertProblem(await api.send('GET', '/v1/log/events', { headers: { 'last-event-id': '7' } }), [400, 'INVALID'], /not a place/);
+});
+
+test('a stream that starts at the end of the log sends its position, and a filtered stream its progress', async (t) => {
+  const api = await serve(t);
+  const before = await submit('a');
+  const response = await api.open('GET', '/v1/log/events?type=b&since=2999-01-01T00:00:00Z');
+  const skipped = await submit('a');
+  assert.deepEqual(await blocksUntil(response, `id: ${skipped.place}`), ['retry: 1000', `id: ${before.place}`, `id: ${skipped.place}`]);
+});
+
+test('an idle stream sends heartbeats', async (t) => {
+  const api = await serve(t, {}, { heartbeatMs: 5 });
+  assert.deepEqual(await blocksUntil(await api.open('GET', '/v1/log/events?from=999'), ': heartbeat'), ['retry: 1000', ': heartbeat']);
+});
+
+test('each caller has a limited number of streams, and a disconnect frees one', async (t) => {
+  const api = await serve(t, { streamsMax: 1 });
+  const response = await api.open('GET', '/v1/log/events');
+  const refused = await api.get(CSV);
+  assertProblem(refused, [429, 'TOO_MANY_STREAMS']);
+  assert.equal(refused.headers['retry-after'], '1');
+  assert.equal((await api.send('GET', CSV, { headers: { authorization: 'Bearer support' } })).text.split('\r\n').length, LINES + 2);
+  response.destroy();
+  await until('a free stream', async () => (await api.get(CSV)).status === 200, WAIT_MS);
+});
+
+test('revocation, shutdown and a closed client end a stream with a problem event', async (t) => {
+  const own = await Ledgerline.connect(memory.url);
+  const causes = {
+    UNAUTHENTICATED: (api: ServedApi) => api.roles.clear(),
+    SHUTTING_DOWN: (api: ServedApi) => api.closing.abort(),
+    CLOSED: () => own.close(),
+  };
+  for (const [code, cause] of Object.entries(causes)) {
+    const api = await serve(t, { ledgerFor: () => own });
+    const response = await api.open('GET', '/v1/log/events?from=999');
+    await cause(api);
+    assert.match(await text(response), new RegExp(`event: problem\ndata: \\{.*"code":"${code}".*\\}\n\n$`));
+    assert.equal((await api.get('/v1/log/events')).json.code, code);
+  }
+});
+
+test('a slow reader gets every transaction, with little buffered for it', async (t) => {
+  const api = await serve(t);
+  const { response, served } = await stalled(api, EVENTS);
+  await ledger.committedOffset({ partition: 2 });
+  assert.ok(served.writableLength < 128 * 1024, `${served.writableLength} bytes are buffered`);
+  Reflect.deleteProperty(served, 'write');
+  while (served.socket?.writableCorked) served.socket.uncork();
+  const offsets = offsetsOf(await blocksUntil(response, `"offset":${LINES + 1},`));
+  assert.deepEqual(
+    offsets,
+    Array.from({ length: LINES + 1 }, (_, at) => at + 1),
+  );
+});
+
+test('a reader that accepts no data is disconnected', async (t) => {
+  const { response } = await stalled(await serve(t, {}, { stallMs: 20 }), EVENTS);
+  await assert.rejects(text(response), { code: 'ECONNRESET' });
+});
+
+test('an export that is interrupted aborts its connection, so that it cannot pass for a whole file', async (t) => {
+  for (const interrupt of [(api: ServedApi) => api.closing.abort(), (api: ServedApi) => api.roles.clear()]) {
+    const api = await serve(t);
+    const { response } = await stalled(api, CSV);
+    interrupt(api);
+    await assert.rejects(text(response), { code: 'ECONNRESET' });
+  }
+});
