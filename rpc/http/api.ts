@@ -126,7 +126,7 @@ function checkEncoding(url: string): void {
   }
 }
 
-/** If the cluster rejects the gateway's own certificate or settings, the caller is not at fault and must not get a 4xx. */
+/** If the cluster rejects the gateway's own certificate or settings, the caller must not get a 4xx. */
 async function connected(connecting: Promise<Ledgerline>): Promise<Ledgerline> {
   try {
     return await connecting;

@@ -99,7 +99,7 @@ async function sendEvents(ledger: Ledgerline, call: Call<unknown, z.infer<typeof
   }
 }
 
-/** A block without `data` dispatches no event, but moves `Last-Event-ID` past the transactions that a filter skipped. */
+/** A block without `data` dispatches no event, but moves `Last-Event-ID` past filtered transactions. */
 async function sendPage(stream: ResponseStream, { transactions, place }: Pick<TailPage, 'transactions' | 'place'>): Promise<void> {
   for (const transaction of transactions) {
     const id = transaction.place === undefined ? '' : `id: ${transaction.place}\n`;
