@@ -1,0 +1,140 @@
+// Runs the commands of docs/quickstarts as printed, against `ledgerline dev --tls`: through a proxy that loses and
+// refuses responses, and then again directly. A language that is not installed is skipped.
+import assert from 'node:assert/strict';
+import { execFile, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { request } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { test } from 'node:test';
+import { commandsIn } from '../../support/page.ts';
+import { type CleanupScope, exitOf, firstLine, SETTLE_MS, startCommand } from '../../support/processes.ts';
+
+const FOLDER = 'docs/quickstarts';
+const INVOICE = 'invoice-4711';
+/** Go must not download modules or toolchains. */
+const OFFLINE = { GOTOOLCHAIN: 'local', GOPROXY: 'off', GOFLAGS: '', CGO_ENABLED: '0', no_proxy: '127.0.0.1' };
+
+interface Dev {
+  readonly http: string;
+  readonly token: string;
+  readonly tls: { readonly ca: string };
+}
+
+/** What the proxy does with an attempt to pay the invoice: lose the response, respond with a status, or forward it. */
+type Fault = 'lose-response' | number | undefined;
+
+const PROGRAMS = [
+  { page: 'python.md', file: 'pay.py', skip: missing(['python3', '--version'], /Python 3\.(9|\d\d)/, 'Python 3.9') },
+  { page: 'go.md', file: 'pay.go', skip: missing(['go', 'version'], /go1\.(2[1-9]|[3-9]\d)/, 'Go 1.21') },
+  { page: 'java.md', file: 'Pay.java', skip: missing(['javac', '--version'], /javac (1[7-9]|[2-9]\d)/, 'JDK 17') },
+];
+
+function missing([program = '', ...args]: readonly string[], version: RegExp, name: string): string | false {
+  const { stdout } = spawnSync(program, args, { encoding: 'utf8', env: { ...process.env, ...OFFLINE } });
+  return !version.test(stdout ?? '') && `install ${name} or later`;
+}
+
+function read(name: string): string {
+  return readFileSync(`${FOLDER}/${name}`, 'utf8');
+}
+
+async function startDev(scope: CleanupScope): Promise<Dev> {
+  const child = startCommand(['dev', '--tls', '--nodes', '1', '--base-port', '0', '-o', 'json']);
+  scope.after(async () => void (child.kill('SIGINT') && (await exitOf(child))));
+  return JSON.parse(await firstLine(child)) as Dev;
+}
+
+/** Forwards plain HTTP to the gateway, and records the keys of the payments. */
+async function startProxy(scope: CleanupScope, dev: Dev, faultOf: (attempt: number) => Fault, retryAfter: string) {
+  const keys: string[] = [];
+  const server = createServer((incoming, outgoing) => {
+    const key = incoming.headers['idempotency-key'];
+    const fault = key === INVOICE ? faultOf(keys.filter((one) => one === key).length) : undefined;
+    if (typeof key === 'string') keys.push(key);
+    if (typeof fault === 'number')
+      return void incoming.resume().on('end', () => outgoing.writeHead(fault, { 'Retry-After': retryAfter }).end('busy'));
+    const headers = { ...incoming.headers, host: new URL(dev.http).host };
+    const forwarded = request(`${dev.http}${incoming.url}`, {
+      method: incoming.method,
+      headers,
+      ca: readFileSync(dev.tls.ca),
+      agent: false,
+    });
+    forwarded.on('error', () => outgoing.destroy());
+    forwarded.on('response', (response) => {
+      if (fault === undefined) response.pipe(outgoing.writeHead(response.statusCode ?? 502, response.headers));
+      else response.resume().on('end', () => outgoing.destroy());
+    });
+    incoming.pipe(forwarded);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  scope.after(async () => void server.close().closeAllConnections());
+  return { http: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, keys };
+}
+
+function run(script: string, { http, token, tls }: Dev): Promise<{ isOk: boolean; out: string; err: string }> {
+  const env = { ...process.env, ...OFFLINE, LEDGERLINE_HTTP: http, LEDGERLINE_TOKEN: token, LEDGERLINE_TLS_CA: tls.ca };
+  return new Promise((resolve) => {
+    execFile('sh', ['-ec', script], { cwd: FOLDER, env, timeout: SETTLE_MS }, (error, out, err) =>
+      resolve({ isOk: error === null, out, err }),
+    );
+  });
+}
+
+/** Checks the failure handling of a script, and returns its output from the run with a lost response and a rerun. */
+async function exercise(scope: CleanupScope, script: string, retryAfter: string): Promise<{ first: string; second: string }> {
+  const dev = await startDev(scope);
+  const flaky = await startProxy(scope, dev, (attempt) => (['lose-response', 429, 503] as const)[attempt], retryAfter);
+  const first = await run(script, { ...dev, http: flaky.http });
+  assert.ok(first.isOk, first.err);
+  assert.deepEqual([...new Set(flaky.keys)], ['top-up-1', INVOICE, 'invoice-4712']);
+  const second = await run(script, dev);
+  assert.ok(second.isOk, second.err);
+
+  const down = await startProxy(scope, dev, () => 503, retryAfter);
+  const unknown = await run(script, { ...dev, http: down.http });
+  assert.match(unknown.err, /outcome unknown.*same key/);
+  assert.deepEqual([unknown.isOk, down.keys.filter((key) => key !== 'top-up-1')], [false, Array(5).fill(INVOICE)]);
+
+  const rejected = await run(script, { ...dev, token: 'wrong' });
+  assert.match(rejected.err, /UNAUTHENTICATED/);
+  assert.deepEqual([rejected.isOk, rejected.out], [false, '']);
+  return { first: first.out, second: second.out };
+}
+
+for (const { page, file, skip } of PROGRAMS) {
+  test(`the code on ${page} is an excerpt of ${file}`, () => {
+    const excerpt = /^```(?:python|go|java)\n([\s\S]+?)^```/m.exec(read(page))?.[1] ?? assert.fail('no excerpt');
+    const unindented = (text: string): string => text.replace(/^\s+/gm, '');
+    assert.ok(unindented(read(file)).includes(unindented(excerpt)));
+  });
+
+  test(`${file} pays once despite a lost response and a rerun, and reports an unknown outcome`, { skip }, async (context) => {
+    const printed = /^\$ .*\n([\s\S]+?)^```/m.exec(read(page))?.[1] ?? assert.fail('no output');
+    assert.deepEqual(await exercise(context, commandsIn(read(page)).join('\n'), '0'), {
+      first: printed.replace(`${INVOICE}: paid`, `${INVOICE}: already paid`),
+      second: printed.replaceAll(': paid', ': already paid'),
+    });
+  });
+}
+
+const NO_CURL = missing(['curl', '--version'], /^curl (7\.(7[1-9]|[89]\d)|[89]\.)/, 'curl 7.71');
+
+test('the commands of curl.md pay once despite a lost response and a rerun, and report an unknown outcome', {
+  skip: NO_CURL,
+}, async (context) => {
+  const script = [...read('curl.md').matchAll(/^```sh\n([\s\S]+?)^```/gm)].map(([, block]) => block).join('');
+  // curl ignores a Retry-After of 0, and would back off for 15 s.
+  const { first, second } = await exercise(context, script, '1');
+  const outcomes = (out: string): unknown[] => {
+    const [, topUp, invoice, decline, message, account] = out
+      .trim()
+      .split('\n')
+      .map((line) => (/^[[{]/.test(line) ? JSON.parse(line) : line));
+    return [topUp.duplicate, invoice.duplicate, decline.reason, message, account.balance];
+  };
+  assert.deepEqual(outcomes(first), [false, true, 'INSUFFICIENT_FUNDS', 'invoice-4712: declined', '3800']);
+  assert.deepEqual(outcomes(second), [true, true, 'INSUFFICIENT_FUNDS', 'invoice-4712: declined', '3800']);
+});
