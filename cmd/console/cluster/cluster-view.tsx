@@ -167,7 +167,7 @@ function LiveTimeline({ data }: { readonly data: TimelineData }) {
   const peak = Math.max(0, ...data.series.acknowledgedPerSecond.map((rate) => rate ?? 0));
   const slowest = Math.max(0, ...data.series.p99Ms.map((ms) => ms ?? 0));
   const writes =
-    peak === 0 ? 'There were no writes.' : `The peaks were ${count(peak)} writes per second and a 99th percentile of ${count(slowest)} ms.`;
+    peak === 0 ? 'There were no writes.' : `Highest throughput: ${count(peak)} per second. Highest 99th percentile: ${count(slowest)} ms.`;
   return (
     <div
       ref={root}
