@@ -7,6 +7,7 @@ import { clockText, type Span, type TimelineData } from './timeline-data.ts';
 /** The space to the left and right of the time axis. The style sheet gives the lanes the same margins. */
 const MARGIN_PIXELS = { left: 64, right: 16 };
 const CHART_PIXELS = 170;
+const TICK_LABEL_PIXELS = 56;
 
 export interface TimelineOptions {
   /** Formats a time for the axis and the tooltips. Default: as elapsed time. */
@@ -155,12 +156,17 @@ function chartOptions({ scale, lines }: ChartKind, { root, timeText, data, shown
         size: 28,
         space: 80,
         incrs: [0.1, 0.5, 1, 2, 5, 10, 30, 60, 120, 300, 600, 1800, 3600],
-        values: (_, ticks) => ticks.map(timeText),
+        values: (chart, ticks) => ticks.map((tick) => (isClipped(chart, tick) ? null : timeText(tick))),
       },
       { ...axis, size: MARGIN_PIXELS.left, filter: majorTicks, grid: { ...axis.grid, filter: majorTicks } },
     ],
     hooks: { drawClear: [shadeFaults], setSelect: [zoomToSelection] },
   };
+}
+
+/** Whether the label of a tick would extend beyond the right edge of the chart. */
+function isClipped(chart: uPlot, tick: number): boolean {
+  return MARGIN_PIXELS.left + chart.valToPos(tick, 'x') + TICK_LABEL_PIXELS / 2 > chart.width;
 }
 
 /** A value without neighbours has no line, so it is drawn as a point. */

@@ -26,7 +26,10 @@ export function ClusterView({ cluster, route }: { readonly cluster: ClusterState
   const minutes = route.query.get('minutes') === '1' ? 1 : WINDOW_MS / 60_000;
   const activity = useHistory(status);
   const history = activity.value;
-  const data = useMemo(() => history && timelineOf(history, { partition: number, windowMs: minutes * 60_000 }), [history, number, minutes]);
+  const data = useMemo(
+    () => history && timelineOf(history, { partition: number, windowMs: Math.min(minutes, minutesKnown(history)) * 60_000 }),
+    [history, number, minutes],
+  );
   const isCurrent = cluster.health.level !== 'unknown';
   return (
     <>
@@ -36,7 +39,6 @@ export function ClusterView({ cluster, route }: { readonly cluster: ClusterState
       {status !== undefined && partition !== undefined && (
         <>
           {isCurrent && status.partitions.length > 1 && <PartitionsCard status={status} selected={number} />}
-          {isCurrent && <NodesCard status={status} partition={partition} />}
           <Card
             title={status.partitions.length > 1 ? `Timeline of partition ${number}` : 'Timeline'}
             actions={<Period minutes={minutes} partition={number} />}
@@ -45,6 +47,7 @@ export function ClusterView({ cluster, route }: { readonly cluster: ClusterState
               {(loaded) => <TimelineBody data={data} events={eventsOf(loaded, number)} />}
             </Loaded>
           </Card>
+          {isCurrent && <NodesCard status={status} partition={partition} />}
           {isCurrent && history !== undefined && activity.problem === undefined && (
             <ClientsCard status={status} nodes={history.responding} />
           )}
@@ -65,6 +68,11 @@ function useHistory(status: ClusterStatus | undefined): Resource<History> {
     return history.current;
   };
   return useResource('activity', load, POLL_MS);
+}
+
+/** The axis of a cluster that has just started is shorter, so that its history is legible. */
+function minutesKnown({ at, runs }: History): number {
+  return Math.max(1, ...runs.map(({ startedAt, skewMs }) => Math.ceil((at - startedAt - skewMs) / 60_000)));
 }
 
 interface OverviewProps {
@@ -137,8 +145,7 @@ function TimelineBody({ data, events }: { readonly data: TimelineData | undefine
     <div class="card-body">
       <LiveTimeline data={data} />
       <p class="muted timeline-help">
-        Drag across a chart to zoom in, and double-click to zoom out. The charts cover all partitions, and show the latency of the slowest
-        node. A node's history begins when it starts.
+        Drag across a chart to zoom in, and double-click to zoom out. The charts cover all partitions, and show the slowest node's latency.
       </p>
       <details class="events">
         <summary>Elections, starts and outages ({events.length})</summary>

@@ -104,6 +104,12 @@ function outagesAfter(history: History, { unreachable, sentAt, receivedAt }: Pol
     if (to > from) outages[open === -1 ? outages.length : open] = { id, from, to };
   };
   for (const id of silent) extend(id, receivedAt);
-  for (const { id, startedAt, skewMs } of current) if (isContinuous && startedAt + skewMs > history.at) extend(id, startedAt + skewMs);
+  // The outage of a restarted node lasts until it has taken a role.
+  for (const { id, startedAt, roleChanges, skewMs } of current) {
+    const wasAway = !history.responding.some((node) => node.id === id && node.startedAt === startedAt);
+    const isKnown = [...history.runs, ...history.outages].some((one) => one.id === id);
+    const backAt = (roleChanges[0]?.at ?? startedAt) + skewMs;
+    if (isContinuous && wasAway && isKnown && backAt > history.at) extend(id, Math.min(backAt, receivedAt - 1));
+  }
   return outages;
 }
