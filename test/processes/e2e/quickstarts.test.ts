@@ -15,6 +15,8 @@ const FOLDER = 'docs/quickstarts';
 const INVOICE = 'invoice-4711';
 /** Go must not download modules or toolchains. */
 const OFFLINE = { GOTOOLCHAIN: 'local', GOPROXY: 'off', GOFLAGS: '', CGO_ENABLED: '0', no_proxy: '127.0.0.1' };
+/** Saves CPU time in a JVM that runs for only a moment. */
+const SHORT_LIVED_JVM = { JDK_JAVA_OPTIONS: '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' };
 
 interface Dev {
   readonly http: string;
@@ -75,7 +77,7 @@ async function startProxy(scope: CleanupScope, dev: Dev, faultOf: (attempt: numb
 }
 
 function run(script: string, { http, token, tls }: Dev): Promise<{ isOk: boolean; out: string; err: string }> {
-  const env = { ...process.env, ...OFFLINE, LEDGERLINE_HTTP: http, LEDGERLINE_TOKEN: token, LEDGERLINE_TLS_CA: tls.ca };
+  const env = { ...process.env, ...OFFLINE, ...SHORT_LIVED_JVM, LEDGERLINE_HTTP: http, LEDGERLINE_TOKEN: token, LEDGERLINE_TLS_CA: tls.ca };
   return new Promise((resolve) => {
     execFile('sh', ['-ec', script], { cwd: FOLDER, env, timeout: SETTLE_MS }, (error, out, err) =>
       resolve({ isOk: error === null, out, err }),
