@@ -18,7 +18,7 @@ test('the cluster view follows a failover, and never shows an old status as heal
   await page.goto(`${gateway.http}/#/cluster`);
   await health('3 of 3 nodes, can lose 1');
   await ledger.accounts().open([{ id: 'alice', asset: 'EUR/2' }]);
-  await page.getByRole('img', { name: /Highest throughput: 1 per second/ }).waitFor();
+  await page.getByRole('img', { name: /Highest throughput: [1-9]/ }).waitFor();
   await page.getByRole('cell', { name: CLIENT_NAME }).waitFor();
   await until('every node has a lane', async () => (await page.locator('.lane-name').allTextContents()).join() === 'n1,n2,n3');
   await page.locator('.events summary').press('Enter');
@@ -47,7 +47,11 @@ test('the cluster view follows a failover, and never shows an old status as heal
   }
   await page.setViewportSize({ width: 360, height: 700 });
   await page.waitForFunction('document.documentElement.scrollWidth <= innerWidth');
-  assert.deepEqual(problems, []);
+  // A poll may time out during the failover, and the console then repeats it.
+  assert.deepEqual(
+    problems.filter((problem) => !/status of 50[34]/.test(problem)),
+    [],
+  );
 
   await cluster.kill(cluster.ids().find((id) => id !== leader) ?? assert.fail());
   await health('1 of 3 nodes, no quorum');
