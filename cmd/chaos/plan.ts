@@ -29,6 +29,7 @@ export const REQUIREMENTS: Readonly<Record<Need, string>> = {
   disks: 'a local cluster',
   volumes: 'a local cluster and root, on Linux',
   service: '--service',
+  gateway: '--gateway',
 };
 
 export function planRun(settings: ChaosSettings, controls: Controls): Run {
@@ -37,12 +38,15 @@ export function planRun(settings: ChaosSettings, controls: Controls): Run {
   const faults = selectFaults(settings, offered);
   const schedule = settings.schedule ?? planSchedule({ faults, seed, durationMs, isEachRequired: settings.faults !== undefined });
   const shape = { seed, durationMs, rate, workloads, nodes, partitions, isTls, maxUnavailableMs, prefix, external, application };
-  return { format: 1, version: VERSION, ...shape, schedule: [...schedule], command: settings.command ?? commandOf(settings) };
+  const gateway = settings.hasGateway === true ? { hasGateway: true } : {};
+  return { format: 1, version: VERSION, ...shape, ...gateway, schedule: [...schedule], command: settings.command ?? commandOf(settings) };
 }
 
 /** Throws a usage error if a named fault does not exist, or cannot run with these controls. */
 export function selectFaults(settings: ChaosSettings, controls: readonly Need[]): Fault[] {
-  const offered = settings.application?.service === undefined ? controls : [...controls, 'service'];
+  const offered = [...controls];
+  if (settings.application?.service !== undefined) offered.push('service');
+  if (settings.hasGateway === true) offered.push('gateway');
   const missingOf = ({ needs }: Fault): Need | undefined => needs.find((need) => !offered.includes(need));
   const names = namedFaults(settings);
   if (names === undefined) return FAULTS.filter((fault) => isDefault(fault) && missingOf(fault) === undefined);
@@ -86,7 +90,9 @@ function commandOf(settings: ChaosSettings): string {
     check: application?.check,
   };
   const words = Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, String(value)]));
-  return shellLine(['ledgerline', 'chaos', 'run', ...words, ...(external === undefined && settings.isTls ? ['--tls'] : [])]);
+  if (settings.hasGateway === true) words.push('--gateway');
+  if (external === undefined && settings.isTls) words.push('--tls');
+  return shellLine(['ledgerline', 'chaos', 'run', ...words]);
 }
 
 function durationText(ms: number): string {

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Ledgerline } from '@ledgerline/client';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { checkRun } from './check/check-run.ts';
+import type { FaultContext } from './faults/fault.ts';
 import { runSchedule } from './faults/injector.ts';
 import { Monitor } from './faults/monitor.ts';
 import { type ChaosSettings, needsVolumes, planRun } from './plan.ts';
@@ -14,7 +15,7 @@ import type { RunResult } from './record/result.ts';
 import { LineWriter, type RunFiles, runFiles } from './record/run-files.ts';
 import type { RecordEvent, Run, RunEvent } from './record/run-record.ts';
 import { writeReport } from './report/report.ts';
-import type { Application } from './service/application.ts';
+import { Gateways } from './service/gateways.ts';
 import { createApplication } from './service/user-application.ts';
 import { startLocalTarget } from './targets/local-target.ts';
 import type { Target } from './targets/target.ts';
@@ -33,7 +34,7 @@ export interface ChaosOptions extends ChaosSettings {
   readonly directory: string;
   /** Opens the cluster under test. Default: a new local cluster. */
   readonly openTarget?: ((record: RecordEvent) => Promise<Target>) | undefined;
-  /** The script that the nodes of a local cluster run. Default: this build. */
+  /** The script that the nodes of a local cluster and the gateways run. Default: this build. */
   readonly program?: string | undefined;
   /** The number of clients and accounts of the built-in workloads. It is not part of `run.json`. */
   readonly workloadSize?: Pick<WorkloadOptions, 'clients' | 'accounts'> | undefined;
@@ -78,6 +79,8 @@ interface RunContext {
   readonly monitor: Monitor;
   readonly ledger: Ledgerline;
 }
+
+type Instances = Pick<FaultContext, 'services' | 'gateways'>;
 
 class ChaosRun {
   readonly #options: ChaosOptions;
@@ -152,37 +155,41 @@ class ChaosRun {
       if (event.kind === 'error') failed.abort();
     };
     const application = createApplication({ settings: run.application, target, files, prefix, record, signal: this.#signal });
+    const gateways = run.hasGateway === true ? new Gateways({ run, target, files, record, program: this.#options.program }) : undefined;
     let workloads: { stop(): Promise<void> } | undefined;
     try {
       await this.#stage('injecting faults', async () => {
         await application.start();
+        const gateway = await gateways?.start();
         const recorders = { record: this.#recordCall, recordEvent: this.#recordEvent };
-        workloads = await startWorkloads({ names, target, rate, seed, prefix, ...this.#options.workloadSize, ...recorders });
-        await this.#injectFaults(context, application, AbortSignal.any([this.#signal, failed.signal]));
+        workloads = await startWorkloads({ names, target, rate, seed, prefix, gateway, ...this.#options.workloadSize, ...recorders });
+        const instances = { services: application.instances, gateways: gateways?.instances };
+        await this.#injectFaults(context, instances, AbortSignal.any([this.#signal, failed.signal]));
       });
-      await this.#stage('healing the cluster', () => this.#heal(context));
+      await this.#stage('healing the cluster', () => Promise.all([this.#heal(context), gateways?.instances.heal()]));
       await this.#stage('stopping the load', () => Promise.all([application.stopLoad(), workloads?.stop()]));
+      gateways?.instances.recordCrashes();
       this.#history.flush();
       const signal = AbortSignal.timeout((this.#hasFailedRecovery ? FAILED_EVIDENCE_MS : EVIDENCE_MS) + run.durationMs);
       if (run.application?.check !== undefined && !this.#signal.aborted) await this.#stage('running --check', () => application.check());
-      // The service stops first, because it could still write, and resolving a key voids it.
-      await application.close();
+      // The service and the gateways stop first, because they could still write, and resolving a key voids it.
+      await Promise.all([application.close(), gateways?.instances.close()]);
       await this.#stage('resolving unknown outcomes', () => resolveUnknown({ ledger, files, prefix, record: this.#recordCall, signal }));
       await this.#stage('reading the log of every node', () => collectReplicas({ target, ledger, files, prefix, from, signal }));
     } finally {
-      await application.close();
+      await Promise.all([application.close(), gateways?.instances.close()]);
     }
     if (this.#signal.aborted) this.#recordEvent({ kind: 'error', time: now(), message: messageOfAbort(this.#signal) });
   }
 
-  async #injectFaults({ run, target, monitor, ledger }: RunContext, application: Application, signal: AbortSignal): Promise<void> {
+  async #injectFaults({ run, target, monitor, ledger }: RunContext, instances: Instances, signal: AbortSignal): Promise<void> {
     const end = performance.now() + run.durationMs;
     if (this.#hasFailed) return;
     await runSchedule(run.schedule, {
       target,
       monitor,
       ledger,
-      services: application.instances,
+      ...instances,
       record: this.#recordEvent,
       signal,
       subscribe: (listener) => {

@@ -46,7 +46,7 @@ export const runChaos: typeof api.runChaos = async (options = {}) => {
 };
 
 function flagsOf(settings: Omit<api.ChaosOptions, 'cwd' | 'env' | 'signal'>): string[] {
-  const { durationMs, maxUnavailableMs, faults, workloads, tls, load, check, ...others } = settings;
+  const { durationMs, maxUnavailableMs, faults, workloads, tls, gateway, load, check, ...others } = settings;
   const { seed, rate, nodes, partitions, out, service, instances, url, commands, confirm, ...unknown } = others;
   const [misspelled] = Object.keys(unknown);
   if (misspelled !== undefined) throw new LedgerlineError('INVALID', `runChaos has no option '${misspelled}'`);
@@ -66,7 +66,7 @@ function flagsOf(settings: Omit<api.ChaosOptions, 'cwd' | 'env' | 'signal'>): st
   };
   // A list is converted to a comma-separated string.
   const words = Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, `${value}`]));
-  return tls === true ? [...words, '--tls'] : words;
+  return [...words, ...(gateway === true ? ['--gateway'] : []), ...(tls === true ? ['--tls'] : [])];
 }
 
 function checkNotAborted(signal: AbortSignal | undefined): void {

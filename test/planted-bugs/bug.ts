@@ -12,7 +12,9 @@ export interface Change {
   readonly replace: string;
 }
 
-export type ChaosFlags = Readonly<Partial<Record<'seed' | 'duration' | 'rate' | 'faults' | 'workload' | 'max-unavailable', string>>>;
+export type ChaosFlags = Readonly<Partial<Record<'seed' | 'duration' | 'rate' | 'faults' | 'workload' | 'max-unavailable', string>>> & {
+  readonly gateway?: true;
+};
 
 export interface Bug extends Change {
   /** A description of the bug, for failure reports. */

@@ -32,7 +32,12 @@ export function runChaosWith(bug: PlantedBug<'chaos'>, directory: string, overri
   const flags = Object.entries({ ...USUAL_FLAGS, ...chaos.flags, ...overrides, out: directory, output: 'json' });
   return withBuggyCommand(bug, async (program) => {
     const startedAt = performance.now();
-    const { code, out, err } = await execute([program, 'chaos', 'run', ...flags.flatMap(([name, value]) => [`--${name}`, value])]);
+    const { code, out, err } = await execute([
+      program,
+      'chaos',
+      'run',
+      ...flags.flatMap(([name, value]) => (value === true ? [`--${name}`] : [`--${name}`, value])),
+    ]);
     const elapsedMs = performance.now() - startedAt;
     if (out === '') return { anomaly: undefined, anomalies: [], summary: `The run ended without a result: ${err}`, elapsedMs };
     const { verdict, summary, checks } = JSON.parse(out) as RunResult;

@@ -133,6 +133,8 @@ export interface ChaosOptions {
   readonly partitions?: number | undefined;
   /** `true` runs the local cluster with mutual TLS. With `url`, give the paths of an operator's TLS files. */
   readonly tls?: boolean | Omit<TlsOptions, 'plain'> | undefined;
+  /** Sends the `bank` workload through two HTTP gateways, and injects faults into them too. Default: false. */
+  readonly gateway?: boolean | undefined;
   /** A new or empty directory for the history and the report. Default: `chaos-SEED` in `cwd`. */
   readonly out?: string | undefined;
   /** The shell command that runs one instance of your service. */
@@ -192,12 +194,14 @@ export interface ChaosResult {
   readonly verdict: 'PASS' | 'FAIL' | 'INCONCLUSIVE';
   /** The verdict in one or two sentences. */
   readonly summary: string;
-  /** The built-in checks, `service` for crashes of your service, and `invariant` for your `check`. */
+  /** The built-in checks, `service` and `gateway` for crashes of those processes, and `invariant` for your `check`. */
   readonly checks: readonly ChaosCheck[];
   /** The numbers of calls and faults, and of writes by outcome. */
   readonly counts: Readonly<Record<'calls' | 'acknowledged' | 'declined' | 'refused' | 'unknown' | 'unresolved' | 'faults', number>>;
   /** The longest time without an acknowledged write, excluding faults that removed the quorum. */
   readonly longestUnavailableMs: number;
+  /** With `gateway`: the number of requests with each HTTP status. `0` counts those without a response. */
+  readonly httpStatuses?: Readonly<Record<string, number>>;
   /** The seed of the run. */
   readonly seed: number;
   /** The absolute path of the run's directory. */

@@ -48,7 +48,7 @@ export function checkEvidence(evidence: Evidence): RunResult {
   const counts = countsOf(evidence, history, unresolved);
   const has = (status: CheckResult['status']): boolean => checks.some((check) => check.status === status);
   const verdict: Verdict = has('failed') ? 'FAIL' : has('inconclusive') ? 'INCONCLUSIVE' : 'PASS';
-  const result = { checks, counts, longestUnavailableMs };
+  const result = { checks, counts, longestUnavailableMs, ...httpStatusesOf(evidence) };
   return { verdict, summary: summaryOf({ verdict, ...result }), ...result };
 }
 
@@ -64,6 +64,12 @@ function countsOf({ events }: Evidence, { calls }: History, unresolved: number):
   const { declined, refused, unknown } = outcomes;
   const faults = events.filter(({ kind }) => kind === 'fault').length;
   return { calls: calls.length, acknowledged, declined, refused, unknown, unresolved, faults };
+}
+
+function httpStatusesOf({ calls }: Evidence): Pick<RunResult, 'httpStatuses'> {
+  const httpStatuses: Record<string, number> = {};
+  for (const { status } of calls) if (status !== undefined) httpStatuses[status] = (httpStatuses[status] ?? 0) + 1;
+  return Object.keys(httpStatuses).length === 0 ? {} : { httpStatuses };
 }
 
 /** Reads the transactions that the violations cite, in one pass over each log that has any. */

@@ -1,4 +1,5 @@
-// Compares a committed transaction with the request of a call.
+// Compares a committed transaction with the request and the receipt of a call.
+import { isDeepStrictEqual } from 'node:util';
 import { withoutWhiteSpace } from '../../../rpc/http/forms/transaction-json.ts';
 import type { WriteCall } from '../record/calls.ts';
 import { type Leg, parseList, type Transaction } from './log-lines.ts';
@@ -34,6 +35,17 @@ export function matchesRequest(call: WriteCall, { transaction, line, reversalOf 
     case 'list-append':
       return hasAppends(transaction, appendsOf(call));
   }
+}
+
+/** Whether the effects in the call's receipt, if it recorded any, are those of the transaction. */
+export function matchesReceipt({ effects }: WriteCall, { legs = [], holds = [], balances = {} }: Transaction): boolean {
+  return (
+    effects === undefined ||
+    (areSameLegs(effects.legs, legs) &&
+      areSameLegs(effects.holds, holds) &&
+      effects.holds.every(({ id, state }, at) => id === holds[at]?.id && state === holds[at].state) &&
+      isDeepStrictEqual(effects.balances, balances))
+  );
 }
 
 /** The elements that a call appends to each list. */

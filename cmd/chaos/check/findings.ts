@@ -26,6 +26,7 @@ export const ANOMALIES = {
   'lost-write': ['durability', 'an acknowledged write was lost'],
   'moved-write': ['durability', 'an acknowledged write changed its position in the log'],
   'altered-write': ['durability', 'a write was stored differently from its request'],
+  'wrong-receipt': ['durability', 'a receipt stated other effects than the write had'],
   'shared-key': ['durability', 'a business operation was acknowledged, but another one took effect under its idempotency key'],
   'duplicate-key': ['exactly-once', 'a write was stored twice'],
   'conflicting-receipts': ['exactly-once', 'retries of one write received different results'],

@@ -1,7 +1,7 @@
 // Compares the calls that used each idempotency key with the transaction logged under that key. No acknowledged write
 // may be lost, no write may be duplicated, and no failed write may be present.
 import { type Call, isWrite, LOG_WORKLOAD_TYPE, type WriteCall } from '../record/calls.ts';
-import { matchesRequest } from './content.ts';
+import { matchesReceipt, matchesRequest } from './content.ts';
 import { counted, type Finding, type LogPosition } from './findings.ts';
 import type { Leg, Transaction } from './log-lines.ts';
 import type { Scope } from './replayed-log.ts';
@@ -92,6 +92,7 @@ export class Keys {
       return receipts[0] ?? (areAllWritersKnown && writers.length === 1 ? writers[0] : undefined);
     }
     record.request = this.#checkContent(receipts.length > 0 ? receipts : writers, transaction, line);
+    this.#checkEffects(receipts, transaction);
     this.#trackReversal(key, record.request, transaction);
     return record.request;
   }
@@ -110,6 +111,14 @@ export class Keys {
     };
     if (other.outcome === 'ok' || this.#scope.history.isComplete) this.#scope.findings.report(finding);
     return matching[0];
+  }
+
+  #checkEffects(receipts: readonly WriteCall[], transaction: Transaction): void {
+    const other = receipts.find((call) => !matchesReceipt(call, transaction));
+    if (other === undefined) return;
+    const { offset } = transaction;
+    const message = `The receipt of ${other.key} states other effects than the transaction at offset ${offset} has.`;
+    this.#scope.findings.report({ anomaly: 'wrong-receipt', message, calls: [other], positions: [this.#scope.log.at(offset)] });
   }
 
   #checkReason(receipts: readonly WriteCall[], { offset, declined }: Transaction): void {

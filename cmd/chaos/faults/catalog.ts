@@ -4,6 +4,13 @@ import { DISK_FAULTS } from './disk-faults.ts';
 import type { Fault } from './fault.ts';
 import { NETWORK_FAULTS } from './network-faults.ts';
 import { PROCESS_FAULTS } from './process-faults.ts';
-import { SERVICE_FAULTS } from './service-faults.ts';
+import { GATEWAY_FAULTS, SERVICE_FAULTS } from './service-faults.ts';
 
-export const FAULTS: readonly Fault[] = [...PROCESS_FAULTS, ...NETWORK_FAULTS, ...DISK_FAULTS, CLOCK_SKEW, ...SERVICE_FAULTS];
+export const FAULTS: readonly Fault[] = [
+  ...PROCESS_FAULTS,
+  ...NETWORK_FAULTS,
+  ...DISK_FAULTS,
+  CLOCK_SKEW,
+  ...SERVICE_FAULTS,
+  ...GATEWAY_FAULTS,
+];

@@ -2,6 +2,8 @@
 // fault that takes nodes out of service. Two of them could remove the quorum, or compete for one process.
 
 const SERVICE_FAULTS = ['kill-service', 'pause-service'];
+/** `kill-all-gateways` is missing, because it stops the load, which the proofs of other faults need. */
+const GATEWAY_FAULTS = ['kill-gateway', 'pause-gateway', 'restart-gateway'];
 const PARTITIONS = ['partition', 'partition-one-way', 'partition-partial', 'partition-flapping'];
 
 /**
@@ -19,5 +21,7 @@ const COMPANIONS: Readonly<Record<string, readonly string[]>> = {
 /** Whether `companion` can be injected first, and stay in effect while `other` is injected. */
 export function canAccompany(companion: string, other: string): boolean {
   if (SERVICE_FAULTS.includes(companion)) return !SERVICE_FAULTS.includes(other);
+  // A lost response of a gateway would pass for the proof of `lost-acks`.
+  if (GATEWAY_FAULTS.includes(companion)) return ![...GATEWAY_FAULTS, 'kill-all-gateways', 'lost-acks'].includes(other);
   return COMPANIONS[companion]?.includes(other) ?? false;
 }

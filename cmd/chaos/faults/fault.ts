@@ -11,7 +11,7 @@ export interface Fault {
   /** One sentence each, for `ledgerline chaos faults`: what it does, and what proves that it took effect. */
   readonly summary: string;
   readonly proof: string;
-  readonly needs: readonly (ControlName | 'service')[];
+  readonly needs: readonly (ControlName | 'service' | 'gateway')[];
   /** The range from which the schedule draws `holdMs`. A short run uses the lower end. */
   readonly holdMs: readonly [number, number];
   /** The typical time that it needs besides `holdMs`, including the recovery of the cluster. */
@@ -29,6 +29,7 @@ export interface FaultContext {
   /** An operator's client, connected like any other. */
   readonly ledger: Ledgerline;
   readonly services: ServiceInstances | undefined;
+  readonly gateways?: ServiceInstances | undefined;
   readonly random: Random;
   readonly holdMs: number;
   readonly signal: AbortSignal;

@@ -10,7 +10,7 @@ import { type Fault, type FaultContext, type FaultOutcome, RecoveryError } from 
 /** A step this far behind schedule is skipped to bound the drift, unless one of its faults has not occurred yet. */
 const LATENESS_MS_MAX = 5_000;
 
-export interface InjectorOptions extends Pick<FaultContext, 'target' | 'monitor' | 'ledger' | 'services' | 'signal'> {
+export interface InjectorOptions extends Pick<FaultContext, 'target' | 'monitor' | 'ledger' | 'services' | 'gateways' | 'signal'> {
   readonly record: RecordEvent;
   /** Subscribes to the finished calls of the built-in workloads. Returns a function that unsubscribes. */
   readonly subscribe: (listener: (call: Call) => void) => () => void;
@@ -94,7 +94,7 @@ interface Injection extends Readonly<Step['faults'][number]> {
 
 /** Records the fault even if it throws after it has begun, because the history shows its effects. */
 async function inject({ name, seed, holdMs, step, setActive }: Injection, options: InjectorOptions): Promise<void> {
-  const { target, monitor, ledger, services, signal, faults = FAULTS } = options;
+  const { target, monitor, ledger, services, gateways, signal, faults = FAULTS } = options;
   const fault = faults.find((candidate) => candidate.name === name);
   if (fault === undefined) throw new Error('this version has no such fault; `ledgerline chaos faults` lists them');
   const subscriptions: (() => void)[] = [];
@@ -111,7 +111,19 @@ async function inject({ name, seed, holdMs, step, setActive }: Injection, option
   };
   const onCall: FaultContext['onCall'] = (listener) => void subscriptions.push(options.subscribe(listener));
   try {
-    outcome = await fault.inject({ target, monitor, ledger, services, random: new Random(seed), holdMs, signal, begin, end, onCall });
+    outcome = await fault.inject({
+      target,
+      monitor,
+      ledger,
+      services,
+      gateways,
+      random: new Random(seed),
+      holdMs,
+      signal,
+      begin,
+      end,
+      onCall,
+    });
   } finally {
     for (const unsubscribe of subscriptions) unsubscribe();
     end();

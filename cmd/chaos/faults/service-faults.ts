@@ -1,4 +1,4 @@
-// The faults that kill and pause instances of the user's service while they handle requests.
+// The faults that kill, pause and restart gateways and instances of the user's service while they handle requests.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Interception, ServiceInstances } from '../service/application.ts';
 import type { Fault, FaultContext, FaultOutcome } from './fault.ts';
@@ -10,39 +10,46 @@ const INSTANCE_WAIT_MS = 1_000;
 /** A fault hits at most this long after a request arrives, which is about the time of a commit. */
 const REQUEST_DELAY_MS_MAX = 5;
 
-const KILL_SERVICE: Fault = {
-  name: 'kill-service',
-  summary: 'Kills an instance of your service as it responds, so that the response is lost, and then one during a request.',
+/** The processes that a fault hits. */
+type Kind = 'service' | 'gateway';
+
+const SUBJECTS: Readonly<Record<Kind, string>> = { service: 'an instance of your service', gateway: 'a gateway' };
+
+const killFault = (kind: Kind): Fault => ({
+  name: `kill-${kind}`,
+  summary: `Kills ${SUBJECTS[kind]} as it responds, so that the response is lost, and then one during a request.`,
   proof: 'The process exited because of SIGKILL.',
-  needs: ['service'],
+  needs: [kind],
   holdMs: [500, 1_500],
   overheadMs: 2_000,
   async inject(context) {
-    const names = servicesOf(context).names();
+    const services = instancesOf(context, kind);
+    const names = services.names();
     // The first kill follows the commit of a request, so its retry must be deduplicated. The second may precede it.
-    const responder = await intercept(context, { phase: 'response', limitMs: TRAFFIC_WAIT_MS });
+    const responder = await intercept(context, services, { phase: 'response', limitMs: TRAFFIC_WAIT_MS });
     const first = responder ?? context.random.pick(names);
     const second = names[(names.indexOf(first) + 1) % names.length] ?? first;
     const victims = [...new Set([first, second])];
     context.begin({ victims, description: `killed ${first} and then ${second === first ? 'its restart' : second} with SIGKILL` });
-    const one = await killAndRestart(context, first);
-    await intercept(context, { phase: 'request', instance: second, limitMs: INSTANCE_WAIT_MS });
-    const other = await killAndRestart(context, second);
+    const one = await killAndRestart(context, services, first);
+    await intercept(context, services, { phase: 'request', instance: second, limitMs: INSTANCE_WAIT_MS });
+    const other = await killAndRestart(context, services, second);
     const lost = responder === undefined ? '' : ', and a response was lost';
     return { tookEffect: one.tookEffect || other.tookEffect, evidence: `${one.evidence}${lost}; ${other.evidence}` };
   },
-};
+});
 
-const PAUSE_SERVICE: Fault = {
-  name: 'pause-service',
-  summary: 'Suspends an instance of your service with SIGSTOP during a request, and resumes it.',
+const pauseFault = (kind: Kind): Fault => ({
+  name: `pause-${kind}`,
+  summary: `Suspends ${SUBJECTS[kind]} with SIGSTOP during a request, and resumes it.`,
   proof: 'The operating system reported the process as stopped.',
-  needs: ['service'],
+  needs: [kind],
   holdMs: [1_500, 3_000],
   overheadMs: 300,
   async inject(context) {
-    const services = servicesOf(context);
-    const name = (await intercept(context, { phase: 'request', limitMs: TRAFFIC_WAIT_MS })) ?? context.random.pick(services.names());
+    const services = instancesOf(context, kind);
+    const name =
+      (await intercept(context, services, { phase: 'request', limitMs: TRAFFIC_WAIT_MS })) ?? context.random.pick(services.names());
     // An instance that has crashed, or that a concurrent fault has killed, cannot be suspended.
     await services.start(name);
     context.begin({ victims: [name], description: `paused ${name} with SIGSTOP` });
@@ -54,20 +61,69 @@ const PAUSE_SERVICE: Fault = {
       await services.resume(name);
     }
   },
+});
+
+const KILL_ALL_GATEWAYS: Fault = {
+  name: 'kill-all-gateways',
+  summary: 'Kills all gateways at once during a request, and restarts them.',
+  proof: 'Every process exited because of SIGKILL.',
+  needs: ['gateway'],
+  holdMs: [1_000, 3_000],
+  overheadMs: 1_200,
+  async inject(context) {
+    const gateways = instancesOf(context, 'gateway');
+    const victims = gateways.names();
+    await intercept(context, gateways, { phase: 'request', limitMs: TRAFFIC_WAIT_MS });
+    context.begin({ victims, description: 'killed all gateways with SIGKILL', removesQuorum: true });
+    return allOf(await Promise.all(victims.map((name) => killAndRestart(context, gateways, name))));
+  },
 };
 
-export const SERVICE_FAULTS: Fault[] = [KILL_SERVICE, PAUSE_SERVICE];
+const RESTART_GATEWAY: Fault = {
+  name: 'restart-gateway',
+  summary: 'Shuts down one gateway after another with SIGTERM during a request, and restarts it.',
+  proof: 'Each process exited with status 0.',
+  needs: ['gateway'],
+  holdMs: [200, 1_000],
+  overheadMs: 2_500,
+  async inject(context) {
+    const gateways = instancesOf(context, 'gateway');
+    const victims = context.random.shuffle(gateways.names());
+    context.begin({ victims, description: `restarted ${victims.join(' and then ')} with SIGTERM` });
+    const outcomes: FaultOutcome[] = [];
+    for (const name of victims) {
+      await intercept(context, gateways, { phase: 'request', instance: name, limitMs: INSTANCE_WAIT_MS });
+      const inFlight = requests(gateways.inFlight(name));
+      const tookEffect = await gateways.stop(name);
+      const result = tookEffect ? 'exited with status 0' : 'did not exit with status 0';
+      outcomes.push({ tookEffect, evidence: `${name} ${result} after SIGTERM with ${inFlight} in flight` });
+      await sleep(context.holdMs / victims.length, undefined, { signal: context.signal });
+      await gateways.start(name);
+    }
+    return allOf(outcomes);
+  },
+};
 
-async function intercept(context: FaultContext, interception: Omit<Interception, 'signal'>): Promise<string | undefined> {
+export const SERVICE_FAULTS: Fault[] = [killFault('service'), pauseFault('service')];
+export const GATEWAY_FAULTS: Fault[] = [killFault('gateway'), KILL_ALL_GATEWAYS, pauseFault('gateway'), RESTART_GATEWAY];
+
+function allOf(outcomes: readonly FaultOutcome[]): FaultOutcome {
+  return { tookEffect: outcomes.every(({ tookEffect }) => tookEffect), evidence: outcomes.map(({ evidence }) => evidence).join('; ') };
+}
+
+async function intercept(
+  context: FaultContext,
+  services: ServiceInstances,
+  interception: Omit<Interception, 'signal'>,
+): Promise<string | undefined> {
   const { random, signal } = context;
-  const name = await servicesOf(context).intercept({ ...interception, signal });
+  const name = await services.intercept({ ...interception, signal });
   if (interception.phase === 'request') await sleep(random.integer(0, REQUEST_DELAY_MS_MAX));
   signal.throwIfAborted();
   return name;
 }
 
-async function killAndRestart(context: FaultContext, name: string): Promise<FaultOutcome> {
-  const services = servicesOf(context);
+async function killAndRestart(context: FaultContext, services: ServiceInstances, name: string): Promise<FaultOutcome> {
   const inFlight = services.inFlight(name);
   const tookEffect = await services.kill(name);
   await sleep(context.holdMs / 2, undefined, { signal: context.signal });
@@ -78,9 +134,10 @@ async function killAndRestart(context: FaultContext, name: string): Promise<Faul
   };
 }
 
-function servicesOf({ services }: FaultContext): ServiceInstances {
-  if (services === undefined) throw new TypeError('a service fault was scheduled without a service');
-  return services;
+function instancesOf({ services, gateways }: FaultContext, kind: Kind): ServiceInstances {
+  const instances = kind === 'service' ? services : gateways;
+  if (instances === undefined) throw new TypeError(`a ${kind} fault was scheduled without a ${kind}`);
+  return instances;
 }
 
 function requests(count: number): string {

@@ -10,6 +10,13 @@ const signedAmount = z.string().regex(/^-?\d+$/, 'must be a string of digits wit
 const offset = z.int().positive();
 const leg = z.object({ from: z.string(), to: z.string(), amount });
 
+/** The effects of an account write, as its receipt states them. */
+export const effectsSchema = z.object({
+  legs: z.array(leg),
+  balances: z.record(z.string(), signedAmount),
+  holds: z.array(leg.extend({ id: z.string(), state: z.string() })),
+});
+
 const call = z.object({
   /** Unique within its file. A result replaces an earlier line without `end` that has its id and key. */
   id: z.string(),
@@ -22,6 +29,8 @@ const call = z.object({
   outcome: z.enum(['ok', 'declined', 'refused', 'unknown']),
   /** The error code, unless the outcome is `ok`. */
   error: z.string().optional(),
+  /** Set for a request to a gateway: the HTTP status, or 0 if no complete response arrived. */
+  status: z.int().nonnegative().optional(),
   /** Default: 1. */
   partition: z.int().positive().optional(),
 });
@@ -34,6 +43,7 @@ const write = call.extend({
   /** From the receipt or the decline. */
   offset: offset.optional(),
   duplicate: z.boolean().optional(),
+  effects: effectsSchema.optional(),
   /** The reason for a decline. */
   reason: z.string().optional(),
 });

@@ -45,4 +45,6 @@ export interface RunResult {
   };
   /** The longest time without an acknowledged write, excluding faults that removed the quorum. */
   readonly longestUnavailableMs: number;
+  /** In a run with gateways: the number of requests with each HTTP status. `0` counts those without a response. */
+  readonly httpStatuses?: Readonly<Record<string, number>>;
 }

@@ -18,7 +18,7 @@ export function runFiles(directory: string) {
     log: (node: string, partition: number) => join(directory, 'logs', `${node}.${partition}.ndjson`),
     /** The configuration, data and process log of each node of a local cluster. */
     cluster: join(directory, 'cluster'),
-    /** The output of the user's commands. */
+    /** The output of the user's commands, and of the gateways. */
     output: join(directory, 'output'),
     result: join(directory, 'result.json'),
     report: join(directory, 'report.html'),

@@ -22,6 +22,8 @@ export const runSchema = z.object({
   nodes: z.int(),
   partitions: z.int(),
   isTls: z.boolean(),
+  /** The `bank` workload goes through HTTP gateways. */
+  hasGateway: z.boolean().optional(),
   maxUnavailableMs: z.number(),
   /** All accounts and keys of the run start with this. It is empty on a cluster that the run created. */
   prefix: z.string(),
@@ -54,7 +56,7 @@ export const eventSchema = z.discriminatedUnion('kind', [
     step: z.int(),
     start: z.number(),
     end: z.number(),
-    /** The affected nodes or service instances. */
+    /** The affected nodes, gateways or service instances. */
     victims: z.array(z.string()),
     /** Such as "killed the leader n2 with SIGKILL". */
     description: z.string(),

@@ -101,7 +101,7 @@ function lanesOf(events: readonly RunEvent[], secondsOf: (time: number) => numbe
     };
   });
   const victims = new Set(events.flatMap((event) => (event.kind === 'fault' ? event.victims : [])));
-  const services = [...victims].filter((name) => name.startsWith('service-') && !nodes.includes(name)).sort(byNumber);
+  const services = [...victims].filter((name) => /^(service|gateway)-/.test(name) && !nodes.includes(name)).sort(byNumber);
   return [...lanes, ...services.map((name) => ({ name, roles: [{ role: 'running', from: 0, to: end }], elections: [] }))];
 }
 

@@ -59,6 +59,7 @@ function headerOf(run: Run, result: RunResult, { start, timeline, p50Ms, p99Ms }
     start > 0 && `${new Date(start).toISOString().slice(0, 16).replace('T', ' ')} UTC`,
     `${run.nodes} ${run.external === undefined ? 'local nodes' : `nodes of cluster ${run.external.cluster}`}${run.isTls ? ' with TLS' : ''}`,
     `${run.workloads.join(', ')} at ${run.rate} operations a second`,
+    run.hasGateway === true && 'bank through HTTP gateways',
     run.application?.service !== undefined && `${run.application.instances} × ${run.application.service}`,
     `seed ${run.seed}`,
   ];

@@ -9,7 +9,7 @@ export interface Interception {
   readonly signal: AbortSignal;
 }
 
-/** The processes of the user's service. Their names are `service-1`, `service-2` and so on. */
+/** The processes of the user's service, or the gateways. They have names such as `service-1` and `gateway-2`. */
 export interface ServiceInstances {
   names(): readonly string[];
   /**
@@ -21,6 +21,8 @@ export interface ServiceInstances {
   inFlight(name: string): number;
   /** Kills the instance with all its child processes. Returns whether it exited because of the SIGKILL. */
   kill(name: string): Promise<boolean>;
+  /** Shuts the instance down with SIGTERM. Returns whether it exited with status 0. Any other exit is a crash. */
+  stop(name: string): Promise<boolean>;
   /** Resolves when the instance is ready, or has failed to start. */
   start(name: string): Promise<void>;
   /** Returns whether the operating system reports that the instance is now suspended. */

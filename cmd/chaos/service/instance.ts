@@ -1,4 +1,4 @@
-// Supervises one instance of the user's service: starts it, waits until it is ready, and restarts it after a crash.
+// Supervises one instance of a service: starts it, waits until it is ready, and restarts it after a crash.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Limits } from './limits.ts';
 import { connectToPort } from './load-balancer.ts';
@@ -14,6 +14,8 @@ const SUSPEND_MS = 5_000;
 
 export interface InstanceOptions {
   readonly name: string;
+  /** The start of a message about the whole service, such as "The gateway". */
+  readonly subject: string;
   readonly port: number;
   readonly limits: Limits;
   /** `start` counts from 1. */
@@ -29,7 +31,7 @@ export class Instance {
   readonly port: number;
   readonly #options: InstanceOptions;
   #process: ShellProcess | undefined;
-  /** The last process that a fault killed, whose exit is not a crash. */
+  /** The last process that a fault killed or stopped, whose exit is not a crash. */
   #killed: ShellProcess | undefined;
   #restarting: Promise<void> | undefined;
   #starts = 0;
@@ -69,6 +71,18 @@ export class Instance {
     return (await process.kill()).signal === 'SIGKILL';
   }
 
+  async stop(): Promise<boolean> {
+    const process = this.#process;
+    if (process?.isRunning !== true) return false;
+    this.#killed = process;
+    const isInTime = await process.terminate(this.#options.limits.restartMs);
+    const exit = await process.exited;
+    if (exit.status === 0) return true;
+    const problem = isInTime ? describeExit(exit) : 'did not exit in time';
+    if (!this.#isClosed) this.#options.onCrash(`${this.name} ${problem} after SIGTERM. ${process.quoteOutput()}`);
+    return false;
+  }
+
   async pause(): Promise<boolean> {
     const process = this.#process;
     process?.signal('SIGSTOP');
@@ -99,7 +113,7 @@ export class Instance {
     while (!this.#isClosed) {
       const problem = await this.#attempt(this.#hasListened ? end - performance.now() : SETTLE_MS);
       if (problem === undefined || this.#isClosed) return;
-      if (performance.now() + BACKOFF_MS >= end) return onFailure(`The service did not start again: ${problem}`);
+      if (performance.now() + BACKOFF_MS >= end) return onFailure(`${this.#options.subject} did not start again: ${problem}`);
       await sleep(BACKOFF_MS);
     }
   }

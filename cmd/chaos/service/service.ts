@@ -1,4 +1,5 @@
-// The instances of the user's service behind their load balancer, and the check that none of them crashed.
+// The instances of a service behind their load balancer, and the check that none of them crashed. The service is the
+// user's, or the gateway.
 import { freePorts } from '../../testkit/dev-cluster.ts';
 import { now } from '../record/calls.ts';
 import type { RecordEvent } from '../record/run-record.ts';
@@ -9,6 +10,8 @@ import { LoadBalancer } from './load-balancer.ts';
 import type { ShellProcess } from './shell-process.ts';
 
 export interface ServiceOptions {
+  /** The name of its check, and the prefix of the names of its instances. */
+  readonly kind: 'service' | 'gateway';
   readonly count: number;
   readonly hasLoad: boolean;
   readonly limits: Limits;
@@ -36,14 +39,16 @@ export class Service implements ServiceInstances {
 
   /** Starts all instances, and throws if one exits. Returns the environment variables with the service's URLs. */
   async launch(): Promise<Record<string, string>> {
-    const [balancerPort = 0, ...ports] = await freePorts(this.#options.count + 1);
+    const { kind, count } = this.#options;
+    const [balancerPort = 0, ...ports] = await freePorts(count + 1);
     if (this.#isClosed) return {};
     this.#instances = ports.map((port, at) => this.#createInstance(at + 1, port));
     this.#balancer = new LoadBalancer(this.#instances);
     const launches = this.#instances.map(async (instance) => {
       const problem = await instance.launch();
       if (problem === undefined || this.#isClosed) return;
-      throw new Error(`The service did not start (it must stay in the foreground, and take its port from PORT): ${problem}`);
+      const advice = kind === 'service' ? ' (it must stay in the foreground, and take its port from PORT)' : '';
+      throw new Error(`The ${kind} did not start${advice}: ${problem}`);
     });
     await Promise.all([this.#balancer.listen(balancerPort), ...launches]);
     this.#isLaunched = true;
@@ -72,6 +77,10 @@ export class Service implements ServiceInstances {
     return this.#instance(name).kill();
   }
 
+  stop(name: string): Promise<boolean> {
+    return this.#instance(name).stop();
+  }
+
   start(name: string): Promise<void> {
     return this.#instance(name).ensureRunning();
   }
@@ -98,12 +107,12 @@ export class Service implements ServiceInstances {
 
   recordCrashes(): void {
     if (!this.#isLaunched) return;
-    const { count, record } = this.#options;
+    const { kind, count, record } = this.#options;
     const passed = this.#firstCrash === undefined;
     const detail = passed
       ? `Instances: ${count}. Requests through the load balancer: ${this.#balancer?.counts.requests ?? 0}.`
       : `${this.#crashes > 1 ? `The first of ${this.#crashes} crashes: ` : ''}${this.#firstCrash}`;
-    record({ kind: 'check', time: now(), name: 'service', title: 'No instance of the service crashed', passed, detail });
+    record({ kind: 'check', time: now(), name: kind, title: `No instance of the ${kind} crashed`, passed, detail });
   }
 
   async close(): Promise<void> {
@@ -113,10 +122,11 @@ export class Service implements ServiceInstances {
   }
 
   #createInstance(number: number, port: number): Instance {
-    const { limits, onFailure, spawn } = this.#options;
-    const name = `service-${number}`;
+    const { kind, limits, onFailure, spawn } = this.#options;
+    const name = `${kind}-${number}`;
     return new Instance({
       name,
+      subject: `The ${kind}`,
       port,
       limits,
       spawn: (start) => spawn(name, start, { PORT: `${port}`, CHAOS_INSTANCE: `${number}` }),

@@ -54,6 +54,7 @@ class UserApplication implements Application {
     const { service, instances = 0, load } = options.settings ?? {};
     if (service === undefined) return;
     this.instances = new Service({
+      kind: 'service',
       count: instances,
       hasLoad: load !== undefined,
       limits: this.#limits,

@@ -1,9 +1,11 @@
 // The `bank` workload: transfers with a hot fee account, holds, reversals and reads of balances. The clients keep no
 // balances, so the cluster alone enforces the limits.
-import type { Accounts, CallOptions, SubmitReceipt } from '@ledgerline/client';
 import type { Random } from '../../shared/random.ts';
-import { receiptFields, type WriteRequest } from './recorder.ts';
-import { READ_MS, type Workload, type WorkloadContext, type Write, Writer } from './workload.ts';
+import { type AccountOpenings, type AccountRequest, type AccountWrite, type BankApi, sdkBankApi } from './bank-api.ts';
+import { HttpBankApi } from './bank-http.ts';
+import { followEvents } from './event-stream.ts';
+import { GatewayClient } from './gateway-client.ts';
+import { READ_MS, type Workload, type WorkloadContext, Writer } from './workload.ts';
 
 export const BANK_ASSET = 'EUR/2';
 /** The opening balance of every customer. */
@@ -22,25 +24,34 @@ const OPEN_HOLDS_MAX = 8;
 const REVERSIBLE_MAX = 16;
 /** The number of customers in one read. */
 const READ_CUSTOMERS_MAX = 10;
+/**
+ * An HTTP request occupies a connection, and a timeout closes it. Without a low limit, a busy machine never recovers
+ * from an outage, because it spends its time on the handshakes of requests that have already timed out.
+ */
+const IN_FLIGHT_MAX = { sdk: { writes: 512, reads: 24 }, http: { writes: 24, reads: 4 } } as const;
 
-type AccountRequest = Extract<WriteRequest, { op: 'transfer' | 'hold' | 'capture' | 'release' | 'reverse' }>;
 type Leg = { readonly from: string; readonly to: string; readonly amount: string };
 
 /** Opens and funds the accounts. Rejects if the cluster does not acknowledge these writes. */
 export async function startBank(context: WorkloadContext): Promise<Workload> {
-  const bank = new Bank(context);
+  const gateway = context.gateway && new GatewayClient(context.gateway);
+  const http = gateway && new HttpBankApi(gateway, context);
+  const bank = new Bank(context, http ?? sdkBankApi(context.recorder));
   await bank.open();
+  const inFlightMax = IN_FLIGHT_MAX[gateway === undefined ? 'sdk' : 'http'];
   return {
     loops: [
-      { share: 0.85, inFlightMax: 512, operation: (random) => bank.write(random) },
-      { share: 0.15, inFlightMax: 24, operation: (random) => bank.read(random) },
+      { share: 0.85, inFlightMax: inFlightMax.writes, operation: (random) => bank.write(random) },
+      { share: 0.15, inFlightMax: inFlightMax.reads, operation: (random) => bank.read(random) },
     ],
+    background: gateway && http ? [() => followEvents(gateway, context, () => http.highestOffset)] : [],
   };
 }
 
 class Bank {
   readonly #context: WorkloadContext;
-  readonly #writer: Writer;
+  readonly #api: BankApi;
+  readonly #writer: Writer<AccountWrite>;
   /** The source of the opening balances, and the only account without a lower limit. */
   readonly #source: string;
   readonly #fees: string;
@@ -49,25 +60,22 @@ class Bank {
   readonly #holds: { readonly hold: string; readonly cents: number }[] = [];
   readonly #reversible: string[] = [];
 
-  constructor(context: WorkloadContext) {
+  constructor(context: WorkloadContext, api: BankApi) {
     this.#context = context;
-    this.#writer = new Writer(context);
+    this.#api = api;
+    this.#writer = new Writer(context, api);
     this.#source = `${context.prefix}source`;
     this.#fees = `${context.prefix}fees`;
     this.#customers = Array.from({ length: context.accounts }, (_, at) => `${context.prefix}account-${at + 1}`);
   }
 
   async open(): Promise<void> {
-    const { recorder, reader } = this.#context;
-    const ledger = reader.ledger;
+    const { reader } = this.#context;
     const options = { deadlineMs: SETUP_MS };
     const check = ({ op, outcome, error }: { op: string; outcome: string; error?: string | undefined }): void => {
       if (outcome !== 'ok') throw new Error(`the bank workload could not set up its accounts: ${op} failed with ${error}`);
     };
-    const open = async (accounts: { id: string; asset: string; min?: string | null; max?: string }[]): Promise<void> => {
-      const send = () => ledger.accounts().open(accounts, options);
-      check(await recorder.call(reader, { op: 'open', accounts }, () => send().then(() => ({}))));
-    };
+    const open = async (accounts: AccountOpenings): Promise<void> => check(await this.#api.open(reader, accounts, options));
     await open([
       { id: this.#source, asset: BANK_ASSET, min: null },
       { id: this.#fees, asset: BANK_ASSET },
@@ -76,8 +84,7 @@ class Bank {
       const batch = this.#customers.slice(first, first + SETUP_BATCH);
       await open(batch.map((id, at) => ({ id, asset: BANK_ASSET, ...LIMITS[at % LIMITS.length] })));
       const legs = batch.map((to) => ({ from: this.#source, to, amount: String(OPENING_CENTS) }));
-      const { request, send } = accountWrite({ op: 'transfer', key: this.#writer.newKey(), legs });
-      check(await recorder.call(reader, request, () => send(ledger, options)));
+      check(await this.#api.send(reader, { request: { op: 'transfer', key: this.#writer.newKey(), legs } }, options));
     }
   }
 
@@ -100,15 +107,11 @@ class Bank {
 
   /** Includes the fee account, which most transfers change, so that any stale read differs from a current one. */
   read(random: Random): Promise<unknown> {
-    const { recorder, reader, clients } = this.#context;
+    const { reader, clients } = this.#context;
     const client = random.chance(0.6) ? reader : random.pick(clients);
     const first = random.integer(0, Math.max(0, this.#customers.length - READ_CUSTOMERS_MAX));
     const ids = [this.#fees, ...this.#customers.slice(first, first + READ_CUSTOMERS_MAX)];
-    return recorder.call(client, { op: 'read-balances' }, async () => {
-      const accounts = await client.ledger.accounts().get(ids, { deadlineMs: READ_MS });
-      // A missing account is recorded with a zero balance, which the checker then compares with the log.
-      return { balances: Object.fromEntries(ids.map((id, at) => [id, String(accounts[at]?.balance ?? 0n)])) };
-    });
+    return this.#api.read(client, ids, { deadlineMs: READ_MS });
   }
 
   #payment(random: Random, cents: number): Leg {
@@ -120,7 +123,7 @@ class Bank {
 
   async #transfer(legs: Leg[], random: Random): Promise<void> {
     const key = this.#writer.newKey();
-    if ((await this.#writer.perform(accountWrite({ op: 'transfer', key, legs }), random)) !== 'committed') return;
+    if ((await this.#writer.perform({ request: { op: 'transfer', key, legs } }, random)) !== 'committed') return;
     if (this.#reversible.push(key) > REVERSIBLE_MAX) this.#reversible.shift();
   }
 
@@ -129,14 +132,14 @@ class Bank {
     if (this.#reversible.length === 0) return;
     const of = random.pick(this.#reversible);
     const reverse = (name: string) =>
-      this.#writer.perform(accountWrite({ op: 'reverse', key: this.#writer.newKey(), of }), random.fork(name));
+      this.#writer.perform({ request: { op: 'reverse', key: this.#writer.newKey(), of } }, random.fork(name));
     await Promise.all((random.chance(0.3) ? ['first', 'second'] : ['first']).map(reverse));
   }
 
   async #placeHold(random: Random): Promise<void> {
     const key = this.#writer.newKey();
     const cents = random.integer(1, random.chance(0.2) ? OPENING_CENTS : PAYMENT_CENTS_MAX);
-    const status = await this.#writer.perform(accountWrite({ op: 'hold', key, hold: key, ...this.#payment(random, cents) }), random);
+    const status = await this.#writer.perform({ request: { op: 'hold', key, hold: key, ...this.#payment(random, cents) } }, random);
     if (status === 'committed' || status === 'unknown') this.#holds.push({ hold: key, cents });
   }
 
@@ -151,27 +154,7 @@ class Bank {
       return random.chance(0.5) ? { op: 'capture', key, hold } : { op: 'capture', key, hold, amount: String(random.integer(1, cents)) };
     };
     const requests = random.chance(0.3) ? [end(), end()] : [end()];
-    const statuses = await Promise.all(requests.map((request) => this.#writer.perform(accountWrite(request), random)));
+    const statuses = await Promise.all(requests.map((request) => this.#writer.perform({ request }, random)));
     if (!statuses.includes('committed') && !statuses.includes('declined')) this.#holds.push(oldest);
-  }
-}
-
-function accountWrite(request: AccountRequest): Write {
-  return { request, send: async (ledger, options) => receiptFields(await sendRequest(ledger.accounts(), request, options)) };
-}
-
-function sendRequest(accounts: Accounts, request: AccountRequest, options: CallOptions): Promise<SubmitReceipt> {
-  const { key } = request;
-  switch (request.op) {
-    case 'transfer':
-      return accounts.transfer({ key, legs: request.legs }, options);
-    case 'hold':
-      return accounts.hold({ key, id: request.hold, from: request.from, to: request.to, amount: request.amount }, options);
-    case 'capture':
-      return accounts.capture({ key, hold: request.hold, amount: request.amount }, options);
-    case 'release':
-      return accounts.release({ key, hold: request.hold }, options);
-    case 'reverse':
-      return accounts.reverse({ key, of: request.of }, options);
   }
 }

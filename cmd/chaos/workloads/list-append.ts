@@ -5,7 +5,7 @@ import { defined } from '../../../consensus/vocabulary/assert.ts';
 import type { Random } from '../../shared/random.ts';
 import type { Call } from '../record/calls.ts';
 import { receiptFields } from './recorder.ts';
-import { READ_MS, type Workload, type WorkloadContext, Writer } from './workload.ts';
+import { READ_MS, sdkTransport, type Workload, type WorkloadContext, Writer } from './workload.ts';
 
 const TYPE = 'chaos.list-append.v1';
 /** The number of lists in use at any time. */
@@ -35,7 +35,7 @@ class Lists {
 
   constructor(context: WorkloadContext) {
     this.#context = context;
-    this.#writer = new Writer(context);
+    this.#writer = new Writer(context, sdkTransport(context.recorder));
     this.#active = Array.from({ length: ACTIVE_LISTS }, () => this.#newList());
   }
 

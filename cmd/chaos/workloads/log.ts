@@ -5,20 +5,20 @@ import { keyJson } from '../../../rpc/http/forms/transaction-json.ts';
 import type { Random } from '../../shared/random.ts';
 import { LOG_WORKLOAD_TYPE } from '../record/calls.ts';
 import { type Client, receiptFields } from './recorder.ts';
-import { type Workload, type WorkloadContext, WRITE_MS, Writer, writeOptions } from './workload.ts';
+import { sdkTransport, type Workload, type WorkloadContext, WRITE_MS, Writer, writeOptions } from './workload.ts';
 
 /** A reader writes one line of the history per interval. */
-const BATCH_MS = 500;
+export const BATCH_MS = 500;
 /** A pinned reader moves to another node after about this long, so that it does not stay with a removed node. */
 const PINNED_MS = 8_000;
 /** A pinned reader starts up to this many transactions back, so that it also catches up from older entries. */
 const REWIND_MAX = 200;
 const RESOLVE_BACKOFF_MS = 200;
 
-type Received = { offset: number; key?: string }[];
+export type Received = { offset: number; key?: string }[];
 
 export async function startLog(context: WorkloadContext): Promise<Workload> {
-  const writer = new Writer(context);
+  const writer = new Writer(context, sdkTransport(context.recorder));
   const readers = new Readers(context, (await context.reader.ledger.committedOffset()) + 1);
   const submit = (random: Random): Promise<unknown> => {
     if (random.chance(0.1)) return writer.repeat(random);

@@ -1,4 +1,4 @@
-// Turns calls of the SDK into lines of the history. This is the only place that maps errors to outcomes.
+// Turns calls into lines of the history. This is the only place that maps the errors of the SDK to outcomes.
 import { type CallOptions, type KeyInput, type Ledgerline, LedgerlineError, type SubmitReceipt } from '@ledgerline/client';
 import { type Call, now, type WriteCall } from '../record/calls.ts';
 
@@ -34,8 +34,9 @@ export class Recorder {
   }
 
   /**
-   * Runs `send`, and records `request` together with the fields that `send` returns. A LedgerlineError becomes the
-   * outcome. Any other exception leaves the outcome in doubt, so it is recorded as `unknown` and then rethrown.
+   * Runs `send`, and records `request` together with the fields that `send` returns. The outcome is `ok`, unless it
+   * is one of those fields. A LedgerlineError becomes the outcome. Any other exception leaves the outcome in doubt, so
+   * it is recorded as `unknown` and then rethrown.
    */
   async call<Request extends CallRequest>(
     client: Pick<Client, 'name'>,

@@ -2,9 +2,10 @@
 // in-doubt keys, and resending writes with the same idempotency key.
 import type { CallOptions, Ledgerline } from '@ledgerline/client';
 import type { Random } from '../../shared/random.ts';
-import type { WriteCall } from '../record/calls.ts';
+import type { Call, WriteCall } from '../record/calls.ts';
 import type { OpenLoop } from './driver.ts';
-import type { Client, Recorder, WriteRequest } from './recorder.ts';
+import type { GatewayAddress } from './gateway-client.ts';
+import type { Client, Recorder, ResolveCall, WriteRequest } from './recorder.ts';
 
 /** The usual deadline of a write. It outlasts a failover, so that the SDK's own retries are tested. */
 export const WRITE_MS = 3_000;
@@ -25,6 +26,8 @@ export interface WorkloadContext {
   readonly random: Random;
   /** The number of customer accounts. */
   readonly accounts: number;
+  /** If it is set, `bank` uses the HTTP API instead of the SDK. */
+  readonly gateway?: GatewayAddress | undefined;
   /** Aborted when the load stops. */
   readonly signal: AbortSignal;
   nodes(): readonly string[];
@@ -46,16 +49,31 @@ export interface Write {
 /** What the client knows about a write after all its calls. */
 export type WriteStatus = 'committed' | 'declined' | 'void' | 'refused' | 'unknown';
 
-export class Writer {
+/** Sends and records the calls of a `Writer`. A method that records several attempts returns the last one. */
+export interface Transport<Sent> {
+  send(client: Client, write: Sent, options: CallOptions): Promise<Call>;
+  resolve(client: Client, key: string, options: CallOptions): Promise<ResolveCall>;
+}
+
+export function sdkTransport(recorder: Recorder): Transport<Write> {
+  return {
+    send: (client, write, options) => recorder.call(client, write.request, () => write.send(client.ledger, options)),
+    resolve: (client, key, options) => recorder.resolve(client, { key }, options),
+  };
+}
+
+export class Writer<Sent extends Pick<Write, 'request'> = Write> {
   readonly #context: WorkloadContext;
+  readonly #transport: Transport<Sent>;
   /** Settled writes: the latest ones, and a uniform sample of the whole run. */
-  readonly #recent: Write[] = [];
-  readonly #sample: Write[] = [];
+  readonly #recent: Sent[] = [];
+  readonly #sample: Sent[] = [];
   #settledCount = 0;
   #keyCount = 0;
 
-  constructor(context: WorkloadContext) {
+  constructor(context: WorkloadContext, transport: Transport<Sent>) {
     this.#context = context;
+    this.#transport = transport;
   }
 
   newKey(): string {
@@ -66,7 +84,7 @@ export class Writer {
    * Sends a write, sometimes from several clients at once. An unknown outcome is retried, resolved, or left to the end
    * of the run. A refused write is never retried, because a retry would hide that it had committed after all.
    */
-  async perform(write: Write, random: Random): Promise<WriteStatus> {
+  async perform(write: Sent, random: Random): Promise<WriteStatus> {
     const senders = random.shuffle(this.#context.clients).slice(0, random.chance(0.08) ? 3 : 1);
     const statuses = await Promise.all(senders.map((client) => this.#send(write, client, writeOptions(random))));
     let status: WriteStatus = (['committed', 'declined', 'unknown'] as const).find((one) => statuses.includes(one)) ?? 'refused';
@@ -81,7 +99,7 @@ export class Writer {
     if (writes.length > 0) await this.#send(random.pick(writes), random.pick(this.#context.clients), { deadlineMs: WRITE_MS });
   }
 
-  async #followUp(write: Write, random: Random): Promise<WriteStatus> {
+  async #followUp(write: Sent, random: Random): Promise<WriteStatus> {
     const client = random.pick(this.#context.clients);
     const choice = random.fraction();
     if (choice < 0.2) return 'unknown';
@@ -89,17 +107,17 @@ export class Writer {
       const status = await this.#send(write, client, { deadlineMs: WRITE_MS });
       return status === 'refused' ? 'unknown' : status;
     }
-    const { result } = await this.#context.recorder.resolve(client, { key: write.request.key }, { deadlineMs: WRITE_MS });
+    const { result } = await this.#transport.resolve(client, write.request.key, { deadlineMs: WRITE_MS });
     return result ?? 'unknown';
   }
 
-  async #send(write: Write, client: Client, options: CallOptions): Promise<WriteStatus> {
-    const { outcome } = await this.#context.recorder.call(client, write.request, () => write.send(client.ledger, options));
+  async #send(write: Sent, client: Client, options: CallOptions): Promise<WriteStatus> {
+    const { outcome } = await this.#transport.send(client, write, options);
     return outcome === 'ok' ? 'committed' : outcome;
   }
 
   /** Reservoir sampling (Vitter's algorithm R) keeps keys from before every restart and failover. */
-  #remember(write: Write, random: Random): void {
+  #remember(write: Sent, random: Random): void {
     const count = this.#settledCount++;
     this.#recent[count % SAMPLE_SIZE] = write;
     const slot = count < SAMPLE_SIZE ? count : random.integer(0, count);

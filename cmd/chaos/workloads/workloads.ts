@@ -9,6 +9,7 @@ import type { RecordEvent } from '../record/run-record.ts';
 import type { Target } from '../targets/target.ts';
 import { startBank } from './bank.ts';
 import { Driver } from './driver.ts';
+import type { GatewayAddress } from './gateway-client.ts';
 import { startListAppend } from './list-append.ts';
 import { startLog } from './log.ts';
 import { type Client, Recorder } from './recorder.ts';
@@ -33,6 +34,8 @@ const ERRORS_MAX = 10;
 const VIOLATION_CODES: readonly string[] = ['PROTOCOL', 'KEY_REUSED', 'OTHER_HISTORY'] satisfies ErrorCode[];
 /** These errors mean that the run is misconfigured, and tests less than it claims. */
 const SETUP_CODES: readonly string[] = ['INVALID', 'TOO_LARGE', 'FORBIDDEN', 'VERSION_SKEW', 'WRONG_CLUSTER'] satisfies ErrorCode[];
+/** The same, for the responses of a gateway. */
+const SETUP_STATUSES: readonly number[] = [400, 401, 403, 404, 405, 413, 415, 421];
 
 export interface WorkloadOptions {
   /** A subset of `WORKLOAD_NAMES`. */
@@ -47,6 +50,8 @@ export interface WorkloadOptions {
   readonly clients?: number | undefined;
   /** The number of customer accounts of `bank`, at least 2. Default: 10. */
   readonly accounts?: number | undefined;
+  /** Sends `bank` through these gateways. */
+  readonly gateway?: GatewayAddress | undefined;
   readonly record: (call: Call) => void;
   readonly recordEvent: RecordEvent;
 }
@@ -58,7 +63,7 @@ export interface Workloads {
 
 /** Resolves once the workloads are set up and their load has started. Rejects if the set-up fails. */
 export async function startWorkloads(options: WorkloadOptions): Promise<Workloads> {
-  const { names, target, rate, prefix, recordEvent } = options;
+  const { names, target, rate, prefix, gateway, recordEvent } = options;
   const problems = new Problems(recordEvent);
   const recorder = new Recorder((call) => {
     options.record(call);
@@ -77,7 +82,7 @@ export async function startWorkloads(options: WorkloadOptions): Promise<Workload
     const reader = await connect('reader');
     const clients: Client[] = [];
     while (clients.length < (options.clients ?? DEFAULT_CLIENTS)) clients.push(await connect(`client-${clients.length + 1}`));
-    const shared = { runPrefix: prefix, clients, reader, recorder, accounts: options.accounts ?? DEFAULT_ACCOUNTS };
+    const shared = { runPrefix: prefix, gateway, clients, reader, recorder, accounts: options.accounts ?? DEFAULT_ACCOUNTS };
     for (const name of names) {
       const random = new Random(options.seed).fork(name);
       const context = { ...shared, prefix: `${prefix}${name}/`, random, signal: stopping.signal, nodes: () => target.nodes() };
@@ -115,8 +120,8 @@ class Problems {
     this.#recordEvent = recordEvent;
   }
 
-  inspect({ id, op, error = '' }: Call): void {
-    if (SETUP_CODES.includes(error)) this.report(`a call of a workload (${op}) failed with ${error}`);
+  inspect({ id, op, error = '', status = 0 }: Call): void {
+    if (SETUP_CODES.includes(error) || SETUP_STATUSES.includes(status)) this.report(`a call of a workload (${op}) failed with ${error}`);
     if (!VIOLATION_CODES.includes(error) || this.#hasViolation) return;
     this.#hasViolation = true;
     const detail = `call ${id} (${op}) failed with ${error}, which a correct cluster never returns to this workload`;

@@ -25,6 +25,7 @@ const RUN = {
   nodes: text('Number of nodes of the local cluster: 3 or 5 (default 3)'),
   partitions: text('Number of partitions of the local cluster (default 1)'),
   tls: { type: 'boolean', describe: 'Run the local cluster with mutual TLS' },
+  gateway: { type: 'boolean', describe: 'Send the bank workload through two HTTP gateways, and inject faults into them too' },
   service: text('Shell command that runs one instance of your service'),
   instances: text('Number of instances of the service (default 2)'),
   load: text('Shell command that sends requests to your service'),
@@ -46,6 +47,7 @@ export function addChaosCommands(parser: Argv, { context, done }: CommandHost): 
             .options(RUN)
             .example('$0 chaos run', 'one minute, three local nodes')
             .example('$0 chaos run --faults kill-leader,partition --workload list-append', 'selected faults')
+            .example('$0 chaos run --gateway --tls', 'payments over HTTPS')
             .example("$0 chaos run --service 'node service.js' --load 'node load.js' --check 'node check.js'", 'your own service'),
         handler(done, [], async (argv) => (await commands()).runCommand(argv, context)),
       )

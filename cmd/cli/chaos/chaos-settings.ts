@@ -18,7 +18,7 @@ type Optional = 'seed' | 'faults' | 'nodes' | 'partitions' | 'service' | 'instan
 
 export type RunFlags = Readonly<Record<'duration' | 'workload' | 'rate' | 'maxUnavailable', string>> & {
   readonly [Name in Optional]?: string | undefined;
-} & { readonly tls?: boolean | undefined };
+} & { readonly tls?: boolean | undefined; readonly gateway?: boolean | undefined };
 
 /** The settings of a run on a local cluster. `--url` is applied later, because it needs a connection. */
 export function parseRunFlags(flags: RunFlags): ChaosSettings {
@@ -32,6 +32,8 @@ export function parseRunFlags(flags: RunFlags): ChaosSettings {
   const workloads = parseList(flags.workload, '--workload');
   const unknown = workloads.find((name) => !WORKLOAD_NAMES.includes(name));
   if (unknown !== undefined) throw usageError(`unknown workload '${unknown}'`, `use one or more of ${WORKLOAD_NAMES.join(', ')}`);
+  const hasGateway = flags.gateway === true;
+  if (hasGateway && !workloads.includes('bank')) throw usageError('--gateway needs the bank workload', 'add bank to --workload');
   const instances = parseInteger(flags.instances ?? '2', { name: '--instances', min: 1, max: INSTANCES_MAX });
   return {
     seed: flags.seed === undefined ? randomInt(1, 1_000_000) : parseInteger(flags.seed, { name: '--seed', min: 0, max: 0xffff_ffff }),
@@ -42,6 +44,7 @@ export function parseRunFlags(flags: RunFlags): ChaosSettings {
     nodes: Number(nodes),
     partitions: parseInteger(flags.partitions ?? '1', { name: '--partitions', min: 1, max: PARTITIONS_MAX }),
     isTls: flags.tls === true,
+    ...(hasGateway && { hasGateway }),
     maxUnavailableMs: parseDuration(flags.maxUnavailable, '--max-unavailable'),
     prefix: '',
     application: (service ?? load ?? check) === undefined ? undefined : { directory: process.cwd(), service, instances, load, check },
@@ -59,7 +62,7 @@ function checkCombination(flags: RunFlags): void {
     if (external !== undefined) throw usageError(`--${external} needs --url`, 'give the URL of the staging cluster');
     return;
   }
-  const local = given('nodes', 'partitions', 'tls');
+  const local = given('nodes', 'partitions', 'tls', 'gateway');
   if (local !== undefined) throw usageError(`--${local} applies only to a local cluster`, `omit --${local} or --url`);
 }
 

@@ -44,7 +44,9 @@ export function checkCommand(flags: ClientFlags & { readonly directory: string }
 
 export function faultsCommand(flags: ClientFlags, context: Context): ExitCode {
   const faults = FAULTS.map((fault) => {
-    const needs = fault.needs.filter((need) => need === 'volumes' || need === 'service').map((need) => REQUIREMENTS[need]);
+    const needs = fault.needs
+      .filter((need) => need === 'volumes' || need === 'service' || need === 'gateway')
+      .map((need) => REQUIREMENTS[need]);
     return { name: fault.name, summary: fault.summary, proof: fault.proof, default: isDefault(fault), needs };
   });
   const describe = ({ name, summary, proof, needs }: (typeof faults)[number]): string =>

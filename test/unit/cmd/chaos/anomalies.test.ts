@@ -37,6 +37,20 @@ function forceCapture(run: ValidRun, { hold, from, to }: CallOf<'hold'>, amount:
   return run.write({ op: 'capture', key: run.newKey(), hold }, effects);
 }
 
+type Effects = NonNullable<CallOf<'transfer'>['effects']>;
+
+/** Commits two transfers whose receipts have effects, and changes the receipt of the second. */
+function withReceipt(run: ValidRun, change: (effects: Effects) => Partial<Effects>): Witness {
+  const transfer = () => {
+    const call = run.transfer([run.leg('source', 'a', 5)]);
+    return Object.assign(call, { effects: { legs: call.legs, balances: { ...run.at(call.offset).balances }, holds: [] } });
+  };
+  transfer();
+  const call = transfer();
+  Object.assign(call.effects, change(call.effects));
+  return witness([call], run.last);
+}
+
 function elementsOf(run: ValidRun, name: string): number[] {
   return run.lists.get(run.id(name)) ?? [];
 }
@@ -76,6 +90,12 @@ const DOCTORS: Record<Anomaly, Record<string, Doctor>> = {
       return witness([Object.assign(run.endHold(run.hold(run.leg('x', 'y', 50)).hold, 20), { amount: '21' })], run.last);
     },
     'an unknown outcome': (run) => witness([Object.assign(run.submit(), { data: 'other', outcome: 'unknown' })], run.last),
+  },
+  'wrong-receipt': {
+    'another amount': (run) => withReceipt(run, ({ legs }) => ({ legs: legs.map((leg) => ({ ...leg, amount: '6' })) })),
+    'a missing balance': (run) => withReceipt(run, () => ({ balances: {} })),
+    'a hold that was not placed': (run) =>
+      withReceipt(run, ({ legs }) => ({ holds: legs.map((leg) => ({ ...leg, id: 'h', state: 'open' })) })),
   },
   'duplicate-key': {
     'a key that no history has': (run) => witness([], run.commit(`${run.prefix}pay-1`, {}), run.commit(`${run.prefix}pay-1`, {})),

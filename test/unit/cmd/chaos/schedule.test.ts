@@ -6,9 +6,19 @@ import { FAULTS } from '../../../../cmd/chaos/faults/catalog.ts';
 import { planSchedule } from '../../../../cmd/chaos/faults/schedule.ts';
 import type { Step } from '../../../../cmd/chaos/record/run-record.ts';
 
-const DEFAULTS = FAULTS.filter(({ needs }) => !needs.includes('volumes') && !needs.includes('service'));
+const DEFAULTS = FAULTS.filter(({ needs }) => !needs.some((need) => ['volumes', 'service', 'gateway'].includes(need)));
 /** The faults that leave every node in service. */
-const MILD = ['delay', 'throttle', 'reset', 'clock-skew', 'kill-service', 'pause-service'];
+const MILD = [
+  'delay',
+  'throttle',
+  'reset',
+  'clock-skew',
+  'kill-service',
+  'pause-service',
+  'kill-gateway',
+  'pause-gateway',
+  'restart-gateway',
+];
 
 // Some properties hold only with overwhelming probability, so the cases are the same in every run.
 fc.configureGlobal({ seed: 1 });
@@ -51,7 +61,7 @@ test('steps follow a warm-up, do not overlap, and hold only selected faults, wit
   );
 });
 
-test('a step has at most one fault that takes nodes out of service, at most one service fault, and no fault twice', () => {
+test('a step has at most one fault that takes nodes out of service, one service fault and one gateway fault, and no fault twice', () => {
   fc.assert(
     fc.property(settings, (options) => {
       for (const { faults } of planSchedule(options)) {
@@ -59,6 +69,7 @@ test('a step has at most one fault that takes nodes out of service, at most one 
         assert.equal(new Set(names).size, names.length);
         assert.ok(names.filter((name) => !MILD.includes(name)).length <= 1, names.join());
         assert.ok(names.filter((name) => name.endsWith('-service')).length <= 1, names.join());
+        assert.ok(names.filter((name) => name.includes('-gateway')).length <= 1, names.join());
       }
     }),
   );

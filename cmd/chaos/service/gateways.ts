@@ -1,0 +1,99 @@
+// The gateways of `--gateway`: real `ledgerline gateway` processes, supervised like the instances of a user's service.
+// They reach the nodes through the fault proxy, as every client does.
+import { execFile } from 'node:child_process';
+import { mkdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { shellLine } from '../../shared/shell.ts';
+import { tlsFilesOf } from '../../testkit/dev-tls.ts';
+import { now } from '../record/calls.ts';
+import type { RunFiles } from '../record/run-files.ts';
+import type { RecordEvent, Run } from '../record/run-record.ts';
+import type { Target } from '../targets/target.ts';
+import type { GatewayAddress } from '../workloads/gateway-client.ts';
+import { LIMITS } from './limits.ts';
+import { Service } from './service.ts';
+import { ShellProcess } from './shell-process.ts';
+
+/** With two, a retry can reach another gateway than the first attempt did. */
+const GATEWAY_COUNT = 2;
+/** Shorter than the deadline of the workload's writes, so that an outage of the cluster causes 5xx responses. */
+const TIMEOUT = '2s';
+/** The lowest rate limit, which leaves room for the set-up of the workload. */
+const RATE_MIN = 20;
+/** Longer than any run. */
+const CERTIFICATE_DAYS = 365;
+
+export interface GatewaysOptions {
+  readonly run: Pick<Run, 'isTls' | 'rate' | 'workloads'>;
+  /** A local cluster. */
+  readonly target: Pick<Target, 'url'>;
+  readonly files: RunFiles;
+  readonly record: RecordEvent;
+  /** The script of the `ledgerline` command. Default: this build's. */
+  readonly program?: string | undefined;
+}
+
+export class Gateways {
+  readonly instances: Service;
+  readonly #options: GatewaysOptions;
+  readonly #program: string;
+  /** Without the user's `LEDGERLINE_*` variables, which configure another gateway or cluster. */
+  readonly #environment = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('LEDGERLINE_')));
+
+  constructor(options: GatewaysOptions) {
+    this.#options = options;
+    this.#program = options.program ?? fileURLToPath(import.meta.resolve('#bin/ledgerline.js'));
+    const { files, record } = options;
+    this.instances = new Service({
+      kind: 'gateway',
+      count: GATEWAY_COUNT,
+      hasLoad: true,
+      limits: { ...LIMITS, firstListenMs: LIMITS.restartMs },
+      record,
+      onFailure: (message) => record({ kind: 'error', time: now(), message }),
+      spawn: (name, _start, { PORT }) =>
+        new ShellProcess({
+          // `exec` makes the exit status that of the gateway, and not that of a shell that SIGTERM has ended.
+          command: `exec ${shellLine([process.execPath, this.#program, 'gateway', '--listen', `127.0.0.1:${PORT}`, ...this.#flags()])}`,
+          directory: files.directory,
+          environment: this.#environment,
+          outputFile: join(files.output, `${name}.log`),
+        }),
+    });
+  }
+
+  /** Throws if a gateway does not start. */
+  async start(): Promise<GatewayAddress> {
+    await mkdir(this.#options.files.output, { recursive: true });
+    const credentials = this.#options.run.isTls ? await this.#createCredentials() : undefined;
+    const { CHAOS_SERVICE_URL: url = '' } = await this.instances.launch();
+    return credentials === undefined ? { url } : { url: url.replace('http:', 'https:'), credentials };
+  }
+
+  #flags(): string[] {
+    const { run, target, files } = this.#options;
+    // A gateway that receives all requests of `bank`, because the other one is down, rejects some of them with 429.
+    const rate = Math.max(RATE_MIN, Math.ceil(run.rate / run.workloads.length));
+    const { ca, certificate, key } = tlsFilesOf('gateway', files.cluster);
+    const tls = { 'tls-ca': ca, 'tls-certificate': certificate, 'tls-key': key };
+    const https = { 'https-certificate': certificate, 'https-key': key, tokens: this.#tokensFile() };
+    const flags = { url: target.url, timeout: TIMEOUT, 'max-rate': rate, ...(run.isTls && { ...tls, ...https }) };
+    return Object.entries(flags).flatMap(([name, value]) => [`--${name}`, String(value)]);
+  }
+
+  /** Issues the certificate of the gateways and a token. Only an admin can open the accounts that have a credit line. */
+  async #createCredentials(): Promise<NonNullable<GatewayAddress['credentials']>> {
+    const certs = join(this.#options.files.cluster, 'certs');
+    const { issue } = await import('../../shared/authority.ts');
+    await issue(certs, { name: 'gateway', role: 'admin', days: CERTIFICATE_DAYS, hosts: ['127.0.0.1'] }, { isNew: true });
+    const words = [this.#program, 'gateway', 'token', 'create', 'chaos', '--role', 'admin', '--tokens', this.#tokensFile()];
+    const { stdout } = await promisify(execFile)(process.execPath, words, { env: this.#environment });
+    return { ca: await readFile(join(certs, 'ca.crt'), 'utf8'), token: stdout.trim() };
+  }
+
+  #tokensFile(): string {
+    return join(this.#options.files.cluster, 'tokens.txt');
+  }
+}
