@@ -5,6 +5,7 @@ import { FIRST_ACCOUNTS_SEED } from '../simulation/plan.ts';
 import { ACCOUNT_BUGS } from './account-bugs.ts';
 import type { Bug } from './bug.ts';
 import { CLUSTER_BUGS } from './cluster-bugs.ts';
+import { GATEWAY_BUGS } from './gateway-bugs.ts';
 import { KEY_INDEX_BUGS } from './key-index-bugs.ts';
 import { LOG_BUGS } from './log-bugs.ts';
 import { NODE_BUGS } from './node-bugs.ts';
@@ -15,9 +16,16 @@ export type Catcher = 'simulator' | 'unit' | 'crashStates' | 'exhaustive' | 'mod
 
 export type PlantedBug<By extends Catcher = never> = Bug & Required<Pick<Bug, By>> & { readonly name: string };
 
-export const BANK: readonly PlantedBug[] = [RAFT_BUGS, NODE_BUGS, LOG_BUGS, ACCOUNT_BUGS, KEY_INDEX_BUGS, CLUSTER_BUGS, SDK_BUGS].flatMap(
-  (bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })),
-);
+export const BANK: readonly PlantedBug[] = [
+  RAFT_BUGS,
+  NODE_BUGS,
+  LOG_BUGS,
+  ACCOUNT_BUGS,
+  KEY_INDEX_BUGS,
+  CLUSTER_BUGS,
+  SDK_BUGS,
+  GATEWAY_BUGS,
+].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 
 /** Whether each suite plants all of its bugs, instead of the sample of `make test`. */
 export const isWholeBank = process.env.BANK === 'all';

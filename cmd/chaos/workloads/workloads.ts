@@ -122,7 +122,8 @@ class Problems {
 
   inspect({ id, op, error = '', status = 0 }: Call): void {
     if (SETUP_CODES.includes(error) || SETUP_STATUSES.includes(status)) this.report(`a call of a workload (${op}) failed with ${error}`);
-    if (!VIOLATION_CODES.includes(error) || this.#hasViolation) return;
+    // No fault explains an internal error of a gateway.
+    if ((!VIOLATION_CODES.includes(error) && status !== 500) || this.#hasViolation) return;
     this.#hasViolation = true;
     const detail = `call ${id} (${op}) failed with ${error}, which a correct cluster never returns to this workload`;
     this.#recordEvent({ kind: 'check', time: now(), name: 'responses', title: 'Every response was valid', passed: false, detail });
