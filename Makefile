@@ -19,7 +19,7 @@ export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 comma := ,
 INSTALLED := node_modules/.installed
 
-.PHONY: build demo dev test test-long sim shrink model bank crash crash-states exhaustive bit-sweep power-cuts chaos chaos-run chaos-bank views soak replacement upgrade-test strangers bench bench-peers bench-transfers bench-growth bench-log bench-storage coverage packages kubernetes-test proto pages verify fix clean
+.PHONY: build demo dev test test-long sim shrink model bank crash crash-states exhaustive bit-sweep power-cuts chaos chaos-run chaos-bank views soak replacement upgrade-test strangers console-million bench bench-peers bench-transfers bench-growth bench-log bench-storage coverage packages kubernetes-test proto pages verify fix clean
 
 build: $(INSTALLED)
 	@tsc -b
@@ -48,7 +48,7 @@ test: build
 	@c8 report
 
 # Runs the long form of every suite in turn, for a scheduled job. It continues after a failure, and fails at the end.
-LONG_FORMS := sim model bank exhaustive crash-states bit-sweep power-cuts crash chaos chaos-run chaos-bank views soak replacement upgrade-test strangers packages
+LONG_FORMS := sim model bank exhaustive crash-states bit-sweep power-cuts crash chaos chaos-run chaos-bank views soak replacement upgrade-test strangers console-million packages
 test-long:
 	@$(MAKE) --no-print-directory --keep-going --jobs=1 $(LONG_FORMS)
 
@@ -127,6 +127,10 @@ upgrade-test: build
 # Runs well-behaved clients alongside fifty misbehaving connections, on a dedicated cluster: make strangers SECONDS=60
 strangers: build
 	@LEDGERLINE_STRANGERS_SECONDS=$(or $(SECONDS),60) $(NODE) --test --test-name-pattern 'fifty connections' build/test/processes/e2e/serve.test.js
+
+# Browses a million accounts in the console, in Chromium.
+console-million: build
+	@LEDGERLINE_CONSOLE_ACCOUNTS=1000000 $(NODE) --test --test-name-pattern 'many accounts' build/test/processes/console/console.test.js
 
 # Simulates power loss and failing system calls on real file systems (ext4 and xfs on loop devices). Needs root:
 # make power-cuts N=200 SEED=1

@@ -1,0 +1,390 @@
+// The console in Chromium, served by `ledgerline dev`. The tests share the cluster and the page. Partition 1 has a
+// sample ledger, partition 2 takes unusual and bulk data, and partition 3 starts empty.
+import assert from 'node:assert/strict';
+import { execFile, spawn } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, afterEach, before, describe, test } from 'node:test';
+import { promisify } from 'node:util';
+import { gzipSync } from 'node:zlib';
+import { Ledgerline, verifyReceipt } from '@ledgerline/client';
+import { parse } from 'csv-parse/sync';
+import type { Locator, Page, Request } from 'playwright-core';
+import { accessibilityViolations, openBrowser, SKIP_WITHOUT_BROWSER } from '../../support/browser.ts';
+import { startGateway } from '../../support/gateway.ts';
+import { Cleanups, commandInProcess, exitOf, firstLine, MAIN, READY_MS, temporaryDirectory, until } from '../../support/processes.ts';
+import { fillSampleLedger, type Post, poster } from './sample-ledger.ts';
+
+const MANY_ACCOUNTS = Number(process.env.LEDGERLINE_CONSOLE_ACCOUNTS ?? 20_000);
+const UNUSUAL_IDS = [
+  ...['..', '.', '-', 'a/b', '%', '%2F', '#', '?x=1&y', 'a+b c', '__proto__', 'constructor', 'toJSON'],
+  ...['<img src=x onerror="document.title=1">', "it's", 'שלום', 'w'.repeat(256)],
+].map((id) => [id, id] as const);
+const INVISIBLE_IDS = [
+  ['pay\u202egpj.exe', 'pay\\u{202e}gpj.exe'],
+  ['zero\u200bwidth ', 'zero\\u{200b}width␣'],
+] as const;
+
+const cleanups = new Cleanups();
+let http: string;
+let url: string;
+let page: Page;
+let problems: string[];
+let post: Post;
+let ledger: Ledgerline;
+let invoice: Awaited<ReturnType<Post>>;
+const origins: string[] = [];
+
+/** Loads the console afresh. */
+async function open(fragment: string, base = http): Promise<void> {
+  await page.goto('about:blank');
+  await page.goto(`${base}/#/${fragment}`);
+}
+
+async function searchFor(text: string): Promise<void> {
+  await page.getByRole('textbox', { name: 'Search' }).fill(text);
+  await page.keyboard.press('Enter');
+}
+
+const heading = (name: string) => page.getByRole('heading', { name, exact: true });
+const button = (name: string) => page.getByRole('button', { name, exact: true });
+const rowsOf = (table: string) => page.getByRole('table', { name: table, exact: true }).locator('tbody tr');
+
+/** Waits until the texts of the elements are as expected, with white space collapsed. */
+async function shows(elements: Locator, expected: readonly string[]): Promise<void> {
+  let actual: string[] = [];
+  await until('the page shows the expected texts', async () => {
+    actual = (await elements.allInnerTexts()).map((text) => text.replace(/\s+/g, ' ').trim());
+    return JSON.stringify(actual) === JSON.stringify(expected);
+  }).catch(() => assert.deepEqual(actual, expected));
+}
+
+async function download(name: string): Promise<string> {
+  const [file] = await Promise.all([page.waitForEvent('download'), button(name).click()]);
+  return readFileSync(await file.path(), 'utf8');
+}
+
+/** Chromium logs every failed request. Removes those that the test caused. */
+function expectFailedRequests(pattern: RegExp): void {
+  problems.splice(0, problems.length, ...problems.filter((problem) => !pattern.test(problem)));
+}
+
+async function assertFitsScreen(what: string): Promise<void> {
+  assert.ok(await page.evaluate('document.documentElement.scrollWidth <= innerWidth'), `${what} is wider than the screen`);
+}
+
+test('the console is smaller than 150 kB when compressed', () => {
+  const folder = join('build', 'bin', 'console');
+  assert.deepEqual(readdirSync(folder).sort(), ['console.css', 'console.js', 'index.html']);
+  const bytes = readdirSync(folder).reduce((sum, name) => sum + gzipSync(readFileSync(join(folder, name))).length, 0);
+  assert.ok(bytes < 150_000, `${bytes} bytes`);
+});
+
+describe('the console', { skip: SKIP_WITHOUT_BROWSER }, () => {
+  after(() => cleanups.run());
+  before(async () => {
+    const dev = spawn(process.execPath, [MAIN, 'dev', '--base-port', '0', '--partitions', '3', '-o', 'json'], {
+      stdio: ['ignore', 'pipe', 'ignore'],
+    });
+    cleanups.after(async () => void (dev.kill('SIGINT') && (await exitOf(dev))));
+    ({ http, url } = JSON.parse(await firstLine(dev)));
+    origins.push(http);
+    ({ page, problems } = await openBrowser(cleanups, origins));
+    page.setDefaultTimeout(READY_MS);
+    ledger = await Ledgerline.connect(url, { defaultDeadlineMs: READY_MS });
+    cleanups.after(() => ledger.close());
+    post = poster(http);
+    invoice = await fillSampleLedger(post);
+  });
+  afterEach(async () => {
+    await page.goto('about:blank');
+    // The console retries after the 5xx responses that a loaded machine can cause.
+    expectFailedRequests(/status of 50[34]/);
+    assert.deepEqual(problems.splice(0), []);
+  });
+
+  test('the commands of the empty state make a payment, which then appears', async () => {
+    await open('?partition=3');
+    const commands = String(await page.locator('.empty pre').textContent());
+    await promisify(execFile)('sh', ['-ec', commands], { env: { PATH: process.env.PATH } });
+    await shows(rowsOf('Transactions').first().locator('td:nth-child(n+3)'), [
+      'top-up-1',
+      'transfer',
+      'Went through',
+      'bank → alice',
+      '12.00 EUR',
+    ]);
+  });
+
+  test('one search shows that a payment went through, with its legs, balances and a receipt that verifies', async () => {
+    await open('');
+    await searchFor(' invoice-4711 ');
+    await heading('Went through').waitFor();
+    await shows(rowsOf('Legs'), ['customers:alice merchants:bookshop 1,164.00 EUR', 'customers:alice fees 36.00 EUR']);
+    await shows(rowsOf('Balances after this transaction').filter({ hasText: 'alice' }), ['customers:alice 647.31 EUR']);
+    await shows(page.locator('pre'), ['{"order":"A-20931","channel":"web"}']);
+    const proven = verifyReceipt(await download('Download receipt'), invoice.place);
+    assert.deepEqual([proven.offset, proven.legs?.map(({ amount }) => amount)], [invoice.offset, [116400n, 3600n]]);
+  });
+
+  test('a decline, a void key and a hold each have their own verdict', async () => {
+    await open('');
+    for (const [key, verdict] of [
+      ['invoice-4712', 'Declined customers:bob had insufficient funds. No money moved. A new attempt needs a new idempotency key.'],
+      ['invoice-4713', 'Void Nothing was committed under this key, and nothing ever can be. A new attempt needs a new idempotency key.'],
+      [
+        'booking-88',
+        'Hold placed 360.00 EUR was reserved for a payment from customers:alice to merchants:hotel. This transaction moved no money.',
+      ],
+    ] as const) {
+      await searchFor(key);
+      await shows(page.locator('.verdict > .icon + div'), [verdict]);
+    }
+  });
+
+  test('"not found" is not final: the verdict changes when the key commits in any partition', async () => {
+    await open('?q=late');
+    await page.getByText('This is not final').waitFor();
+    await post('transactions?partition=2', { type: 'note', data: 'hello' }, { key: 'late' });
+    await shows(page.locator('.match, .verdict h2'), ['The transaction with this idempotency key in partition 2', 'Committed']);
+  });
+
+  test('a failed lookup is reported as a failure, not as "not found", and recovers', async () => {
+    await page.route('**/v1/keys/**', (route) => route.abort());
+    await open('?q=invoice-4711');
+    await page.getByRole('alert').getByText('The gateway did not respond').waitFor();
+    assert.equal(await heading('Not found').count(), 0);
+    await page.unrouteAll();
+    await heading('Went through').waitFor();
+    expectFailedRequests(/ERR_FAILED/);
+  });
+
+  test('a text that is a key, an offset and an account shows all three', async () => {
+    await post('accounts?partition=2', { id: '2', asset: 'EUR/2' });
+    await post('transactions?partition=2', { type: 'note', data: 'two' }, { key: '2' });
+    await open('?q=2');
+    await page.getByText('The transaction with this idempotency key in partition 2').waitFor();
+    await page.getByText('The transaction at this offset in partition 1').waitFor();
+    await shows(rowsOf('Accounts in partition 2'), ['2 open 0.00 EUR 0.00 EUR']);
+    expectFailedRequests(/status of 404/);
+  });
+
+  test('the tree has totals, and leads to an account with its holds, statement and CSV export', async () => {
+    await open('accounts');
+    await page.getByText('Balanced', { exact: true }).waitFor();
+    await shows(rowsOf('Trial balance'), ['EUR/2 4,466.89 EUR 4,466.89 EUR 0.00 EUR', 'JPY 1,250,000 JPY 1,250,000 JPY 0 JPY']);
+    await shows(rowsOf('Accounts by prefix').locator('td:first-child'), ['bank:', 'customers:', 'fees', 'merchants:']);
+    await shows(rowsOf('Accounts by prefix').first().locator('td:last-child'), ['−2,540.00 EUR −1,250,000 JPY']);
+    await button('customers:').click();
+    await page.getByRole('link', { name: 'customers:alice' }).click();
+    await shows(page.locator('.figures dd'), ['721.51 EUR', '361.51 EUR', '360.00 EUR', '0.00 EUR']);
+    await shows(rowsOf('Open holds').locator('td:first-child'), ['booking-88']);
+    await shows(rowsOf('Statement').first().locator('td:nth-child(n+3)'), [
+      'refund-4709',
+      'transfer',
+      'merchants:bookshop',
+      '+74.20 EUR',
+      '721.51 EUR',
+    ]);
+    await page.getByRole('img', { name: /^The balance, from 2,500.00 at .* to 721.51 at/ }).waitFor();
+    const lines: { key: string }[] = parse(await download('Export CSV'), { columns: true, bom: true });
+    assert.deepEqual([lines.length, lines[0]?.key, lines.at(-1)?.key], [8, 'top-up-1', 'refund-4709']);
+
+    // The last date of a range is inclusive.
+    const day = String(await rowsOf('Statement').first().locator('.time').textContent()).slice(0, 10);
+    await page.getByLabel('To', { exact: true }).fill('2020-01-01');
+    await button('Apply').click();
+    await page.getByText('No payments on these dates').waitFor();
+    assert.deepEqual(parse(await download('Export CSV'), { columns: true, bom: true }), []);
+    await open(`accounts/customers:alice?from=${day}&to=${day}`);
+    await rowsOf('Statement').getByText('refund-4709').waitFor();
+  });
+
+  test('unusual ids stay text, and their links work; the largest amount is exact', async () => {
+    const ids = [...UNUSUAL_IDS, ...INVISIBLE_IDS];
+    const accounts = ledger.accounts({ partition: 2 });
+    await accounts.open([
+      { id: 'mint', asset: 'ETH/18', min: null },
+      ...ids.map(([id]) => ({ id, asset: 'ETH/18', metadata: { [id]: id } })),
+    ]);
+    const legs = ids.map(([to], at) => ({ from: 'mint', to, amount: at === 0 ? 2n ** 127n + 1n : BigInt(at) }));
+    await accounts.transfer({ key: '..', legs, data: '<script>document.title=1</script>' });
+    await open('?q=..');
+    await shows(rowsOf('Legs').first(), ['mint .. 170,141,183,460,469,231,731.687303715884105729 ETH']);
+    await shows(
+      rowsOf('Legs').locator('td:nth-child(2)'),
+      ids.map(([, shown]) => shown),
+    );
+    await assertFitsScreen('the transaction');
+    const links = await Promise.all(ids.map((_, at) => rowsOf('Legs').nth(at).getByRole('link').last().getAttribute('href')));
+    for (const [at, [, shown]] of ids.entries()) {
+      await page.goto(`${http}/${links[at]}`);
+      await shows(page.locator('h1, .metadata dd'), [shown, shown]);
+      await rowsOf('Statement').getByText('mint').waitFor();
+      await until('the title names the account', async () => (await page.title()) === `${shown} · Ledgerline`);
+      await assertFitsScreen(shown);
+      assert.equal(await page.locator('main img, main script').count(), 0);
+    }
+  });
+
+  test('a missing account shows the problem', async () => {
+    await open('accounts/carol');
+    await page.getByRole('alert').getByText('carol').waitFor();
+    expectFailedRequests(/status of 404/);
+  });
+
+  test('the keyboard reaches the content, the search and the tree, and the focus follows navigation', async () => {
+    const focused = page.locator(':focus');
+    await open('accounts');
+    await button('bank:').waitFor();
+    await page.keyboard.press('Tab');
+    await shows(focused, ['Skip to content']);
+    await page.keyboard.press('Enter');
+    await page.locator('main:focus').waitFor();
+    for (let presses = 0; (await focused.textContent()) !== 'bank:'; presses++) {
+      assert.ok(presses < 10, 'the tree is reachable');
+      await page.keyboard.press('Tab');
+    }
+    await page.keyboard.press('Space');
+    await page.getByRole('link', { name: 'bank:eur' }).waitFor();
+    await page.keyboard.press('Tab');
+    await page.keyboard.press('Enter');
+    await page.locator('main:focus').getByRole('heading', { name: 'bank:eur' }).waitFor();
+    await page.keyboard.type('/x/y\n');
+    await page.locator('main:focus').getByRole('heading', { name: 'x/y' }).waitFor();
+    await page.goBack();
+    await heading('bank:eur').waitFor();
+  });
+
+  test('the log is live, filters by URL, pauses, and resumes with Last-Event-ID without a gap', async () => {
+    const note = (key: string, type = 'ping') => post('transactions?partition=2', { type, data: key }, { key });
+    const keys = rowsOf('Transactions').locator('td:nth-child(3)');
+    await note('ping-1');
+    await open('log?partition=2');
+    await page.getByLabel('Type').fill('ping');
+    await page.keyboard.press('Enter');
+    await note('pong-1', 'pong');
+    await note('ping-2');
+    await shows(keys, ['ping-2', 'ping-1']);
+    assert.equal(new URL(page.url()).hash, '#/log?type=ping&partition=2');
+
+    const isStream = (request: Request): boolean => request.url().includes('/v1/log/events');
+    await Promise.all([
+      page.waitForEvent('requestfailed', (request) => isStream(request) && request.url().includes('ping')),
+      button('Pause').click(),
+    ]);
+    await note('ping-3');
+    await shows(keys, ['ping-2', 'ping-1']);
+    const [resumed] = await Promise.all([page.waitForRequest(isStream), button('Resume').click()]);
+    assert.ok(resumed.headers()['last-event-id']);
+    await shows(keys, ['ping-3', 'ping-2', 'ping-1']);
+  });
+
+  test('a burst of payments keeps the log at 100 rows, and its statement is charted with few requests', async () => {
+    const accounts = ledger.accounts({ partition: 2 });
+    await accounts.open(['source', 'busy'].map((id) => ({ id, asset: 'EUR/2', min: null })));
+    await open('log?partition=2');
+    await page.getByText('Live', { exact: true }).waitFor();
+    const pay = (key: string) => accounts.transfer({ key, from: 'source', to: 'busy', amount: 1n });
+    await Promise.all(Array.from({ length: 2999 }, (_, at) => pay(`burst-${at}`)));
+    const { offset } = await pay('burst-end');
+    await shows(
+      rowsOf('Transactions').locator('td:first-child'),
+      Array.from({ length: 100 }, (_, at) => String(offset - at)),
+    );
+
+    await open('accounts/busy?partition=2');
+    await page.getByText('Sampled at 33 times').waitFor();
+    await page.getByRole('img', { name: /^The balance, from 0.01 at .* to 30.00 at/ }).waitFor();
+    const newestBalance = rowsOf('Statement').first().locator('td:last-child');
+    await shows(newestBalance, ['30.00 EUR']);
+    await button('Older').click();
+    await shows(newestBalance, ['29.75 EUR']);
+    await page.reload();
+    await shows(newestBalance, ['29.75 EUR']);
+    assert.equal(parse(await download('Export CSV'), { columns: true, bom: true }).length, 3000);
+  });
+
+  test('many accounts are counted, paged and found', async () => {
+    const id = (at: number): string => `users:${String(at).padStart(7, '0')}`;
+    const accounts = ledger.accounts({ partition: 2 });
+    for (let start = 0; start < MANY_ACCOUNTS; start += 1000)
+      await accounts.open(Array.from({ length: 1000 }, (_, at) => ({ id: id(start + at), asset: 'USD/2' })));
+    await open('accounts?partition=2');
+    await shows(rowsOf('Accounts by prefix').filter({ hasText: 'users:' }).locator('td:nth-child(2)'), [
+      MANY_ACCOUNTS.toLocaleString('en'),
+    ]);
+    await button('users:').click();
+    await button('Show more').click();
+    await shows(page.locator(':focus'), [id(50)]);
+    assert.equal(await page.getByRole('link', { name: /^users:/ }).count(), 100);
+    await searchFor(id(MANY_ACCOUNTS - 1));
+    await shows(rowsOf('Accounts in partition 2'), [`${id(MANY_ACCOUNTS - 1)} open 0.00 USD 0.00 USD`]);
+  });
+
+  test('every view is accessible in both themes, and fits a phone', async (t) => {
+    t.after(() => page.setViewportSize({ width: 1200, height: 900 }));
+    await open('');
+    for (const [fragment, text] of [
+      ['', 'Hold placed'],
+      ['?q=invoice-4711', '1,164.00'],
+      ['?q=nothing', 'This is not final'],
+      [`transactions/${invoice.offset + 1}`, 'INSUFFICIENT_FUNDS'],
+      ['accounts', 'Balanced'],
+      ['accounts/customers:alice', 'refund-4709'],
+      ['log', 'Hold placed'],
+      ['unknown', 'names no view'],
+    ] as const) {
+      await page.goto(`${http}/#/${fragment}`);
+      await page.getByText(text).first().waitFor();
+      for (const [colorScheme, width] of [
+        ['light', 1200],
+        ['dark', 375],
+      ] as const) {
+        await page.emulateMedia({ colorScheme });
+        await page.setViewportSize({ width, height: 900 });
+        await page.locator(`html[data-theme=${colorScheme}]`).waitFor();
+        assert.deepEqual(await accessibilityViolations(page), [], `${fragment} in the ${colorScheme} theme`);
+        await assertFitsScreen(fragment);
+      }
+    }
+    await button('Switch to the light theme').click();
+    await page.reload();
+    await button('Switch to the dark theme').waitFor();
+  });
+
+  test('a gateway with tokens asks for one, and the console recovers after the gateway restarts', async (t) => {
+    const tokens = join(await temporaryDirectory(t), 'tokens.txt');
+    const token = (await commandInProcess(['gateway', 'token', 'create', 'support', '--role', 'reader', '--tokens', tokens])).out.trim();
+    const gateway = await startGateway(t, url, { args: ['--tokens', tokens] });
+    origins.push(gateway.http);
+    await open('?q=invoice-4711', gateway.http);
+    await page.getByLabel('Token').fill('wrong');
+    await page.keyboard.press('Enter');
+    await page.getByRole('alert').getByText('does not accept this token').waitFor();
+    assert.deepEqual(await accessibilityViolations(page), []);
+    await page.getByLabel('Token').fill(token);
+    await page.keyboard.press('Enter');
+    await heading('Went through').waitFor();
+    await shows(page.locator('.caller'), ['support']);
+    assert.equal(page.url(), `${gateway.http}/#/?q=invoice-4711`);
+    assert.equal(verifyReceipt(await download('Download receipt'), invoice.place).offset, invoice.offset);
+
+    await page.goto(`${gateway.http}/#/log?type=restart&partition=2`);
+    await post('transactions?partition=2', { type: 'restart', data: 'a' }, { key: 'before' });
+    const keys = rowsOf('Transactions').locator('td:nth-child(3)');
+    await shows(keys, ['before']);
+    await gateway.stop('SIGKILL');
+    await page.getByText('Gateway unreachable').waitFor();
+    await post('transactions?partition=2', { type: 'restart', data: 'b' }, { key: 'during' });
+    await startGateway(t, url, { args: ['--tokens', tokens], listen: new URL(gateway.http).host });
+    await shows(keys, ['during', 'before']);
+    await page.getByText('3 of 3 nodes, can lose 1').waitFor();
+
+    await button('Sign out').click();
+    await heading('Sign in to Ledgerline').waitFor();
+    assert.equal(await page.evaluate('sessionStorage.length'), 0);
+    await page.goto('about:blank');
+    expectFailedRequests(/status of 401|net::ERR_/);
+  });
+});

@@ -1,0 +1,53 @@
+// Fills a ledger with a small marketplace, through the HTTP API, for the tests and screenshots of the console.
+import assert from 'node:assert/strict';
+
+export type Post = (
+  path: string,
+  body: unknown,
+  options?: { readonly key?: string; readonly status?: number },
+) => Promise<{ offset: number; place: string }>;
+
+/** Posts to the gateway, and asserts the status of the response. */
+export function poster(http: string): Post {
+  return async (path, body, { key, status = 200 } = {}) => {
+    const headers = { 'Content-Type': 'application/json', ...(key === undefined ? {} : { 'Idempotency-Key': key }) };
+    for (let attempt = 1; ; attempt++) {
+      const response = await fetch(`${http}/v1/${path}`, { method: 'POST', headers, body: JSON.stringify(body) });
+      const text = await response.text();
+      // A loaded machine can miss the gateway's deadline. Every write is idempotent.
+      if (response.status >= 500 && attempt < 6) continue;
+      assert.equal(response.status, status, text);
+      return JSON.parse(text);
+    }
+  };
+}
+
+/** Resolves with the receipt of the payment `invoice-4711`. */
+export async function fillSampleLedger(post: Post): ReturnType<Post> {
+  const transfer = (key: string, from: string, to: string, amount: string) => post('transfers', { from, to, amount }, { key });
+  await post('accounts', [
+    { id: 'bank:eur', asset: 'EUR/2', min: null },
+    { id: 'bank:jpy', asset: 'JPY', min: null },
+    { id: 'customers:alice', asset: 'EUR/2', metadata: { name: 'Alice Meyer', tier: 'business' } },
+    { id: 'customers:bob', asset: 'EUR/2', max: '500000' },
+    { id: 'customers:chiyo', asset: 'JPY' },
+    { id: 'merchants:bookshop', asset: 'EUR/2' },
+    { id: 'merchants:hotel', asset: 'EUR/2' },
+    { id: 'fees', asset: 'EUR/2' },
+  ]);
+  await transfer('top-up-1', 'bank:eur', 'customers:alice', '250000');
+  await transfer('top-up-2', 'bank:eur', 'customers:bob', '4000');
+  await transfer('top-up-3', 'bank:jpy', 'customers:chiyo', '1250000');
+  for (const [at, amount] of ['1899', '24950', '7420', '31000'].entries())
+    await transfer(`invoice-${4707 + at}`, 'customers:alice', 'merchants:bookshop', amount);
+  await post('holds', { from: 'customers:alice', to: 'merchants:hotel', amount: '36000', expiresInMs: 604_800_000 }, { key: 'booking-88' });
+  const legs = [
+    { from: 'customers:alice', to: 'merchants:bookshop', amount: '116400' },
+    { from: 'customers:alice', to: 'fees', amount: '3600' },
+  ];
+  const receipt = await post('transfers', { legs, data: '{"order":"A-20931","channel":"web"}' }, { key: 'invoice-4711' });
+  await post('transfers', { from: 'customers:bob', to: 'merchants:hotel', amount: '9900' }, { key: 'invoice-4712', status: 422 });
+  await post('keys/invoice-4713/resolve?partition=1', {});
+  await transfer('refund-4709', 'merchants:bookshop', 'customers:alice', '7420');
+  return receipt;
+}
