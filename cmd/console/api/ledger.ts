@@ -18,7 +18,7 @@ export type Transaction = Json<Omit<sdk.CommittedTransaction, 'key' | 'data' | '
   Bytes<'data'> & {
     readonly key: Key;
     readonly locks: readonly (Bytes<'name'> & { readonly mode: string })[];
-    readonly deltas: readonly (Bytes<'key' | 'value' | 'data'> & { readonly kind: string })[];
+    readonly deltas?: readonly (Bytes<'key' | 'value' | 'data'> & { readonly kind: string })[];
   };
 
 export interface TreeItem {

@@ -77,7 +77,7 @@ function Row({ transaction, assetOf }: { readonly transaction: Transaction; read
 }
 
 function Summary({ transaction }: { readonly transaction: Transaction }) {
-  const { partition, declined, legs = [], holds = [], created = [], balances = {}, deltas, data = '' } = transaction;
+  const { partition, declined, legs = [], holds = [], created = [], balances = {}, deltas = [], data = '' } = transaction;
   if (declined !== undefined) return <DeclineText declined={declined} partition={partition} />;
   const movement = onlyMovement(transaction);
   if (movement !== undefined)

@@ -1,6 +1,6 @@
 // Follows the end of a partition's log, and resumes after a failure or a pause. Memory and rendering are bounded at any
 // rate of transactions: only the newest events are kept, and they are parsed only when they are displayed.
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { ApiError, isTransient, type Parameters, type ProblemDocument, problemOf, request, withQuery } from '../api/http.ts';
 import type { Transaction } from '../api/ledger.ts';
 import { retryDelayMs } from '../api/use-resource.ts';
@@ -39,7 +39,11 @@ interface Feed {
 }
 
 export function useLog(options: LogOptions): Log {
-  const feed = useMemo(() => newFeed(options), [withQuery(String(options.partition), options.filter)]);
+  // A log that becomes shorter has been replaced, as when `ledgerline dev` restarts.
+  const seen = useRef({ committed: 0, replacements: 0 }).current;
+  if ((options.committed ?? seen.committed) < seen.committed) seen.replacements++;
+  seen.committed = options.committed ?? seen.committed;
+  const feed = useMemo(() => newFeed(options), [withQuery(String(options.partition), options.filter), seen.replacements]);
   feed.options = options;
   const [, setRendered] = useState(feed.log);
   // A browser has six connections to a host, so hidden tabs must not keep theirs.

@@ -3,63 +3,65 @@ import { isTransient } from '../api/http.ts';
 import { useResource } from '../api/use-resource.ts';
 import { TransactionCard } from '../transactions/transaction-card.tsx';
 import { Explanation, Verdict, verdictOf } from '../transactions/verdict.tsx';
-import { Card, Loaded, PageHeading, ProblemNotice, Table } from '../ui/page.tsx';
+import { Card, PageHeading, ProblemNotice, Table } from '../ui/page.tsx';
 import { linkTo } from '../ui/route.ts';
 import { AccountLink, Amount, StatusBadge } from '../ui/values.tsx';
-import { type AccountMatches, type Findings, search, type TransactionMatch } from './search.ts';
+import { type AccountMatches, type Findings, findAccounts, findTransactions, type Search, type TransactionMatch } from './search.ts';
 
 /** The search repeats at this interval until the key has an outcome. */
 const REPEAT_MS = 2000;
 
-export function SearchView({ text, partitions }: { readonly text: string; readonly partitions: readonly number[] }) {
-  const findings = useResource(
-    `${partitions} ${text}`,
-    (signal) => search(text, partitions, signal),
-    (found) => (hasKey(found) && (found.problem === undefined || !isTransient(found.problem)) ? undefined : REPEAT_MS),
-  );
+export function SearchView({ text, partitions }: Omit<Search, 'signal'>) {
+  const key = `${partitions} ${text}`;
+  const transactions = useResource(
+    key,
+    (signal) => findTransactions({ text, partitions, signal }),
+    (found) => (hasKey(found) ? retryMs(found) : REPEAT_MS),
+  ).value;
+  // This scans all accounts, so the verdict does not wait for it, and only a failure repeats it.
+  const accounts = useResource(key, (signal) => findAccounts({ text, partitions, signal }), retryMs).value;
   const where = (partition: number): string => (partitions.length > 1 ? ` in partition ${partition}` : '');
+  const count = (transactions?.matches.length ?? 0) + (accounts?.matches.length ?? 0);
+  const isKeyAbsent = transactions !== undefined && transactions.problem === undefined && !hasKey(transactions);
+  const isNotFound = isKeyAbsent && count === 0 && accounts !== undefined && accounts.problem === undefined;
+  const problem = transactions?.problem ?? accounts?.problem;
   return (
     <>
       <PageHeading title={text} above="Search results" />
       <p class="visually-hidden" role="status">
-        {findings.value?.transactions.map(({ outcome }) => verdictOf(outcome).title).join(', ')}
+        {isNotFound ? 'Not found' : transactions?.matches.map(({ outcome }) => verdictOf(outcome).title).join(', ')}
       </p>
-      <Loaded resource={findings}>
-        {(found) => {
-          const { transactions, accounts, problem } = found;
-          const count = transactions.length + accounts.length;
-          // A match of another kind must not be mistaken for the outcome of a key with the same text.
-          const isKeyAbsent = problem === undefined && !hasKey(found);
-          return (
-            <>
-              <ProblemNotice problem={problem} />
-              {isKeyAbsent && (count === 0 ? <NotFound /> : <p class="match">No transaction has this idempotency key so far.</p>)}
-              {transactions.map((match) => (
-                <div key={`${match.by} ${match.outcome.partition} ${match.outcome.offset}`}>
-                  {(count > 1 || match.by === 'offset' || partitions.length > 1) && (
-                    <p class="match">
-                      <strong>
-                        {match.by === 'key' ? 'The transaction with this idempotency key' : 'The transaction at this offset'}
-                        {where(match.outcome.partition)}
-                      </strong>
-                    </p>
-                  )}
-                  <Match {...match} />
-                </div>
-              ))}
-              {accounts.map((matches) => (
-                <Accounts title={`Accounts${where(matches.partition)}`} matches={matches} />
-              ))}
-            </>
-          );
-        }}
-      </Loaded>
+      <ProblemNotice problem={problem} />
+      {isNotFound && <NotFound />}
+      {/* A match of another kind must not be mistaken for the outcome of a key with the same text. */}
+      {isKeyAbsent && (count > 0 || problem !== undefined) && <p class="match">No transaction has this idempotency key so far.</p>}
+      {transactions?.matches.map((match) => (
+        <div key={`${match.by} ${match.outcome.partition} ${match.outcome.offset}`}>
+          {(transactions.matches.length > 1 || match.by === 'offset' || partitions.length > 1) && (
+            <p class="match">
+              <strong>
+                {match.by === 'key' ? 'The transaction with this idempotency key' : 'The transaction at this offset'}
+                {where(match.outcome.partition)}
+              </strong>
+            </p>
+          )}
+          <Match {...match} />
+        </div>
+      ))}
+      {accounts?.matches.map((matches) => (
+        <Accounts title={`Accounts${where(matches.partition)}`} matches={matches} />
+      ))}
+      {(transactions === undefined || (accounts === undefined && count === 0)) && <p class="loading">Searching…</p>}
     </>
   );
 }
 
-function hasKey({ transactions }: Findings): boolean {
-  return transactions.some(({ by }) => by === 'key');
+function hasKey({ matches }: Findings<TransactionMatch>): boolean {
+  return matches.some(({ by }) => by === 'key');
+}
+
+function retryMs({ problem }: Findings<unknown>): number | undefined {
+  return problem !== undefined && isTransient(problem) ? REPEAT_MS : undefined;
 }
 
 function Match({ outcome, transaction }: TransactionMatch) {

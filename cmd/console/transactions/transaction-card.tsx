@@ -19,7 +19,7 @@ interface Props {
 }
 
 export function TransactionCard({ transaction }: Props) {
-  const { partition, offset, place, legs = [], holds = [], balances = {}, locks, deltas } = transaction;
+  const { partition, offset, place, legs = [], holds = [], balances = {}, locks, deltas = [] } = transaction;
   const [rowsMax, setRowsMax] = useState(ROWS_STEP);
   const ids = Object.keys(balances);
   const assetOf = useAssets(partition, [
@@ -122,7 +122,7 @@ function Content({ transaction, rowsMax }: Props & { readonly rowsMax: number })
       <Part
         title="State changes"
         columns={['Change', 'Key', 'Value']}
-        rows={transaction.deltas
+        rows={(transaction.deltas ?? [])
           .slice(0, rowsMax)
           .map((delta) => [
             delta.kind,
