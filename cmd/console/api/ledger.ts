@@ -14,11 +14,13 @@ export type StatementLine = Json<Omit<sdk.AccountStatementLine, 'key'>> & { read
 /** A field of bytes. It has the suffix `Base64` if they are not UTF-8. */
 export type Bytes<Name extends string> = { readonly [Field in Name | `${Name}Base64`]?: string };
 
+export type Delta = Bytes<'put' | 'value' | 'delete' | 'record'>;
+
 export type Transaction = Json<Omit<sdk.CommittedTransaction, 'key' | 'data' | 'locks' | 'deltas'>> &
   Bytes<'data'> & {
     readonly key: Key;
     readonly locks: readonly (Bytes<'name'> & { readonly mode: string })[];
-    readonly deltas?: readonly (Bytes<'key' | 'value' | 'data'> & { readonly kind: string })[];
+    readonly deltas?: readonly Delta[];
   };
 
 export interface TreeItem {

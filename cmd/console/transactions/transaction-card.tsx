@@ -2,7 +2,7 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { withQuery } from '../api/http.ts';
-import { type Bytes, keyText, type Transaction } from '../api/ledger.ts';
+import { type Bytes, type Delta, keyText, type Transaction } from '../api/ledger.ts';
 import { type AssetOf, useAssets } from '../api/use-assets.ts';
 import { DownloadButton } from '../ui/download.tsx';
 import { countText } from '../ui/format.ts';
@@ -122,13 +122,7 @@ function Content({ transaction, rowsMax }: Props & { readonly rowsMax: number })
       <Part
         title="State changes"
         columns={['Change', 'Key', 'Value']}
-        rows={(transaction.deltas ?? [])
-          .slice(0, rowsMax)
-          .map((delta) => [
-            delta.kind,
-            <Text value={bytesText(delta, 'key')} />,
-            <Text value={bytesText(delta, 'value') || bytesText(delta, 'data')} />,
-          ])}
+        rows={(transaction.deltas ?? []).slice(0, rowsMax).map(deltaCells)}
       />
       <Part
         title="Locks"
@@ -143,6 +137,12 @@ function Content({ transaction, rowsMax }: Props & { readonly rowsMax: number })
       )}
     </>
   );
+}
+
+function deltaCells(delta: Delta): ComponentChildren[] {
+  const [put, deleted] = [bytesText(delta, 'put'), bytesText(delta, 'delete')];
+  if (put !== '') return ['put', <Text value={put} />, <Text value={bytesText(delta, 'value')} />];
+  return deleted === '' ? ['record', '', <Text value={bytesText(delta, 'record')} />] : ['delete', <Text value={deleted} />, ''];
 }
 
 function Details({ transaction }: Props) {

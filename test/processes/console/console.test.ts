@@ -227,6 +227,14 @@ describe('the console', { skip: SKIP_WITHOUT_BROWSER }, () => {
     }
   });
 
+  test('a transaction with a generated key shows its state changes, including bytes that are not text', async () => {
+    const deltas = [{ put: 'seat/1', value: Uint8Array.of(0xff) }, { delete: 'seat/2' }, { record: 'line\nbreak' }];
+    const { key } = await ledger.submit({ partition: 2, type: 'booking', deltas });
+    assert.ok('generated' in key);
+    await open(`?q=${Buffer.from(key.generated).toString('hex')}`);
+    await shows(rowsOf('State changes'), ['put seat/1 base64 /w==', 'delete seat/2', 'record line\\nbreak']);
+  });
+
   test('a missing account shows the problem', async () => {
     await open('accounts/carol');
     await page.getByRole('alert').getByText('carol').waitFor();
