@@ -93,7 +93,7 @@ export function Explanation({ outcome, assetOf }: { readonly outcome: Outcome; r
       </>
     );
   if (outcome.isVoid) return <>Nothing was committed under this key, and nothing ever can be. A new attempt needs a new idempotency key.</>;
-  if (legs.length > 1) return <>All {legs.length} legs were posted atomically.</>;
+  if (legs.length > 1) return <>{legs.length} legs were posted atomically.</>;
   const movement = legs[0] ?? holds[0];
   if (movement === undefined)
     return <>{created.length > 0 ? `Opened ${counted(created.length, 'account')}.` : 'The transaction is in the log.'}</>;
