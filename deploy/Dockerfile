@@ -1,4 +1,4 @@
-# The image of one Ledgerline node. Build it from the repository: docker build -f deploy/Dockerfile -t ledgerline .
+# The image of a node or a gateway. Build it from the repository: docker build -f deploy/Dockerfile -t ledgerline .
 # BASE is any image with Node.js >= 20.19 and glibc. It needs no shell. It needs npm and a network only if the build
 # context has no node_modules, which is the default, because .dockerignore excludes it.
 ARG BASE=node:26-slim
@@ -16,15 +16,18 @@ COPY --from=build /image/etc /etc/ledgerline
 # Empty directories with the right owner, which a new volume inherits.
 COPY --from=build --chown=1000:1000 /image/data /var/lib/ledgerline
 COPY --from=build --chown=1000:1000 /image/data /etc/ledgerline/certs
+# An empty tokens file, so that a gateway can start before its first token is created.
+COPY --from=build --chown=1000:1000 /image/gateway /etc/ledgerline/gateway
 ENV NODE_ENV=production
 USER 1000:1000
 VOLUME /var/lib/ledgerline
-# 7401 for clients, 7501 for the other nodes.
-EXPOSE 7401 7501
+# 7400 for a gateway, 7401 for the clients of a node, 7501 for the other nodes.
+EXPOSE 7400 7401 7501
 STOPSIGNAL SIGTERM
 # A liveness check only. Some orchestrators kill unhealthy containers, and a node must not be killed because its peers
 # are down. compose.yaml uses a readiness check instead. With TLS, this check needs no certificate.
+# In a gateway's container, the script requests /livez instead.
 HEALTHCHECK --interval=10s --timeout=5s --start-period=30s --retries=3 \
-  CMD ["node", "/app/build/bin/ledgerline.js", "health", "--check", "liveness", "--url", "ledgerline://127.0.0.1:7401", "--timeout", "4s"]
+  CMD ["node", "/app/health-check.mjs", "health", "--check", "liveness", "--url", "ledgerline://127.0.0.1:7401", "--timeout", "4s"]
 ENTRYPOINT ["node", "/app/build/bin/ledgerline.js"]
 CMD ["serve", "--config", "/etc/ledgerline/node.yaml"]

@@ -1,7 +1,7 @@
 // Collects a node's runtime files into a directory, for the Dockerfile. It needs no shell, and is plain JavaScript
 // because it runs before compilation. Usage, from the repository root: node deploy/build-image.mjs TARGET
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 const target = process.argv[2];
@@ -17,6 +17,7 @@ function copy(path) {
 }
 
 for (const path of ['build/bin', 'package.json', 'LICENSE']) copy(path);
+cpSync('deploy/health-check.mjs', join(app, 'health-check.mjs'));
 
 // All runtime dependencies, in the versions of the lock file. The command loads only `level` and `@grpc/reflection`
 // from them; the others are in its bundle. Image scanners identify packages by their package.json files.
@@ -37,3 +38,5 @@ symlinkSync('/app/build/bin/ledgerline.js', join(target, 'bin', 'ledgerline'));
 mkdirSync(join(target, 'etc'), { recursive: true });
 cpSync('deploy/node.yaml', join(target, 'etc', 'node.yaml'));
 mkdirSync(join(target, 'data'), { recursive: true });
+mkdirSync(join(target, 'gateway'), { recursive: true });
+writeFileSync(join(target, 'gateway', 'tokens.txt'), '', { mode: 0o600 });

@@ -1,4 +1,4 @@
-# A three-node cluster with TLS that bootstraps itself: docker compose -f deploy/compose.yaml up --build
+# A three-node cluster with TLS, and its HTTP gateway: docker compose -f deploy/compose.yaml up --build
 # deploy/README.md explains how to connect. --profile monitoring adds Prometheus and Grafana.
 # The image contains deploy/node.yaml as its configuration; this file only overrides some keys.
 name: ledgerline
@@ -31,7 +31,24 @@ services:
   # Creates any missing certificates and exits.
   certificates:
     <<: *image
-    command: ["certs", "init", "n1", "n2", "n3", "--days", "3650", "--dir", "/etc/ledgerline/certs"]
+    command:
+      [
+        "certs",
+        "init",
+        "n1",
+        "n2",
+        "n3",
+        "--days",
+        "3650",
+        "--dir",
+        "/etc/ledgerline/certs",
+        "--gateway",
+        "gateway",
+        "--gateway",
+        "localhost",
+        "--gateway",
+        "127.0.0.1",
+      ]
     network_mode: none
     volumes: ["certificates:/etc/ledgerline/certs"]
   n1:
@@ -61,6 +78,27 @@ services:
       LEDGERLINE_TLS_KEY: /etc/ledgerline/certs/n3.key
     ports: ["127.0.0.1:7403:7401"]
     volumes: ["n3:/var/lib/ledgerline", "certificates:/etc/ledgerline/certs:ro"]
+
+  # The HTTP API and the console, at https://127.0.0.1:7400. A caller needs a token or a client certificate.
+  gateway:
+    <<: *node
+    command: ["gateway"]
+    # The requests in flight get up to 15 seconds.
+    stop_grace_period: 20s
+    healthcheck:
+      test: ["CMD", "node", "/app/health-check.mjs", "health", "--check", "readiness"]
+    environment:
+      LEDGERLINE_URL: ledgerline://n1:7401,n2:7401,n3:7401
+      LEDGERLINE_TLS_CA: /etc/ledgerline/certs/ca.crt
+      LEDGERLINE_TLS_CERTIFICATE: /etc/ledgerline/certs/gateway.crt
+      LEDGERLINE_TLS_KEY: /etc/ledgerline/certs/gateway.key
+      LEDGERLINE_GATEWAY_LISTEN: 0.0.0.0:7400
+      LEDGERLINE_GATEWAY_HTTPS_CERTIFICATE: /etc/ledgerline/certs/gateway.crt
+      LEDGERLINE_GATEWAY_HTTPS_KEY: /etc/ledgerline/certs/gateway.key
+      LEDGERLINE_GATEWAY_HTTPS_CLIENT_CA: /etc/ledgerline/certs/ca.crt
+      LEDGERLINE_GATEWAY_TOKENS: /etc/ledgerline/gateway/tokens.txt
+    ports: ["127.0.0.1:7400:7400"]
+    volumes: ["tokens:/etc/ledgerline/gateway", "certificates:/etc/ledgerline/certs:ro"]
 
   prometheus:
     profiles: [monitoring]
@@ -94,4 +132,5 @@ volumes:
   n2:
   n3:
   certificates:
+  tokens:
   prometheus:

@@ -52,6 +52,16 @@ export interface CertificateRequest {
 
 /** The name of the admin certificate. */
 const OPERATOR = 'operator';
+/** The name of the HTTP gateway's certificate. */
+export const GATEWAY = 'gateway';
+
+interface WantedCertificates {
+  readonly nodes: readonly string[];
+  readonly days: number;
+  readonly hostsOf?: (node: string) => readonly string[];
+  /** If there are any, the gateway gets an admin certificate for these hosts. */
+  readonly gatewayHosts?: readonly string[];
+}
 
 /**
  * Creates whichever of these are missing: the CA and, if `nodes` is not empty, a certificate for each node and one for
@@ -59,16 +69,13 @@ const OPERATOR = 'operator';
  */
 export async function ensureCertificates(
   directory: string,
-  {
-    nodes,
-    days,
-    hostsOf = () => [],
-  }: { readonly nodes: readonly string[]; readonly days: number; readonly hostsOf?: (node: string) => readonly string[] },
+  { nodes, days, hostsOf = () => [], gatewayHosts = [] }: WantedCertificates,
 ): Promise<string[]> {
   const fileOf = (name: string): string => join(directory, `${name}.crt`);
   if (!existsSync(fileOf('ca'))) await createAuthority(directory);
   const wanted: CertificateRequest[] = nodes.map((name) => ({ name, role: 'node', days, hosts: hostsOf(name) }));
   if (nodes.length > 0) wanted.push({ name: OPERATOR, role: 'admin', days });
+  if (gatewayHosts.length > 0) wanted.push({ name: GATEWAY, role: 'admin', days, hosts: gatewayHosts });
   for (const one of wanted) if (!existsSync(fileOf(one.name))) await issue(directory, one, { isNew: true });
   return ['ca', ...wanted.map(({ name }) => name)].map(fileOf);
 }

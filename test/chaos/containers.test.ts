@@ -20,6 +20,7 @@ import { waitForLeaders } from '../../cmd/cli/common/cluster-ready.ts';
 import { freePorts } from '../../cmd/testkit/dev-cluster.ts';
 import { buildImage, engine, IMAGE, removeImages } from '../support/container-image.ts';
 import { RUN_NAME, removeLeftovers } from '../support/container-leftovers.ts';
+import { checkPayment } from '../support/deployed-gateway.ts';
 import { Cleanups, temporaryDirectory, until } from '../support/processes.ts';
 
 const NODES = ['n1', 'n2', 'n3'] as const;
@@ -54,7 +55,7 @@ before(async () => {
   });
   const [n1 = 0, n2 = 0, n3 = 0] = await freePorts(3);
   ports = { n1, n2, n3 };
-  for (const volume of [...NODES, 'certificates'])
+  for (const volume of [...NODES, 'certificates', 'tokens'])
     cleanups.after(() => client.container.dockerode.getVolume(nameOf(volume)).remove({ force: true }));
   await makeCertificates(directory);
   await Promise.all(NODES.map(startNode));
@@ -233,6 +234,36 @@ test('the image runs as non-root, has the command on its PATH, and passes its he
     assert.equal(kind, 'CMD');
     assert.match(await run(...check), / serving$/);
   }
+});
+
+test('the gateway of the Compose file starts without tokens, makes a payment, and passes its health checks', { skip }, async () => {
+  const { command = [], environment = {}, volumes, healthcheck } = composeFile().services.gateway ?? assert.fail();
+  const [port = 0] = await freePorts(1);
+  const mounts = volumes.map((volume) => {
+    const [name = '', target = '', mode] = volume.split(':');
+    return { source: nameOf(name), target, mode: mode === 'ro' ? ('ro' as const) : ('rw' as const) };
+  });
+  await containerOf('gateway')
+    .withCommand([...command])
+    .withEnvironment(environment)
+    .withExposedPorts({ container: 7400, host: port })
+    .withBindMounts(mounts)
+    .withWaitStrategy(Wait.forLogMessage(/the gateway is listening/))
+    .withStartupTimeout(READY_MS)
+    .start();
+  const run = (...words: string[]) => client.container.exec(handleOf('gateway'), words);
+  const { token } = JSON.parse((await run('ledgerline', 'gateway', 'token', 'create', 'shop', '--role', 'writer', '-o', 'json')).stdout);
+  await checkPayment({ url: `https://${client.info.containerRuntime.host}:${port}`, host: 'gateway', token, operator: tls });
+
+  const { Config } = await client.container.dockerode.getImage(IMAGE).inspect();
+  const [liveness = [], readiness = []] = [Config.Healthcheck?.Test, healthcheck?.test].map((words) => words?.slice(1));
+  const exitsWith = (code: number, check: readonly string[]): Promise<void> =>
+    until(`${check.join(' ')} exits with ${code}`, async () => (await run(...check)).exitCode === code, READY_MS);
+  await exitsWith(0, liveness);
+  await exitsWith(0, readiness);
+  await Promise.all(NODES.map((node) => handleOf(node).kill({ signal: 'SIGKILL' })));
+  await exitsWith(1, readiness);
+  await exitsWith(0, liveness);
 });
 
 interface ComposeFile {

@@ -21,7 +21,7 @@ export function missingControlPlane(): string | false {
   return missing.length > 0 && `not in the PATH: ${missing.join(', ')}`;
 }
 
-/** With the StatefulSet and disruption controllers. */
+/** With the StatefulSet, Deployment and disruption controllers. */
 export async function startControlPlane(scope: CleanupScope): Promise<ControlPlane> {
   const stops: (() => Promise<unknown>)[] = [];
   scope.after(async () => void (await Promise.all(stops.map((stop) => stop()))));
@@ -83,7 +83,7 @@ export async function startControlPlane(scope: CleanupScope): Promise<ControlPla
   await until('the API server answers', async () => (await run('kubectl', ['get', 'namespace', 'default'])).code === 0, SETTLE_MS);
   start('kube-controller-manager', [
     '--kubeconfig=kubeconfig',
-    '--controllers=statefulset,disruption',
+    '--controllers=statefulset,deployment,replicaset,serviceaccount,disruption',
     '--secure-port=0',
     '--leader-elect=false',
   ]);

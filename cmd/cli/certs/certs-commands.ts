@@ -19,10 +19,11 @@ export function addCertsCommands(parser: Argv, { context, done }: CommandHost): 
             .positional('nodes', { type: 'string', array: true, describe: 'Ids of nodes' })
             .option('days', DAYS)
             .option('san', SAN)
+            .option('gateway', text('Also create the admin certificate named gateway, to serve this host name or IP address; repeatable'))
             .option('dir', DIRECTORY)
             .option('output', SHARED.output)
             .example('$0 certs init n1 n2 n3', 'everything that three nodes need'),
-        handler(done, ['nodes', 'san'], async (argv) => (await import('./certs.ts')).runInit(argv, context)),
+        handler(done, ['nodes', 'san', 'gateway'], async (argv) => (await import('./certs.ts')).runInit(argv, context)),
       )
       .command(
         'issue <names..>',

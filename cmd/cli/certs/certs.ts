@@ -7,7 +7,7 @@ import { certificatesIn, commonNameOf, organizationsOf } from '@ledgerline/clien
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { type Role, roleAmong } from '../../../rpc/roles.ts';
 import { altNamesOf, isHostOf } from '../../../rpc/tls/node-name.ts';
-import { ensureCertificates, issue, revoke } from '../../shared/authority.ts';
+import { ensureCertificates, GATEWAY, issue, revoke } from '../../shared/authority.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { outputFormat, parseInteger } from '../common/client-settings.ts';
@@ -26,17 +26,22 @@ export interface CertsArguments {
   readonly output?: string | undefined;
 }
 
-export async function runInit(
-  args: CertsArguments & { readonly nodes?: readonly string[] | undefined; readonly days: string },
-  context: Context,
-): Promise<ExitCode> {
+interface InitArguments extends CertsArguments {
+  readonly nodes?: readonly string[] | undefined;
+  readonly days: string;
+  /** The hosts of the gateway's certificate. */
+  readonly gateway?: string | readonly string[] | undefined;
+}
+
+export async function runInit(args: InitArguments, context: Context): Promise<ExitCode> {
   const { nodes = [] } = args;
   checkNames(nodes);
-  return show(
-    await ensureCertificates(pathOf(args.dir), { nodes, days: parseDays(args.days), hostsOf: parseHosts(args, nodes) }),
-    args,
-    context,
-  );
+  const gatewayHosts = [args.gateway ?? []].flat();
+  for (const host of gatewayHosts) checkHost(host, '--gateway');
+  if (gatewayHosts.length > 0 && nodes.includes(GATEWAY))
+    throw usageError(`'${GATEWAY}' cannot be both a node and the gateway`, 'rename the node');
+  const wanted = { nodes, days: parseDays(args.days), hostsOf: parseHosts(args, nodes), gatewayHosts };
+  return show(await ensureCertificates(pathOf(args.dir), wanted), args, context);
 }
 
 /** Without a role, renews the certificates. They keep their role and, unless `--san` is given, their hosts. */
@@ -61,8 +66,7 @@ export async function runIssue(
 function parseHosts({ san = [] }: CertsArguments, names: readonly string[]): (name: string) => string[] {
   const entries = [san].flat().map((text) => {
     const [, owner, host = ''] = /^(?:([^=]*)=)?(.*)$/s.exec(text) ?? [];
-    if (isIP(host) === 0 && !HOST_NAME.test(host))
-      throw usageError(`--san: '${host}' is not a host name or IP address`, 'give one host per --san, without a port');
+    checkHost(host, '--san');
     if (owner !== undefined && !names.includes(owner))
       throw usageError(`--san: '${owner}' is not named in this command`, 'write --san NAME=HOST');
     // A shared host name would let every certificate act as that node.
@@ -72,6 +76,11 @@ function parseHosts({ san = [] }: CertsArguments, names: readonly string[]): (na
     return { owner, host };
   });
   return (name) => entries.filter(({ owner = name }) => owner === name).map(({ host }) => host);
+}
+
+function checkHost(host: string, flag: '--san' | '--gateway'): void {
+  if (isIP(host) === 0 && !HOST_NAME.test(host))
+    throw usageError(`${flag}: '${host}' is not a host name or IP address`, `give one host per ${flag}, without a port`);
 }
 
 function parseDays(text: string): number {

@@ -23,8 +23,10 @@ test('an update never stops a ready pod while another one is not ready', { skip:
     assert.equal(code, 0, text);
     return text;
   };
-  const uids = async (): Promise<string[]> =>
-    (JSON.parse(await kubectl('get', 'pods', '-o', 'json')).items as Pod[]).map(({ metadata }) => metadata.uid);
+  const uids = async (name = 'ledgerline'): Promise<string[]> =>
+    (JSON.parse(await kubectl('get', 'pods', '-l', `app.kubernetes.io/name=${name}`, '-o', 'json')).items as Pod[]).map(
+      ({ metadata }) => metadata.uid,
+    );
   const setReady = (pod: number, status: 'True' | 'False') => {
     const patch = JSON.stringify({ status: { phase: 'Running', conditions: [{ type: 'Ready', status }] } });
     return kubectl('patch', 'pod', `ledgerline-${pod}`, '--subresource=status', '-p', patch);
@@ -39,6 +41,9 @@ test('an update never stops a ready pod while another one is not ready', { skip:
   await until('three pods exist', async () => (await uids()).length === 3, SETTLE_MS);
   await Promise.all([setReady(0, 'False'), setReady(1, 'True'), setReady(2, 'True')]);
   const before = await uids();
+  // These pods never become ready, and must not affect the budget or the rollout of the nodes.
+  await kubectl('apply', '-k', 'deploy/kubernetes/gateway');
+  await until('two gateway pods exist', async () => (await uids('ledgerline-gateway')).length === 2, SETTLE_MS);
 
   await kubectl('apply', '-k', current);
   await kubectl('wait', 'statefulset/ledgerline', '--for=jsonpath={.status.observedGeneration}=2');

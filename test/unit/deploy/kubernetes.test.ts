@@ -18,6 +18,7 @@ const MODULES: Readonly<Record<string, string>> = {
   Role: 'rbac/v1',
   RoleBinding: 'rbac/v1',
   StatefulSet: 'apps/v1',
+  Deployment: 'apps/v1',
   PodDisruptionBudget: 'policy/v1',
 };
 
@@ -28,6 +29,7 @@ interface Manifest {
 
 interface Kustomization {
   readonly resources: readonly string[];
+  readonly images: readonly object[];
   readonly configMapGenerator: readonly { readonly name: string; readonly files: readonly string[] }[];
 }
 
@@ -53,6 +55,7 @@ interface Item {
 
 const read = (name: string): unknown => parse(readFileSync(join(FOLDER, name), 'utf8'));
 const kustomization = read('kustomization.yaml') as Kustomization;
+const gateway = read('gateway/kustomization.yaml') as Kustomization;
 const configurations = kustomization.configMapGenerator.flatMap(({ files }) => files);
 
 let scratch = '';
@@ -77,7 +80,9 @@ function mistakesIn(manifests: readonly Manifest[]): string[] {
 }
 
 test('the manifests match the Kubernetes types, and a misspelt key is detected', () => {
-  const manifests = kustomization.resources.map((name) => read(name) as Manifest);
+  const manifests = [...kustomization.resources, ...gateway.resources.map((name) => `gateway/${name}`)].map(
+    (name) => read(name) as Manifest,
+  );
   assert.deepEqual(mistakesIn(manifests), []);
   const misspelt = manifests.map((manifest) => JSON.parse(JSON.stringify(manifest).replace('podManagementPolicy', 'podManagmentPolicy')));
   assert.match(mistakesIn(misspelt).join('\n'), /podManagmentPolicy/);
@@ -92,8 +97,22 @@ test('the shared configuration is valid for every pod name', async () => {
   for (let pod = 1; pod < spec.replicas; pod++) assert.deepEqual((await load(pod)).cluster, first.cluster);
   assert.equal((await load(spec.replicas)).cluster.kind, 'join');
   // Every file in the folder is in use.
-  const used = ['kustomization.yaml', ...kustomization.resources, ...configurations];
+  const used = ['kustomization.yaml', 'gateway', ...kustomization.resources, ...configurations];
   assert.deepEqual(readdirSync(FOLDER).sort(), used.sort());
+});
+
+test('the gateways have the image of the nodes, and neither selects the pods of the other', () => {
+  assert.deepEqual(gateway.images, kustomization.images);
+  assert.deepEqual(readdirSync(join(FOLDER, 'gateway')).sort(), ['kustomization.yaml', ...gateway.resources].sort());
+  const labelsIn = (files: readonly string[]): Set<string | undefined> => {
+    const text = JSON.stringify(files.map(read));
+    return new Set([...text.matchAll(/"(?:labels|matchLabels|selector)":(\{[^{}]*\})/g)].map(([, labels]) => labels));
+  };
+  assert.deepEqual(labelsIn(kustomization.resources), new Set(['{"app.kubernetes.io/name":"ledgerline"}']));
+  assert.deepEqual(
+    labelsIn(gateway.resources.map((name) => `gateway/${name}`)),
+    new Set(['{"app.kubernetes.io/name":"ledgerline-gateway"}']),
+  );
 });
 
 test('every possible pod has the certificate of its identity', async () => {

@@ -1,4 +1,4 @@
-// The systemd unit matches the command's exit codes: it restarts a node unless a restart cannot help.
+// The systemd units match the command's exit codes: they restart a process unless a restart cannot help.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
@@ -12,4 +12,13 @@ test('systemd does not restart a node with an invalid configuration, data direct
   assert.equal(settings.get('RestartPreventExitStatus'), `${EXIT.usage} ${EXIT.operatorNeeded}`);
   // The audit log is there by default.
   assert.equal(settings.get('LogsDirectory'), 'ledgerline');
+});
+
+test('the gateway has the sandbox of a node, its own user, and no writable directory', () => {
+  const [node = '', gateway = ''] = ['', '-gateway'].map((name) => readFileSync(`deploy/systemd/ledgerline${name}.service`, 'utf8'));
+  const sandboxOf = (unit: string): string => /^NoNewPrivileges=yes$.*/ms.exec(unit)?.[0] ?? assert.fail();
+  assert.equal(sandboxOf(gateway), sandboxOf(node));
+  assert.match(gateway, /^User=ledgerline-gateway$/m);
+  assert.doesNotMatch(gateway, /^(?:\w+Directory|ReadWritePaths)=/m);
+  assert.match(gateway, new RegExp(`^Restart=on-failure$.*^RestartPreventExitStatus=${EXIT.usage}$`, 'ms'));
 });

@@ -1,5 +1,6 @@
 // `ledgerline certs init` creates all certificates that a cluster's nodes need, idempotently.
 import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
 import { mkdtemp, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -30,6 +31,13 @@ test('init creates missing files, and replaces none', async (t) => {
   assert.equal((await init('n1', 'n2', 'n3')).code, 0);
   assert.deepEqual(await Promise.all(['ca.crt', 'ca.key', 'n1.crt', 'n1.key', 'operator.key'].map(read)), before);
   assert.match(await read('n3.crt'), /BEGIN CERTIFICATE/);
+
+  assert.match((await init('n1', '--gateway', 'localhost', '--gateway', '127.0.0.1')).said, /gateway +ledgerline-admin +89/);
+  const gateway = await read('gateway.crt');
+  assert.equal(new X509Certificate(gateway).subjectAltName, 'DNS:localhost, IP Address:127.0.0.1');
+  assert.equal((await init('n1', '--gateway', 'other')).code, 0);
+  assert.equal(await read('gateway.crt'), gateway);
+  assert.deepEqual([(await init('--gateway', 'host:7400')).code, (await init('gateway', '--gateway', 'host')).code], [2, 2]);
 
   assert.deepEqual([(await init('n4', '../n5')).code, (await init('ca')).code], [2, 2]);
   await assert.rejects(read('n4.crt'), { code: 'ENOENT' });

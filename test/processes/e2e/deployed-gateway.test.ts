@@ -1,0 +1,116 @@
+// Starts the gateway as the Compose file, the systemd unit and the Kubernetes manifests do, after the commands of
+// deploy/README.md. Only the addresses and the root of the paths are replaced. The containers suite runs the image.
+import assert from 'node:assert/strict';
+import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { after, before, type TestContext, test } from 'node:test';
+import { parse } from 'yaml';
+import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { tlsFilesOf } from '../../../cmd/testkit/dev-tls.ts';
+import { checkPayment } from '../../support/deployed-gateway.ts';
+import { OperatorShell } from '../../support/operator-shell.ts';
+import { commandsIn } from '../../support/page.ts';
+import { Cleanups, commandInProcess, exitOf, firstLine, startCluster, startCommand, temporaryDirectory } from '../../support/processes.ts';
+
+type Variables = Readonly<Record<string, string>>;
+
+const cleanups = new Cleanups();
+let cluster: DevCluster;
+let directory: string;
+
+before(async () => {
+  directory = await temporaryDirectory(cleanups);
+  cluster = await startCluster(cleanups, { directory, nodes: 1, isTls: true });
+});
+after(() => cleanups.run());
+
+/** Returns the root directory of a simulated machine, with a copy of the cluster's CA at `certs`. */
+async function machineOf(t: TestContext, certs: string): Promise<string> {
+  const root = await temporaryDirectory({ after: (run) => t.after(run) });
+  cpSync(join(directory, 'certs'), join(root, certs), { recursive: true });
+  return root;
+}
+
+/** The commands of one section of deploy/README.md. */
+function commandsUnder(heading: string): string[] {
+  const sections = readFileSync('deploy/README.md', 'utf8').split(/^##+ /m);
+  return commandsIn(sections.find((section) => section.startsWith(`${heading}\n`)) ?? assert.fail(heading));
+}
+
+const under = (root: string, text: string): string => text.replace(/(?<=^|\s)\/etc\//g, `${root}/etc/`);
+const variablesUnder = (root: string, variables: Variables): Variables =>
+  Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, under(root, value)]));
+
+async function checkGateway(gateway: { root: string; args: readonly string[]; variables: Variables; host: string; token: string }) {
+  const { root, args, variables, host, token } = gateway;
+  assert.equal(variables.LEDGERLINE_GATEWAY_LISTEN, '0.0.0.0:7400');
+  assert.match(variables.LEDGERLINE_URL ?? '', /^ledgerline:\/\//);
+  const addresses = { LEDGERLINE_URL: cluster.url, LEDGERLINE_GATEWAY_LISTEN: '127.0.0.1:0' };
+  const child = startCommand(args, { env: { ...variablesUnder(root, variables), ...addresses } });
+  child.stderr?.resume();
+  const [url = ''] = /https:\S+/.exec(await firstLine(child)) ?? assert.fail('the gateway must serve HTTPS');
+  await checkPayment({ url, host, token, operator: tlsFilesOf('operator', directory) });
+  child.kill('SIGTERM');
+  assert.deepEqual(await exitOf(child), [0, null]);
+}
+
+test('the gateway of the Compose file makes a payment', async (t) => {
+  const root = await machineOf(t, 'etc/ledgerline/certs');
+  const { certificates, gateway } = parse(readFileSync('deploy/compose.yaml', 'utf8'), { merge: true }).services;
+  assert.deepEqual(gateway.ports, ['127.0.0.1:7400:7400']);
+  const init = await commandInProcess(certificates.command.map((word: string) => under(root, word)));
+  assert.equal(init.code, 0, init.err);
+  mkdirSync(join(root, 'etc/ledgerline/gateway'));
+  writeFileSync(under(root, gateway.environment.LEDGERLINE_GATEWAY_TOKENS), '');
+  const [, words = ''] = /exec -T gateway ledgerline (.*)\)$/.exec(commandsUnder('Gateway with Compose')[0] ?? '') ?? [];
+  const { out } = await commandInProcess(words.split(' '), { env: variablesUnder(root, gateway.environment) });
+  await checkGateway({ root, args: gateway.command, variables: gateway.environment, host: 'localhost', token: out.trim() });
+});
+
+test('the gateway of the systemd unit makes a payment', async (t) => {
+  const root = await machineOf(t, 'certs');
+  mkdirSync(join(root, 'etc/systemd/system'), { recursive: true });
+  symlinkSync(process.cwd(), join(root, 'ledgerline'));
+  const programs = {
+    useradd: 'exit 0',
+    systemctl: 'exit 0',
+    npm: `echo '${root}'`,
+    // The service user does not exist on the test machine.
+    install: 'shift; cd certs; exec /usr/bin/install "$@"',
+  };
+  const shell = await OperatorShell.open(cleanups, { url: '', cwd: root, programs });
+  let token = '';
+  for (const command of commandsUnder('Gateway with systemd')) {
+    const { out } = await shell.run(under(root, command));
+    if (command.includes('token create')) token = out.trim();
+  }
+  const unit = readFileSync(join(root, 'etc/systemd/system/ledgerline-gateway.service'), 'utf8');
+  const valuesOf = (key: string): string[] => [...unit.matchAll(new RegExp(`^${key}=(.*)$`, 'gm'))].map(([, value = '']) => value);
+  const fromFiles = valuesOf('EnvironmentFile').flatMap((file) => readFileSync(under(root, file), 'utf8').trim().split('\n'));
+  const variables = Object.fromEntries([...valuesOf('Environment'), ...fromFiles].map((line) => line.split('=')));
+  const [, ...args] = valuesOf('ExecStart').join().split(' ');
+  rmSync(join(root, 'certs'), { recursive: true });
+  await checkGateway({ root, args, variables, host: 'pay.example.com', token });
+});
+
+test('the gateway of the Kubernetes manifests makes a payment', async (t) => {
+  const root = await machineOf(t, 'certs');
+  const calls = join(root, 'kubectl-calls');
+  const programs = { kubectl: `echo "$*" >>'${calls}'` };
+  const shell = await OperatorShell.open(cleanups, { url: '', cwd: root, programs, env: { certs: join(root, 'certs') } });
+  const { out } = await shell.run([...commandsUnder('Gateway on Kubernetes'), 'echo "$TOKEN"'].join('\n'));
+  const { containers, volumes } = parse(readFileSync('deploy/kubernetes/gateway/deployment.yaml', 'utf8')).spec.template.spec;
+  const [{ args, env, volumeMounts }] = containers;
+  // Mounts the secrets that the commands created, as the kubelet would.
+  for (const { name, mountPath } of volumeMounts) {
+    const [{ secret }] = volumes.find((volume: { name: string }) => volume.name === name).projected.sources;
+    const [created = ''] = new RegExp(`^create secret generic ${secret.name} .*`, 'm').exec(readFileSync(calls, 'utf8')) ?? [];
+    for (const [, key, file = ''] of created.matchAll(/--from-file=(?:([\w.]+)=)?(\S+)/g)) {
+      const target = join(root, mountPath, key ?? basename(file));
+      mkdirSync(dirname(target), { recursive: true });
+      cpSync(file, target);
+    }
+  }
+  const variables = Object.fromEntries(env.map(({ name, value }: { name: string; value: string }) => [name, value]));
+  await checkGateway({ root, args, variables, host: 'ledgerline-gateway', token: out.trim().split('\n').at(-1) ?? '' });
+});
