@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { Ledgerline } from '@ledgerline/client';
+import { startGateway } from '../../support/gateway.ts';
 import { MAIN, programInProcess, startCluster, temporaryDirectory } from '../../support/processes.ts';
 
 const ROOT = process.cwd();
@@ -34,6 +35,7 @@ test('the SDK example compiles under strict types, pays once when it is run twic
   const cluster = await startCluster(context);
   const env = { ...process.env, LEDGERLINE_URL: cluster.url };
   await runCommands(env, await programInProcess(context));
+  await runCurl((await startGateway(context, cluster)).http);
   for (let time = 1; time <= 2; time++) {
     const { stdout } = await execute(process.execPath, [join(directory, 'quickstart.js')], { env, timeout: 60_000 });
     assert.equal(stdout, '5000n 5000n\n-1200n 3800n\n');
@@ -66,6 +68,14 @@ async function payTwiceAtOnce(directory: string, url: string): Promise<void> {
     accounts.map((account) => account?.balance),
     [-5000n, 0n, 5000n],
   );
+}
+
+/** The SDK example then repeats this payment under the same key. */
+async function runCurl(http: string): Promise<void> {
+  const [command = ''] = blocks(README, 'sh');
+  const { stdout } = await execute('sh', ['-c', command.replace('http://127.0.0.1:7400', http)], { timeout: 60_000 });
+  const { duplicate, balances } = JSON.parse(stdout);
+  assert.deepEqual({ duplicate, balances }, { duplicate: false, balances: { alice: '3800', shop: '1200' } });
 }
 
 /** Runs the terminating commands of both pages in order. */
