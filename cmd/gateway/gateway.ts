@@ -102,6 +102,7 @@ function createApp({ settings, log, tokens, https, pool, readiness, closing }: P
     authenticate: (request) => authenticate(request, credentials),
     ledgerFor: (caller, request) => pool.clientFor(caller, useOf(request)),
     deadlineMs: settings.cluster.deadlineMs,
+    requestsMax: limits.requestsMax,
     streamsMax: limits.streamsMax,
     closing,
   };

@@ -8,6 +8,8 @@ export interface GatewayLimits {
   readonly bodyBytesMax: number;
   /** For each caller. */
   readonly requestsPerSecondMax: number;
+  /** Requests in flight, for each caller. */
+  readonly requestsMax: number;
   /** Open event streams and exports, for each caller. */
   readonly streamsMax: number;
   /** For each address. */
@@ -24,6 +26,7 @@ export const DEFAULT_LIMITS: GatewayLimits = {
   bodyBytesMax: 4 * 1024 * 1024,
   // More than one gateway process can serve, so that it only throttles if the operator lowers it.
   requestsPerSecondMax: 50_000,
+  requestsMax: 4_096,
   streamsMax: 64,
   failuresPerMinuteMax: 100,
   callersMax: 256,

@@ -28,6 +28,8 @@ export interface ApiContext {
   readonly deadlineMs: number;
   /** The maximum number of open event streams and exports, for each caller. */
   readonly streamsMax: number;
+  /** The maximum number of requests in flight, including streams, for each caller. */
+  readonly requestsMax: number;
   /** Aborted when the gateway starts to shut down, which ends the open streams. */
   readonly closing: AbortSignal;
 }

@@ -11,6 +11,7 @@ import { CLUSTER_ROUTES } from './cluster-routes.ts';
 import { badUrl, handleClientError, notFound, sendProblem } from './error-handlers.ts';
 import { checked } from './fields.ts';
 import { idempotencyKey } from './idempotency-key.ts';
+import { InFlight } from './in-flight.ts';
 import { parseBody } from './json-body.ts';
 import { LOG_ROUTES } from './log-routes.ts';
 import { LOOKUP_ROUTES } from './lookup-routes.ts';
@@ -58,10 +59,17 @@ export function createApi(context: ApiContext, { extend, streamTiming, ...server
     done(null, body);
   });
   app.decorateRequest(CALLER, null);
-  const streams = new Streams(context, { ...STREAM_TIMING, ...streamTiming });
+  const timing = { ...STREAM_TIMING, ...streamTiming };
+  const streams = new Streams(context, timing);
+  const inFlight = new InFlight({ requestsMax: context.requestsMax, stallMs: timing.stallMs });
+  app.addHook('onRequest', (_, reply, done) => {
+    if (!inFlight.track(reply)) reply.hijack();
+    done();
+  });
+  app.addHook('onClose', async () => inFlight.close());
   extend?.(app);
   void app.register(async (scope) => {
-    for (const route of ROUTES) addRoute(scope, route, { context, streams });
+    for (const route of ROUTES) addRoute(scope, route, { context, streams, inFlight });
     let document: string | undefined;
     scope.get('/openapi.json', (_, reply) => {
       document ??= JSON.stringify(openApiDocument(ROUTES));
@@ -74,7 +82,7 @@ export function createApi(context: ApiContext, { extend, streamTiming, ...server
 function addRoute(
   app: FastifyInstance,
   route: Route,
-  { context, streams }: { readonly context: ApiContext; readonly streams: Streams },
+  { context, streams, inFlight }: { readonly context: ApiContext; readonly streams: Streams; readonly inFlight: InFlight },
 ): void {
   const options = { deadlineMs: context.deadlineMs };
   const callOf = (request: FastifyRequest, reply: FastifyReply): Call => {
@@ -107,10 +115,15 @@ function addRoute(
     handler: async (request, reply) => {
       const call = callOf(request, reply);
       let body: string | undefined;
-      if ('handle' in route) {
-        const ledger = context.ledgerFor(call.caller, request);
-        body = await route.handle(ledger instanceof Promise ? await connected(ledger) : ledger, call);
-      } else body = route.handleLocally(call);
+      const release = inFlight.admit(call.caller, reply);
+      try {
+        if ('handle' in route) {
+          const ledger = context.ledgerFor(call.caller, request);
+          body = await route.handle(ledger instanceof Promise ? await connected(ledger) : ledger, call);
+        } else body = route.handleLocally(call);
+      } finally {
+        release();
+      }
       if (body !== undefined && !reply.hasHeader('content-type')) reply.header('content-type', JSON_TYPE);
       return body;
     },

@@ -9,6 +9,8 @@ const LIMIT_DEFAULT = 100;
 const LIMIT_MAX = 1_000;
 /** How much of a caller's value an error message repeats. */
 const SHOWN_CHARACTERS_MAX = 80;
+/** A list up to this length is validated in one pass. */
+const SHORT_LIST_MAX = 16;
 const RFC_3339 = z.iso.datetime({ offset: true });
 
 export const text = z.string().refine((value) => !/\p{Surrogate}/u.test(value), 'contains an unpaired surrogate');
@@ -86,10 +88,30 @@ export function isTime(value: unknown): value is string {
   return RFC_3339.safeParse(value).success;
 }
 
+/**
+ * Zod reports every issue of every element, at many times the cost of the input. This cuts a long list after its first
+ * invalid element, which still fails the validation.
+ */
+function untilInvalid(item: z.ZodType, values: readonly unknown[]): readonly unknown[] {
+  if (values.length <= SHORT_LIST_MAX) return values;
+  const invalid = values.findIndex((value) => !item.safeParse(value).success);
+  return invalid < 0 ? values : values.slice(0, invalid + 1);
+}
+
+/** Use it instead of `z.array` in a request. */
+export function list<Item extends z.ZodType>(item: Item, max: number) {
+  return z.preprocess((value, context) => {
+    if (!Array.isArray(value)) return value;
+    if (value.length <= max) return untilInvalid(item, value);
+    context.addIssue({ code: 'custom', message: `has more than ${max} elements`, continue: false });
+    return [];
+  }, z.array(item).max(max));
+}
+
 /** A parameter that can be given several times. */
 export function repeatedParameter<Item extends z.ZodType>(item: Item, description: string) {
   return z
-    .preprocess((value) => (Array.isArray(value) ? value : [value]), z.array(item))
+    .preprocess((value) => (Array.isArray(value) ? untilInvalid(item, value) : [value]), z.array(item))
     .optional()
     .describe(`${description} It can be repeated.`);
 }

@@ -9,6 +9,7 @@ export const RETRY_READ = 'wait for `Retry-After`, then repeat the request';
 /** The hints of these codes are replaced. */
 const BY_CODE: Partial<Record<ErrorCode, string>> = {
   FORBIDDEN: 'use a token or a certificate with the role admin, or ask the operator to check the permissions of writers and of the gateway',
+  TOO_LATE: 'the time limit has passed: repeat the request with a later `commitBefore`',
   NO_QUORUM: `${RETRY_READ}. A majority of the nodes must be up: see \`GET /v1/status\``,
   UNREACHABLE: `${RETRY_READ}. If this persists, check that the nodes are running and that the gateway can reach them`,
   WRONG_CLUSTER: 'the cluster was restored or replaced: restart the gateway, and check which recent transactions the new log has',
@@ -23,6 +24,7 @@ const BY_CODE: Partial<Record<ErrorCode, string>> = {
 /** In the other hints, these references to the SDK are replaced. */
 const PHRASES: readonly (readonly [RegExp, string])[] = [
   [/`update\(\{ status: 'open' \}\)`/g, '`PATCH /v1/accounts/{id}` and {"status": "open"}'],
+  [/; the key is still unused/g, ''],
   [/^correct the arguments$/g, CORRECT_REQUEST],
   [/`update`/g, '`PATCH /v1/accounts/{id}`'],
   [/`(?:ledger\.)?accounts\(\{ partition[^`]*`/g, '`partition`'],
@@ -34,7 +36,13 @@ const PHRASES: readonly (readonly [RegExp, string])[] = [
   [/`transact`/g, 'other transaction'],
 ];
 
-export function httpHint({ code, hint, outcome }: LedgerlineError): string {
+/** These codes describe the key itself. Any other refusal describes only one attempt. */
+const KEY_CODES: readonly ErrorCode[] = ['DECLINED', 'VOID', 'KEY_REUSED', 'KEY_EXPIRED'];
+const EARLIER_ATTEMPT =
+  'An earlier attempt with this Idempotency-Key may still commit: keep the key, or call `POST /v1/keys/{key}/resolve` before you give up or use another';
+
+export function httpHint({ code, hint, outcome }: LedgerlineError, { isWrite }: { readonly isWrite: boolean }): string {
   if (outcome === 'unknown') return `a write under this key is in doubt: ${RETRY_READ}`;
-  return BY_CODE[code] ?? PHRASES.reduce((text, [phrase, replacement]) => text.replace(phrase, replacement), hint);
+  const reworded = BY_CODE[code] ?? PHRASES.reduce((text, [phrase, replacement]) => text.replace(phrase, replacement), hint);
+  return isWrite && !KEY_CODES.includes(code) ? `${reworded}. ${EARLIER_ATTEMPT}` : reworded;
 }

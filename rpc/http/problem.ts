@@ -85,12 +85,11 @@ export interface ProblemResponse {
 
 /** Converts any thrown value. The message of an unexpected exception is not disclosed. */
 export function problemResponse(thrown: unknown, { isWrite }: { readonly isWrite: boolean }): ProblemResponse {
-  const error =
-    thrown instanceof Problem || LedgerlineError.is(thrown) ? thrown : new Problem('INTERNAL', 'the gateway failed unexpectedly');
+  const error = reportable(thrown);
   const { code, message, offset } = error;
   const status = error instanceof Problem ? error.status : sdkStatus(error);
   const isUnknown = isWrite ? status >= 500 : !(error instanceof Problem) && error.outcome === 'unknown';
-  const ownHint = error instanceof Problem ? error.hint : httpHint(error);
+  const ownHint = error instanceof Problem ? error.hint : httpHint(error, { isWrite });
   const document = {
     type: `urn:ledgerline:error:${code}`,
     title: code.charAt(0) + code.slice(1).toLowerCase().replaceAll('_', ' '),
@@ -109,6 +108,16 @@ export function problemResponse(thrown: unknown, { isWrite }: { readonly isWrite
     ...(error instanceof Problem ? error.headers : {}),
   };
   return { headers, document };
+}
+
+/** How a node words the refusal of a certificate itself, as opposed to its role. Both have the code FORBIDDEN. */
+const CERTIFICATE_REFUSED = /the certificate of '[^']*' (?!has O=)|requires a client certificate/;
+
+function reportable(thrown: unknown): Problem | LedgerlineError {
+  if (thrown instanceof Problem) return thrown;
+  if (!LedgerlineError.is(thrown)) return new Problem('INTERNAL', 'the gateway failed unexpectedly');
+  if (thrown.code !== 'FORBIDDEN' || !CERTIFICATE_REFUSED.test(thrown.message)) return thrown;
+  return new Problem('UNAVAILABLE', `the cluster refuses the certificate of the gateway: ${thrown.message}`);
 }
 
 function sdkStatus({ code, outcome }: LedgerlineError): number {

@@ -1,6 +1,7 @@
 // The routes that write to the ledger. Each validates its whole request first, and then makes exactly one SDK call, so
 // no error of the gateway's own can follow a commit.
 import type { AccountKey, AccountTransfer, DeltaInput, Lock } from '@ledgerline/client';
+import { DELTAS_MAX } from '@ledgerline/client/internal';
 import { z } from 'zod';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import {
@@ -14,6 +15,7 @@ import {
   isTime,
   keyOfUrl,
   keyQuery,
+  list,
   metadata,
   partitionField,
   partitionParameter,
@@ -27,6 +29,9 @@ import { Problem } from './problem.ts';
 import { receiptText } from './response-json.ts';
 import { AccountStatus, KeyResolution, LockMode, Receipt } from './response-schemas.ts';
 import { json, type Route, route } from './route.ts';
+
+/** The most accounts, legs or locks in one request. The cluster can have lower limits. */
+const COUNT_MAX = 0xffff;
 
 const WRITE = { method: 'POST', role: 'writer', query: partitionQuery, responses: json(Receipt) } as const;
 const PAYMENT = { ...WRITE, tag: 'Payments', needsKey: true } as const;
@@ -49,8 +54,10 @@ const NewAccount = z.strictObject(account).meta({ id: 'NewAccount', description:
 const OpenRequest = z
   .union([
     z.strictObject({ ...account, ...content }).meta({ id: 'OpenAccountRequest', description: 'One account.' }),
-    z.strictObject({ accounts: z.array(NewAccount), ...content }).meta({ id: 'OpenAccountsRequest', description: 'Several accounts.' }),
-    z.array(NewAccount),
+    z
+      .strictObject({ accounts: list(NewAccount, COUNT_MAX), ...content })
+      .meta({ id: 'OpenAccountsRequest', description: 'Several accounts.' }),
+    list(NewAccount, COUNT_MAX),
   ])
   .meta({ id: 'OpenRequest', description: 'One account, an object with `accounts`, or a list.' });
 
@@ -69,7 +76,7 @@ const LegRequest = z
   .strictObject({ ...movement, upTo: z.boolean().optional().describe('Moves as much of `amount` as the limits allow, possibly zero.') })
   .meta({ id: 'LegRequest', description: 'A movement between two accounts with the same asset.' });
 const TransferRequest = z
-  .strictObject({ ...LegRequest.partial().shape, legs: z.array(LegRequest).optional(), ...content })
+  .strictObject({ ...LegRequest.partial().shape, legs: list(LegRequest, COUNT_MAX).optional(), ...content })
   .meta({ id: 'TransferRequest', description: 'Either `from`, `to` and `amount`, or `legs`, which apply atomically and in order.' });
 
 const HoldRequest = z
@@ -116,8 +123,8 @@ const TransactionRequest = z
   .strictObject({
     ...content,
     type: z.string().describe('The type of the transaction, 1 to 64 bytes, such as `order.v1`.'),
-    deltas: z.array(DeltaRequest).optional().describe('Changes to the state, applied atomically and in order.'),
-    locks: z.array(LockRequest).optional().describe('Each key that a delta writes gets a write lock automatically.'),
+    deltas: list(DeltaRequest, DELTAS_MAX).optional().describe('Changes to the state, applied atomically and in order.'),
+    locks: list(LockRequest, COUNT_MAX).optional().describe('Each key that a delta writes gets a write lock automatically.'),
     seen: z.int().min(0).optional().meta({ format: 'int64', description: 'Fails with CONFLICT if a lock was written after this offset.' }),
     header: uint32.optional().meta({ format: 'int64', description: "A number for the application's own use. Default: 0." }),
     commitBefore: z

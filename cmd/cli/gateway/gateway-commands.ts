@@ -18,6 +18,7 @@ const GATEWAY_FLAGS = {
   'allow-host': texts('Another name to accept in the Host header, or *; repeatable'),
   'max-body': text(`Size of a request body (default ${DEFAULT_LIMITS.bodyBytesMax / 1024 ** 2}MiB)`),
   'max-rate': text(`Requests per second of one caller (default ${DEFAULT_LIMITS.requestsPerSecondMax})`),
+  'max-in-flight': text(`Requests in flight of one caller (default ${DEFAULT_LIMITS.requestsMax})`),
   'max-streams': text(`Open event streams and exports of one caller (default ${DEFAULT_LIMITS.streamsMax})`),
   'max-failed-auth': text(`Failed authentications per minute from one address (default ${DEFAULT_LIMITS.failuresPerMinuteMax})`),
   'max-callers': text(`Callers with requests in flight (default ${DEFAULT_LIMITS.callersMax})`),

@@ -60,6 +60,7 @@ function limits(read: Read): GatewayLimits {
   return {
     bodyBytesMax: read('max-body', parseSize) ?? DEFAULT_LIMITS.bodyBytesMax,
     requestsPerSecondMax: read('max-rate', count) ?? DEFAULT_LIMITS.requestsPerSecondMax,
+    requestsMax: read('max-in-flight', count) ?? DEFAULT_LIMITS.requestsMax,
     streamsMax: read('max-streams', count) ?? DEFAULT_LIMITS.streamsMax,
     failuresPerMinuteMax: read('max-failed-auth', count) ?? DEFAULT_LIMITS.failuresPerMinuteMax,
     callersMax: read('max-callers', count) ?? DEFAULT_LIMITS.callersMax,

@@ -45,6 +45,7 @@ export async function serveApi(memory: MemoryLedger, overrides: Partial<ApiConte
     authenticate,
     ledgerFor: () => memory.ledger,
     deadlineMs: 60_000,
+    requestsMax: 4_096,
     streamsMax: 8,
     closing: closing.signal,
     ...overrides,

@@ -1,0 +1,103 @@
+// What one caller can cost the gateway: long lists, pipelined requests and unread responses. Also the refusals that a
+// caller must not misread.
+import assert from 'node:assert/strict';
+import { connect, type Socket } from 'node:net';
+import { after, type TestContext, test } from 'node:test';
+import { LedgerlineError } from '@ledgerline/client';
+import { memoryLedger } from '../../../../cmd/testkit/index.ts';
+import { ROUTES } from '../../../../rpc/http/api.ts';
+import type { ApiContext } from '../../../../rpc/http/api-context.ts';
+import { PIPELINE_MAX } from '../../../../rpc/http/in-flight.ts';
+import { problemResponse } from '../../../../rpc/http/problem.ts';
+import { until } from '../../../support/processes.ts';
+import { assertProblem, serveApi } from './served-api.ts';
+
+const WAIT_MS = 60_000;
+const memory = await memoryLedger();
+after(() => memory.close());
+
+/** Sends `count` pipelined requests on a connection that never reads, and waits until one reaches its handler. */
+async function pipeline(t: TestContext, path: string, count: number, context: Partial<ApiContext> = {}, stallMs = WAIT_MS * 2) {
+  const served: Socket[] = [];
+  const ledgerFor: ApiContext['ledgerFor'] = (_, request) => {
+    served.push(request.raw.socket);
+    return memory.ledger;
+  };
+  const extend = (app: Awaited<ReturnType<typeof serveApi>>['app']): void => {
+    app.get('/large', async ({ raw }) => {
+      served.push(raw.socket);
+      return Buffer.alloc(64 * 1024 * 1024);
+    });
+  };
+  const api = await serveApi(memory, { ledgerFor, ...context }, { extend, streamTiming: { stallMs } });
+  const socket = connect(api.port, '127.0.0.1').on('error', () => socket.destroy());
+  t.after(() => socket.destroy());
+  t.after(api.close);
+  socket.pause().write(`GET ${path} HTTP/1.1\r\nHost: localhost\r\n\r\n`.repeat(count));
+  await until('a request is served', () => served.length > 0, WAIT_MS);
+  return { api, socket, served };
+}
+
+test('validation stops at the first invalid element of a list, and lists have a maximum length', async (t) => {
+  const api = await serveApi(memory);
+  t.after(api.close);
+  const lists = [
+    ['/v1/transfers', (legs: unknown) => ({ legs })],
+    ['/v1/accounts', (accounts: unknown) => ({ accounts })],
+    ['/v1/accounts', (accounts: unknown) => accounts],
+    ['/v1/transactions', (locks: unknown) => ({ type: 't', locks })],
+    ['/v1/transactions', (deltas: unknown) => ({ type: 't', deltas })],
+  ] as const;
+  for (const [path, bodyOf] of lists) {
+    const schema = ROUTES.find((route) => route.method === 'POST' && route.path === path)?.body;
+    const issues = JSON.stringify(schema?.safeParse(bodyOf(Array(1_000).fill(1))).error?.issues);
+    assert.ok(issues.length < 5_000, path);
+    assertProblem(await api.post(path, 'k', bodyOf(Array(65_536).fill(1))), [400, 'INVALID'], /has more than \d+ elements/);
+  }
+  const legs = [...Array(50).fill({ from: 'a', to: 'b', amount: '1' }), { from: 'a', to: 'b' }, {}];
+  assertProblem(await api.post('/v1/transfers', 'k', { legs }), [400, 'INVALID'], /`legs\[50\].amount` is missing/);
+  assert.equal((await api.get('/openapi.json')).json.components.schemas.TransferRequest.properties.legs.maxItems, 65_535);
+});
+
+test('a connection with too many unfinished responses is closed', async (t) => {
+  const { served } = await pipeline(t, '/v1/log/events', 400, { streamsMax: 400 });
+  await until('the connection is closed', () => served[0]?.destroyed === true, WAIT_MS);
+  assert.ok(served.length <= PIPELINE_MAX);
+});
+
+test('a connection that does not read a complete response is closed', async (t) => {
+  const { served } = await pipeline(t, '/large', 1, {}, 20);
+  await until('the connection is closed', () => served[0]?.destroyed === true, WAIT_MS);
+  assert.equal(served.length, 1);
+});
+
+test('requests in flight are limited for each caller, and pipelined streams free their slots', async (t) => {
+  const { api, socket, served } = await pipeline(t, '/v1/log/events', 3, { requestsMax: 3, streamsMax: 3 });
+  await until('all streams are open', () => served.length === 3, WAIT_MS);
+  assertProblem(await api.get('/v1/caller'), [429, 'RATE_LIMITED'], /3 requests in flight/);
+  for (let i = 0; i < 5; i++)
+    assert.equal((await api.send('GET', '/v1/caller', { headers: { authorization: 'Bearer support' } })).status, 200);
+  socket.destroy();
+  let opened = 0;
+  const reopen = async (): Promise<boolean> => {
+    const response = await api.open('GET', '/v1/log/events');
+    t.after(() => response.destroy());
+    response.on('error', () => response.destroy()).resume();
+    return response.statusCode === 200 && ++opened === 3;
+  };
+  await until('all slots are free again', reopen, WAIT_MS);
+});
+
+test('a refused write never claims that its key is unused', () => {
+  for (const code of ['TOO_LATE', 'ACCOUNTS_FULL', 'CONFLICT', 'STALE', 'FORBIDDEN', 'COMPACTED', 'TOO_LARGE'] as const) {
+    const { hint } = problemResponse(new LedgerlineError(code, 'refused'), { isWrite: true }).document;
+    assert.doesNotMatch(hint, /unused|decline the/);
+    assert.match(hint, /earlier attempt .* may still commit/);
+  }
+});
+
+test("a refusal of the gateway's own certificate is a 503, and a refusal of a role is a 403", () => {
+  const statusOf = (message: string) => problemResponse(new LedgerlineError('FORBIDDEN', message), { isWrite: true }).document.status;
+  assert.equal(statusOf("the certificate of 'gateway' has been revoked"), 503);
+  assert.equal(statusOf("Submit needs a certificate with O=ledgerline-writer; the certificate of 'gateway' has O=ledgerline-reader"), 403);
+});
