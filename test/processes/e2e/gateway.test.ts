@@ -216,3 +216,21 @@ test('while the leader is killed, every payment succeeds and is made once', { ti
   assert.deepEqual([...statuses], [200]);
   assert.equal((await client.get('/v1/accounts/bob')).json.balance, String(sent));
 });
+
+test("after the gateway's own certificate is revoked, its callers get 503", async (t) => {
+  await issue(at('certs'), { name: 'retired', role: 'admin', days: 1 }, { isNew: true });
+  const args = ['--tls-ca', at('certs/ca.crt'), '--tls-certificate', at('certs/retired.crt'), '--tls-key', at('certs/retired.key')];
+  const { http } = await startGateway(t, cluster.url, { args });
+  const headers = { 'content-type': 'application/json', 'idempotency-key': 'retired' };
+  const submit = async () => {
+    const response = await fetch(`${http}/v1/transactions`, { method: 'POST', headers, body: '{"type":"t","data":"x"}' });
+    return `${response.status} ${await response.text()}`;
+  };
+  await until('the gateway writes', async () => (await submit()).startsWith('200'));
+  await revoke(at('certs'), ['retired']);
+  await until('the refusal is reported', async () => {
+    const answer = await submit();
+    assert.doesNotMatch(answer, /^4/);
+    return /^503 .*'retired' was revoked/.test(answer);
+  });
+});
