@@ -1,9 +1,10 @@
 // Ledgerline behind a `ledgerline gateway` process in the transfer benchmark: one HTTP request for each payment.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { Pool } from 'undici';
 import { startGateway } from '../../support/gateway.ts';
-import { type CleanupScope, command, temporaryDirectory } from '../../support/processes.ts';
+import { type CleanupScope, MAIN, temporaryDirectory } from '../../support/processes.ts';
 import { transferOf } from './ledgerline.ts';
 import type { Answer, PaymentSystem } from './workloads.ts';
 
@@ -17,22 +18,35 @@ export async function withGateway(scope: CleanupScope, url: string, direct: Paym
   const { hasPaid } = direct;
   assert(hasPaid !== undefined, `${direct.name} must resolve failed calls`);
   const tokens = join(await temporaryDirectory(scope), 'tokens.txt');
-  const created = await command(['gateway', 'token', 'create', 'bench', '--role', 'writer', '--tokens', tokens, '-o', 'json']);
-  assert.equal(created.code, 0, created.err);
-  const authorization = `Bearer ${JSON.parse(created.out).token}`;
+  const create = ['gateway', 'token', 'create', 'bench', '--role', 'writer', '--tokens', tokens];
+  const authorization = `Bearer ${execFileSync(process.execPath, [MAIN, ...create], { encoding: 'utf8', stdio: 'pipe' }).trim()}`;
   const gateway = await startGateway(scope, url, { args: ['--tokens', tokens, '--max-rate', `${REQUESTS_PER_SECOND_MAX}`] });
   const pool = new Pool(gateway.http, { connections: HTTP_CONNECTIONS, pipelining: 1 });
   scope.after(() => pool.destroy());
 
-  const post = async (key: string, transfer: object): Promise<{ readonly status: number; readonly text: string }> => {
-    const { statusCode, body } = await pool.request({
-      method: 'POST',
-      path: '/v1/transfers',
-      headers: { authorization, 'content-type': 'application/json', 'idempotency-key': key },
-      body: JSON.stringify(transfer, (_, value) => (typeof value === 'bigint' ? `${value}` : value)),
+  // `dispatch` avoids the stream that `request` creates for each response. The client shares the servers' cores.
+  const post = (key: string, transfer: object): Promise<{ readonly status: number; readonly text: string }> =>
+    new Promise((resolve, reject) => {
+      const headers = { authorization, 'content-type': 'application/json', 'idempotency-key': key };
+      const body = JSON.stringify(transfer, (_, value) => (typeof value === 'bigint' ? `${value}` : value));
+      const response = { status: 0, text: '' };
+      pool.dispatch(
+        { method: 'POST', path: '/v1/transfers', headers, body },
+        {
+          onConnect: () => {},
+          onHeaders: (status) => {
+            response.status = status;
+            return true;
+          },
+          onData: (chunk) => {
+            response.text += chunk;
+            return true;
+          },
+          onComplete: () => resolve(response),
+          onError: reject,
+        },
+      );
     });
-    return { status: statusCode, text: await body.text() };
-  };
   return {
     name: 'Ledgerline HTTP',
     description: `the same cluster behind one gateway; a bearer token, and ${HTTP_CONNECTIONS} keep-alive connections without TLS`,
