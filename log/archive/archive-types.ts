@@ -1,0 +1,85 @@
+// The interface of an open archive: its identity, chunks and snapshots. FORMAT.md in this folder specifies the objects.
+import type { ArchiveFailureCode } from '../../consensus/ports/archive.ts';
+import type { ClusterLimits, Entry, LogBase, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
+import type { StreamedContent } from './stores/object-store.ts';
+
+/** An archive cannot be used. `message` describes the problem and names the object, and `next` is the next step. */
+export class ArchiveError extends Error {
+  override readonly name = 'ArchiveError';
+  readonly code: ArchiveFailureCode;
+  readonly next: string;
+
+  constructor(code: ArchiveFailureCode, details: { readonly what: string; readonly next: string; readonly cause?: unknown }) {
+    super(details.what, { cause: details.cause });
+    this.code = code;
+    this.next = details.next;
+  }
+}
+
+/** An archive of an earlier cluster, which holds the start of this cluster's history. */
+export interface EarlierArchive {
+  readonly url: string;
+  readonly cluster: string;
+  /** For each partition in order, the last entry to read from it: the snapshot from which the restore started. */
+  readonly through: readonly LogBase[];
+}
+
+export interface ArchiveIdentity {
+  /** The id of the only cluster that may write to the archive. */
+  readonly cluster: string;
+  readonly partitions: number;
+  readonly limits: ClusterLimits;
+  /** Newest first. Empty unless the cluster was restored from an archive. */
+  readonly earlier: readonly EarlierArchive[];
+}
+
+/** What the first bytes of a chunk reveal. */
+export interface ChunkHead {
+  /** Chunks are numbered from 1 in each partition, without gaps. */
+  readonly number: number;
+  /** The state of the log before the first entry. */
+  readonly base: LogBase;
+  /** The timestamp of the first entry. */
+  readonly timestamp: number;
+}
+
+/** A chunk of which every byte has been verified. */
+export interface Chunk extends ChunkHead {
+  /** At least one. */
+  readonly entries: readonly Entry[];
+  /** The state of the log after the last entry. */
+  readonly last: LogBase;
+  readonly bytes: number;
+}
+
+/** One partition of an archive. Every method rejects with `ArchiveError`, and caches nothing. */
+export interface ArchivedPartition {
+  readonly partition: number;
+  /** The highest chunk number, or 0. It takes a few listings whatever the archive's size, and sees past missing chunks. */
+  lastChunkNumber(): Promise<number>;
+  /** The numbers in this inclusive range that have no object, according to listings. */
+  missingChunks(from: number, to: number): Promise<number[]>;
+  /** Returns `undefined` if the object does not exist. */
+  chunkHead(number: number): Promise<ChunkHead | undefined>;
+  /** Returns `undefined` if the object does not exist. */
+  chunk(number: number): Promise<Chunk | undefined>;
+  /** Uploads consecutive committed entries, unless the chunk exists. In that case it may end at another entry. */
+  createChunk(number: number, entries: readonly Entry[]): Promise<{ readonly isCreated: boolean; readonly bytes: number }>;
+  /** The indexes of the snapshots up to `indexMax`, newest first. It lists directories only as far as it is iterated. */
+  snapshotIndexes(indexMax?: number): AsyncIterable<number>;
+  /** Uploads the file of a complete snapshot, unless it exists. Fails before the object exists if the file is corrupt. */
+  createSnapshot(info: SnapshotInfo, content: StreamedContent): Promise<{ readonly isCreated: boolean }>;
+  /** The description of a snapshot, from its first bytes. Returns `undefined` if the object does not exist. */
+  snapshotInfo(index: number): Promise<SnapshotInfo | undefined>;
+  /** Streams the file of a snapshot. Rejects, at the latest instead of ending, if it does not match `info`. */
+  snapshotBytes(info: SnapshotInfo): AsyncIterable<Uint8Array>;
+}
+
+export interface Archive {
+  readonly url: string;
+  readonly identity: ArchiveIdentity;
+  readonly isEncrypted: boolean;
+  partition(number: number): ArchivedPartition;
+  /** Rereads `archive.json`, and rejects if it is missing or has changed. */
+  checkIdentity(): Promise<void>;
+}

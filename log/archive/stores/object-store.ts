@@ -1,0 +1,55 @@
+// The interface of the object store that holds an archive. Names are relative to the archive's URL, and use `/`.
+
+/** The location of an archive, and how to reach it. It contains no secret. */
+export interface StoreSettings {
+  /** `s3://bucket/prefix` or `file:///path`. */
+  readonly url: string;
+  /** Default: `AWS_ENDPOINT_URL_S3`, then `AWS_ENDPOINT_URL`, then the AWS endpoint of the region. */
+  readonly endpoint?: string | undefined;
+  /** Default: `AWS_REGION`, then `AWS_DEFAULT_REGION`, then the profile's region, then `us-east-1`. */
+  readonly region?: string | undefined;
+  /** Puts the bucket in the path instead of the host name. Default: true if there is a custom endpoint. */
+  readonly pathStyle?: boolean | undefined;
+  /**
+   * `static`, the default, uses the `AWS_*` variables or a profile of the shared credentials file. The others contact
+   * the instance metadata service, the container credentials endpoint, or STS.
+   */
+  readonly credentials?: 'static' | 'instance' | 'container' | 'web-identity' | undefined;
+}
+
+/** A request failed, even after retries. The message names the object, the cause and the next step, but no secret. */
+export class StoreError extends Error {
+  override readonly name = 'StoreError';
+}
+
+export interface Listing {
+  /** The objects directly in the directory, sorted by name. Names do not include the directory. */
+  readonly objects: readonly { readonly name: string; readonly bytes: number }[];
+  /** Its subdirectories, sorted, without a trailing `/`. They may be empty. */
+  readonly directories: readonly string[];
+}
+
+/** Content of a known size. `open` is called again if an upload has to start over. */
+export interface StreamedContent {
+  readonly bytes: number;
+  open(): AsyncIterable<Uint8Array>;
+}
+
+/** Objects are immutable. Every method has a timeout, retries briefly, and rejects with `StoreError`. */
+export interface ObjectStore {
+  /** The normalized URL. */
+  readonly url: string;
+  /**
+   * Creates an object atomically and durably, unless it exists. `exists` can also result from an earlier attempt of the
+   * same call. An error of `content` is passed through. After a rejection, the object may or may not exist.
+   */
+  create(name: string, content: Uint8Array | StreamedContent): Promise<'created' | 'exists'>;
+  /** Reads an object, or its first `bytesMax` bytes. Returns `undefined` if it does not exist. */
+  get(name: string, bytesMax: number): Promise<Uint8Array | undefined>;
+  /** Streams an object of any size, and resumes after a broken connection. Returns `undefined` if it does not exist. */
+  stream(name: string): Promise<AsyncIterable<Uint8Array> | undefined>;
+  /** Lists all pages of a directory, where `''` is the root. A missing directory is empty; a missing bucket is an error. */
+  list(directory: string): Promise<Listing>;
+  /** Aborts the requests in progress, and releases the connections. */
+  close(): void;
+}
