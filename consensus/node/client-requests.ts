@@ -267,7 +267,7 @@ export class ClientRequests implements PartitionService {
 
   storageStatus(): StorageStatus {
     const { base, bytes, damage, claim } = this.#context.storage;
-    const { space } = this.#context;
+    const { space, archive } = this.#context;
     const scrubber = this.#partition.running?.scrubber;
     return {
       firstIndex: base.index + 1,
@@ -283,6 +283,7 @@ export class ClientRequests implements PartitionService {
       diverged: this.#partition.comparison.diverged,
       freeBytes: space.freeBytes,
       isFull: space.isFull,
+      ...(archive?.progress && { archive: archive.progress.status() }),
     };
   }
 

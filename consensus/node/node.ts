@@ -2,6 +2,7 @@
 // partition.
 
 import { type TraceSink, traceTo } from '../core/trace.ts';
+import type { PartitionArchive } from '../ports/archive.ts';
 import type { FreeBytes } from '../ports/disk.ts';
 import type { LogEnds, Rollback } from '../ports/log-ends.ts';
 import type { MembershipAt, MembersView, Sender } from '../ports/members-view.ts';
@@ -52,6 +53,8 @@ export interface NodeOptions extends NodeContext {
   /** Whether a peer is known to accept messages from this node. */
   readonly isConnected: (node: NodeId) => boolean;
   readonly storage: StorageOptions;
+  /** The archive of a partition, if the node has one. Called once for each partition, before `onLogsOpen`. */
+  readonly archiveOf?: ((partition: number) => PartitionArchive) | undefined;
   /** An optional sink for the steps of the core (consensus/core/TRACE.md). */
   readonly trace?: TraceSink | undefined;
 }
@@ -163,6 +166,7 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
         fullDisks: this.#fullDisks,
         fitness: this.#fitness,
         storageOptions,
+        archive: options.archiveOf?.(partition),
         seed: (seed + partition * PARTITION_SEED_STEP) >>> 0,
         trace,
         node: this,

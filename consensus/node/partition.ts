@@ -66,6 +66,7 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
       this.compactor.runInBackground();
       this.replica?.handleSpace();
     });
+    options.archive?.progress?.onArchived(() => this.compactor.handleArchived());
     options.space.onChanged(() => this.replica?.handleSpace());
   }
 

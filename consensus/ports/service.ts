@@ -20,6 +20,7 @@ import type {
   SubmitResult,
 } from '../vocabulary/types.ts';
 import type { AccountAnswer, AccountQuery, AccountScan, AccountScanQuery, LoggedDecoder } from './account-reads.ts';
+import type { ArchiveStatus } from './archive.ts';
 import type { IntendedSet, Membership } from './membership.ts';
 import type { StatePair } from './state-store.ts';
 
@@ -137,6 +138,8 @@ export interface StorageStatus {
   readonly freeBytes: number;
   /** Free space is below the reserve: this node rejects transactions, and transfers its leaderships. */
   readonly isFull: boolean;
+  /** Absent unless this node is configured with an archive. */
+  readonly archive?: ArchiveStatus;
 }
 
 /** Account statistics of a partition, as of this node's applied index. */

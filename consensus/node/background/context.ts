@@ -2,6 +2,7 @@
 // calls. Also declares the interfaces between replica, partition and node, so that it imports no higher layer.
 import type { FollowerProgress, Input, Ready, Status } from '../../core/interface.ts';
 import type { Trace } from '../../core/trace.ts';
+import type { PartitionArchive } from '../../ports/archive.ts';
 import type { EntrySteps } from '../../ports/entry-steps.ts';
 import type { KeyIndex } from '../../ports/key-index.ts';
 import type { MembershipAt } from '../../ports/members-view.ts';
@@ -65,6 +66,8 @@ export interface PartitionOptions extends NodeContext {
   readonly storage: PartitionStorage;
   readonly snapshots: SnapshotStores;
   readonly storageOptions: StorageOptions;
+  /** Absent if the node has no archive. */
+  readonly archive?: PartitionArchive | undefined;
   readonly time: EntryTime;
   readonly ticker: Ticker;
   /** Schedules deferrable work, which is usually cancelled before it runs. */

@@ -1,5 +1,5 @@
 // Keeps the two newest snapshots from which the log can be replayed, and deletes older ones. Also deletes the log
-// prefix that retention no longer requires. retention.ts computes that prefix.
+// prefix that retention no longer requires, but never an entry that awaits archiving. retention.ts computes the prefix.
 
 import { allSnapshots, hasSnapshot } from '../../ports/snapshot-store.ts';
 import { SNAPSHOTS_KEPT } from '../../vocabulary/limits.ts';
@@ -12,6 +12,8 @@ import { compactThrough, isFallbackLost } from './retention.ts';
 export class Compactor {
   readonly #context: PartitionContext;
   readonly #damage: KnownDamage;
+  /** Whether the last run may have kept entries only because they were not archived yet. */
+  #isWaitingForArchive = false;
 
   constructor(context: PartitionContext, damage: KnownDamage) {
     this.#context = context;
@@ -22,6 +24,13 @@ export class Compactor {
   runInBackground(): void {
     const { replica, background } = this.#context;
     if (replica() !== undefined) background(() => this.run());
+  }
+
+  /** Resumes a compaction that the archive limited. The archive advances every few seconds, so this is usually a no-op. */
+  handleArchived(): void {
+    if (!this.#isWaitingForArchive) return;
+    this.#isWaitingForArchive = false;
+    this.runInBackground();
   }
 
   /** Deletes old snapshots, then compacts the log as far as the retention policy and the remaining snapshots allow. */
@@ -108,8 +117,12 @@ export class Compactor {
   }
 
   #compactionLimit(lost: readonly DamagedRange[]): number | undefined {
-    const { storage, storageOptions, time, replica } = this.#context;
+    const { storage, storageOptions, time, replica, archive } = this.#context;
     const now = time.forAge(replica()?.lastTime ?? 0);
-    return compactThrough({ retention: storageOptions.retention, storage, snapshots: this.usable(), lost, now });
+    const through = compactThrough({ retention: storageOptions.retention, storage, snapshots: this.usable(), lost, now });
+    const archivedIndex = archive?.progress?.archivedIndex;
+    if (through === undefined || archivedIndex === undefined) return through;
+    this.#isWaitingForArchive = archivedIndex < through;
+    return archivedIndex > storage.base.index ? Math.min(through, archivedIndex) : undefined;
   }
 }

@@ -26,18 +26,20 @@ export function nextSnapshotBytes(context: PartitionContext): number {
 
 /**
  * Whether the node needs a newer complete snapshot than `complete`, the newest one within the log. The key index can be
- * rebuilt from a complete snapshot and the log after it, so periodic ones are needed only if retention deletes the log.
+ * rebuilt from a complete snapshot and the log after it, so periodic ones are needed only if retention deletes the log,
+ * or for the archive, where they bound the time of a restore. The leader uploads those.
  * One is due when the log has grown by the size of `complete`, which keeps the cost proportional to the log.
  * `appliedBytes` counts the bytes of log applied since `complete` was finished or this node started.
  */
 export function isCompletionDue(
-  { storage, storageOptions }: PartitionContext,
+  { storage, storageOptions, archive, replica }: PartitionContext,
   complete: SnapshotInfo | undefined,
   appliedBytes: number,
 ): boolean {
-  const dropsLog = storageOptions.retention.keep !== 'everything';
-  if (complete === undefined) return dropsLog || storage.base.index > 0;
-  if (!dropsLog) return false;
+  const isUploader = archive?.progress !== undefined && replica()?.status().role === 'leader';
+  const isPeriodic = isUploader || storageOptions.retention.keep !== 'everything';
+  if (complete === undefined) return isPeriodic || storage.base.index > 0;
+  if (!isPeriodic) return false;
   // Sealed segments account for the log from before the last restart.
   let sealedBytes = 0;
   for (const { lastIndex, bytes } of storage.sealedSegments()) if (lastIndex > complete.index) sealedBytes += bytes;
