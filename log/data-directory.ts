@@ -12,6 +12,7 @@ import type { NodeId } from '../consensus/vocabulary/types.ts';
 import { TEMPORARY_SUFFIX } from './disk/small-file.ts';
 import { asLogError, corrupt, hasCode, LogError } from './format/errors.ts';
 import { parseSegmentName } from './format/segment-header.ts';
+import { ARCHIVE_SOURCE_FILE, type ArchiveSource, readArchiveSource } from './identity/archive-source-file.ts';
 import {
   BACKUP_OF_FILE,
   type Origin,
@@ -43,6 +44,7 @@ const KNOWN_NAMES: ReadonlySet<string> = new Set([
   FORMAT_FILE,
   BACKUP_OF_FILE,
   RESTORED_FROM_FILE,
+  ARCHIVE_SOURCE_FILE,
   KEY_INDEX_DIRECTORY,
   STATE_DIRECTORY,
   'lost+found',
@@ -56,6 +58,7 @@ const SMALL_FILES: readonly string[] = [
   FORMAT_FILE,
   BACKUP_OF_FILE,
   RESTORED_FROM_FILE,
+  ARCHIVE_SOURCE_FILE,
 ];
 
 /**
@@ -89,6 +92,8 @@ export interface DataDirectory {
   readonly joined: MembershipAt | undefined;
   /** Digest of the backup that this directory was restored from, 64 hexadecimal digits. */
   readonly restoredFrom: string | undefined;
+  /** The archive that this directory was restored from, which holds the history before its log. */
+  readonly archiveSource: ArchiveSource | undefined;
   readonly format: ClusterFormat;
   /** Raises the format to 2. Durable before it resolves. Idempotent. */
   raiseFormat(): Promise<void>;
@@ -113,7 +118,7 @@ export interface DataDirectory {
  */
 export async function readDataDirectory(
   options: Pick<DataDirectoryOptions, 'disk' | 'path' | 'nodeId'>,
-): Promise<Pick<DataDirectory, 'identity' | 'genesisText' | 'joined' | 'restoredFrom'> | undefined> {
+): Promise<Pick<DataDirectory, 'identity' | 'genesisText' | 'joined' | 'restoredFrom' | 'archiveSource'> | undefined> {
   const { disk, path } = options;
   try {
     const names = new Set(await listIfExists(disk, path));
@@ -133,7 +138,7 @@ async function readMetadata({ disk, path, nodeId }: Pick<DataDirectoryOptions, '
   if (identity.nodeId !== nodeId) throw wrongNode(path, identity, nodeId);
   const genesisText = names.has(GENESIS_FILE) ? await readGenesis(disk, path) : undefined;
   const joined = names.has(JOINED_FILE) ? await readJoined(disk, path) : undefined;
-  return { identity, genesisText, joined, format };
+  return { identity, genesisText, joined, format, archiveSource: await readArchiveSource(disk, path, names) };
 }
 
 /**
@@ -189,6 +194,7 @@ async function checkOrigin(options: DataDirectoryOptions, names: ReadonlySet<str
 class OpenDataDirectory implements DataDirectory {
   readonly identity: Identity;
   readonly restoredFrom: string | undefined;
+  readonly archiveSource: ArchiveSource | undefined;
   readonly #disk: Disk;
   readonly #path: string;
   readonly #sizes: SegmentSizes;
@@ -199,7 +205,7 @@ class OpenDataDirectory implements DataDirectory {
   #format: ClusterFormat;
 
   constructor(
-    opened: Pick<DataDirectory, 'identity' | 'genesisText' | 'joined' | 'restoredFrom' | 'format'> & {
+    opened: Pick<DataDirectory, 'identity' | 'genesisText' | 'joined' | 'restoredFrom' | 'archiveSource' | 'format'> & {
       disk: Disk;
       path: string;
       sizes: SegmentSizes;
@@ -209,6 +215,7 @@ class OpenDataDirectory implements DataDirectory {
     this.#path = opened.path;
     this.identity = opened.identity;
     this.restoredFrom = opened.restoredFrom;
+    this.archiveSource = opened.archiveSource;
     this.#genesisText = opened.genesisText;
     this.#joined = opened.joined;
     this.#format = opened.format;

@@ -9,6 +9,7 @@ import type { ClusterLimits, LogBase } from '../../consensus/vocabulary/types.ts
 import { readSmallFile, removeIfExists, TEMPORARY_SUFFIX, writeSmallFile } from '../disk/small-file.ts';
 import { fromHex, toHex } from '../format/bytes.ts';
 import { hasCode, LogError, unknownVersion } from '../format/errors.ts';
+import { baseJson, HEX_64, integerAt, listOf, logBaseOf, recordOf, stringAt } from '../format/json-fields.ts';
 import { DATA_DIRECTORY_FORMAT } from '../identity/format-file.ts';
 
 export const MANIFEST_FILE = 'manifest.json';
@@ -19,7 +20,6 @@ const VERSION_MAX = 2;
 const HISTORY_VERSION = 1;
 /** A terabyte in 64 MiB segments needs a manifest of about 4 MiB. */
 const BYTES_MAX = 64 * 1024 * 1024;
-const HEX_64 = /^[0-9a-f]{64}$/;
 const DATA_NAME = /^data-[0-9]{4}$/;
 const FILE_NAME = /^partition-[0-9]{4}\/[0-9]{16}(?:-[0-9a-f]{8}\.segment|\.snapshot)$/;
 
@@ -169,10 +169,6 @@ function limitsJson({ transactionBytesMax, locksMax, lockRows, recentKeys }: Clu
   return { transactionBytesMax, locksMax, lockRows, recentKeys };
 }
 
-function baseJson({ index, term, nextOffset, digest }: LogBase): Record<string, unknown> {
-  return { index, term, offset: nextOffset - 1, digest: toHex(digest) };
-}
-
 /** Throws `TypeError`. The checksum has been verified, so an invalid value must come from another program. */
 function manifestOf(body: Record<string, unknown>): BackupManifest {
   const limits = recordOf(body.limits);
@@ -201,8 +197,8 @@ function partitionOf(value: unknown): BackedUpPartition {
   const state = record.state === null ? undefined : recordOf(record.state);
   return {
     partition: integerAt(record, 'partition'),
-    base: baseOf(record.base),
-    last: baseOf(record.last),
+    base: logBaseOf(record.base),
+    last: logBaseOf(record.last),
     files: listOf(record.files).map((file) => {
       const fields = recordOf(file);
       return {
@@ -228,38 +224,6 @@ function fromDataOf(record: Record<string, unknown>): FromData {
   const missing = MISSING.find((known) => known === record.missing);
   if (missing === undefined) throw new TypeError('fromData.missing is invalid');
   return { provenOffset: integerAt(record, 'provenOffset'), missing };
-}
-
-function baseOf(value: unknown): LogBase {
-  const record = recordOf(value);
-  return {
-    index: integerAt(record, 'index'),
-    term: integerAt(record, 'term'),
-    nextOffset: integerAt(record, 'offset') + 1,
-    digest: fromHex(stringAt(record, 'digest', HEX_64)),
-  };
-}
-
-function recordOf(value: unknown): Record<string, unknown> {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) throw new TypeError('expected a JSON object');
-  return value as Record<string, unknown>;
-}
-
-function listOf(value: unknown): readonly unknown[] {
-  if (!Array.isArray(value)) throw new TypeError('expected a JSON array');
-  return value;
-}
-
-function integerAt(record: Record<string, unknown>, key: string): number {
-  const value = record[key];
-  if (typeof value !== 'number' || !Number.isSafeInteger(value) || value < 0) throw new TypeError(`${key} is not a whole number`);
-  return value;
-}
-
-function stringAt(record: Record<string, unknown>, key: string, pattern: RegExp): string {
-  const value = record[key];
-  if (typeof value !== 'string' || !pattern.test(value)) throw new TypeError(`${key} is invalid`);
-  return value;
 }
 
 function sha256(text: string): string {

@@ -6,6 +6,7 @@ import type { MembershipAt } from '../../consensus/ports/members-view.ts';
 import type { Genesis } from '../../consensus/vocabulary/types.ts';
 import { TEMPORARY_SUFFIX } from '../disk/small-file.ts';
 import { hasCode, LogError } from '../format/errors.ts';
+import { ARCHIVE_SOURCE_FILE, COPY_ARCHIVE_SOURCE, readArchiveSource } from '../identity/archive-source-file.ts';
 import { BACKUP_OF_FILE, type Origin, RESTORED_FROM_FILE, readOrigin } from '../identity/backup-markers-file.ts';
 import { COPY_FORMAT_FILE, FORMAT_FILE, readFormat } from '../identity/format-file.ts';
 import { clusterIdOf, GENESIS_FILE, readGenesis } from '../identity/genesis-file.ts';
@@ -20,7 +21,15 @@ const MARKER = /^partition-([0-9]{4})\.created$/;
 /** The node verifies the LevelDB stores when it opens them. `lost+found` belongs to the file system. */
 const UNCHECKED_NAMES: readonly string[] = [KEY_INDEX_DIRECTORY, STATE_DIRECTORY, 'lost+found'];
 
-const SMALL_FILES: readonly string[] = [IDENTITY_FILE, GENESIS_FILE, JOINED_FILE, FORMAT_FILE, BACKUP_OF_FILE, RESTORED_FROM_FILE];
+const SMALL_FILES: readonly string[] = [
+  IDENTITY_FILE,
+  GENESIS_FILE,
+  JOINED_FILE,
+  FORMAT_FILE,
+  BACKUP_OF_FILE,
+  RESTORED_FROM_FILE,
+  ARCHIVE_SOURCE_FILE,
+];
 
 export interface Inventory {
   /** An absolute path. */
@@ -49,6 +58,9 @@ export async function takeInventory(disk: Disk, path: string): Promise<Inventory
   );
   const origin = await readOrReport(findings, { code: 'IDENTITY', file: path, next: NEXT.replace }, () =>
     readOrigin(disk, path, new Set(names)),
+  );
+  await readOrReport(findings, { code: 'IDENTITY', file: `${path}/${ARCHIVE_SOURCE_FILE}`, next: COPY_ARCHIVE_SOURCE }, () =>
+    readArchiveSource(disk, path, new Set(names)),
   );
   const partitions: PartitionInventory[] = [];
   for (const name of names) {

@@ -1,0 +1,42 @@
+// Reads the fields of the JSON files that the storage layer writes. Every function throws `TypeError` for an invalid
+// value, which the caller reports as corruption of its file.
+import type { LogBase } from '../../consensus/vocabulary/types.ts';
+import { fromHex, toHex } from './bytes.ts';
+
+export const HEX_64 = /^[0-9a-f]{64}$/;
+
+export function baseJson({ index, term, nextOffset, digest }: LogBase): Record<string, unknown> {
+  return { index, term, offset: nextOffset - 1, digest: toHex(digest) };
+}
+
+export function logBaseOf(value: unknown): LogBase {
+  const record = recordOf(value);
+  return {
+    index: integerAt(record, 'index'),
+    term: integerAt(record, 'term'),
+    nextOffset: integerAt(record, 'offset') + 1,
+    digest: fromHex(stringAt(record, 'digest', HEX_64)),
+  };
+}
+
+export function recordOf(value: unknown): Record<string, unknown> {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) throw new TypeError('expected a JSON object');
+  return value as Record<string, unknown>;
+}
+
+export function listOf(value: unknown): readonly unknown[] {
+  if (!Array.isArray(value)) throw new TypeError('expected a JSON array');
+  return value;
+}
+
+export function integerAt(record: Record<string, unknown>, key: string): number {
+  const value = record[key];
+  if (typeof value !== 'number' || !Number.isSafeInteger(value) || value < 0) throw new TypeError(`${key} is not a whole number`);
+  return value;
+}
+
+export function stringAt(record: Record<string, unknown>, key: string, pattern: RegExp): string {
+  const value = record[key];
+  if (typeof value !== 'string' || !pattern.test(value)) throw new TypeError(`${key} is invalid`);
+  return value;
+}
