@@ -1,0 +1,256 @@
+// An object store in a directory, which several processes may share. An object is written to a temporary file, synced,
+// and hard-linked to its name: unlike a rename, a link fails if the name exists.
+import { randomUUID } from 'node:crypto';
+import type { Stats } from 'node:fs';
+import { type FileHandle, link, mkdir, open, readdir, stat, unlink } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
+import { hasCode } from '../../format/errors.ts';
+import { FileCalls } from './file-calls.ts';
+import { type Listing, type ObjectStore, StoreError, type StreamedContent } from './object-store.ts';
+import { checkName, listingOf, piecesOf } from './objects.ts';
+
+const TEMPORARY_DIRECTORY = '.tmp';
+const TEMPORARY_NAME = /^[0-9a-f-]{36}\.part$/;
+/** A temporary file that is unmodified for this long was left by a crash. Deleting a live one only fails its upload. */
+const STALE_MS = 3_600_000;
+/** Generous, because an fsync on a busy disk can take many seconds. */
+const CALL_TIMEOUT_MS = 60_000;
+const READ_BYTES = 1 << 20;
+/** Large objects are synced in steps, so that no single fsync stalls the disk or times out. */
+const UNSYNCED_BYTES_MAX = 64 << 20;
+
+const NEXT_STEPS: readonly (readonly [codes: readonly string[], next: string])[] = [
+  [['ENOSPC', 'EDQUOT'], "The archive's volume is full: add space or raise the quota"],
+  [['EACCES', 'EPERM'], 'Give the user of this process access to the directory and its contents'],
+  [['EROFS'], 'Mount the volume read-write'],
+  [['ENOTDIR', 'EISDIR', 'EEXIST'], 'Check the URL, and move away the file or directory that has the same name'],
+];
+const NO_HARD_LINKS = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EXDEV'];
+
+/** Describes a failed file system call. `action` is, for example, "create file:///archive/archive.json". */
+export function fileFailure(action: string, cause: unknown): StoreError {
+  const isLink = cause instanceof Error && 'syscall' in cause && cause.syscall === 'link';
+  const next =
+    isLink && NO_HARD_LINKS.some((code) => hasCode(cause, code))
+      ? 'The archive must be on one file system that supports hard links, such as ext4, XFS or NFS'
+      : NEXT_STEPS.find(([codes]) => codes.some((code) => hasCode(cause, code)))?.[1];
+  return new StoreError(`cannot ${action}: ${messageOf(cause)}. ${next ?? 'Check that the volume is mounted and healthy'}`, { cause });
+}
+
+/** Resolves to `undefined` if the call fails with this code. */
+function unless<T>(code: string, call: Promise<T>): Promise<T | undefined> {
+  return call.catch((error: unknown) => (hasCode(error, code) ? undefined : Promise.reject(error)));
+}
+
+async function syncDirectory(path: string): Promise<void> {
+  const directory = await open(path, 'r');
+  await directory.sync().finally(() => directory.close());
+}
+
+export class FileStore implements ObjectStore {
+  readonly url: string;
+  readonly #root: string;
+  readonly #isReadOnly: boolean;
+  readonly #calls = new FileCalls(CALL_TIMEOUT_MS);
+  #rootSeen: Stats | undefined;
+  #sweptAt = Number.NEGATIVE_INFINITY;
+  #isClosed = false;
+
+  private constructor(location: { readonly url: string; readonly path: string }, options: { readonly isReadOnly: boolean }) {
+    this.url = location.url;
+    this.#root = location.path;
+    this.#isReadOnly = options.isReadOnly;
+  }
+
+  /** Creates the directory, unless the store is read-only. It is never created again. */
+  static async open(
+    location: { readonly url: string; readonly path: string },
+    options: { readonly isReadOnly: boolean },
+  ): Promise<FileStore> {
+    const store = new FileStore(location, options);
+    if (options.isReadOnly) return store;
+    const action = `open ${location.url}`;
+    await store.#call(action, async () => {
+      const first = await mkdir(location.path, { recursive: true, mode: 0o700 });
+      // Another process may have created any ancestor without syncing it yet. One that is unreadable is not that new.
+      for (let path = location.path; path !== dirname(path); path = dirname(path)) {
+        const synced = syncDirectory(dirname(path));
+        await (first !== undefined && path.length >= first.length ? synced : synced.catch(() => undefined));
+      }
+    });
+    await store.#checkRoot(action);
+    return store;
+  }
+
+  async create(name: string, content: Uint8Array | StreamedContent): Promise<'created' | 'exists'> {
+    checkName(name);
+    const action = `create ${this.url}/${name}`;
+    if (this.#isReadOnly) throw new StoreError(`cannot ${action}: the archive is open read-only`);
+    await this.#checkRoot(action);
+    const path = join(this.#root, name);
+    if ((await this.#call(action, () => unless('ENOENT', stat(path))))?.isFile() === true) {
+      await this.#syncParents(action, name);
+      return 'exists';
+    }
+    await this.#makeDirectory(action, TEMPORARY_DIRECTORY);
+    await this.#removeStaleFiles();
+    const temporary = join(this.#root, TEMPORARY_DIRECTORY, `${randomUUID()}.part`);
+    try {
+      await this.#write(action, temporary, content);
+      await this.#makeDirectory(action, dirname(name));
+      const isCreated = await this.#call(action, async () => {
+        if (
+          await unless(
+            'EEXIST',
+            link(temporary, path).then(() => true),
+          )
+        )
+          return true;
+        if ((await stat(path)).isFile()) return false;
+        throw Object.assign(new Error('it is a directory'), { code: 'EISDIR' });
+      });
+      await this.#syncParents(action, name);
+      return isCreated ? 'created' : 'exists';
+    } finally {
+      // If this fails, the file is removed when it is stale.
+      await this.#calls.run(() => unlink(temporary)).catch(() => undefined);
+    }
+  }
+
+  async get(name: string, bytesMax: number): Promise<Uint8Array | undefined> {
+    const size = await this.#sizeOf(name);
+    return size === undefined ? undefined : this.#read(name, { position: 0, bytes: Math.min(size, bytesMax) });
+  }
+
+  async stream(name: string): Promise<AsyncIterable<Uint8Array> | undefined> {
+    const size = await this.#sizeOf(name);
+    return size === undefined ? undefined : this.#pieces(name, size);
+  }
+
+  async list(directory: string): Promise<Listing> {
+    if (directory !== '') checkName(directory);
+    const action = `list ${this.url}/${directory}`;
+    const path = join(this.#root, directory);
+    const names = (await this.#call(action, () => unless('ENOENT', readdir(path)))) ?? [];
+    const objects: { name: string; bytes: number }[] = [];
+    const directories: string[] = [];
+    for (const name of names.filter((one) => one !== 'lost+found')) {
+      const found = await this.#call(action, () => unless('ENOENT', stat(join(path, name))));
+      if (found?.isDirectory()) directories.push(name);
+      if (found?.isFile()) objects.push({ name, bytes: found.size });
+    }
+    await this.#checkRoot(action);
+    return listingOf({ objects, directories });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#calls.abort(new Error('the store is closed'));
+  }
+
+  async #call<T>(action: string, call: () => Promise<T>, discard?: (result: T) => Promise<unknown>): Promise<T> {
+    try {
+      if (!this.#isClosed) return await this.#calls.run(call, discard);
+    } catch (error) {
+      if (!this.#isClosed) throw fileFailure(action, error);
+    }
+    throw new StoreError(`cannot ${action}: the store is closed`);
+  }
+
+  /** An unmounted volume leaves either no directory or an empty mount point. Neither may pass for an empty archive. */
+  async #checkRoot(action: string): Promise<void> {
+    const root = await this.#call(action, () => unless('ENOENT', stat(this.#root)));
+    const next = 'Check the URL, and that the volume is mounted';
+    if (root === undefined) throw new StoreError(`cannot ${action}: the directory ${this.#root} does not exist. ${next}`);
+    const seen = this.#rootSeen ?? root;
+    const isReplaced = seen.dev !== root.dev || seen.ino !== root.ino;
+    if (isReplaced && (await this.#call(action, () => readdir(this.#root))).length === 0)
+      throw new StoreError(`cannot ${action}: the directory ${this.#root} was replaced by an empty one. ${next}`);
+    this.#rootSeen = root;
+  }
+
+  /** Not recursive, so that it never recreates the root. */
+  async #makeDirectory(action: string, directory: string): Promise<void> {
+    let path = this.#root;
+    for (const segment of directory.split('/').filter((one) => one !== '.')) {
+      path = join(path, segment);
+      await this.#call(action, () => unless('EEXIST', mkdir(path, 0o700)));
+    }
+  }
+
+  /** Syncs every directory up to the root, because another process may have created one without syncing it yet. */
+  async #syncParents(action: string, name: string): Promise<void> {
+    for (let path = name; path !== '.'; path = dirname(path))
+      await this.#call(action, () => syncDirectory(join(this.#root, dirname(path))));
+  }
+
+  async #write(action: string, path: string, content: Uint8Array | StreamedContent): Promise<void> {
+    const close = (file: FileHandle): Promise<void> => file.close();
+    const file = await this.#call(action, () => open(path, 'wx', 0o600), close);
+    try {
+      const pieces =
+        content instanceof Uint8Array ? [content] : piecesOf(content, (problem) => new StoreError(`cannot ${action}: ${problem}`));
+      let unsyncedBytes = 0;
+      for await (const piece of pieces) {
+        await this.#call(action, () => file.writeFile(piece));
+        unsyncedBytes += piece.length;
+        if (unsyncedBytes < UNSYNCED_BYTES_MAX) continue;
+        await this.#call(action, () => file.datasync());
+        unsyncedBytes = 0;
+      }
+      await this.#call(action, () => file.sync());
+    } finally {
+      // The data is either synced or discarded, so the result does not matter.
+      await this.#calls.run(() => close(file)).catch(() => undefined);
+    }
+  }
+
+  /** Best effort: a leftover file only wastes space. */
+  async #removeStaleFiles(): Promise<void> {
+    if (performance.now() - this.#sweptAt < STALE_MS) return;
+    this.#sweptAt = performance.now();
+    const directory = join(this.#root, TEMPORARY_DIRECTORY);
+    const sweep = async (): Promise<void> => {
+      for (const name of (await readdir(directory)).filter((one) => TEMPORARY_NAME.test(one))) {
+        const found = await unless('ENOENT', stat(join(directory, name)));
+        if (found !== undefined && Date.now() - found.mtimeMs > STALE_MS) await unless('ENOENT', unlink(join(directory, name)));
+      }
+    };
+    await this.#calls.run(sweep).catch(() => undefined);
+  }
+
+  async #sizeOf(name: string): Promise<number | undefined> {
+    checkName(name);
+    const action = `read ${this.url}/${name}`;
+    const found = await this.#call(action, () => unless('ENOENT', stat(join(this.#root, name))));
+    await this.#checkRoot(action);
+    if (found?.isFile() !== true) return undefined;
+    // A second link means that the writer may not have synced the name yet, and the reader may delete its own copy.
+    if (found.nlink > 1 && !this.#isReadOnly) await this.#syncParents(action, name);
+    return found.size;
+  }
+
+  async *#pieces(name: string, size: number): AsyncGenerator<Uint8Array> {
+    for (let position = 0; position < size; position += READ_BYTES)
+      yield await this.#read(name, { position, bytes: Math.min(READ_BYTES, size - position) });
+  }
+
+  /** Opens the file for each read, so that an abandoned stream leaks no descriptor. */
+  #read(name: string, range: { readonly position: number; readonly bytes: number }): Promise<Uint8Array> {
+    return this.#call(`read ${this.url}/${name}`, async () => {
+      const file = await open(join(this.#root, name), 'r');
+      try {
+        const bytes = new Uint8Array(range.bytes);
+        for (let filled = 0; filled < bytes.length; ) {
+          const { bytesRead } = await file.read(bytes, filled, bytes.length - filled, range.position + filled);
+          if (bytesRead === 0) throw new Error('the file was truncated during the read');
+          filled += bytesRead;
+        }
+        return bytes;
+      } finally {
+        await file.close();
+      }
+    });
+  }
+}
