@@ -79,8 +79,8 @@ export interface DataDirectoryOptions {
   readonly newIncarnation: () => string;
   /** Default: `node`. */
   readonly purpose?: DataPurpose;
-  /** Overrides the segment size, for tests and simulation. */
-  readonly segmentBytes?: number;
+  /** Overrides the size of new segments. */
+  readonly segmentBytes?: number | undefined;
   readonly firstSegmentBytes?: number;
 }
 

@@ -63,7 +63,7 @@ export function issueText(issue: z.core.$ZodIssue, context: IssueContext): strin
   if (issue.code === 'unrecognized_keys') {
     const known =
       key === ''
-        ? 'node, listen, cluster, storage, tls, log, audit, limits, metrics, tracing, accounts'
+        ? 'node, listen, cluster, storage, archive, tls, log, audit, limits, metrics, tracing, accounts'
         : 'the keys of the documented example deploy/node.yaml';
     const names = issue.keys.map((name) => (key === '' ? name : `${key}.${name}`)).join(', ');
     const advice = issue.keys.flatMap((name) => adviceForKey(context.schema, issue.path, name) ?? []);

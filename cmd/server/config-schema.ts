@@ -14,6 +14,11 @@ export const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', '
 /** `received` acknowledges before fsync: see docs/acknowledge-received.md. */
 export const ACKNOWLEDGE = ['durable', 'received'] as const;
 
+export const SNAPSHOT_INTERVAL_BYTES_MIN = 64 * 1024;
+
+/** The default of `archive.cache`. It also applies to a restored node without that section. */
+export const ARCHIVE_CACHE_BYTES = 128 * 1024 * 1024;
+
 /** The environment variables that override individual keys of the file. */
 export const CONFIG_VARIABLES: Readonly<Record<string, readonly string[]>> = {
   LEDGERLINE_NODE_ID: ['node', 'id'],
@@ -21,6 +26,7 @@ export const CONFIG_VARIABLES: Readonly<Record<string, readonly string[]>> = {
   LEDGERLINE_LISTEN_CLIENT: ['listen', 'client'],
   LEDGERLINE_LISTEN_PEER: ['listen', 'peer'],
   LEDGERLINE_STORAGE_RETENTION: ['storage', 'retention'],
+  LEDGERLINE_ARCHIVE_URL: ['archive', 'url'],
   LEDGERLINE_TLS_CA: ['tls', 'ca'],
   LEDGERLINE_TLS_CERTIFICATE: ['tls', 'certificate'],
   LEDGERLINE_TLS_KEY: ['tls', 'key'],
@@ -159,15 +165,15 @@ const storage = z.strictObject({
   retention: retention.default(DEFAULT_STORAGE_OPTIONS.retention).meta({
     title: '`everything` | `snapshot` | `{ bytes: size }` | `{ age: duration }`',
     description:
-      'How much of the log to retain. `snapshot` keeps only the entries after the snapshots. `bytes` and `age` drop the entries beyond that size or age. Entries after the older of the two newest complete snapshots are always kept. A reader of dropped entries gets `COMPACTED`.',
+      'How much of the log to retain. `snapshot` keeps only the entries after the snapshots. `bytes` and `age` drop the entries beyond that size or age. Entries after the older of the two newest complete snapshots are always kept. A reader of dropped entries gets `COMPACTED`. With an `archive`, only archived entries are dropped, and they stay readable. `bytes` is then a ceiling for the log of each partition while the archive keeps up: segments shrink to an eighth of it (1 to 64 MiB), and compaction leaves up to half of it free for growth.',
     defaultText: `\`${DEFAULT_STORAGE_OPTIONS.retention.keep}\``,
   }),
-  snapshotInterval: byteSize(64 * 1024, '24MiB')
-    .default(DEFAULT_STORAGE_OPTIONS.snapshotIntervalBytes)
+  snapshotInterval: byteSize(SNAPSHOT_INTERVAL_BYTES_MIN, '24MiB')
+    .optional()
     .meta({
       description:
         'The minimum log growth between two snapshots. With large snapshots the interval rises to three times this value, and it is never less than the size of a snapshot.',
-      defaultText: sizeText(DEFAULT_STORAGE_OPTIONS.snapshotIntervalBytes),
+      defaultText: `${sizeText(DEFAULT_STORAGE_OPTIONS.snapshotIntervalBytes)}, or with an \`archive\` at most a sixteenth of \`retention.bytes\``,
     }),
   spaceReserve: byteSize(0, '256MiB')
     .default(DEFAULT_STORAGE_OPTIONS.spaceReserveBytes)
@@ -184,6 +190,56 @@ const storage = z.strictObject({
       description: 'The bytes per second at which old segments are reread to detect corruption, at most once an hour. 0 disables it.',
       defaultText: sizeText(DEFAULT_STORAGE_OPTIONS.scrubBytesPerSecond),
     }),
+});
+
+const isHttpUrl = (url: string): boolean => URL.canParse(url) && /^https?:$/.test(new URL(url).protocol);
+
+const ARCHIVE_URL = 'expected s3://bucket/prefix or file:///path';
+const STORE_ENDPOINT = 'expected an HTTP or HTTPS URL without credentials, e.g. https://s3.example.com';
+const STORE_CREDENTIALS = ['static', 'instance', 'container', 'web-identity'] as const;
+
+const archive = z.strictObject({
+  url: z
+    .string(ARCHIVE_URL)
+    .regex(/^(?:s3|file):\/\//, ARCHIVE_URL)
+    .meta({
+      title: 'URL',
+      description:
+        '`s3://bucket/prefix`, or `file:///path` for a directory that all nodes share. The directory is created if it is missing, and must be outside the data directory.',
+    }),
+  endpoint: z
+    .string(STORE_ENDPOINT)
+    .refine((url) => isHttpUrl(url) && !url.includes('@'), STORE_ENDPOINT)
+    .optional()
+    .meta({
+      title: 'URL',
+      description: 'The endpoint of an S3-compatible store.',
+      defaultText: '`AWS_ENDPOINT_URL_S3`, `AWS_ENDPOINT_URL`, or the AWS endpoint of the region',
+    }),
+  region: z.string('expected a region, e.g. eu-west-1').min(1, 'expected a region, e.g. eu-west-1').optional().meta({
+    description: 'The region of the bucket.',
+    defaultText: "`AWS_REGION`, `AWS_DEFAULT_REGION`, the profile's region, or `us-east-1`",
+  }),
+  pathStyle: z.boolean('expected true or false').optional().meta({
+    title: '`true` | `false`',
+    description: 'Puts the bucket in the path of a request instead of the host name.',
+    defaultText: '`true` with a custom endpoint',
+  }),
+  credentials: z
+    .enum(STORE_CREDENTIALS, `expected one of ${STORE_CREDENTIALS.join(', ')}`)
+    .optional()
+    .meta({
+      description:
+        'The source of the credentials. `static` uses the `AWS_*` variables or the shared credentials file. The others contact the instance metadata service, the container credentials endpoint, or STS.',
+      default: 'static',
+    }),
+  keyFile: path('a file').optional().meta({
+    description: 'The file with the key that encrypts the archive. Without the key, the archive cannot be read or restored.',
+    defaultText: 'no encryption',
+  }),
+  cache: byteSize(1024 * 1024, '128MiB, and at least 1MiB')
+    .default(ARCHIVE_CACHE_BYTES)
+    .meta({ description: 'The memory for caching archived entries, for all partitions.', defaultText: sizeText(ARCHIVE_CACHE_BYTES) }),
 });
 
 const tls = z.strictObject({
@@ -241,15 +297,11 @@ const metrics = z.strictObject({
 const COLLECTOR_URL = 'expected the URL of an OTLP traces endpoint, e.g. http://127.0.0.1:4318/v1/traces';
 
 const tracing = z.strictObject({
-  endpoint: z
-    .string(COLLECTOR_URL)
-    .refine((url) => URL.canParse(url) && /^https?:$/.test(new URL(url).protocol), COLLECTOR_URL)
-    .optional()
-    .meta({
-      title: 'URL',
-      description: 'The OTLP/HTTP endpoint of a collector, such as `http://127.0.0.1:4318/v1/traces`.',
-      defaultText: 'disabled, unless the `OTEL_*` variables name an endpoint',
-    }),
+  endpoint: z.string(COLLECTOR_URL).refine(isHttpUrl, COLLECTOR_URL).optional().meta({
+    title: 'URL',
+    description: 'The OTLP/HTTP endpoint of a collector, such as `http://127.0.0.1:4318/v1/traces`.',
+    defaultText: 'disabled, unless the `OTEL_*` variables name an endpoint',
+  }),
 });
 
 const accounts = z.strictObject({
@@ -274,6 +326,7 @@ export const schema = z.strictObject({
     'The cluster that this node bootstraps or joins. This section is required, with exactly one of `initialMembers`, `join` and `places`. The other keys are fixed at bootstrap: they must be identical on every node, and keep their original values.',
   ),
   storage: storage.prefault({}).describe('Retention, snapshots and disk space. The values may differ between nodes.'),
+  archive: archive.optional().describe('The continuous archive of the log and its snapshots. Use the same location and key on all nodes.'),
   tls: tls
     .optional()
     .describe(

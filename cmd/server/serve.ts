@@ -283,10 +283,11 @@ async function openStorage(config: ServerConfig, { log, opened, metrics, exitNow
   await checkUsableDirectory(path);
   const keyIndex = await openKeyIndex(config, { log, onFailure: exitNow });
   opened.push(() => keyIndex.close());
+  const disk = metrics?.timed(nodeDisk()) ?? nodeDisk();
   // Opening the key index locks the whole directory, so it comes first. The other stores are opened concurrently.
   const opening = [
     openLevelStateStore(`${path}/${STATE_DIRECTORY}`),
-    openDataDirectory({ disk: metrics?.timed(nodeDisk()) ?? nodeDisk(), path, nodeId: config.node.id, newIncarnation }),
+    openDataDirectory({ disk, path, nodeId: config.node.id, newIncarnation, segmentBytes: config.segmentBytes }),
   ] as const;
   for (const one of opening) opened.push(closerOf(one));
   const [stateStore, directory] = await Promise.all(opening);

@@ -20,6 +20,7 @@ import type { ClientLimits } from '../../rpc/limits/client-usage.ts';
 import { CommandError } from '../shared/exit.ts';
 import { pathOf } from '../shared/paths.ts';
 import { decodeText } from '../shared/text-encoding.ts';
+import { type ArchiveConfig, archiveConfigOf, logSizingOf } from './archive/archive-config.ts';
 import { causesIn } from './config-causes.ts';
 import { configError, issueText, parseDocument } from './config-document.ts';
 import { type ACKNOWLEDGE, CONFIG_VARIABLES, type LOG_LEVELS, schema } from './config-schema.ts';
@@ -72,6 +73,9 @@ export interface ServerConfig {
   /** The pod identity, with `cluster.places`. Until `resolvePodNodeId` has run, `node.id` is then the pod's name. */
   readonly pod?: PodIdentity | undefined;
   readonly storage: StorageOptions;
+  /** The capacity of new segments, if it differs from the default. */
+  readonly segmentBytes?: number | undefined;
+  readonly archive?: ArchiveConfig | undefined;
   /** Absolute paths, or `undefined` if TLS is off on both ports. */
   readonly tls?: (TlsOptions & { readonly revoked?: string | undefined }) | undefined;
   readonly log: {
@@ -121,8 +125,8 @@ export function parseConfig(text: string, options: { readonly file: string; read
 }
 
 /**
- * A section whose keys are all commented out is null in YAML, and is treated as absent. `tls` is the exception, because
- * an indentation mistake must not turn TLS off.
+ * A section whose keys are all commented out is null in YAML, and is treated as absent. `tls` and `archive` are
+ * exceptions, because an indentation mistake must not turn them off.
  */
 function dropEmptySections(document: Record<string, unknown>): void {
   for (const name of ['listen', 'storage', 'log', 'audit', 'limits', 'metrics', 'tracing', 'accounts'])
@@ -137,7 +141,7 @@ function configOf(document: Record<string, unknown>, { file, env }: Parameters<t
   const result = schema.safeParse(document);
   if (!result.success)
     throw configError(result.error.issues.map((issue) => issueText(issue, { file, schema, document, origins })).join('\n'));
-  const { node, listen, storage, tls, log, audit, limits, metrics, tracing, accounts } = result.data;
+  const { node, listen, storage, archive, tls, log, audit, limits, metrics, tracing, accounts } = result.data;
   const pod = configuredPod(result.data, file);
   const cluster = clusterOf(result.data.cluster, { file, pod });
   const own = pod?.own ?? (cluster.kind === 'form' ? ownEndpoints(cluster.initialMembers, { id: node.id, file }) : undefined);
@@ -153,6 +157,7 @@ function configOf(document: Record<string, unknown>, { file, env }: Parameters<t
     // A node refuses to start if its data directory contains an unknown file.
     throw configError(`${origins.get('audit.file') ?? file}: audit.file: expected a file outside node.data, found ${auditFile}`);
   }
+  const { segmentBytes, ...sizing } = logSizingOf(result.data);
   return {
     file,
     node: { id: node.id, data },
@@ -160,12 +165,12 @@ function configOf(document: Record<string, unknown>, { file, env }: Parameters<t
     cluster,
     pod,
     storage: {
-      retention: storage.retention,
-      snapshotIntervalBytes: storage.snapshotInterval,
+      ...sizing,
       spaceReserveBytes: storage.spaceReserve,
       scrubBytesPerSecond: storage.scrubRate,
       ...(accounts.memory === undefined ? {} : { accountsMemoryBytes: accounts.memory }),
     },
+    ...(archive && { segmentBytes, archive: archiveConfigOf(archive, { data, origin: origins.get('archive.url') ?? file, pathAt }) }),
     ...(tls === undefined
       ? {}
       : {

@@ -1,0 +1,71 @@
+// Resolves the `archive` section of the configuration, and derives the storage settings that keep the log within its
+// size limit. It loads no store client, and makes no request.
+import { sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type * as z from 'zod';
+import type { Retention } from '../../../consensus/ports/storage-options.ts';
+import { SEGMENT_BYTES, SNAPSHOT_INTERVAL_BYTES, SNAPSHOT_INTERVALS_MAX } from '../../../consensus/vocabulary/limits.ts';
+import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
+import type { StoreSettings } from '../../../log/archive/stores/object-store.ts';
+import { redacted } from '../../shared/redact.ts';
+import { configError } from '../config-document.ts';
+import { SNAPSHOT_INTERVAL_BYTES_MIN, type schema } from '../config-schema.ts';
+
+const MiB = 1024 * 1024;
+
+export interface ArchiveConfig {
+  readonly settings: StoreSettings;
+  /** An absolute path, or `undefined` if the archive is not encrypted. */
+  readonly keyFile: string | undefined;
+  /** The memory for archived chunks, shared by all partitions. */
+  readonly cacheBytes: number;
+}
+
+type Document = z.infer<typeof schema>;
+
+interface Surroundings {
+  /** The absolute path of the data directory. */
+  readonly data: string;
+  /** The file or variable that set `archive.url`. */
+  readonly origin: string;
+  /** Resolves the path in a key. */
+  readonly pathAt: (key: string, text: string) => string;
+}
+
+/** Throws a `CommandError` if the URL is invalid or inside the data directory. */
+export function archiveConfigOf(section: NonNullable<Document['archive']>, { data, origin, pathAt }: Surroundings): ArchiveConfig {
+  const { keyFile, cache, ...settings } = section;
+  let directory: string | undefined;
+  try {
+    directory = settings.url.startsWith('file:') ? fileURLToPath(settings.url) : undefined;
+  } catch (cause) {
+    throw configError(`${origin}: archive.url: ${redacted(messageOf(cause))}`, cause);
+  }
+  // A node refuses to start if its data directory contains an unknown file.
+  if (directory !== undefined && `${directory}${sep}`.startsWith(`${data}${sep}`))
+    throw configError(`${origin}: archive.url: expected a directory outside node.data, found ${directory}`);
+  return { settings, keyFile: keyFile === undefined ? undefined : pathAt('archive.keyFile', keyFile), cacheBytes: cache };
+}
+
+export interface LogSizing {
+  readonly retention: Retention;
+  readonly snapshotIntervalBytes: number;
+  /** `undefined` for the default. */
+  readonly segmentBytes: number | undefined;
+}
+
+/**
+ * Without an archive, `retention.bytes` is the history to keep, and the log exceeds it between compactions. With an
+ * archive, it is a ceiling. Compaction runs after each snapshot and deletes whole segments, so both must be small
+ * relative to the limit, and compaction must leave room for the growth until the next one.
+ */
+export function logSizingOf({ storage: { retention, snapshotInterval }, archive }: Pick<Document, 'storage' | 'archive'>): LogSizing {
+  if (archive === undefined || retention.keep !== 'bytes')
+    return { retention, snapshotIntervalBytes: snapshotInterval ?? SNAPSHOT_INTERVAL_BYTES, segmentBytes: undefined };
+  const { bytes } = retention;
+  const segmentBytes = Math.min(SEGMENT_BYTES, Math.max(1, Math.floor(bytes / 8 / MiB)) * MiB);
+  const snapshotIntervalBytes =
+    snapshotInterval ?? Math.min(SNAPSHOT_INTERVAL_BYTES, Math.max(SNAPSHOT_INTERVAL_BYTES_MIN, Math.floor(bytes / 16)));
+  const headroomBytes = Math.min(Math.floor(bytes / 2), 2 * segmentBytes + (SNAPSHOT_INTERVALS_MAX + 1) * snapshotIntervalBytes);
+  return { retention: { keep: 'bytes', bytes: bytes - headroomBytes }, snapshotIntervalBytes, segmentBytes };
+}
