@@ -4664,6 +4664,9 @@ export namespace ledgerline {
                 /** Storage isFull. */
                 isFull: boolean;
 
+                /** Storage archive. */
+                archive: ledgerline.client.v1.ArchiveProgress;
+
                 /**
                  * Creates a new Storage instance using the specified properties.
                  * @param [properties] Properties to set
@@ -4735,12 +4738,187 @@ export namespace ledgerline {
                     /** Storage isFull */
                     isFull?: boolean;
 
+                    /** Storage archive */
+                    archive?: ledgerline.client.v1.ArchiveProgress.$Properties;
+
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
                 }
 
                 /** Shape of a Storage. */
                 type $Shape = ledgerline.client.v1.Storage.$Properties;
+            }
+
+            /**
+             * Properties of an ArchiveProgress.
+             * @deprecated Use ledgerline.client.v1.ArchiveProgress.$Properties instead.
+             */
+            interface IArchiveProgress extends ledgerline.client.v1.ArchiveProgress.$Properties {
+            }
+
+            /** Represents an ArchiveProgress. */
+            class ArchiveProgress {
+
+                /**
+                 * Constructs a new ArchiveProgress.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ledgerline.client.v1.ArchiveProgress.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** ArchiveProgress url. */
+                url: string;
+
+                /** ArchiveProgress offset. */
+                offset: (number|null);
+
+                /** ArchiveProgress lagMs. */
+                lagMs: number;
+
+                /** ArchiveProgress snapshotOffset. */
+                snapshotOffset: (number|null);
+
+                /** ArchiveProgress failure. */
+                failure: ledgerline.client.v1.ArchiveFailure;
+
+                /** ArchiveProgress failures. */
+                failures: number;
+
+                /** ArchiveProgress uploadedBytes. */
+                uploadedBytes: number;
+
+                /**
+                 * Creates a new ArchiveProgress instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns ArchiveProgress instance
+                 */
+                static create(properties: ledgerline.client.v1.ArchiveProgress.$Shape): ledgerline.client.v1.ArchiveProgress & ledgerline.client.v1.ArchiveProgress.$Shape;
+                static create(properties?: ledgerline.client.v1.ArchiveProgress.$Properties): ledgerline.client.v1.ArchiveProgress;
+
+                /**
+                 * Encodes the specified ArchiveProgress message. Does not implicitly {@link ledgerline.client.v1.ArchiveProgress.verify|verify} messages.
+                 * @param message ArchiveProgress message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: ledgerline.client.v1.ArchiveProgress.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes an ArchiveProgress message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.ArchiveProgress & ledgerline.client.v1.ArchiveProgress.$Shape} ArchiveProgress
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ArchiveProgress & ledgerline.client.v1.ArchiveProgress.$Shape;
+            }
+
+            namespace ArchiveProgress {
+
+                /** Properties of an ArchiveProgress. */
+                interface $Properties {
+
+                    /** ArchiveProgress url */
+                    url?: string;
+
+                    /** ArchiveProgress offset */
+                    offset?: (number|null);
+
+                    /** ArchiveProgress lagMs */
+                    lagMs?: number;
+
+                    /** ArchiveProgress snapshotOffset */
+                    snapshotOffset?: (number|null);
+
+                    /** ArchiveProgress failure */
+                    failure?: ledgerline.client.v1.ArchiveFailure.$Properties;
+
+                    /** ArchiveProgress failures */
+                    failures?: number;
+
+                    /** ArchiveProgress uploadedBytes */
+                    uploadedBytes?: number;
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of an ArchiveProgress. */
+                type $Shape = ledgerline.client.v1.ArchiveProgress.$Properties;
+            }
+
+            /**
+             * Properties of an ArchiveFailure.
+             * @deprecated Use ledgerline.client.v1.ArchiveFailure.$Properties instead.
+             */
+            interface IArchiveFailure extends ledgerline.client.v1.ArchiveFailure.$Properties {
+            }
+
+            /** Represents an ArchiveFailure. */
+            class ArchiveFailure {
+
+                /**
+                 * Constructs a new ArchiveFailure.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ledgerline.client.v1.ArchiveFailure.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** ArchiveFailure code. */
+                code: string;
+
+                /** ArchiveFailure message. */
+                message: string;
+
+                /**
+                 * Creates a new ArchiveFailure instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns ArchiveFailure instance
+                 */
+                static create(properties: ledgerline.client.v1.ArchiveFailure.$Shape): ledgerline.client.v1.ArchiveFailure & ledgerline.client.v1.ArchiveFailure.$Shape;
+                static create(properties?: ledgerline.client.v1.ArchiveFailure.$Properties): ledgerline.client.v1.ArchiveFailure;
+
+                /**
+                 * Encodes the specified ArchiveFailure message. Does not implicitly {@link ledgerline.client.v1.ArchiveFailure.verify|verify} messages.
+                 * @param message ArchiveFailure message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: ledgerline.client.v1.ArchiveFailure.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes an ArchiveFailure message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.ArchiveFailure & ledgerline.client.v1.ArchiveFailure.$Shape} ArchiveFailure
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ArchiveFailure & ledgerline.client.v1.ArchiveFailure.$Shape;
+            }
+
+            namespace ArchiveFailure {
+
+                /** Properties of an ArchiveFailure. */
+                interface $Properties {
+
+                    /** ArchiveFailure code */
+                    code?: string;
+
+                    /** ArchiveFailure message */
+                    message?: string;
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of an ArchiveFailure. */
+                type $Shape = ledgerline.client.v1.ArchiveFailure.$Properties;
             }
 
             /**

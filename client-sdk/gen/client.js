@@ -11219,6 +11219,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {Array.<string>} [diverged] Storage diverged
                  * @property {number} [freeBytes] Storage freeBytes
                  * @property {boolean} [isFull] Storage isFull
+                 * @property {ledgerline.client.v1.ArchiveProgress.$Properties} [archive] Storage archive
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -11357,6 +11358,14 @@ export const ledgerline = $root.ledgerline = (() => {
                 Storage.prototype.isFull = false;
 
                 /**
+                 * Storage archive.
+                 * @member {ledgerline.client.v1.ArchiveProgress} archive
+                 * @memberof ledgerline.client.v1.Storage
+                 * @instance
+                 */
+                Storage.prototype.archive = null;
+
+                /**
                  * Creates a new Storage instance using the specified properties.
                  * @function create
                  * @memberof ledgerline.client.v1.Storage
@@ -11416,6 +11425,8 @@ export const ledgerline = $root.ledgerline = (() => {
                         writer.uint32(/* id 12, wireType 0 =*/96).uint64(message.freeBytes);
                     if (message.isFull != null && $Object.hasOwnProperty.call(message, "isFull") && message.isFull !== false)
                         writer.uint32(/* id 13, wireType 0 =*/104).bool(message.isFull);
+                    if (message.archive != null && $Object.hasOwnProperty.call(message, "archive"))
+                        $root.ledgerline.client.v1.ArchiveProgress.encode(message.archive, writer.uint32(/* id 14, wireType 2 =*/114).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -11572,6 +11583,12 @@ export const ledgerline = $root.ledgerline = (() => {
                                     delete message.isFull;
                                 continue;
                             }
+                        case 14: {
+                                if (wireType !== 2)
+                                    break;
+                                message.archive = $root.ledgerline.client.v1.ArchiveProgress.decode(reader, reader.size(), $undefined, _depth + 1, message.archive);
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -11590,6 +11607,458 @@ export const ledgerline = $root.ledgerline = (() => {
                 };
 
                 return Storage;
+            })();
+
+            v1.ArchiveProgress = (function() {
+
+                /**
+                 * Properties of an ArchiveProgress.
+                 * @typedef {Object} ledgerline.client.v1.ArchiveProgress.$Properties
+                 * @property {string} [url] ArchiveProgress url
+                 * @property {number|null} [offset] ArchiveProgress offset
+                 * @property {number} [lagMs] ArchiveProgress lagMs
+                 * @property {number|null} [snapshotOffset] ArchiveProgress snapshotOffset
+                 * @property {ledgerline.client.v1.ArchiveFailure.$Properties} [failure] ArchiveProgress failure
+                 * @property {number} [failures] ArchiveProgress failures
+                 * @property {number} [uploadedBytes] ArchiveProgress uploadedBytes
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of an ArchiveProgress.
+                 * @memberof ledgerline.client.v1
+                 * @interface IArchiveProgress
+                 * @augments ledgerline.client.v1.ArchiveProgress.$Properties
+                 * @deprecated Use ledgerline.client.v1.ArchiveProgress.$Properties instead.
+                 */
+
+                /**
+                 * Shape of an ArchiveProgress.
+                 * @typedef {ledgerline.client.v1.ArchiveProgress.$Properties} ledgerline.client.v1.ArchiveProgress.$Shape
+                 */
+
+                /**
+                 * Constructs a new ArchiveProgress.
+                 * @memberof ledgerline.client.v1
+                 * @classdesc Represents an ArchiveProgress.
+                 * @constructor
+                 * @param {ledgerline.client.v1.ArchiveProgress.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const ArchiveProgress = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * ArchiveProgress url.
+                 * @member {string} url
+                 * @memberof ledgerline.client.v1.ArchiveProgress
+                 * @instance
+                 */
+                ArchiveProgress.prototype.url = "";
+
+                /**
+                 * ArchiveProgress offset.
+                 * @member {number|null} offset
+                 * @memberof ledgerline.client.v1.ArchiveProgress
+                 * @instance
+                 */
+                ArchiveProgress.prototype.offset = null;
+
+                /**
+                 * ArchiveProgress lagMs.
+                 * @member {number} lagMs
+                 * @memberof ledgerline.client.v1.ArchiveProgress
+                 * @instance
+                 */
+                ArchiveProgress.prototype.lagMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * ArchiveProgress snapshotOffset.
+                 * @member {number|null} snapshotOffset
+                 * @memberof ledgerline.client.v1.ArchiveProgress
+                 * @instance
+                 */
+                ArchiveProgress.prototype.snapshotOffset = null;
+
+                /**
+                 * ArchiveProgress failure.
+                 * @member {ledgerline.client.v1.ArchiveFailure} failure
+                 * @memberof ledgerline.client.v1.ArchiveProgress
+                 * @instance
+                 */
+                ArchiveProgress.prototype.failure = null;
+
+                /**
+                 * ArchiveProgress failures.
+                 * @member {number} failures
+                 * @memberof ledgerline.client.v1.ArchiveProgress
+                 * @instance
+                 */
+                ArchiveProgress.prototype.failures = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * ArchiveProgress uploadedBytes.
+                 * @member {number} uploadedBytes
+                 * @memberof ledgerline.client.v1.ArchiveProgress
+                 * @instance
+                 */
+                ArchiveProgress.prototype.uploadedBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                // OneOf field names bound to virtual getters and setters
+                let $oneOfFields;
+
+                // Virtual OneOf for proto3 optional field
+                $Object.defineProperty(ArchiveProgress.prototype, "_offset", {
+                    get: $util.oneOfGetter($oneOfFields = ["offset"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                // Virtual OneOf for proto3 optional field
+                $Object.defineProperty(ArchiveProgress.prototype, "_snapshotOffset", {
+                    get: $util.oneOfGetter($oneOfFields = ["snapshotOffset"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                /**
+                 * Creates a new ArchiveProgress instance using the specified properties.
+                 * @function create
+                 * @memberof ledgerline.client.v1.ArchiveProgress
+                 * @static
+                 * @param {ledgerline.client.v1.ArchiveProgress.$Properties=} [properties] Properties to set
+                 * @returns {ledgerline.client.v1.ArchiveProgress} ArchiveProgress instance
+                 * @type {{
+                 *   (properties: ledgerline.client.v1.ArchiveProgress.$Shape): ledgerline.client.v1.ArchiveProgress & ledgerline.client.v1.ArchiveProgress.$Shape;
+                 *   (properties?: ledgerline.client.v1.ArchiveProgress.$Properties): ledgerline.client.v1.ArchiveProgress;
+                 * }}
+                 */
+                ArchiveProgress.create = function(properties) {
+                    return new ArchiveProgress(properties);
+                };
+
+                /**
+                 * Encodes the specified ArchiveProgress message. Does not implicitly {@link ledgerline.client.v1.ArchiveProgress.verify|verify} messages.
+                 * @function encode
+                 * @memberof ledgerline.client.v1.ArchiveProgress
+                 * @static
+                 * @param {ledgerline.client.v1.ArchiveProgress.$Properties} message ArchiveProgress message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ArchiveProgress.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.url != null && $Object.hasOwnProperty.call(message, "url") && message.url !== "")
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.url);
+                    if (message.offset != null && $Object.hasOwnProperty.call(message, "offset"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.offset);
+                    if (message.lagMs != null && $Object.hasOwnProperty.call(message, "lagMs") && (typeof message.lagMs === "object" ? message.lagMs.low || message.lagMs.high : message.lagMs !== 0))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.lagMs);
+                    if (message.snapshotOffset != null && $Object.hasOwnProperty.call(message, "snapshotOffset"))
+                        writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.snapshotOffset);
+                    if (message.failure != null && $Object.hasOwnProperty.call(message, "failure"))
+                        $root.ledgerline.client.v1.ArchiveFailure.encode(message.failure, writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                    if (message.failures != null && $Object.hasOwnProperty.call(message, "failures") && (typeof message.failures === "object" ? message.failures.low || message.failures.high : message.failures !== 0))
+                        writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.failures);
+                    if (message.uploadedBytes != null && $Object.hasOwnProperty.call(message, "uploadedBytes") && (typeof message.uploadedBytes === "object" ? message.uploadedBytes.low || message.uploadedBytes.high : message.uploadedBytes !== 0))
+                        writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.uploadedBytes);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes an ArchiveProgress message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ledgerline.client.v1.ArchiveProgress
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.ArchiveProgress & ledgerline.client.v1.ArchiveProgress.$Shape} ArchiveProgress
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ArchiveProgress.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.ledgerline.client.v1.ArchiveProgress();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.url = value;
+                                else
+                                    delete message.url;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 0)
+                                    break;
+                                message.offset = reader.uint64();
+                                message._offset = "offset";
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.lagMs = value;
+                                else
+                                    delete message.lagMs;
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 0)
+                                    break;
+                                message.snapshotOffset = reader.uint64();
+                                message._snapshotOffset = "snapshotOffset";
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType !== 2)
+                                    break;
+                                message.failure = $root.ledgerline.client.v1.ArchiveFailure.decode(reader, reader.size(), $undefined, _depth + 1, message.failure);
+                                continue;
+                            }
+                        case 6: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.failures = value;
+                                else
+                                    delete message.failures;
+                                continue;
+                            }
+                        case 7: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.uploadedBytes = value;
+                                else
+                                    delete message.uploadedBytes;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return ArchiveProgress;
+            })();
+
+            v1.ArchiveFailure = (function() {
+
+                /**
+                 * Properties of an ArchiveFailure.
+                 * @typedef {Object} ledgerline.client.v1.ArchiveFailure.$Properties
+                 * @property {string} [code] ArchiveFailure code
+                 * @property {string} [message] ArchiveFailure message
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of an ArchiveFailure.
+                 * @memberof ledgerline.client.v1
+                 * @interface IArchiveFailure
+                 * @augments ledgerline.client.v1.ArchiveFailure.$Properties
+                 * @deprecated Use ledgerline.client.v1.ArchiveFailure.$Properties instead.
+                 */
+
+                /**
+                 * Shape of an ArchiveFailure.
+                 * @typedef {ledgerline.client.v1.ArchiveFailure.$Properties} ledgerline.client.v1.ArchiveFailure.$Shape
+                 */
+
+                /**
+                 * Constructs a new ArchiveFailure.
+                 * @memberof ledgerline.client.v1
+                 * @classdesc Represents an ArchiveFailure.
+                 * @constructor
+                 * @param {ledgerline.client.v1.ArchiveFailure.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const ArchiveFailure = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * ArchiveFailure code.
+                 * @member {string} code
+                 * @memberof ledgerline.client.v1.ArchiveFailure
+                 * @instance
+                 */
+                ArchiveFailure.prototype.code = "";
+
+                /**
+                 * ArchiveFailure message.
+                 * @member {string} message
+                 * @memberof ledgerline.client.v1.ArchiveFailure
+                 * @instance
+                 */
+                ArchiveFailure.prototype.message = "";
+
+                /**
+                 * Creates a new ArchiveFailure instance using the specified properties.
+                 * @function create
+                 * @memberof ledgerline.client.v1.ArchiveFailure
+                 * @static
+                 * @param {ledgerline.client.v1.ArchiveFailure.$Properties=} [properties] Properties to set
+                 * @returns {ledgerline.client.v1.ArchiveFailure} ArchiveFailure instance
+                 * @type {{
+                 *   (properties: ledgerline.client.v1.ArchiveFailure.$Shape): ledgerline.client.v1.ArchiveFailure & ledgerline.client.v1.ArchiveFailure.$Shape;
+                 *   (properties?: ledgerline.client.v1.ArchiveFailure.$Properties): ledgerline.client.v1.ArchiveFailure;
+                 * }}
+                 */
+                ArchiveFailure.create = function(properties) {
+                    return new ArchiveFailure(properties);
+                };
+
+                /**
+                 * Encodes the specified ArchiveFailure message. Does not implicitly {@link ledgerline.client.v1.ArchiveFailure.verify|verify} messages.
+                 * @function encode
+                 * @memberof ledgerline.client.v1.ArchiveFailure
+                 * @static
+                 * @param {ledgerline.client.v1.ArchiveFailure.$Properties} message ArchiveFailure message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ArchiveFailure.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.code != null && $Object.hasOwnProperty.call(message, "code") && message.code !== "")
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.code);
+                    if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message !== "")
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.message);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes an ArchiveFailure message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ledgerline.client.v1.ArchiveFailure
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.ArchiveFailure & ledgerline.client.v1.ArchiveFailure.$Shape} ArchiveFailure
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ArchiveFailure.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.ledgerline.client.v1.ArchiveFailure();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.code = value;
+                                else
+                                    delete message.code;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.message = value;
+                                else
+                                    delete message.message;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return ArchiveFailure;
             })();
 
             v1.DamagedRange = (function() {

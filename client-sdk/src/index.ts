@@ -32,6 +32,7 @@ export type * from './api/api-account-effects.ts';
 export type * from './api/api-account-reads.ts';
 export type * from './api/api-accounts.ts';
 export type * from './api/api-activity.ts';
+export type { ArchiveStatus } from './api/api-archive.ts';
 export type { ClockDifference, ClockStatus, TimeAhead } from './api/api-clocks.ts';
 export type { ConnectOptions, OnBehalfOf, TlsOptions } from './api/api-connect.ts';
 export type {

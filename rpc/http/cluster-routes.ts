@@ -19,6 +19,18 @@ const Damage = z
   })
   .meta({ id: 'Damage', description: 'A range of corrupt entries that awaits repair. `lost` is set if no node has a valid copy.' });
 
+const ArchiveStatus = z
+  .object({
+    url: z.string(),
+    offset: integer.optional().describe('The last offset that is known to be archived. Absent until the store has responded.'),
+    lagMs: integer.describe('How long the oldest transaction that is not known to be archived has waited.'),
+    snapshotOffset: integer.optional().describe('The last offset that the newest archived snapshot covers.'),
+    failure: z.object({ code: z.string(), message: z.string() }).optional().describe('Set from a failed attempt until one succeeds.'),
+    failures: integer.describe('The number of failed attempts since the node started.'),
+    uploadedBytes: integer,
+  })
+  .meta({ id: 'ArchiveStatus', description: 'The progress of archiving one partition, as far as one node knows.' });
+
 const StorageStatus = z
   .object({
     firstIndex: integer,
@@ -34,6 +46,7 @@ const StorageStatus = z
     diverged: ids,
     freeBytes: z.number(),
     isFull: z.boolean(),
+    archive: ArchiveStatus.optional(),
   })
   .meta({ id: 'StorageStatus', description: 'The storage of one partition on one node.' });
 

@@ -2,6 +2,7 @@
 // the calls.
 
 import type { AccountDecline, AccountEffects } from './api-account-effects.ts';
+import type { ArchiveStatus } from './api-archive.ts';
 import type { ClockStatus } from './api-clocks.ts';
 
 /**
@@ -230,6 +231,8 @@ export interface StorageStatus {
   readonly freeBytes: number;
   /** True if free space is below the reserve. The node then accepts no transactions, and transfers its leaderships. */
   readonly isFull: boolean;
+  /** The progress of the continuous archive. Absent if the node has no archive configured. */
+  readonly archive?: ArchiveStatus | undefined;
 }
 
 /** The status of one partition on one node. */

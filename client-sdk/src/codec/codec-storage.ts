@@ -1,5 +1,6 @@
 // The codec of the `Storage` message in Describe.
 import type { ledgerline } from '../../gen/client.js';
+import type { ArchiveStatus } from '../api/api-archive.ts';
 import { decodedUint } from './codec-parts.ts';
 import type { StorageDescription, WireDamagedRange } from './messages.ts';
 import { checkUint, checkUint32, WireError } from './wire.ts';
@@ -9,6 +10,8 @@ import { checkUint, checkUint32, WireError } from './wire.ts';
  * could make Describe too large to send.
  */
 export const DAMAGE_MAX = 16;
+/** The message of an archive failure can quote the store's response, which must not make Describe too large either. */
+const FAILURE_CHARACTERS_MAX = 1_000;
 
 export function storageFields(storage: StorageDescription): ledgerline.client.v1.Storage.$Properties {
   const { claim } = storage;
@@ -26,6 +29,36 @@ export function storageFields(storage: StorageDescription): ledgerline.client.v1
     diverged: [...storage.diverged],
     freeBytes: checkUint(storage.freeBytes, 'free_bytes'),
     isFull: storage.isFull,
+    ...(storage.archive === undefined ? {} : { archive: archiveFields(storage.archive) }),
+  };
+}
+
+function archiveFields(archive: ArchiveStatus): ledgerline.client.v1.ArchiveProgress.$Properties {
+  const { offset, snapshotOffset, failure } = archive;
+  return {
+    url: archive.url,
+    ...(offset === undefined ? {} : { offset: checkUint(offset, 'offset') }),
+    // The lag is a difference of clock readings, so it can be fractional, or negative after a clock adjustment.
+    lagMs: checkUint(Math.max(0, Math.round(archive.lagMs)), 'lag_ms'),
+    ...(snapshotOffset === undefined ? {} : { snapshotOffset: checkUint(snapshotOffset, 'snapshot_offset') }),
+    ...(failure === undefined ? {} : { failure: { code: failure.code, message: failure.message.slice(0, FAILURE_CHARACTERS_MAX) } }),
+    failures: checkUint(archive.failures, 'failures'),
+    uploadedBytes: checkUint(archive.uploadedBytes, 'uploaded_bytes'),
+  };
+}
+
+function archiveOf(message: ledgerline.client.v1.ArchiveProgress.$Properties): ArchiveStatus {
+  const { failure } = message;
+  const optional = (value: number | null | undefined, field: string) =>
+    value === null || value === undefined ? undefined : decodedUint(value, field);
+  return {
+    url: message.url ?? '',
+    offset: optional(message.offset, 'offset'),
+    lagMs: decodedUint(message.lagMs ?? 0, 'lag_ms'),
+    snapshotOffset: optional(message.snapshotOffset, 'snapshot_offset'),
+    failure: failure ? { code: failure.code ?? '', message: failure.message ?? '' } : undefined,
+    failures: decodedUint(message.failures ?? 0, 'failures'),
+    uploadedBytes: decodedUint(message.uploadedBytes ?? 0, 'uploaded_bytes'),
   };
 }
 
@@ -76,5 +109,6 @@ export function storageOf(message: ledgerline.client.v1.Storage.$Properties | nu
     diverged: message.diverged ?? [],
     freeBytes: decodedUint(message.freeBytes ?? 0, 'free_bytes'),
     isFull: message.isFull ?? false,
+    ...(message.archive ? { archive: archiveOf(message.archive) } : {}),
   };
 }

@@ -2,6 +2,7 @@
 // plain numbers, validated as safe integers. Field meanings are in client.proto.
 
 import type { ClusterLimits, Outcome } from '../api/api.ts';
+import type { ArchiveStatus } from '../api/api-archive.ts';
 import type { ClockStatus } from '../api/api-clocks.ts';
 import type { IntendedSet, Member } from '../api/api-members.ts';
 import type { LogEntry, Snapshot } from '../api/api-storage.ts';
@@ -248,6 +249,7 @@ export interface StorageDescription {
   readonly diverged: readonly string[];
   readonly freeBytes: number;
   readonly isFull: boolean;
+  readonly archive?: ArchiveStatus | undefined;
 }
 export interface WireDamagedRange {
   readonly from: number;

@@ -23,7 +23,7 @@ const SECTIONS: readonly (readonly [string, RegExp])[] = [
   ['Sagas', /transfers/],
   ['Inclusion proofs', /receipt/],
   ['Snapshots and log entries', / (\w*Snapshot\w*|NodeVerdicts|LogEntry|FetchOptions|EntriesOptions)$/],
-  ['Cluster administration', /members|upgrade|clocks| (Cluster\w+|NodeStatus|StorageStatus|Leadership\w+)$/],
+  ['Cluster administration', /members|upgrade|clocks| (Cluster\w+|NodeStatus|StorageStatus|ArchiveStatus|Leadership\w+)$/],
   ['Metrics and traces', /events|tracing/],
   ['Errors', /error| (\w+Error|ErrorCode|Outcome)$/],
   ['Testing', /testing/],
