@@ -61,6 +61,10 @@ export interface DevClusterOptions {
   readonly acknowledge?: 'received';
   /** Section `storage` of every node's configuration, as in deploy/node.yaml. */
   readonly storage?: Readonly<Record<string, unknown>>;
+  /** Section `archive` of every node's configuration. */
+  readonly archive?: Readonly<Record<string, unknown>>;
+  /** Further environment variables of every node. */
+  readonly env?: NodeJS.ProcessEnv;
   /** Require mutual TLS. The certificates of the nodes and an operator are created under `directory`. */
   readonly isTls?: boolean;
   /** Section `limits` of every node's configuration. */
@@ -293,10 +297,10 @@ export class DevCluster {
 
   async #writeConfiguration(id: string, sections: Readonly<Record<string, unknown>>): Promise<void> {
     await mkdir(join(this.#options.directory, id), { recursive: true });
-    const { storage, clientLimits, isTls, directory } = this.#options;
+    const { storage, archive, clientLimits, isTls, directory } = this.#options;
     const tls = isTls === true ? { tls: await ensureNodeCertificate(id, directory) } : {};
     const own = { ...(storage === undefined ? {} : { storage }), ...(clientLimits === undefined ? {} : { limits: clientLimits }), ...tls };
-    const config = { node: { id, data: 'data' }, ...sections, ...own };
+    const config = { node: { id, data: 'data' }, ...sections, ...own, ...(archive === undefined ? {} : { archive }) };
     await writeFile(
       this.configFile(id),
       `# Written by \`ledgerline dev\`; docs/reference/configuration.md explains every key.\n${stringify(config)}`,
@@ -306,7 +310,7 @@ export class DevCluster {
   #spawn(id: string): void {
     const log = openSync(this.logFile(id), 'a');
     const isProxied = this.#proxied.has(id);
-    const env = isProxied ? withoutOverrides(nodeEnvironment()) : nodeEnvironment();
+    const env = { ...(isProxied ? withoutOverrides(nodeEnvironment()) : nodeEnvironment()), ...this.#options.env };
     const hasAgent = isProxied || this.#options.hasClockControl === true;
     const preload = hasAgent ? ['--import', import.meta.resolve('#bin/node-agent.js')] : [];
     // The IPC channel closes when this process dies for any reason, and the node then exits too.
