@@ -2,14 +2,13 @@
 // digests. A save writes it last and atomically. Everything that it lists is complete, and stays valid during a later
 // save. See FORMAT.md ("Backups").
 
-import { createHash } from 'node:crypto';
 import type { Disk } from '../../consensus/ports/disk.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { ClusterLimits, LogBase } from '../../consensus/vocabulary/types.ts';
 import { readSmallFile, removeIfExists, TEMPORARY_SUFFIX, writeSmallFile } from '../disk/small-file.ts';
 import { fromHex, toHex } from '../format/bytes.ts';
 import { hasCode, LogError, unknownVersion } from '../format/errors.ts';
-import { baseJson, HEX_64, integerAt, listOf, logBaseOf, recordOf, stringAt } from '../format/json-fields.ts';
+import { baseJson, HEX_64, integerAt, limitsJson, limitsOf, listOf, logBaseOf, recordOf, sha256, stringAt } from '../format/json-fields.ts';
 import { DATA_DIRECTORY_FORMAT } from '../identity/format-file.ts';
 
 export const MANIFEST_FILE = 'manifest.json';
@@ -165,24 +164,14 @@ function manifestJson(manifest: BackupManifest): Record<string, unknown> {
   };
 }
 
-function limitsJson({ transactionBytesMax, locksMax, lockRows, recentKeys }: ClusterLimits): ClusterLimits {
-  return { transactionBytesMax, locksMax, lockRows, recentKeys };
-}
-
 /** Throws `TypeError`. The checksum has been verified, so an invalid value must come from another program. */
 function manifestOf(body: Record<string, unknown>): BackupManifest {
-  const limits = recordOf(body.limits);
   const manifest: BackupManifest = {
     savedAt: Date.parse(stringAt(body, 'savedAt', /^/)),
     ...(body.savedAtIs === BEGINNING ? {} : { isEndTime: true }),
     ...(body.version === 1 ? {} : { isFinalized: true }),
     cluster: stringAt(body, 'cluster', HEX_64),
-    limits: {
-      transactionBytesMax: integerAt(limits, 'transactionBytesMax'),
-      locksMax: integerAt(limits, 'locksMax'),
-      lockRows: integerAt(limits, 'lockRows'),
-      recentKeys: integerAt(limits, 'recentKeys'),
-    },
+    limits: limitsOf(body.limits),
     data: stringAt(body, 'data', DATA_NAME),
     partitions: listOf(body.partitions).map(partitionOf),
   };
@@ -224,8 +213,4 @@ function fromDataOf(record: Record<string, unknown>): FromData {
   const missing = MISSING.find((known) => known === record.missing);
   if (missing === undefined) throw new TypeError('fromData.missing is invalid');
   return { provenOffset: integerAt(record, 'provenOffset'), missing };
-}
-
-function sha256(text: string): string {
-  return createHash('sha256').update(text, 'utf8').digest('hex');
 }

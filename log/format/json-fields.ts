@@ -1,6 +1,7 @@
 // Reads the fields of the JSON files that the storage layer writes. Every function throws `TypeError` for an invalid
 // value, which the caller reports as corruption of its file.
-import type { LogBase } from '../../consensus/vocabulary/types.ts';
+import { createHash } from 'node:crypto';
+import type { ClusterLimits, LogBase } from '../../consensus/vocabulary/types.ts';
 import { fromHex, toHex } from './bytes.ts';
 
 export const HEX_64 = /^[0-9a-f]{64}$/;
@@ -39,4 +40,23 @@ export function stringAt(record: Record<string, unknown>, key: string, pattern: 
   const value = record[key];
   if (typeof value !== 'string' || !pattern.test(value)) throw new TypeError(`${key} is invalid`);
   return value;
+}
+
+export function limitsJson({ transactionBytesMax, locksMax, lockRows, recentKeys }: ClusterLimits): ClusterLimits {
+  return { transactionBytesMax, locksMax, lockRows, recentKeys };
+}
+
+export function limitsOf(value: unknown): ClusterLimits {
+  const limits = recordOf(value);
+  return {
+    transactionBytesMax: integerAt(limits, 'transactionBytesMax'),
+    locksMax: integerAt(limits, 'locksMax'),
+    lockRows: integerAt(limits, 'lockRows'),
+    recentKeys: integerAt(limits, 'recentKeys'),
+  };
+}
+
+/** The checksum of a JSON text, as 64 hexadecimal digits. */
+export function sha256(text: string): string {
+  return createHash('sha256').update(text, 'utf8').digest('hex');
 }

@@ -1,0 +1,43 @@
+// The errors that the formats of an archive share, and the conversion of lower-level errors to `ArchiveError`.
+
+import { LogError } from '../format/errors.ts';
+import { ArchiveError } from './archive-types.ts';
+import { StoreError } from './stores/object-store.ts';
+
+/** The error for a corrupt, missing or misplaced object. `object` is its URL. */
+export function objectDamaged(object: string, why: string, cause?: unknown): ArchiveError {
+  const next = 'Put the object back from a copy of the archive, or from an earlier version if the bucket has versioning.';
+  return new ArchiveError('DAMAGED', { what: `${object} is damaged: ${why}`, next, cause });
+}
+
+/** The error for an object that a later version wrote. */
+export function objectTooNew(object: string, why: string): ArchiveError {
+  const next = 'Use the version of ledgerline that wrote it, or a later one.';
+  return new ArchiveError('VERSION', { what: `${object} was written by a later version: ${why}`, next });
+}
+
+/** Runs a decoder of the on-disk format on bytes of `object`, and converts its errors. */
+export function decodeIn<T>(object: string, decode: () => T): T {
+  try {
+    return decode();
+  } catch (error) {
+    if (!(error instanceof LogError)) throw error;
+    throw error.code === 'VERSION' ? objectTooNew(object, error.what) : objectDamaged(object, error.what, error);
+  }
+}
+
+/** Converts a `StoreError`. Returns other errors unchanged. */
+export function asArchiveError(error: unknown): unknown {
+  if (!(error instanceof StoreError)) return error;
+  const next = 'Check that the store is reachable, and that the archive settings and credentials are correct.';
+  return new ArchiveError('STORE', { what: error.message, next, cause: error });
+}
+
+/** Awaits a request to the store, and converts its error. */
+export async function fromStore<T>(request: Promise<T>): Promise<T> {
+  try {
+    return await request;
+  } catch (error) {
+    throw asArchiveError(error);
+  }
+}

@@ -1,0 +1,135 @@
+// Opens or creates the archive in a store, and reads key files. The caller owns the store, and closes it.
+
+import { open } from 'node:fs/promises';
+import { isDeepStrictEqual } from 'node:util';
+import { assert } from '../../consensus/vocabulary/assert.ts';
+import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import { fromStore, objectDamaged } from './archive-errors.ts';
+import { type Archive, ArchiveError, type ArchiveIdentity } from './archive-types.ts';
+import { KEY_BYTES } from './encryption.ts';
+import { decodeIdentity, encodeIdentity, IDENTITY_BYTES_MAX, IDENTITY_NAME } from './identity-object.ts';
+import { ArchiveObjects, urlIn } from './objects.ts';
+import { StoredPartition } from './stored-partition.ts';
+import type { ObjectStore } from './stores/object-store.ts';
+
+/** The number of directories that are searched for an object before a location counts as not empty. */
+const EMPTY_DIRECTORIES_MAX = 256;
+/** Enough for a key with any reasonable amount of white space, in UTF-16. */
+const KEY_FILE_BYTES_MAX = 1024;
+
+export interface ArchiveOptions {
+  /** The 32-byte key of an encrypted archive. */
+  readonly key?: Uint8Array | undefined;
+}
+
+/** Returns `undefined` if the location has no `archive.json`. Rejects with `STORE`, `DAMAGED`, `VERSION`, `KEY`. */
+export async function openArchive(store: ObjectStore, { key }: ArchiveOptions = {}): Promise<Archive | undefined> {
+  const identity = await readIdentity(store, key);
+  if (identity === undefined) return undefined;
+  const objects = new ArchiveObjects(store, { cluster: identity.cluster, key });
+  return {
+    url: store.url,
+    identity,
+    isEncrypted: key !== undefined,
+    partition(number) {
+      assert(number >= 1 && number <= identity.partitions, 'the archive has the partition');
+      return new StoredPartition(objects, number);
+    },
+    async checkIdentity() {
+      const found = await readIdentity(store, key);
+      if (found === undefined) throw identityMissing(store);
+      if (found.cluster !== identity.cluster) throw otherHistory(store, { found, expected: identity });
+      if (!isDeepStrictEqual(found, identity)) throw objectDamaged(urlIn(store, IDENTITY_NAME), 'it has changed since it was opened');
+    },
+  };
+}
+
+/**
+ * Opens the archive of this cluster, and creates it if the location is empty. Rejects like `openArchive`, and with
+ * `OTHER_HISTORY` if the location holds anything else. An existing archive keeps its own `earlier`.
+ */
+export async function createArchive(store: ObjectStore, identity: ArchiveIdentity, options: ArchiveOptions = {}): Promise<Archive> {
+  let archive = await openArchive(store, options);
+  if (archive === undefined) {
+    const occupant = await findOccupant(store);
+    if (occupant === undefined) await fromStore(store.create(IDENTITY_NAME, encodeIdentity(identity, options.key)));
+    // Another creator may have won, or may be the reason why the location is not empty.
+    archive = await openArchive(store, options);
+    if (archive === undefined)
+      throw occupant === undefined || occupant.startsWith('partition-') ? identityMissing(store) : notEmpty(store, occupant);
+  }
+  if (archive.identity.cluster !== identity.cluster) throw otherHistory(store, { found: archive.identity, expected: identity });
+  if (archive.identity.partitions !== identity.partitions)
+    throw objectDamaged(urlIn(store, IDENTITY_NAME), `it records ${archive.identity.partitions} partitions, not ${identity.partitions}`);
+  return archive;
+}
+
+async function readIdentity(store: ObjectStore, key: Uint8Array | undefined): Promise<ArchiveIdentity | undefined> {
+  assert(key === undefined || key.length === KEY_BYTES, 'a key has 32 bytes');
+  const bytes = await fromStore(store.get(IDENTITY_NAME, IDENTITY_BYTES_MAX));
+  return bytes === undefined ? undefined : decodeIdentity(bytes, { key, url: urlIn(store, IDENTITY_NAME) });
+}
+
+/** Returns the name of any object. Hidden names, such as the store's probe, and `lost+found` do not count. */
+async function findOccupant(store: ObjectStore): Promise<string | undefined> {
+  const counts = (name: string): boolean => !name.startsWith('.') && name !== 'lost+found';
+  const pending = [''];
+  for (let listed = 0; listed < EMPTY_DIRECTORIES_MAX; listed++) {
+    const directory = pending.pop();
+    if (directory === undefined) break;
+    const prefix = directory === '' ? '' : `${directory}/`;
+    const { objects, directories } = await fromStore(store.list(directory));
+    const object = objects.find(({ name }) => counts(name));
+    if (object !== undefined) return prefix + object.name;
+    for (const name of directories.filter(counts)) pending.push(prefix + name);
+  }
+  return pending.pop();
+}
+
+function identityMissing(store: ObjectStore): ArchiveError {
+  const next = 'Check that the storage is mounted. Put the object back from a copy of the archive, or use an empty location.';
+  return new ArchiveError('DAMAGED', { what: `${urlIn(store, IDENTITY_NAME)} is missing`, next });
+}
+
+function notEmpty(store: ObjectStore, occupant: string): ArchiveError {
+  const what = `${store.url} is not empty and is not an archive: it contains ${JSON.stringify(occupant)}`;
+  return new ArchiveError('OTHER_HISTORY', { what, next: 'Use an empty directory, or a prefix that is not in use.' });
+}
+
+function otherHistory(
+  store: ObjectStore,
+  { found, expected }: { readonly found: ArchiveIdentity; readonly expected: ArchiveIdentity },
+): ArchiveError {
+  return new ArchiveError('OTHER_HISTORY', {
+    what: `${store.url} is the archive of cluster ${found.cluster.slice(0, 12)}, not of cluster ${expected.cluster.slice(0, 12)}`,
+    next: 'Use an empty location. Every cluster, including a restored one, needs an archive of its own.',
+  });
+}
+
+/** Reads a 32-byte key in hexadecimal or base64. Rejects with `KEY`, and never quotes the content of the file. */
+export async function readKeyFile(path: string): Promise<Uint8Array> {
+  const bytes = Buffer.alloc(KEY_FILE_BYTES_MAX + 1);
+  let length = 0;
+  try {
+    const file = await open(path, 'r');
+    try {
+      // A pipe can return the key in pieces.
+      for (let read = -1; read !== 0 && length < bytes.length; length += read)
+        read = (await file.read(bytes, length, bytes.length - length)).bytesRead;
+    } finally {
+      await file.close();
+    }
+  } catch (error) {
+    const next = 'Check the path and the permissions of the key file.';
+    throw new ArchiveError('KEY', { what: `cannot read the key file ${path}: ${messageOf(error)}`, next, cause: error });
+  }
+  // Windows PowerShell redirects output as UTF-16. The decoder removes a byte order mark.
+  const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8';
+  const text = length > KEY_FILE_BYTES_MAX ? '' : new TextDecoder(encoding).decode(bytes.subarray(0, length)).trim();
+  if (/^[0-9a-f]{64}$/i.test(text)) return new Uint8Array(Buffer.from(text, 'hex'));
+  if (/^[\w+/-]{43}=?$/.test(text) && !/^[0-9a-f]+$/i.test(text)) return new Uint8Array(Buffer.from(text, 'base64'));
+  throw new ArchiveError('KEY', {
+    what: `the key file ${path} must contain only a 32-byte key, as 64 hexadecimal digits or 44 characters of base64`,
+    next: 'For a new archive, create a key with: openssl rand -hex 32 > FILE',
+  });
+}

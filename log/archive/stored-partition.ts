@@ -1,0 +1,106 @@
+// The chunks and snapshots of one partition in a store. It combines their names and formats, and caches nothing.
+
+import { assert } from '../../consensus/vocabulary/assert.ts';
+import type { Entry, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
+import { isSameSnapshot } from '../snapshots/snapshot-format.ts';
+import { objectDamaged } from './archive-errors.ts';
+import { type ArchivedPartition, ArchiveError, type Chunk, type ChunkHead } from './archive-types.ts';
+import { ByteReader } from './byte-reader.ts';
+import { CHUNK_BYTES_MAX, CHUNK_HEAD_BYTES, decodeChunk, decodeChunkHead, encodeChunk } from './chunk-format.ts';
+import { CHUNKS, listNumbers, type Numbering, objectName, SNAPSHOTS } from './numbered-objects.ts';
+import type { ArchiveObjects } from './objects.ts';
+import { DESCRIPTION_BYTES, decodeDescription, encodeDescription, verifiedSnapshotFile } from './snapshot-object.ts';
+import type { StreamedContent } from './stores/object-store.ts';
+
+export class StoredPartition implements ArchivedPartition {
+  readonly partition: number;
+  readonly #objects: ArchiveObjects;
+
+  constructor(objects: ArchiveObjects, partition: number) {
+    this.#objects = objects;
+    this.partition = partition;
+  }
+
+  async lastChunkNumber(): Promise<number> {
+    for await (const number of listNumbers(this.#objects, CHUNKS, { partition: this.partition, from: 1, to: CHUNKS.numberMax }))
+      return number;
+    return 0;
+  }
+
+  async missingChunks(from: number, to: number): Promise<number[]> {
+    const missing: number[] = [];
+    if (from > to) return missing;
+    let expected = to;
+    for await (const number of listNumbers(this.#objects, CHUNKS, { partition: this.partition, from, to })) {
+      while (expected > number) missing.push(expected--);
+      expected--;
+    }
+    while (expected >= Math.max(from, 1)) missing.push(expected--);
+    return missing.reverse();
+  }
+
+  async chunkHead(number: number): Promise<ChunkHead | undefined> {
+    const location = this.#locate(CHUNKS, number);
+    const bytes = await this.#objects.head(location.name, CHUNK_HEAD_BYTES);
+    return bytes === undefined ? undefined : decodeChunkHead(bytes, location);
+  }
+
+  async chunk(number: number): Promise<Chunk | undefined> {
+    const location = this.#locate(CHUNKS, number);
+    const object = await this.#objects.get(location.name, CHUNK_BYTES_MAX);
+    return object === undefined ? undefined : { ...(await decodeChunk(object.plain, location)), bytes: object.bytes };
+  }
+
+  async createChunk(number: number, entries: readonly Entry[]): Promise<{ readonly isCreated: boolean; readonly bytes: number }> {
+    const location = this.#locate(CHUNKS, number);
+    return await this.#objects.create(location.name, await encodeChunk(entries, location));
+  }
+
+  snapshotIndexes(indexMax = SNAPSHOTS.numberMax): AsyncIterable<number> {
+    return listNumbers(this.#objects, SNAPSHOTS, { partition: this.partition, from: 1, to: indexMax });
+  }
+
+  async createSnapshot(info: SnapshotInfo, content: StreamedContent): Promise<{ readonly isCreated: boolean }> {
+    assert(info.partition === this.partition, 'a snapshot is archived in its own partition');
+    assert(info.isThin !== true, 'only complete snapshots are archived');
+    const { name, url, cluster } = this.#locate(SNAPSHOTS, info.index);
+    const next = 'Check the snapshots of the node that supplied it with ledgerline log verify.';
+    const damaged = (why: string): ArchiveError => new ArchiveError('DAMAGED', { what: `${url} was not uploaded: ${why}`, next });
+    async function* open(): AsyncGenerator<Uint8Array, void, undefined> {
+      const reader = new ByteReader(content.open());
+      try {
+        yield encodeDescription(info, cluster);
+        yield* verifiedSnapshotFile(reader, info, damaged);
+      } finally {
+        await reader.close();
+      }
+    }
+    const { isCreated } = await this.#objects.create(name, { bytes: DESCRIPTION_BYTES + info.bytes, open });
+    return { isCreated };
+  }
+
+  async snapshotInfo(index: number): Promise<SnapshotInfo | undefined> {
+    const location = this.#locate(SNAPSHOTS, index);
+    const bytes = await this.#objects.head(location.name, DESCRIPTION_BYTES);
+    return bytes === undefined ? undefined : decodeDescription(bytes, { ...location, index });
+  }
+
+  async *snapshotBytes(info: SnapshotInfo): AsyncGenerator<Uint8Array, void, undefined> {
+    const location = this.#locate(SNAPSHOTS, info.index);
+    const damaged = (why: string): ArchiveError => objectDamaged(location.url, why);
+    const reader = new ByteReader(this.#objects.stream(location.name));
+    try {
+      const found = decodeDescription(await reader.take(DESCRIPTION_BYTES), { ...location, index: info.index });
+      if (!isSameSnapshot(found, info)) throw damaged('it is not the expected snapshot');
+      yield* verifiedSnapshotFile(reader, info, damaged);
+    } finally {
+      await reader.close();
+    }
+  }
+
+  #locate(numbering: Numbering, number: number): { cluster: string; partition: number; number: number; name: string; url: string } {
+    const { partition } = this;
+    const name = objectName(numbering, { partition, number });
+    return { cluster: this.#objects.cluster, partition, number, name, url: this.#objects.urlOf(name) };
+  }
+}
