@@ -37,7 +37,7 @@ export interface ArchiveIdentity {
 export interface ChunkHead {
   /** Chunks are numbered from 1 in each partition, without gaps. */
   readonly number: number;
-  /** The state of the log before the first entry. */
+  /** The state of the log before the first entry. Its `term` is not recorded, and is 0. */
   readonly base: LogBase;
   /** The timestamp of the first entry. */
   readonly timestamp: number;
@@ -55,8 +55,8 @@ export interface Chunk extends ChunkHead {
 /** One partition of an archive. Every method rejects with `ArchiveError`, and caches nothing. */
 export interface ArchivedPartition {
   readonly partition: number;
-  /** The highest chunk number, or 0. It takes a few listings whatever the archive's size, and sees past missing chunks. */
-  lastChunkNumber(): Promise<number>;
+  /** The highest chunk number up to `numberMax`, or 0. It takes a few listings, and skips missing chunks. */
+  lastChunkNumber(numberMax?: number): Promise<number>;
   /** The numbers in this inclusive range that have no object, according to listings. */
   missingChunks(from: number, to: number): Promise<number[]>;
   /** Returns `undefined` if the object does not exist. */

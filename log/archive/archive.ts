@@ -81,7 +81,11 @@ async function findOccupant(store: ObjectStore): Promise<string | undefined> {
     const { objects, directories } = await fromStore(store.list(directory));
     const object = objects.find(({ name }) => counts(name));
     if (object !== undefined) return prefix + object.name;
-    for (const name of directories.filter(counts)) pending.push(prefix + name);
+    for (const name of directories.filter(counts)) {
+      // A store lists only directories whose names an archive could have.
+      if (!/^\w[\w-]*$/.test(name)) return prefix + name;
+      pending.push(prefix + name);
+    }
   }
   return pending.pop();
 }

@@ -21,9 +21,8 @@ export class StoredPartition implements ArchivedPartition {
     this.partition = partition;
   }
 
-  async lastChunkNumber(): Promise<number> {
-    for await (const number of listNumbers(this.#objects, CHUNKS, { partition: this.partition, from: 1, to: CHUNKS.numberMax }))
-      return number;
+  async lastChunkNumber(numberMax = CHUNKS.numberMax): Promise<number> {
+    for await (const number of listNumbers(this.#objects, CHUNKS, { partition: this.partition, from: 1, to: numberMax })) return number;
     return 0;
   }
 

@@ -1,0 +1,131 @@
+// The node's cache of verified chunks, which evicts the least recently used. It shares loads among readers, and limits
+// their concurrency and the read-ahead. It does not know which chunk holds which entry.
+
+import { type ArchivedPartition, ArchiveError, type Chunk } from '../archive-types.ts';
+import { SharedRequests } from './shared-requests.ts';
+
+/** The heap that a decoded entry occupies: the object, a view of its payload, and two digests. */
+const ENTRY_BYTES = 768;
+/** Reserved for each load: a chunk of the usual maximum size, as ciphertext and as plaintext. */
+const LOAD_BYTES = 8 * 1024 * 1024;
+const LOADS_MAX = 8;
+/** Beyond this many queued loads, a read fails instead of waiting. */
+const WAITING_MAX = 1024;
+const READ_AHEAD_CHUNKS_MAX = 6;
+/** The share of the cache that chunks may occupy between their read-ahead and their first use. */
+const READ_AHEAD_SHARE = 0.25;
+/** A chunk that is still unused this long after its read-ahead no longer counts against that share. */
+const READ_AHEAD_ABANDONED_MS = 10_000;
+
+/** The memory that a chunk occupies. */
+export function memoryOf(chunk: Chunk): number {
+  return chunk.bytes + chunk.entries.length * ENTRY_BYTES;
+}
+
+/**
+ * Cached chunks and the reservations of loads together stay within `bytesMax`. To guarantee progress, one load and the
+ * most recently used chunk are always admitted.
+ */
+export class ChunkCache {
+  /** A monotonic clock in milliseconds. */
+  readonly now: () => number;
+  readonly #bytesMax: number;
+  readonly #loadsMax: number;
+  readonly #sourceIds = new WeakMap<ArchivedPartition, number>();
+  /** Least recently used first. */
+  readonly #chunks = new Map<string, Chunk>();
+  readonly #unused = new Map<string, { readonly bytes: number; readonly until: number }>();
+  readonly #demands: SharedRequests<string, Chunk | undefined>;
+  /** Separate from `#demands`, so that a chunk that did not exist at its read-ahead is still found by a read. */
+  readonly #readAheads: SharedRequests<string, Chunk | undefined>;
+  readonly #waiting: (() => void)[] = [];
+  #sources = 0;
+  #chunkBytes = 0;
+  #loads = 0;
+
+  constructor({ bytesMax, now = () => performance.now() }: { readonly bytesMax: number; readonly now?: () => number }) {
+    this.now = now;
+    this.#bytesMax = bytesMax;
+    this.#loadsMax = Math.max(1, Math.min(LOADS_MAX, Math.floor(bytesMax / 2 / LOAD_BYTES)));
+    this.#demands = new SharedRequests(now);
+    this.#readAheads = new SharedRequests(now);
+  }
+
+  /** The memory in use, including the reservations of loads. */
+  get bytes(): number {
+    return this.#chunkBytes + this.#loads * LOAD_BYTES;
+  }
+
+  /** Like `source.chunk(number)`. Chunks are shared only among callers that pass the same `source` object. */
+  async get(source: ArchivedPartition, number: number): Promise<Chunk | undefined> {
+    const key = this.#keyOf(source, number);
+    const chunk =
+      this.#chunks.get(key) ??
+      (await this.#demands.run(key, async () => {
+        const readAhead = this.#readAheads.peek(key);
+        const early = readAhead === undefined ? undefined : await readAhead.catch(() => undefined);
+        return early ?? (await this.#load(source, number));
+      }));
+    this.#unused.delete(key);
+    if (chunk !== undefined && this.#chunks.delete(key)) this.#chunks.set(key, chunk);
+    return chunk;
+  }
+
+  /** Starts loading the chunks that follow `chunk`, as far as memory allows. One load stays free for other reads. */
+  readAhead(source: ArchivedPartition, chunk: Chunk): void {
+    const bytes = memoryOf(chunk);
+    let bytesLeft = this.#bytesMax * READ_AHEAD_SHARE;
+    for (const [key, unused] of this.#unused) {
+      if (unused.until > this.now()) bytesLeft -= unused.bytes;
+      else this.#unused.delete(key);
+    }
+    for (let number = chunk.number + 1; number <= chunk.number + READ_AHEAD_CHUNKS_MAX; number++) {
+      if (bytes > bytesLeft || this.#loads + 1 >= this.#loadsMax) return;
+      const key = this.#keyOf(source, number);
+      if (this.#chunks.has(key) || (this.#demands.peek(key) ?? this.#readAheads.peek(key)) !== undefined) continue;
+      bytesLeft -= bytes;
+      this.#unused.set(key, { bytes, until: this.now() + READ_AHEAD_ABANDONED_MS });
+      // A failure is reported by the read that needs the chunk.
+      this.#readAheads
+        .run(key, () => this.#load(source, number))
+        .catch(() => undefined)
+        .then((loaded) => loaded ?? this.#unused.delete(key));
+    }
+  }
+
+  #keyOf(source: ArchivedPartition, number: number): string {
+    if (!this.#sourceIds.has(source)) this.#sourceIds.set(source, this.#sources++);
+    return `${this.#sourceIds.get(source)}/${number}`;
+  }
+
+  async #load(source: ArchivedPartition, number: number): Promise<Chunk | undefined> {
+    if (this.#loads < this.#loadsMax) this.#loads++;
+    else if (this.#waiting.length < WAITING_MAX) await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    else throw new ArchiveError('STORE', { what: 'too many reads are waiting for the archive', next: 'Retry the read later.' });
+    try {
+      this.#evict();
+      const chunk = await source.chunk(number);
+      const key = this.#keyOf(source, number);
+      if (chunk !== undefined && !this.#chunks.has(key)) {
+        this.#chunks.set(key, chunk);
+        this.#chunkBytes += memoryOf(chunk);
+      }
+      return chunk;
+    } finally {
+      // A waiting load takes over the reservation.
+      const next = this.#waiting.shift();
+      if (next === undefined) this.#loads--;
+      else next();
+      this.#evict();
+    }
+  }
+
+  #evict(): void {
+    for (const [key, chunk] of this.#chunks) {
+      if (this.bytes <= this.#bytesMax || this.#chunks.size === 1) return;
+      this.#chunks.delete(key);
+      this.#unused.delete(key);
+      this.#chunkBytes -= memoryOf(chunk);
+    }
+  }
+}

@@ -1,0 +1,146 @@
+// Reads the entries of one partition from one archive, through the node's cache. Every method rejects with
+// `ArchiveError`. The choice among a cluster's archives is left to archive-history.ts.
+
+import { defined } from '../../../consensus/vocabulary/assert.ts';
+import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
+import { equalBytes } from '../../format/bytes.ts';
+import { hasCode } from '../../format/errors.ts';
+import { type Archive, type ArchivedPartition, ArchiveError, type Chunk } from '../archive-types.ts';
+import type { ChunkCache } from './chunk-cache.ts';
+import { ChunkFinder, type ChunkTarget } from './find-chunk.ts';
+
+export class PartitionReader {
+  readonly archive: Archive;
+  readonly #source: ArchivedPartition;
+  readonly #cache: ChunkCache;
+  readonly #finder: ChunkFinder;
+  readonly #anchors: () => readonly LogBase[];
+  #start: LogBase | undefined;
+
+  /** `anchors` are positions that are known from elsewhere. A chunk that contradicts one is refused. */
+  constructor(
+    archive: Archive,
+    options: { readonly partition: number; readonly cache: ChunkCache; readonly anchors: () => readonly LogBase[] },
+  ) {
+    this.archive = archive;
+    this.#source = archive.partition(options.partition);
+    this.#cache = options.cache;
+    this.#finder = new ChunkFinder(this.#source, options.cache.now);
+    this.#anchors = options.anchors;
+  }
+
+  /** The position before the first chunk, once it is known. It never changes. */
+  get start(): LogBase | undefined {
+    return this.#start;
+  }
+
+  async loadStart(): Promise<void> {
+    this.#start ??= (await this.#finder.head(1))?.base;
+  }
+
+  /** Rejects if the archive has another entry at this position. Missing and corrupt objects prove nothing. */
+  async checkHolds(position: LogBase): Promise<void> {
+    const unlessDamaged = (error: unknown): undefined => {
+      if (hasCode(error, 'DAMAGED')) return undefined;
+      throw error;
+    };
+    const { index } = position;
+    const found =
+      (await this.#source.snapshotInfo(index).catch(unlessDamaged)) ??
+      (await this.read({ from: index, to: index, bytesMax: 0 }).catch(unlessDamaged))?.[0];
+    if (found !== undefined && !equalBytes(found.digest, position.digest)) throw this.#otherHistory(index);
+  }
+
+  /** Reads from one chunk. */
+  async read({ from, to, bytesMax }: { readonly from: number; readonly to: number; readonly bytesMax: number }): Promise<Entry[]> {
+    const target = { index: from };
+    const number = this.#finder.knownNumberOf(from) ?? (await this.#find(target));
+    const chunk = await this.#scan(number, target, ({ last }) => last.index >= from);
+    if (chunk.base.index >= from) throw this.#notArchived(target);
+    const entries: Entry[] = [];
+    let bytes = 0;
+    for (let index = from; index <= Math.min(to, chunk.last.index); index++) {
+      const entry = defined(chunk.entries[index - chunk.base.index - 1], 'an entry within a chunk');
+      bytes += entry.payload.length;
+      if (bytes > bytesMax && entries.length > 0) break;
+      entries.push(detached(entry));
+    }
+    const isSequential = from + entries.length > chunk.last.index || this.#finder.hasLoaded(chunk.number - 1);
+    if (isSequential && to > chunk.last.index) this.#cache.readAhead(this.#source, chunk);
+    return entries;
+  }
+
+  async indexOfOffset(offset: number): Promise<number> {
+    const target = { offset };
+    const chunk = await this.#scan(await this.#find(target), target, ({ last }) => last.nextOffset > offset);
+    const entry = chunk.entries.find(({ firstOffset, count }) => firstOffset <= offset && offset < firstOffset + count);
+    if (entry === undefined) throw this.#notArchived(target);
+    return entry.index;
+  }
+
+  /** The first entry of this archive, up to the index `to`, whose timestamp is `time` or later. */
+  async firstEntryAt({ time, to }: { readonly time: number; readonly to: number }): Promise<Entry | undefined> {
+    const target = { time };
+    const head = await this.#finder.find(target);
+    if (head !== undefined && head.base.index >= to) return undefined;
+    const isLate = ({ timestamp }: Entry): boolean => timestamp >= time;
+    const chunk = await this.#scan(head?.number ?? 1, target, ({ last, entries }) => last.index >= to || entries.some(isLate));
+    const entry = chunk.entries.find(isLate);
+    return entry === undefined || entry.index > to ? undefined : detached(entry);
+  }
+
+  /** If no readable chunk precedes the target, loading chunk 1 reveals the reason. */
+  async #find(target: ChunkTarget): Promise<number> {
+    return (await this.#finder.find(target))?.number ?? 1;
+  }
+
+  /** Loads chunks from `first` on until one reaches the target. After a search, that is the first or the second. */
+  async #scan(first: number, target: ChunkTarget, reaches: (chunk: Chunk) => boolean): Promise<Chunk> {
+    for (let number = first; ; number++) {
+      const chunk = await this.#cache.get(this.#source, number);
+      if (chunk === undefined) throw this.#missing(number, target);
+      this.#checkAnchors(chunk);
+      this.#finder.add(chunk);
+      if (number === 1) this.#start = chunk.base;
+      if (reaches(chunk)) return chunk;
+    }
+  }
+
+  #checkAnchors({ base, entries }: Chunk): void {
+    for (const { index, digest } of this.#anchors()) {
+      const found = index === base.index ? base : entries[index - base.index - 1];
+      if (found !== undefined && !equalBytes(found.digest, digest)) throw this.#otherHistory(index);
+    }
+  }
+
+  #otherHistory(index: number): ArchiveError {
+    return new ArchiveError('OTHER_HISTORY', {
+      what: `entry ${index} of partition ${this.#source.partition} in ${this.archive.url} is not part of this cluster's history`,
+      next: 'Check that the URL leads to the original archive, or to a complete copy of it.',
+    });
+  }
+
+  #missing(number: number, target: ChunkTarget): ArchiveError {
+    return new ArchiveError('DAMAGED', {
+      what: `${this.archive.url} has no chunk ${number} of partition ${this.#source.partition}, which is needed to find ${describe(target)}`,
+      next: 'It may not be uploaded yet. If this persists, run ledgerline backup verify on the archive.',
+    });
+  }
+
+  #notArchived(target: ChunkTarget): ArchiveError {
+    return new ArchiveError('GAP', {
+      what: `${describe(target)} of partition ${this.#source.partition} precedes the start of ${this.archive.url}`,
+      next: 'Read from a later offset.',
+    });
+  }
+}
+
+function describe(target: ChunkTarget): string {
+  if ('index' in target) return `entry ${target.index}`;
+  return 'offset' in target ? `offset ${target.offset}` : `the timestamp ${target.time}`;
+}
+
+/** Copies the payload, so that a slow client does not keep an evicted chunk in memory. */
+function detached({ index, term, type, timestamp, firstOffset, count, payload, previousDigest, digest }: Entry): Entry {
+  return { index, term, type, timestamp, firstOffset, count, payload: payload.slice(), previousDigest, digest };
+}
