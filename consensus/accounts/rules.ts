@@ -29,7 +29,7 @@ export interface RuleLookups {
   offsetOf(key: Key): LookupOutcome<number | undefined | 'compacted'>;
   /** Whether an applied transaction has reversed the one at this offset. */
   isReversed(offset: number): LookupOutcome<boolean>;
-  legsAt(offset: number): LookupOutcome<readonly LegPosting[] | 'compacted' | 'unavailable'>;
+  legsAt(offset: number): LookupOutcome<readonly LegPosting[] | UnreadableLegs>;
 }
 
 export interface RuleContext {
@@ -40,7 +40,10 @@ export interface RuleContext {
 }
 
 /** The reason why the operations can be neither accepted nor declined. The key stays unused. */
-export type Undecided = typeof LOOKUP_NEEDED | 'compacted' | 'unavailable' | 'too-large';
+export type Undecided = typeof LOOKUP_NEEDED | UnreadableLegs | 'too-large';
+
+/** Why the legs of a transaction cannot be read. Only `compacted` is permanent. */
+export type UnreadableLegs = 'compacted' | 'unavailable' | 'archive-unavailable';
 
 /** In a decline, `leg` is relative to the first leg of the operation. */
 type Failure = Decline | Undecided;

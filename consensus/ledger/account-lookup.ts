@@ -1,6 +1,7 @@
 // What the leader has read from the key index and the log to decide the account operations of one client message.
 // Records and legs are immutable, so a positive result stays valid. A negative result can expire (see named-keys.ts).
 import type { LegPosting } from '../accounts/effects.ts';
+import type { UnreadableLegs } from '../accounts/rules.ts';
 import type { AccountOperation } from '../vocabulary/accounts.ts';
 import type { NamedKeyLookup } from './admission.ts';
 
@@ -8,7 +9,7 @@ export class AccountLookup {
   /** Keyed by the id as a byte string. */
   readonly records = new Map<string, NamedKeyLookup>();
   /** Keyed by the offset of the transaction to be reversed. */
-  readonly legs = new Map<number, readonly LegPosting[] | 'compacted' | 'unavailable'>();
+  readonly legs = new Map<number, readonly LegPosting[] | UnreadableLegs>();
 }
 
 /** The lookups that are required before account operations can be decided. */

@@ -5,7 +5,7 @@ import { endedHoldId, endedHoldState, reversedId } from '../accounts/derived-rec
 import type { EndedState } from '../accounts/draft.ts';
 import type { LegPosting } from '../accounts/effects.ts';
 import type { PendingAccounts } from '../accounts/pending-accounts.ts';
-import { LOOKUP_NEEDED, type LookupOutcome, type RuleLookups } from '../accounts/rules.ts';
+import { LOOKUP_NEEDED, type LookupOutcome, type RuleLookups, type UnreadableLegs } from '../accounts/rules.ts';
 import type { AccountOperation, ByteString } from '../vocabulary/accounts.ts';
 import type { Key } from '../vocabulary/types.ts';
 import type { AccountLookup, RequiredLookups } from './account-lookup.ts';
@@ -61,7 +61,7 @@ export class LedgerLookups implements RuleLookups {
     return record === LOOKUP_NEEDED ? record : record !== undefined;
   }
 
-  legsAt(offset: number): LookupOutcome<readonly LegPosting[] | 'compacted' | 'unavailable'> {
+  legsAt(offset: number): LookupOutcome<readonly LegPosting[] | UnreadableLegs> {
     if (offset > this.#sources.appliedOffset()) return this.#sources.pending().legsAt(offset);
     const legs = this.#lookup?.legs.get(offset);
     if (legs === undefined) this.#wanted?.offsets.add(offset);

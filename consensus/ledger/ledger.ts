@@ -35,6 +35,9 @@ const UNDECIDED: Readonly<Record<Undecided, AdmissionDecision>> = {
   'lookup-needed': LOOKUP_NEEDED,
   compacted: answered(refused({ code: 'COMPACTED', detail: 'the transaction to be reversed is no longer retained' })),
   unavailable: answered(refused({ code: 'OVERLOADED' })),
+  'archive-unavailable': answered(
+    refused({ code: 'OVERLOADED', detail: 'the transaction to be reversed is in the archive, which is slow or unavailable' }),
+  ),
   'too-large': answered(refused({ code: 'TOO_LARGE', detail: 'the effects of the account operations exceed 1 MiB' })),
 };
 const ACCOUNTS_FULL = answered(refused({ code: 'ACCOUNTS_FULL', detail: "the leader's memory for accounts and open holds is full" }));

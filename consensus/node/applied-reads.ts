@@ -1,11 +1,17 @@
-// Client reads of the applied log and its keys, on any node. After the partition closes, reads return no entries.
+// Client reads of the applied history and its keys, on any node. After the partition closes, reads return no entries.
 // Corrupt entries are treated as not yet available.
 
 import { DamagedEntriesError } from '../ports/errors.ts';
-import type { AppliedRange } from '../ports/service.ts';
+import type { AppliedRange, EntriesRefusal, ReleaseBudget } from '../ports/service.ts';
 import { type Entry, type Key, type LookupResult, type Refusal, ZERO_DIGEST } from '../vocabulary/types.ts';
 import type { PartitionContext } from './background/context.ts';
+import type { ArchiveWait } from './log/archive-fetches.ts';
 import type { Replica } from './replica.ts';
+
+/** How long a stream waits for the archive. It then fails, so that its client sees the cause and tries another node. */
+const STREAM_ARCHIVE_WAIT_MS = 3_000;
+/** Shorter than the timeout of the client's attempt, so that the client sees the cause. */
+const DIGEST_ARCHIVE_WAIT_MS = 800;
 
 const SHUTTING_DOWN: Refusal = { kind: 'refused', code: 'SHUTTING_DOWN', outcome: 'none' };
 const OVERLOADED: Refusal = { kind: 'refused', code: 'OVERLOADED', outcome: 'none' };
@@ -40,17 +46,19 @@ export class AppliedReads {
   }
 
   /** See `PartitionService.readApplied`. */
-  async readApplied({ fromOffset, fromIndex, bytesMax }: AppliedRange): Promise<readonly Entry[]> {
-    const { reader, ledger, base } = this.#replica;
+  async readApplied({ fromOffset, fromIndex, bytesMax }: AppliedRange, release?: ReleaseBudget): Promise<readonly Entry[]> {
+    const { historyReader: reader, ledger } = this.#replica;
+    const base = fromOffset < reader.base.nextOffset ? reader.start : reader.base;
     if (fromOffset > ledger.appliedOffset || fromOffset < base.nextOffset) return [];
+    const wait = { ms: STREAM_ARCHIVE_WAIT_MS, onWait: release };
     let from =
       fromIndex === undefined
-        ? await this.#ignoreIfDamaged(this.#ignoreIfHalted(reader.indexOfOffset(fromOffset)))
+        ? await this.#ignoreIfDamaged(this.#ignoreIfHalted(reader.indexOfOffset(fromOffset, wait)))
         : // Entries without transactions may have been compacted since.
           Math.max(fromIndex, base.index + 1);
     if (from === undefined) return [];
     for (;;) {
-      const entries = await this.#read(from, bytesMax);
+      const entries = await this.#read({ from, bytesMax }, wait);
       if (entries.length === 0) return [];
       const batches = entries.filter((entry) => entry.type === 'batch' && entry.firstOffset + entry.count > fromOffset);
       if (batches.length > 0) return batches;
@@ -59,28 +67,32 @@ export class AppliedReads {
   }
 
   /** See `PartitionService.readEntries`. */
-  async readEntries(options: { readonly fromIndex: number; readonly bytesMax: number }): Promise<readonly Entry[] | Refusal> {
-    const { fromIndex, bytesMax } = options;
-    const { base } = this.#replica;
-    if (fromIndex <= base.index) return { kind: 'refused', code: 'COMPACTED', outcome: 'none', offset: base.nextOffset };
-    return this.#read(fromIndex, bytesMax);
+  async readEntries(
+    { fromIndex: from, bytesMax }: { readonly fromIndex: number; readonly bytesMax: number },
+    release?: ReleaseBudget,
+  ): Promise<readonly Entry[] | EntriesRefusal> {
+    const reader = this.#replica.historyReader;
+    const entries = from > reader.start.index ? await this.#read({ from, bytesMax }, { ms: STREAM_ARCHIVE_WAIT_MS, onWait: release }) : [];
+    const { index, nextOffset } = reader.start;
+    if (entries.length > 0 || from > index) return entries;
+    return { kind: 'refused', code: 'COMPACTED', outcome: 'none', offset: nextOffset, index: index + 1 };
   }
 
   /** See `PartitionService.digestAt`. */
-  async digestAt(index: number): Promise<Uint8Array | undefined> {
+  async digestAt(index: number, release?: ReleaseBudget): Promise<Uint8Array | undefined> {
     if (index === 0) return ZERO_DIGEST;
-    const { base, appliedIndex } = this.#replica;
-    if (index === base.index) return base.digest;
+    const { historyReader: reader, appliedIndex } = this.#replica;
+    if (index === reader.base.index) return reader.base.digest;
     if (index > appliedIndex) return undefined;
-    const [entry] = await this.#read(index, 1);
-    return entry?.digest;
+    const [entry] = await this.#read({ from: index, bytesMax: 1 }, { ms: DIGEST_ARCHIVE_WAIT_MS, onWait: release });
+    return entry?.digest ?? (index === reader.start.index ? reader.start.digest : undefined);
   }
 
   /** Applied entries from `from` on. */
-  async #read(from: number, bytesMax: number): Promise<Entry[]> {
-    const to = this.#replica.appliedIndex;
+  async #read({ from, bytesMax }: { readonly from: number; readonly bytesMax: number }, wait: ArchiveWait): Promise<Entry[]> {
+    const { historyReader: reader, appliedIndex: to } = this.#replica;
     if (from > to) return [];
-    return (await this.#ignoreIfDamaged(this.#ignoreIfHalted(this.#replica.reader.read({ from, to, bytesMax })))) ?? [];
+    return (await this.#ignoreIfDamaged(this.#ignoreIfHalted(reader.read({ from, to, bytesMax }, wait)))) ?? [];
   }
 
   /** Returns `undefined` if the read hits corrupt entries. The reader has already notified the repairer. */

@@ -7,10 +7,12 @@ import type {
   AccountStats,
   AppliedRange,
   CommittedOffset,
+  EntriesRefusal,
   PartitionService,
   PartitionStatus,
   ReadAt,
   ReadScheduler,
+  ReleaseBudget,
   StateAnswer,
   StateQuery,
   StorageStatus,
@@ -24,6 +26,7 @@ import { messageOf } from '../vocabulary/message-of.ts';
 import type { Entry, Key, LookupResult, NodeId, Refusal, ResolveResult, SnapshotInfo, Submission } from '../vocabulary/types.ts';
 import { UNAVAILABLE } from './accounts/account-history.ts';
 import type { PartitionContext } from './background/context.ts';
+import { historyStart } from './log/history-reader.ts';
 import type { PartitionMemberships } from './membership/partition-memberships.ts';
 import type { Participation } from './participation.ts';
 import type { PeerResponder } from './peer-responder.ts';
@@ -177,12 +180,13 @@ export class ClientRequests implements PartitionService {
   }
 
   firstOffset(): number {
-    return (this.#partition.running?.replica.base ?? this.#context.storage.base).nextOffset;
+    const { archive, storage } = this.#context;
+    return (this.#partition.replica?.historyReader.start ?? historyStart(archive, storage.base)).nextOffset;
   }
 
-  async readApplied(options: AppliedRange): Promise<readonly Entry[]> {
+  async readApplied(options: AppliedRange, release?: ReleaseBudget): Promise<readonly Entry[]> {
     const serving = this.#serving();
-    return 'code' in serving ? [] : serving.logReads.readApplied(options);
+    return 'code' in serving ? [] : serving.logReads.readApplied(options, release);
   }
 
   onApplied(callback: () => void): () => void {
@@ -190,9 +194,12 @@ export class ClientRequests implements PartitionService {
     return () => this.#appliedListeners.delete(callback);
   }
 
-  async readEntries(options: { readonly fromIndex: number; readonly bytesMax: number }): Promise<readonly Entry[] | Refusal> {
+  async readEntries(
+    options: { readonly fromIndex: number; readonly bytesMax: number },
+    release?: ReleaseBudget,
+  ): Promise<readonly Entry[] | EntriesRefusal> {
     const serving = this.#serving();
-    return 'code' in serving ? serving : serving.logReads.readEntries(options);
+    return 'code' in serving ? serving : serving.logReads.readEntries(options, release);
   }
 
   readState(query: StateQuery, at: ReadAt, timeoutMs: number, schedule?: ReadScheduler): Promise<StateAnswer | Refusal> {
@@ -302,9 +309,9 @@ export class ClientRequests implements PartitionService {
     };
   }
 
-  async digestAt(index: number): Promise<Uint8Array | undefined> {
+  async digestAt(index: number, release?: ReleaseBudget): Promise<Uint8Array | undefined> {
     const serving = this.#serving();
-    return 'code' in serving ? undefined : serving.logReads.digestAt(index);
+    return 'code' in serving ? undefined : serving.logReads.digestAt(index, release);
   }
 
   /** Returns the running components if the partition can serve requests now, and otherwise the refusal to send. */

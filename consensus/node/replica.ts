@@ -20,6 +20,7 @@ import { SpaceGuard } from './leadership/space-guard.ts';
 import { EntryCache } from './log/entry-cache.ts';
 import { composeEntries, type EntryContents } from './log/entry-composer.ts';
 import { EntryReader } from './log/entry-reader.ts';
+import { HistoryReader } from './log/history-reader.ts';
 import { LogWriter } from './log/log-writer.ts';
 import type { StartingPoint } from './log/starting-point.ts';
 import { MembershipLog } from './membership/membership-log.ts';
@@ -39,6 +40,7 @@ export class Replica implements RunningReplica {
   readonly partition: number;
   readonly admission: Admission;
   readonly reader: EntryReader;
+  readonly historyReader: HistoryReader;
   readonly ledger: Ledger;
   readonly history: AccountHistory;
   readonly state: StateApplier;
@@ -103,7 +105,8 @@ export class Replica implements RunningReplica {
     this.restorer = new SnapshotRestorer(context, { core, ledger, reader, state, applier, taker, completer, onRestored });
     this.leadershipTransfer = new LeadershipTransferer(context, core);
     this.#spaceGuard = new SpaceGuard(context, core, this.leadershipTransfer);
-    this.history = new AccountHistory(context, { core, ledger, reader, isRestoring: () => this.restorer.isActive });
+    this.historyReader = new HistoryReader(context, reader, () => core.bases.readers);
+    this.history = new AccountHistory(context, { core, ledger, reader: this.historyReader, isRestoring: () => this.restorer.isActive });
     this.admission = new Admission(context, {
       core,
       ledger,

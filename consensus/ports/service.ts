@@ -57,14 +57,20 @@ export type ReadAt =
   | { readonly kind: 'at-least'; readonly offset: number }
   | { readonly kind: 'local' };
 
+/**
+ * Returns a read's reserved memory before the read has finished. A read calls it before it waits for the archive, whose
+ * memory is bounded separately, so that a slow store does not delay other reads. Idempotent.
+ */
+export type ReleaseBudget = () => void;
+
 /** Runs `read`, which needs up to `bytes` of memory, as soon as that much is available. */
-export type ReadScheduler = <T>(bytes: number, read: () => Promise<T>) => Promise<T>;
+export type ReadScheduler = <T>(bytes: number, read: (release?: ReleaseBudget) => Promise<T>) => Promise<T>;
 
 export interface AccountReadOptions {
   /** How long the node may wait to catch up with the leader. */
   readonly timeoutMs: number;
   /** Runs the read as soon as there is memory for one log entry. The wait for the leader happens before this call. */
-  readonly schedule: <T>(read: () => Promise<T>) => Promise<T>;
+  readonly schedule: <T>(read: (release?: ReleaseBudget) => Promise<T>) => Promise<T>;
   readonly decoder: LoggedDecoder;
 }
 
@@ -229,8 +235,13 @@ export interface AppliedRange {
   readonly bytesMax: number;
 }
 
+/** Refuses a read of entries. With COMPACTED, `index` is the first readable one. */
+export type EntriesRefusal = Refusal & { readonly index?: number };
+
 /**
  * One partition on this node. After it is closed, requests are refused where possible, and log reads return nothing.
+ * `readApplied`, `readEntries` and `digestAt` also read the archive, and reject with `ArchiveUnavailableError` if it
+ * fails or does not respond in time.
  */
 export interface PartitionService {
   readonly partition: number;
@@ -242,13 +253,13 @@ export interface PartitionService {
   resolve(submission: Submission): Promise<ResolveResult>;
   /** The committed offset, confirmed by ReadIndex. It covers everything acknowledged before the call. Leader only. */
   committedOffset(): Promise<CommittedOffset | Refusal>;
-  /** The first readable offset: 1 until the first compaction. */
+  /** The first readable offset, in the archive or else in the log: 1 until history is deleted. */
   firstOffset(): number;
   /**
    * Reads about `bytesMax` bytes of applied batches, starting with the one that contains `fromOffset`. Returns none if
    * that offset is not applied yet or is compacted, so check `firstOffset` first.
    */
-  readApplied(options: AppliedRange): Promise<readonly Entry[]>;
+  readApplied(options: AppliedRange, release?: ReleaseBudget): Promise<readonly Entry[]>;
   /**
    * Calls back when entries are applied, a repair makes applied entries readable again, `firstOffset` moves, or the
    * known leader changes. One call may cover many entries. Returns a function that unsubscribes.
@@ -258,7 +269,10 @@ export interface PartitionService {
    * Reads about `bytesMax` bytes of applied entries of every type from `fromIndex` on, for backups. Returns none if
    * that index is not applied yet.
    */
-  readEntries(options: { readonly fromIndex: number; readonly bytesMax: number }): Promise<readonly Entry[] | Refusal>;
+  readEntries(
+    options: { readonly fromIndex: number; readonly bytesMax: number },
+    release?: ReleaseBudget,
+  ): Promise<readonly Entry[] | EntriesRefusal>;
   /**
    * Reads the key-value state, on any node. Waits at most `timeoutMs` for the consistency that `at` requires, then
    * refuses with `OVERLOADED`. Refuses with `TOO_LARGE` as soon as the values exceed their limit. The read itself, but
@@ -267,7 +281,8 @@ export interface PartitionService {
   readState(query: StateQuery, at: ReadAt, timeoutMs: number, schedule?: ReadScheduler): Promise<StateAnswer | Refusal>;
   /**
    * A linearizable read of the applied accounts, on any node. Refuses with `OVERLOADED` if the node cannot catch up in
-   * time or is restoring a snapshot, and with `NOT_FINALIZED`, `COMPACTED` or `INVALID` as client.proto specifies.
+   * time, is restoring a snapshot or cannot read the archive, and with `NOT_FINALIZED`, `COMPACTED` or `INVALID` as
+   * client.proto specifies.
    */
   readAccounts(query: AccountQuery, options: AccountReadOptions): Promise<AccountAnswer | Refusal>;
   /** Like `readAccounts`, for a result of any size. The caller closes the scan. */
@@ -289,7 +304,7 @@ export interface PartitionService {
   /** `undefined` until the partition participates in Raft. */
   accountStats(): AccountStats | undefined;
   /** Chain digest (32 bytes) of the entry at an applied index; `undefined` if it is not applied here yet. */
-  digestAt(index: number): Promise<Uint8Array | undefined>;
+  digestAt(index: number, release?: ReleaseBudget): Promise<Uint8Array | undefined>;
 }
 
 /** The skew of a node's clock, relative to the majority or to one other node. */

@@ -11,6 +11,7 @@ import {
   type StatusCode,
   WireError,
 } from '@ledgerline/client/internal';
+import { ArchiveUnavailableError } from '../../consensus/ports/archive.ts';
 import type { PartitionService } from '../../consensus/ports/service.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { setTrailer } from '../safe-status.ts';
@@ -62,6 +63,8 @@ const STATUSES: Record<CallFailure['code'], Status> = {
 /** Converts any error to a `CallFailure`: `INVALID` for a malformed message, `INTERNAL` for an unexpected error. */
 export function failureOf(cause: unknown): CallFailure {
   if (cause instanceof CallFailure) return cause;
+  // Clients of every release retry OVERLOADED with backoff, and report its message.
+  if (cause instanceof ArchiveUnavailableError) return new CallFailure('OVERLOADED', cause.message);
   if (cause instanceof WireError) return new CallFailure('INVALID', `the message cannot be read: ${cause.message}`);
   if (cause instanceof EnvelopeError) return new CallFailure('INVALID', cause.message);
   return new CallFailure('INTERNAL', `the node failed: ${messageOf(cause)}; see its log`);

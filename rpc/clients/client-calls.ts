@@ -42,7 +42,7 @@ export async function readCommittedOffset(node: NodeService, request: Buffer): P
 export async function digestAt(node: NodeService, request: Buffer, schedule: ReadScheduler): Promise<Buffer> {
   const { hello, partition, index } = client.decodeDigestAtRequest(request);
   const serverHello = negotiateProtocol(node, hello);
-  const digest = await schedule(logReadBytes(node), () => partitionOf(node, partition).digestAt(index));
+  const digest = await schedule(logReadBytes(node), (release) => partitionOf(node, partition).digestAt(index, release));
   return client.encodeDigestAtResponse({ hello: serverHello, digest });
 }
 

@@ -290,7 +290,9 @@ export class ClientServer {
       let budget = this.#reads;
       const reply = await serve(node, request, (bytes, read) => {
         if (bytes > STATE_READ_VALUES_BYTES_MAX) budget = this.#longReads;
-        return budget.run(rates, bytes, () => (call.cancelled ? Promise.reject(new CallFailure('OVERLOADED', 'cancelled')) : read()));
+        return budget.run(rates, bytes, (release) =>
+          call.cancelled ? Promise.reject(new CallFailure('OVERLOADED', 'cancelled')) : read(release),
+        );
       });
       // grpc-js emits `cancelled` whenever a call ends, even after a reply.
       if (reply.length >= LARGE_REPLY_BYTES && !call.cancelled) call.once('cancelled', budget.holdReply(rates, reply.length));

@@ -1,7 +1,7 @@
 // Serves a finite response stream: the bytes of a snapshot, a range of entries, or a scan of accounts. A slow reader
 // applies backpressure. read-sources.ts and account-calls.ts produce the messages.
 import type { ServerWritableStream } from '@grpc/grpc-js';
-import type { NodeService } from '../../consensus/ports/service.ts';
+import type { NodeService, ReleaseBudget } from '../../consensus/ports/service.ts';
 import { BoundedWriter } from '../bounded-stream.ts';
 import { type CallFailure, failureOf, statusOf } from './call-failure.ts';
 import { logReadBytes, type StreamOptions } from './client-session.ts';
@@ -13,7 +13,7 @@ export interface ReadSource {
   /** Awaited before the first `next`, outside the read budget. */
   readonly opening?: Promise<unknown>;
   /** The next message, `undefined` at the end. One call at a time. */
-  next(): Promise<Buffer | undefined>;
+  next(release?: ReleaseBudget): Promise<Buffer | undefined>;
   /** A message without content. */
   heartbeat(): Buffer;
   /** Called once, however the stream ended. */
@@ -86,12 +86,12 @@ export class ReadHandler {
   async #send(): Promise<void> {
     const { node, schedule } = this.#options;
     if (this.#source?.opening !== undefined) await this.#source.opening;
-    while (!this.#writer.isBlocked && !this.#hasEnded) await schedule(logReadBytes(node()), () => this.#sendNext());
+    while (!this.#writer.isBlocked && !this.#hasEnded) await schedule(logReadBytes(node()), (release) => this.#sendNext(release));
   }
 
-  async #sendNext(): Promise<void> {
+  async #sendNext(release?: ReleaseBudget): Promise<void> {
     if (this.#hasEnded) return;
-    const message = await this.#source?.next();
+    const message = await this.#source?.next(release);
     if (this.#hasEnded) return;
     if (message === undefined) {
       this.#call.end();

@@ -1,8 +1,7 @@
 // The message sources for readers and backups: a snapshot file, and applied entries of every type.
 import * as client from '@ledgerline/client/internal';
-import type { NodeService, PartitionService } from '../../consensus/ports/service.ts';
+import type { EntriesRefusal, NodeService, PartitionService } from '../../consensus/ports/service.ts';
 import { TAIL_READ_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
-import type { Refusal } from '../../consensus/vocabulary/types.ts';
 import { CallFailure, newestSnapshot } from './call-failure.ts';
 import { snapshotDescription } from './client-calls.ts';
 import { negotiateProtocol, partitionOf } from './client-session.ts';
@@ -55,9 +54,9 @@ export function openEntries(node: NodeService, request: Buffer): ReadSource {
     client.encodeEntriesMessage({ ...fields, appliedIndex: partition.status().appliedIndex });
   return {
     greeting: message({ hello: serverHello, entries: [] }),
-    async next() {
+    async next(release) {
       if (next > to) return undefined;
-      const entries = await partition.readEntries({ fromIndex: next, bytesMax: TAIL_READ_BYTES_MAX });
+      const entries = await partition.readEntries({ fromIndex: next, bytesMax: TAIL_READ_BYTES_MAX }, release);
       if ('kind' in entries) throw refused(partition, entries);
       const wanted = entries.filter(({ index }) => index <= to);
       const last = wanted.at(-1);
@@ -70,9 +69,9 @@ export function openEntries(node: NodeService, request: Buffer): ReadSource {
   };
 }
 
-function refused(partition: PartitionService, refusal: Refusal): CallFailure {
+function refused(partition: PartitionService, refusal: EntriesRefusal): CallFailure {
   if (refusal.code !== 'COMPACTED') return new CallFailure('SHUTTING_DOWN', `the entries cannot be read now: ${refusal.code}`);
-  const { firstIndex } = partition.storageStatus();
+  const firstIndex = refusal.index ?? partition.storageStatus().firstIndex;
   return new CallFailure('COMPACTED', `entries below index ${firstIndex} were compacted: start from a snapshot`, {
     index: firstIndex,
     snapshot: newestSnapshot(partition),

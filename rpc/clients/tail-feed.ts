@@ -1,8 +1,14 @@
 // The feed that all tails of one partition share. It notifies them of newly applied entries, and deduplicates their
 // reads within one event-loop iteration, because all caught-up readers request the same entries.
-import type { AppliedRange, PartitionService, PartitionStatus } from '../../consensus/ports/service.ts';
+import type { AppliedRange, PartitionService, PartitionStatus, ReleaseBudget } from '../../consensus/ports/service.ts';
 import type { Entry } from '../../consensus/vocabulary/types.ts';
 import type { TailScheduler } from './tail-scheduler.ts';
+
+interface SharedRead {
+  readonly entries: Promise<readonly Entry[]>;
+  /** Resolves if the read waits for the archive. Each tail that shares it then releases its budget. */
+  readonly waitsForArchive: Promise<void>;
+}
 
 export class TailFeed {
   readonly #partition: PartitionService;
@@ -11,7 +17,7 @@ export class TailFeed {
   #cancelApplied: () => void = () => undefined;
   /** Results cached for the current event-loop iteration. */
   #status: PartitionStatus | undefined;
-  readonly #reads = new Map<number, Promise<readonly Entry[]>>();
+  readonly #reads = new Map<number, SharedRead>();
   #isClearScheduled = false;
 
   constructor(partition: PartitionService, scheduler: TailScheduler) {
@@ -36,14 +42,19 @@ export class TailFeed {
   }
 
   /** See `PartitionService.readApplied`. */
-  read(range: AppliedRange): Promise<readonly Entry[]> {
+  read(range: AppliedRange, release?: ReleaseBudget): Promise<readonly Entry[]> {
     this.#scheduleClear();
     let read = this.#reads.get(range.fromOffset);
     if (read === undefined) {
-      read = this.#partition.readApplied(range);
+      let onWait = (): void => undefined;
+      const waitsForArchive = new Promise<void>((resolve) => {
+        onWait = resolve;
+      });
+      read = { entries: this.#partition.readApplied(range, onWait), waitsForArchive };
       this.#reads.set(range.fromOffset, read);
     }
-    return read;
+    void read.waitsForArchive.then(release);
+    return read.entries;
   }
 
   /** Encodes a tail message. `entries` must not be empty. */

@@ -3,7 +3,7 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { ServerWritableStream } from '@grpc/grpc-js';
 import { decodeTailRequest, encodeTailMessage, type ServerHello, type TailBatch, type TailRequest } from '@ledgerline/client/internal';
-import type { PartitionService } from '../../consensus/ports/service.ts';
+import type { PartitionService, ReleaseBudget } from '../../consensus/ports/service.ts';
 import { TAIL_READ_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import { BoundedWriter } from '../bounded-stream.ts';
 import { CallFailure, failureOf, newestSnapshot, statusOf } from './call-failure.ts';
@@ -126,7 +126,7 @@ export class TailHandler {
         if (!this.#wroteSinceHeartbeat) this.#sendSelected(this.#selection?.takeUnreported() ?? []);
         return;
       }
-      if (!(await this.#options.schedule(this.#readBytes, () => this.#maybeSendNext(partition, feed)))) return;
+      if (!(await this.#options.schedule(this.#readBytes, (release) => this.#maybeSendNext(partition, feed, release)))) return;
       this.#hasMore = true;
       if (this.#toOffset !== undefined && this.#nextOffset > this.#toOffset && !this.#hasEnded) {
         this.#sendSelected(this.#selection?.takeUnreported() ?? []);
@@ -139,21 +139,26 @@ export class TailHandler {
   }
 
   /** Reads and sends the next entries. Returns whether there were any. */
-  async #maybeSendNext(partition: PartitionService, feed: TailFeed): Promise<boolean> {
+  async #maybeSendNext(partition: PartitionService, feed: TailFeed, release?: ReleaseBudget): Promise<boolean> {
     if (this.#hasEnded) return false;
-    const firstOffset = partition.firstOffset();
-    if (this.#nextOffset < firstOffset) {
-      const text = `offsets below ${firstOffset} were compacted: start from the state, or read from ${firstOffset}`;
-      throw new CallFailure('COMPACTED', text, { offset: firstOffset, snapshot: newestSnapshot(partition) });
-    }
-    const entries = await feed.read({ fromOffset: this.#nextOffset, fromIndex: this.#nextIndex, bytesMax: TAIL_READ_BYTES_MAX });
+    this.#checkRetained(partition);
+    const entries = await feed.read({ fromOffset: this.#nextOffset, fromIndex: this.#nextIndex, bytesMax: TAIL_READ_BYTES_MAX }, release);
     const last = entries.at(-1);
+    // The read may have revealed where the archive starts, which wakes no reader.
+    if (last === undefined) this.#checkRetained(partition);
     if (last === undefined || this.#hasEnded) return false;
     if (this.#selection === undefined) this.#write(feed.encode(entries));
     else this.#sendSelected(this.#selection.select(entries.map(tailBatchOf)));
     this.#nextOffset = last.firstOffset + last.count;
     this.#nextIndex = last.index + 1;
     return true;
+  }
+
+  #checkRetained(partition: PartitionService): void {
+    const firstOffset = partition.firstOffset();
+    if (this.#nextOffset >= firstOffset) return;
+    const text = `offsets below ${firstOffset} were compacted: start from the state, or read from ${firstOffset}`;
+    throw new CallFailure('COMPACTED', text, { offset: firstOffset, snapshot: newestSnapshot(partition) });
   }
 
   #sendSelected(batches: readonly TailBatch[]): void {

@@ -1,5 +1,6 @@
 // Bounds the memory of the reads that a node performs for clients at the same time. A read reserves its largest
 // possible size before it starts. Reads that do not fit wait, and the clients that wait are served round-robin.
+import type { ReleaseBudget } from '../../consensus/ports/service.ts';
 import { CLIENT_READS_BYTES_MAX, CLIENT_UNSENT_BYTES_MAX, CLIENT_UNSENT_MS } from '../../consensus/vocabulary/limits.ts';
 import type { Rates } from './client-usage.ts';
 
@@ -17,14 +18,20 @@ export class ReadBudget {
   #timer: NodeJS.Timeout | undefined;
 
   /** Runs `read` with `bytes` reserved. It also waits while the client is suspended or has too many unsent replies. */
-  async run<T>(client: Rates, bytes: number, read: () => Promise<T>): Promise<T> {
+  async run<T>(client: Rates, bytes: number, read: (release: ReleaseBudget) => Promise<T>): Promise<T> {
     if (this.#queues.size === 0 && this.#fits(bytes) && client.suspendedMs() === 0 && !this.#isBacklogged(client)) this.#reserved += bytes;
     else await new Promise<void>((start) => this.#enqueue(client, { bytes, start }));
-    try {
-      return await read();
-    } finally {
+    let isReserved = true;
+    const release = (): void => {
+      if (!isReserved) return;
+      isReserved = false;
       this.#reserved -= bytes;
       if (this.#queues.size > 0) this.#startWaiting();
+    };
+    try {
+      return await read(release);
+    } finally {
+      release();
     }
   }
 

@@ -5,6 +5,7 @@ import assert from 'node:assert/strict';
 import type { NodeEvent } from '../../consensus/node/background/events.ts';
 import type { ProbedIdentity } from '../../consensus/node/membership/members-changer.ts';
 import { Node } from '../../consensus/node/node.ts';
+import type { PartitionArchive } from '../../consensus/ports/archive.ts';
 import type { KeyIndex } from '../../consensus/ports/key-index.ts';
 import type { MembershipAt, MembersView } from '../../consensus/ports/members-view.ts';
 import type { PeerRequestHandler, PeerRequests } from '../../consensus/ports/peer-requests.ts';
@@ -70,6 +71,8 @@ export class TestCluster {
   onSend: (from: NodeId, message: PeerMessage) => void = () => undefined;
   /** Whether a node has cluster format 2. */
   isFinalized: (host: Host) => boolean = () => true;
+  /** The archive of a node's partitions. It applies to the nodes that start afterwards. */
+  archiveOf: ((host: Host, partition: number) => PartitionArchive) | undefined;
   #keys = 0;
   #seed = 7;
 
@@ -146,6 +149,7 @@ export class TestCluster {
       openPartition: async (partition) => storesOf(host, partition).log,
       openSnapshots: async (partition) => storesOf(host, partition).snapshots,
       ...host.ports,
+      archiveOf: this.archiveOf?.bind(undefined, host),
       timers: this.time.withClock(() => host.clockMs),
       transport: { send: (to, message) => this.#send(host, to, message) },
       isConnected: (node) =>

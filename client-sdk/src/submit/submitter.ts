@@ -523,6 +523,6 @@ function isStable(call: SubmitCall, { code }: WireRefusal): boolean {
 
 /** A node of an earlier version does not report which disks are full. */
 function busyText({ code, detail }: Pick<WireRefusal, 'code' | 'detail'>, ms: number): string {
-  if (code === 'OVERLOADED') return `the leader was overloaded for ${ms} ms`;
+  if (code === 'OVERLOADED') return detail === undefined ? `the leader was overloaded for ${ms} ms` : `refused for ${ms} ms: ${detail}`;
   return detail === undefined ? `the disk of the leader was full for ${ms} ms` : `no space for ${ms} ms: ${detail}`;
 }

@@ -9,7 +9,8 @@ import { type BatchRow, batchRows, batchTransactions } from '../../vocabulary/ba
 import type { Entry, NamedKeyRecord } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
 import type { ReplicaCore } from '../core/replica-core.ts';
-import type { EntryReader } from '../log/entry-reader.ts';
+import type { ArchiveWait } from '../log/archive-fetches.ts';
+import type { HistoryReader } from '../log/history-reader.ts';
 
 /**
  * The node is closing or restoring a snapshot, or the entry is damaged. Another node, or a later attempt, may succeed.
@@ -29,7 +30,7 @@ export interface LoggedTransaction {
 export interface AccountHistoryParts {
   readonly core: ReplicaCore;
   readonly ledger: Ledger;
-  readonly reader: EntryReader;
+  readonly reader: HistoryReader;
   readonly isRestoring: () => boolean;
 }
 
@@ -43,27 +44,49 @@ interface ParsedEntry {
 
 /** Consecutive lines of a statement, and consecutive duplicates, are often in the same entry. */
 const PARSED_ENTRIES_MAX = 2;
+/** Enough for 500 concurrent statements, each between two checkpoints. About 1 MiB. */
+const ARCHIVED_LINKS_MAX = 16 * 1024;
 
 export class AccountHistory {
   readonly #context: PartitionContext;
   readonly #parts: AccountHistoryParts;
   /** The newest first. Committed entries never change. */
   #parsed: readonly ParsedEntry[] = [];
+  /** The previous offset of archived links, by account number and offset. The oldest first. */
+  readonly #archivedLinks = new Map<string, number>();
 
   constructor(context: PartitionContext, parts: AccountHistoryParts) {
     this.#context = context;
     this.#parts = parts;
   }
 
-  /** The first offset that is still in the log. */
+  /** The first offset that is still in the log or the archive. */
   get firstOffset(): number {
-    return this.#parts.core.bases.readers.nextOffset;
+    return this.#parts.reader.start.nextOffset;
   }
 
-  /** The transaction at an applied offset. */
-  async transactionAt(offset: number): Promise<Available<LoggedTransaction | 'compacted'>> {
+  /** See `HistoryReader.isArchived`. */
+  isArchived(offset: number): boolean {
+    return this.#parts.reader.isArchived(offset);
+  }
+
+  /** The offset that precedes this one in an account's chain, if `rememberLink` has recorded it. */
+  knownPrevious(link: { readonly account: number; readonly offset: number }): number | undefined {
+    return this.#archivedLinks.get(`${link.account} ${link.offset}`);
+  }
+
+  /** Records a link if it is archived, so that a retry or the next page does not fetch it only to follow the chain. */
+  rememberLink({ account, offset, previous }: { readonly account: number; readonly offset: number; readonly previous: number }): void {
+    if (!this.isArchived(offset)) return;
+    this.#archivedLinks.set(`${account} ${offset}`, previous);
+    if (this.#archivedLinks.size > ARCHIVED_LINKS_MAX) this.#archivedLinks.delete(this.#archivedLinks.keys().next().value as string);
+  }
+
+  /** The transaction at an applied offset. Rejects with `ArchiveUnavailableError`. */
+  async transactionAt(offset: number, wait: ArchiveWait): Promise<Available<LoggedTransaction | 'compacted'>> {
     if (offset < this.firstOffset) return 'compacted';
-    const parsed = this.#parsed.find(({ entry }) => holds(entry, offset)) ?? (await this.#readIfAvailable(() => this.#readEntry(offset)));
+    const parsed =
+      this.#parsed.find(({ entry }) => holds(entry, offset)) ?? (await this.#readIfAvailable(() => this.#readEntry(offset, wait)));
     if (typeof parsed !== 'object') return offset < this.firstOffset ? 'compacted' : UNAVAILABLE;
     const { entry, rows, transactions, starts } = parsed;
     const row = rows[offset - entry.firstOffset] as BatchRow;
@@ -93,10 +116,10 @@ export class AccountHistory {
     return parts === UNAVAILABLE ? parts : declineOfParts(parts.map((record) => defined(record, 'a part of a decline').content));
   }
 
-  async #readEntry(offset: number): Promise<ParsedEntry | undefined> {
+  async #readEntry(offset: number, wait: ArchiveWait): Promise<ParsedEntry | undefined> {
     const { reader } = this.#parts;
-    const index = await reader.indexOfOffset(offset);
-    const [entry] = index === undefined ? [] : await reader.read({ from: index, to: index, bytesMax: 1 });
+    const index = await reader.indexOfOffset(offset, wait);
+    const [entry] = index === undefined ? [] : await reader.read({ from: index, to: index, bytesMax: 1 }, wait);
     if (entry === undefined || !holds(entry, offset)) return undefined;
     const rows = batchRows(entry.payload, entry.count);
     const starts = [0];

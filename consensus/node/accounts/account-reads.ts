@@ -14,14 +14,17 @@ import type {
   PastBalance,
   StatementQuery,
 } from '../../ports/account-reads.ts';
-import type { AccountReadOptions, PartitionService } from '../../ports/service.ts';
+import { ArchiveUnavailableError } from '../../ports/archive.ts';
+import type { AccountReadOptions, PartitionService, ReleaseBudget } from '../../ports/service.ts';
 import { allSnapshots } from '../../ports/snapshot-store.ts';
+import type { Cancel } from '../../ports/timers.ts';
 import type { ByteString } from '../../vocabulary/accounts.ts';
 import { ACCOUNT_HISTORY_CALL_MS } from '../../vocabulary/limits.ts';
-import type { LogBase, Refusal } from '../../vocabulary/types.ts';
+import type { Refusal } from '../../vocabulary/types.ts';
 import type { PartitionContext, RunningReplica } from '../background/context.ts';
 import { Deadline } from '../background/deadline.ts';
-import type { EntryReader } from '../log/entry-reader.ts';
+import type { ArchiveWait } from '../log/archive-fetches.ts';
+import type { HistoryReader } from '../log/history-reader.ts';
 import { linearizableOffset } from '../state/read-index.ts';
 import type { AccountHistory } from './account-history.ts';
 import { HistoryError, LegChain } from './leg-chain.ts';
@@ -37,11 +40,15 @@ const OVERLOADED: Refusal = { kind: 'refused', code: 'OVERLOADED', outcome: 'non
 const RESTORING: Refusal = { ...OVERLOADED, detail: 'the node is restoring a snapshot' };
 const UNREADABLE: Refusal = { ...OVERLOADED, detail: 'the node currently cannot read part of the log' };
 
+/** How long a call waits once it needs the archive. With the wait for the leader, it fits in a client's attempt. */
+const ARCHIVE_CALL_MS = 1_200;
+/** How long the read behind such a call waits for one request. */
+const ARCHIVE_REQUEST_MS = 10_000;
+
 export interface ReadReplica extends RunningReplica {
   readonly ledger: Ledger;
   readonly history: AccountHistory;
-  readonly reader: EntryReader;
-  readonly base: LogBase;
+  readonly historyReader: HistoryReader;
   readonly isHalted: boolean;
 }
 
@@ -69,11 +76,9 @@ export class AccountReads {
       return query.ids.length === 1 ? get() : this.#pacer.run(get);
     }
     try {
-      return await schedule(
-        async () =>
-          this.#unavailability() ?? (query.kind === 'balances' ? this.#balances(query, decoder) : this.#statement(query, decoder)),
-      );
+      return await schedule(async (release) => this.#unavailability() ?? this.#readHistory(query, decoder, release));
     } catch (error) {
+      if (error instanceof ArchiveUnavailableError) return this.#unavailability() ?? { ...OVERLOADED, detail: error.message };
       if (!(error instanceof HistoryError)) throw error;
       return this.#unavailability() ?? (error.reason === 'compacted' ? this.#compacted(query) : UNREADABLE);
     }
@@ -131,27 +136,42 @@ export class AccountReads {
     return { kind: 'accounts', offset: this.#replica.ledger.appliedOffset, accounts };
   }
 
-  async #balances({ ids, asOf }: BalancesQuery, decoder: LoggedDecoder): Promise<AccountAnswer | Refusal> {
+  /**
+   * If the archive takes too long, the call is rejected, but the read continues to its first line or balance. The links
+   * that it has followed are remembered, so the client's retries make progress.
+   */
+  #readHistory(query: BalancesQuery | StatementQuery, decoder: LoggedDecoder, release?: ReleaseBudget): Promise<AccountAnswer | Refusal> {
+    return new Promise((resolve, reject) => {
+      let cancel: Cancel | undefined;
+      const onWait = (): void => {
+        release?.();
+        cancel ??= this.#context.timers.after(ARCHIVE_CALL_MS, () => reject(this.#replica.historyReader.slowError()));
+      };
+      const log = this.#appliedLog({ ms: ARCHIVE_REQUEST_MS, onWait });
+      const read = query.kind === 'balances' ? this.#balances(query, log, decoder) : this.#statement(query, log, decoder);
+      void read.then(resolve, reject).then(() => cancel?.());
+    });
+  }
+
+  async #balances({ ids, asOf }: BalancesQuery, log: AppliedLog, decoder: LoggedDecoder): Promise<AccountAnswer | Refusal> {
     const isTimeUp = this.#startTimeBudget();
-    const log = this.#appliedLog();
     if (asOf.kind === 'offset' && asOf.offset > log.lastOffset) return beyondLog('asOf', asOf.offset, log);
     const end = asOf.kind === 'offset' ? asOf.offset + 1 : await firstOffsetAt(log, asOf.time + 1);
-    if (end === undefined || end < log.base.nextOffset) throw new HistoryError('compacted');
+    if (end === undefined || end < log.reader.start.nextOffset) throw new HistoryError('compacted');
     const offset = end - 1;
     const balances: (PastBalance | undefined)[] = [];
     for (const id of ids) {
       const account = await this.#pacer.run(() => this.#find(id));
       if (account === undefined || account.openedAt > offset) balances.push(undefined);
-      else balances.push({ asset: account.settings.asset, balance: await balanceAt(this.#chainOf(account), offset, decoder) });
+      else balances.push({ asset: account.settings.asset, balance: await balanceAt(this.#chainOf(account, log), offset, decoder) });
       if (isTimeUp()) break;
     }
     return { kind: 'balances', offset, balances };
   }
 
-  async #statement(query: StatementQuery, decoder: LoggedDecoder): Promise<AccountAnswer | Refusal> {
+  async #statement(query: StatementQuery, log: AppliedLog, decoder: LoggedDecoder): Promise<AccountAnswer | Refusal> {
     const { since, until, after, limit, newestFirst } = query;
     const isTimeUp = this.#startTimeBudget();
-    const log = this.#appliedLog();
     const account = this.#find(query.account);
     const { table } = this.#replica.ledger.accounts;
     const next = log.lastOffset + 1;
@@ -159,11 +179,10 @@ export class AccountReads {
     if (until?.kind === 'offset' && until.offset > next) return beyondLog('until', until.offset, log);
     if (after !== undefined && after.offset >= next) return foreignCursor(after.offset, log);
     // A time in the compacted prefix has no known offset. Widen the range, so that any compacted line yields COMPACTED.
-    const firstOffset = log.base.nextOffset;
     const from = Math.max(1, since === undefined ? 1 : ((await offsetOf(since, log)) ?? 1));
-    const end = until === undefined ? next : ((await offsetOf(until, log)) ?? firstOffset);
+    const end = until === undefined ? next : ((await offsetOf(until, log)) ?? log.reader.start.nextOffset);
     if (account === undefined) return { kind: 'statement', untilOffset: end, ...EMPTY_PAGE };
-    const source = { chain: this.#chainOf(account), table, decoder, firstOffset, isTimeUp };
+    const source = { chain: this.#chainOf(account, log), table, decoder, firstOffset: log.reader.start.nextOffset, isTimeUp };
     return { kind: 'statement', untilOffset: end, ...(await statementPage(source, { from, end, after, limit, newestFirst })) };
   }
 
@@ -173,13 +192,20 @@ export class AccountReads {
     return number === undefined ? undefined : table.read(number, id);
   }
 
-  #chainOf(account: Account): LegChain {
-    return new LegChain(account, this.#replica.history, this.#pacer);
+  #chainOf(account: Account, { wait }: AppliedLog): LegChain {
+    return new LegChain(account, this.#replica.history, this.#pacer, wait);
   }
 
-  #appliedLog(): AppliedLog {
-    const { reader, base, appliedIndex, ledger } = this.#replica;
-    return { reader, base, lastIndex: appliedIndex, lastOffset: ledger.appliedOffset, snapshots: allSnapshots(this.#context.snapshots) };
+  #appliedLog(wait: ArchiveWait): AppliedLog {
+    const { historyReader: reader, appliedIndex, ledger } = this.#replica;
+    return {
+      reader,
+      wait,
+      base: reader.base,
+      lastIndex: appliedIndex,
+      lastOffset: ledger.appliedOffset,
+      snapshots: allSnapshots(this.#context.snapshots),
+    };
   }
 
   #startTimeBudget(): () => boolean {
@@ -189,7 +215,7 @@ export class AccountReads {
   }
 
   #compacted(query: BalancesQuery | StatementQuery): Refusal {
-    const offset = this.#replica.base.nextOffset;
+    const offset = this.#replica.history.firstOffset;
     const detail = `${query.kind === 'statement' ? 'the statement' : '`asOf`'} needs history before offset ${offset}, where the retained log begins`;
     return { kind: 'refused', code: 'COMPACTED', outcome: 'none', offset, detail };
   }

@@ -1,26 +1,36 @@
 // Fills in the response to a submission whose key is already used. The key record has only an offset, so the outcome
 // of a duplicate transfer is read from the log, and the reason for a decline from the key index.
+import { ArchiveUnavailableError } from '../../ports/archive.ts';
 import type { SubmitReply } from '../../ports/service.ts';
 import type { Decline } from '../../vocabulary/accounts.ts';
 import { defined } from '../../vocabulary/assert.ts';
 import { outcomeOf } from '../../vocabulary/batch.ts';
 import type { Committed, Refusal, SubmitResult } from '../../vocabulary/types.ts';
+import type { PartitionContext } from '../background/context.ts';
+import { type ArchiveWait, sharedWait } from '../log/archive-fetches.ts';
 import { type AccountHistory, UNAVAILABLE } from './account-history.ts';
 
 /** The key is used, but this node cannot read its outcome now. The client must retry, and must not assume failure. */
 const TRY_AGAIN: Refusal = { kind: 'refused', code: 'OVERLOADED', outcome: 'unknown' };
 
 const COPY_BYTES_MAX = 16 * 1024;
+/**
+ * How long a duplicate waits for the archive. It then gets its receipt without the effects. Clients abandon a stream
+ * after 2 s without a result.
+ */
+const ARCHIVE_WAIT_MS = 1_500;
 
 export class AccountReplies {
   readonly #history: AccountHistory;
-  readonly #fatal: (error: unknown) => void;
+  readonly #context: Pick<PartitionContext, 'timers' | 'fatal'>;
   /** Serializes the log reads for duplicates, which bounds memory and lets consecutive duplicates share an entry. */
   #reading: Promise<unknown> = Promise.resolve();
+  /** The same for archived transactions, so that they do not delay the others. */
+  #readingArchive: Promise<unknown> = Promise.resolve();
 
-  constructor(history: AccountHistory, fatal: (error: unknown) => void) {
+  constructor(history: AccountHistory, context: Pick<PartitionContext, 'timers' | 'fatal'>) {
     this.#history = history;
-    this.#fatal = fatal;
+    this.#context = context;
   }
 
   /** Wraps the reply to a submission that was not appended. `hasOperations` is true if it has account operations. */
@@ -28,20 +38,42 @@ export class AccountReplies {
     return (position, result, isVoid) => {
       const completed = this.#complete(result, hasOperations);
       if (completed === undefined) reply(position, result, isVoid);
-      else completed.then((answer) => reply(position, answer, false)).catch(this.#fatal);
+      else completed.then((answer) => reply(position, answer, false)).catch(this.#context.fatal);
     };
   }
 
   #complete(result: SubmitResult, hasOperations: boolean): Promise<SubmitResult> | undefined {
     if (result.kind === 'refused') return result.code === 'VOID' ? this.#withDecline(result, hasOperations) : undefined;
     if (result.kind !== 'committed' || !hasOperations) return undefined;
-    const completed = this.#reading.then(() => this.#withOutcome(result));
-    this.#reading = completed;
+    return this.#history.isArchived(result.offset) ? this.#queueArchived(result) : this.#queueLocal(result);
+  }
+
+  #queueLocal(result: Committed): Promise<SubmitResult> {
+    let startNext = (): void => undefined;
+    // If the entry is compacted during the read, it takes two archive requests, which the next duplicate does not await.
+    const completed = this.#reading.then(() => this.#withOutcome(result, { ms: ARCHIVE_WAIT_MS / 2, onWait: startNext }));
+    this.#reading = new Promise<void>((resolve) => {
+      startNext = resolve;
+    });
+    completed.then(startNext, startNext);
     return completed;
   }
 
-  async #withOutcome(result: Committed): Promise<SubmitResult> {
-    const logged = await this.#history.transactionAt(result.offset);
+  /** The time in the queue counts toward the wait, so that the waits of many duplicates do not add up. */
+  #queueArchived(result: Committed): Promise<SubmitResult> {
+    const { timers } = this.#context;
+    const wait = sharedWait(timers, ARCHIVE_WAIT_MS);
+    const completed = this.#readingArchive.then(() => (wait.ms > 0 ? this.#withOutcome(result, wait) : result));
+    this.#readingArchive = completed;
+    return completed;
+  }
+
+  async #withOutcome(result: Committed, wait: ArchiveWait): Promise<SubmitResult> {
+    const logged = await this.#history.transactionAt(result.offset, wait).catch((error: unknown) => {
+      // The transaction is committed. An error could lead the client to pay again under a new key.
+      if (error instanceof ArchiveUnavailableError) return 'compacted' as const;
+      throw error;
+    });
     if (logged === UNAVAILABLE) return TRY_AGAIN;
     if (logged === 'compacted' || logged.effects === undefined) return result;
     const { index, digest } = logged.entry;

@@ -5,6 +5,7 @@ import { KIND_LEG, KIND_REVERSAL_LEG, LEG_AT, LEG_BYTES, postingsReader, readPos
 import type { Account } from '../../accounts/table-view.ts';
 import { assert, defined } from '../../vocabulary/assert.ts';
 import { uint32At } from '../../vocabulary/batch.ts';
+import type { ArchiveWait } from '../log/archive-fetches.ts';
 import { type AccountHistory, type LoggedTransaction, UNAVAILABLE } from './account-history.ts';
 import type { ReadPacer } from './read-pacer.ts';
 
@@ -38,18 +39,23 @@ export interface Link {
   readonly previous: number;
 }
 
-/** An account's chain as of the time when `account` was read. Any method may reject with HistoryError. */
+/**
+ * An account's chain as of the time when `account` was read. Any method may reject with `HistoryError` or
+ * `ArchiveUnavailableError`.
+ */
 export class LegChain {
   readonly account: Account;
   readonly #history: AccountHistory;
   readonly #pacer: ReadPacer;
+  readonly #wait: ArchiveWait;
   /** The pseudo-checkpoint number of the newest link: one more than the last real checkpoint. */
   readonly #head: number;
 
-  constructor(account: Account, history: AccountHistory, pacer: ReadPacer) {
+  constructor(account: Account, history: AccountHistory, pacer: ReadPacer, wait: ArchiveWait) {
     this.account = account;
     this.#history = history;
     this.#pacer = pacer;
+    this.#wait = wait;
     this.#head = Math.floor(account.transactions / CHECKPOINT_TRANSACTIONS) + 1;
   }
 
@@ -68,11 +74,35 @@ export class LegChain {
   /** The oldest link at or after `from`, which is at least 1. */
   async firstFrom(from: number): Promise<Link | undefined> {
     for await (const offset of this.entryPoints(from)) {
-      let link = await this.linkAt(offset);
-      while (link.previous >= from) link = await this.linkAt(link.previous);
+      let link = await this.linkAt(this.#skipKnown({ from, to: offset }));
+      while (link.previous >= from) link = await this.linkAt(this.#skipKnown({ from, to: link.previous }));
       return link;
     }
     return undefined;
+  }
+
+  /** Follows remembered links back from the one at `to`, without a read, and returns the last offset reached. */
+  #skipKnown({ from, to }: { readonly from: number; readonly to: number }): number {
+    for (let offset = to; ; ) {
+      const previous = this.#history.knownPrevious({ account: this.account.number, offset });
+      if (previous === undefined || previous < from) return offset;
+      offset = previous;
+    }
+  }
+
+  /** Whether links from this offset on may have to be read from the archive. */
+  reachesArchive(from: number): boolean {
+    return this.#history.isArchived(Math.max(from, this.#history.firstOffset));
+  }
+
+  /** The offsets of the links from `from` to the link at `to`, ascending. */
+  async offsetsIn({ from, to }: { readonly from: number; readonly to: number }): Promise<number[]> {
+    const offsets: number[] = [];
+    for (let offset = to; offset >= from; ) {
+      offsets.unshift(offset);
+      offset = this.#history.knownPrevious({ account: this.account.number, offset }) ?? (await this.linkAt(offset)).previous;
+    }
+    return offsets;
   }
 
   /** The offset of the newest link before `end`, or 0. That link may have been compacted. */
@@ -81,12 +111,13 @@ export class LegChain {
   }
 
   async linkAt(offset: number): Promise<Link> {
-    const transaction = await this.#pacer.run(() => this.#history.transactionAt(offset));
+    const transaction = await this.#pacer.run(() => this.#history.transactionAt(offset, this.#wait));
     if (typeof transaction === 'string') throw new HistoryError(transaction);
     const effects = defined(transaction.effects, 'the effects of a linked transaction');
     const { legs, previous } = ownLegs(effects, this.account.number);
     assert(legs.length > 0, 'a linked transaction has a leg on its account');
     assert(previous < offset, 'a link points to an earlier offset');
+    this.#history.rememberLink({ account: this.account.number, offset, previous });
     return { transaction, effects, legs, previous };
   }
 

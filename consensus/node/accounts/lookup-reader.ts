@@ -1,13 +1,20 @@
 // Reads the key index records and log entries that the leader needs to decide holds, captures, releases and reversals.
 import { legsOf } from '../../accounts/effects.ts';
 import type { AccountLookup, RequiredLookups } from '../../ledger/account-lookup.ts';
+import { ArchiveUnavailableError } from '../../ports/archive.ts';
 import type { PartitionContext } from '../background/context.ts';
+import { sharedWait } from '../log/archive-fetches.ts';
 import type { AccountHistory } from './account-history.ts';
 
 /** The maximum number of reversal targets that one lookup round reads for a message. Bounds the client's delay. */
 const REVERSAL_TARGETS_MAX = 64;
 /** Once a message has this many legs cached, a round reads only one transaction. No reversal has that many legs. */
 const CACHED_LEGS_MAX = 32 * 1024;
+/**
+ * How long a round waits for the archive. All later transactions of the client's stream wait too, so a reversal whose
+ * target takes longer is refused. The fetch continues, and the client's retry finds the result.
+ */
+const ARCHIVE_WAIT_MS = 50;
 
 export interface AccountLookupRequest {
   readonly wanted: RequiredLookups;
@@ -22,8 +29,12 @@ export async function runAccountLookups(context: PartitionContext, history: Acco
   for (const [at, text] of [...wanted.ids.keys()].entries()) into.records.set(text, { record: records[at], appliedOffset });
   let cachedLegs = 0;
   for (const legs of into.legs.values()) if (typeof legs !== 'string') cachedLegs += legs.length;
+  const wait = sharedWait(context.timers, ARCHIVE_WAIT_MS);
   for (const offset of [...wanted.offsets].slice(0, REVERSAL_TARGETS_MAX)) {
-    const logged = await history.transactionAt(offset);
+    const logged = await history.transactionAt(offset, wait).catch((error: unknown) => {
+      if (error instanceof ArchiveUnavailableError) return 'archive-unavailable' as const;
+      throw error;
+    });
     const legs = typeof logged === 'string' ? logged : legsOf(logged.effects);
     into.legs.set(offset, legs);
     if (typeof legs !== 'string') cachedLegs += legs.length;

@@ -1,13 +1,17 @@
-// Converts a time to an offset by binary search over the applied entries, whose timestamps never decrease.
+// Converts a time to an offset by binary search over the applied entries, whose timestamps never decrease. The
+// archive has its own search.
 import { DamagedEntriesError } from '../../ports/errors.ts';
 import type { Entry, LogBase, SnapshotInfo } from '../../vocabulary/types.ts';
-import type { EntryReader } from '../log/entry-reader.ts';
+import type { ArchiveWait } from '../log/archive-fetches.ts';
+import type { HistoryReader } from '../log/history-reader.ts';
 import { UNAVAILABLE } from './account-history.ts';
 import { HistoryError } from './leg-chain.ts';
 
 /** The retained and applied part of the log at one moment. */
 export interface AppliedLog {
-  readonly reader: EntryReader;
+  readonly reader: HistoryReader;
+  readonly wait: ArchiveWait;
+  /** The base of the local log. */
   readonly base: LogBase;
   readonly lastIndex: number;
   readonly lastOffset: number;
@@ -16,7 +20,7 @@ export interface AppliedLog {
 
 /**
  * The first offset whose timestamp is `time` or later, or the next offset if there is none. `undefined` if the answer
- * may lie in the compacted prefix. Rejects with HistoryError if an entry cannot be read.
+ * may lie in the compacted prefix. Rejects with `HistoryError` or `ArchiveUnavailableError`.
  */
 export async function firstOffsetAt(log: AppliedLog, time: number): Promise<number | undefined> {
   const { base } = log;
@@ -24,7 +28,7 @@ export async function firstOffsetAt(log: AppliedLog, time: number): Promise<numb
   let offset = log.lastOffset + 1;
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
-    const entry = await entryAt(log.reader, middle);
+    const entry = await entryAt(log, middle);
     if (entry.timestamp < time) low = middle + 1;
     else {
       high = middle;
@@ -32,12 +36,13 @@ export async function firstOffsetAt(log: AppliedLog, time: number): Promise<numb
     }
   }
   if (low > base.index + 1 || base.nextOffset === 1) return offset;
-  return log.snapshots.some(({ index, timestamp }) => index >= base.index && timestamp < time) ? offset : undefined;
+  if (log.snapshots.some(({ index, timestamp }) => index >= base.index && timestamp < time)) return offset;
+  return log.reader.firstOffsetUpTo(base, time, log.wait);
 }
 
-async function entryAt(reader: EntryReader, index: number): Promise<Entry> {
+async function entryAt({ reader, wait }: AppliedLog, index: number): Promise<Entry> {
   try {
-    const [entry] = await reader.read({ from: index, to: index, bytesMax: 1 });
+    const [entry] = await reader.read({ from: index, to: index, bytesMax: 1 }, wait);
     if (entry !== undefined) return entry;
   } catch (error) {
     if (!(error instanceof DamagedEntriesError)) throw error;

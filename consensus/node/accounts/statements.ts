@@ -1,5 +1,5 @@
 // Statement pages and past balances, read from the chain of an account's legs. A read either returns a complete result
-// or rejects with HistoryError: compaction never silently truncates a result.
+// or rejects: neither compaction nor an unavailable archive silently truncates a result.
 import type { AccountTable } from '../../accounts/account-table.ts';
 import { LEG_AFTER_ALL, type LoggedDecoder, type StatementLine, type StatementQuery } from '../../ports/account-reads.ts';
 import { outcomeOf } from '../../vocabulary/batch.ts';
@@ -71,14 +71,23 @@ async function oldestFirstPage(source: StatementSource, query: PageQuery): Promi
   const lines: StatementLine[] = [];
   let { from } = query;
   for await (const last of chain.entryPoints(from)) {
-    const remaining = linesMax - lines.length;
-    let range: StatementLine[] = [];
-    for (let offset = last; offset >= from; ) {
-      const link = await chain.linkAt(offset);
-      if (offset < query.end) range = [...linesOf(source, link, query, remaining), ...range].slice(0, remaining);
-      offset = link.previous;
+    if (chain.reachesArchive(from)) {
+      // Reading a whole range may take seconds, so its offsets are found first, and a page can end at any of them.
+      for (const offset of await chain.offsetsIn({ from, to: last })) {
+        if (offset >= query.end) break;
+        lines.push(...linesOf(source, await chain.linkAt(offset), query, linesMax - lines.length));
+        if (lines.length === linesMax || (lines.length > 0 && isTimeUp())) return { lines, more: true };
+      }
+    } else {
+      const remaining = linesMax - lines.length;
+      let range: StatementLine[] = [];
+      for (let offset = last; offset >= from; ) {
+        const link = await chain.linkAt(offset);
+        if (offset < query.end) range = [...linesOf(source, link, query, remaining), ...range].slice(0, remaining);
+        offset = link.previous;
+      }
+      lines.push(...range);
     }
-    lines.push(...range);
     from = last + 1;
     if (lines.length === linesMax) return { lines, more: true };
     if (from >= query.end) break;

@@ -96,7 +96,7 @@ export class Admission {
     const { partition, budget } = context;
     const { core, ledger, replies } = parts;
     this.expiry = new HoldExpiry(context, { core, ledger, onDue: () => this.schedule() });
-    this.#accountReplies = new AccountReplies(parts.history, context.fatal);
+    this.#accountReplies = new AccountReplies(parts.history, context);
     budget.pendingTransactions.track(partition, () => this.#waitingTransactions + ledger.pendingCount + replies.lateCount);
     budget.pendingBytes.track(partition, () => this.#waitingBytes + (core.leadership === 'none' ? 0 : core.appendedBytes));
   }

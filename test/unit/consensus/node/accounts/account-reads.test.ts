@@ -1,90 +1,15 @@
 // Account reads from the SDK to a cluster of real nodes in memory: followers, restarts, retention and failures.
 import assert from 'node:assert/strict';
-import { type TestContext, test } from 'node:test';
-import { ServerCredentials } from '@grpc/grpc-js';
+import { test } from 'node:test';
 import { type AccountStatementOptions, type Accounts, Ledgerline } from '@ledgerline/client';
-import { Random } from '../../../../../cmd/shared/random.ts';
 import type { AccountScan } from '../../../../../consensus/ports/account-reads.ts';
-import type { NodeService, PartitionService } from '../../../../../consensus/ports/service.ts';
 import type { StorageOptions } from '../../../../../consensus/ports/storage-options.ts';
-import { DEFAULT_CLUSTER_LIMITS } from '../../../../../consensus/vocabulary/limits.ts';
-import { ClientServer } from '../../../../../rpc/clients/client-server.ts';
-import type { ClientAction } from '../../../../../rpc/events.ts';
-import { AccountJournal, collect, journalLines, openUnlimited } from '../../../../support/account-journal.ts';
+import { worldOf } from '../../../../support/account-cluster.ts';
+import { collect } from '../../../../support/account-journal.ts';
 import { FakeCluster } from '../../../../support/fake-server.ts';
-import { type Host, TestCluster } from '../../../../support/node-cluster.ts';
+import type { Host } from '../../../../support/node-cluster.ts';
 
 const COMPACTING: Partial<StorageOptions> = { retention: { keep: 'snapshot' } };
-
-type Override = (real: PartitionService, host: Host) => Partial<PartitionService>;
-
-function withMethods<T extends object>(target: T, methods: Partial<T>): T {
-  return new Proxy(target, {
-    get(_, name) {
-      const value: unknown = Reflect.get(methods, name) ?? Reflect.get(target, name);
-      return typeof value === 'function' ? value.bind(target) : value;
-    },
-  });
-}
-
-/** Three nodes in virtual time, which passes only while `run` waits. */
-async function worldOf(t: TestContext, storage: Partial<StorageOptions> = {}) {
-  const cluster = await TestCluster.started(3, storage, { limits: DEFAULT_CLUSTER_LIMITS });
-  const closing: { close(): Promise<void> }[] = [cluster];
-  t.after(async () => {
-    for (const part of closing.reverse()) await part.close();
-  });
-  const bulkReads: ClientAction[] = [];
-  const run = async <T>(work: Promise<T>): Promise<T> => {
-    let isDone = false;
-    const done = () => {
-      isDone = true;
-    };
-    work.then(done, done);
-    while (!isDone) await cluster.time.pass(1);
-    return work;
-  };
-  /** A client that can reach only these nodes. */
-  const connect = async (hosts: readonly Host[], override: Override = () => ({})): Promise<Accounts> => {
-    const addresses: string[] = [];
-    for (const host of hosts) {
-      const server = await ClientServer.listen({
-        address: '127.0.0.1:0',
-        credentials: ServerCredentials.createInsecure(),
-        log: () => undefined,
-        waitingFor: () => 'the test',
-        onBulkRead: (read) => bulkReads.push(read),
-      });
-      const partition = withMethods(cluster.partition(host), override(cluster.partition(host), host));
-      server.serve(withMethods(host.node as NodeService, { partition: () => partition }));
-      closing.push(server);
-      addresses.push(`127.0.0.1:${server.port}`);
-    }
-    const ledger = await run(Ledgerline.connect(`ledgerline://${addresses.join(',')}`, { onlyGivenAddresses: true }));
-    closing.push(ledger);
-    return ledger.accounts();
-  };
-  const leader = await cluster.leading();
-  const follower = await cluster.follower();
-  const accounts = await connect([leader]);
-  const journal = new AccountJournal();
-  const random = new Random(3);
-  await run(openUnlimited(accounts, ['a', 'b', 'c', 'dormant', 'late']));
-  return {
-    cluster,
-    leader,
-    follower,
-    accounts,
-    journal,
-    bulkReads,
-    run,
-    connect,
-    pay: (to: string) => run(journal.transfer(accounts, [{ from: 'a', to, amount: 5n }])),
-    load: (count: number) => run(journal.transferRandomly(accounts, { random, ids: ['a', 'b', 'c'], count, waveMax: 6 })),
-    lines: async (from: Accounts, id: string, options?: AccountStatementOptions) =>
-      journalLines(await run(collect(from.statement(id, options)))),
-  };
-}
 
 test('a follower answers every read with all that was acknowledged, and a node that is cut off answers none', async (t) => {
   const { cluster, leader, follower, journal, run, connect, pay, load, lines } = await worldOf(t);
