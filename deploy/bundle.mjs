@@ -74,6 +74,9 @@ function licensesOf(files) {
     const file = readdirSync(folder).find((one) => /^licen[cs]e/i.test(one));
     // This dependency of Fastify declares its license, but ships no text.
     if (file === undefined && name === 'abstract-logging') return `${name} ${version}\n\n${license} License, by ${author}\n`;
+    // Some packages of the AWS SDK omit the license text that the others contain.
+    if (file === undefined && name.startsWith('@aws-sdk/') && license === 'Apache-2.0')
+      return `${name} ${version}\n\n${readFileSync(join('node_modules', '@aws-sdk', 'client-s3', 'LICENSE'), 'utf8').trim()}\n`;
     if (file === undefined) throw new Error(`${folder} has no licence file`);
     return `${name} ${version}\n\n${readFileSync(join(folder, file), 'utf8').trim()}\n`;
   });

@@ -4,7 +4,7 @@
 export interface StoreSettings {
   /** `s3://bucket/prefix` or `file:///path`. */
   readonly url: string;
-  /** Default: `AWS_ENDPOINT_URL_S3`, then `AWS_ENDPOINT_URL`, then the AWS endpoint of the region. */
+  /** Default: `AWS_ENDPOINT_URL_S3`, then `AWS_ENDPOINT_URL`, then the profile's `endpoint_url`, then the AWS endpoint. */
   readonly endpoint?: string | undefined;
   /** Default: `AWS_REGION`, then `AWS_DEFAULT_REGION`, then the profile's region, then `us-east-1`. */
   readonly region?: string | undefined;
@@ -15,6 +15,13 @@ export interface StoreSettings {
    * the instance metadata service, the container credentials endpoint, or STS.
    */
   readonly credentials?: 'static' | 'instance' | 'container' | 'web-identity' | undefined;
+}
+
+export interface StoreOptions {
+  /** The source of the `AWS_*` variables. */
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** A read-only store creates nothing, and rejects `create`. */
+  readonly isReadOnly: boolean;
 }
 
 /** A request failed, even after retries. The message names the object, the cause and the next step, but no secret. */

@@ -1,20 +1,15 @@
 // Opens the object store that an archive's URL names.
 import { parseArchiveUrl } from './archive-url.ts';
 import { FileStore } from './file-store.ts';
-import { type ObjectStore, StoreError, type StoreSettings } from './object-store.ts';
+import type { ObjectStore, StoreOptions, StoreSettings } from './object-store.ts';
 
 export { type ArchiveUrl, parseArchiveUrl } from './archive-url.ts';
 
-export interface StoreOptions {
-  /** The source of the `AWS_*` variables. */
-  readonly env: Readonly<Record<string, string | undefined>>;
-  /** A read-only store creates nothing, and rejects `create`. */
-  readonly isReadOnly: boolean;
-}
-
-/** Makes no network request. Rejects with `StoreError` if a setting is invalid, or a directory cannot be created. */
+/** Makes no network request. Rejects with `StoreError` if the settings are unusable, or the directory cannot be created. */
 export async function openStore(settings: StoreSettings, options: StoreOptions): Promise<ObjectStore> {
   const location = parseArchiveUrl(settings.url);
   if (location.kind === 'file') return FileStore.open(location, options);
-  throw new StoreError(`${location.url}: this version supports only file:// archives`);
+  // The AWS SDK takes time and memory to load, so only processes that use S3 load it.
+  const { S3Store } = await import('./s3-store.ts');
+  return S3Store.open(location, settings, options);
 }
