@@ -96,6 +96,23 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: the disk of {{ $labels.node }} is full, and the node refuses transactions"
           description: "Free space, and the node resumes automatically: docs/operating/full-disk.md."
+      # Followers only poll the archive, so the lag is that of the nodes with the highest archived offset.
+      - alert: LedgerlineArchiveLag
+        expr: >-
+          max by (job, partition) (ledgerline_archive_lag_seconds
+          and (ledgerline_archive_offset == on (job, partition) group_left () max by (job, partition) (ledgerline_archive_offset))) > 30
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }}: the archive of partition {{ $labels.partition }} lags by {{ $value | humanizeDuration }}"
+          description: "Newer transactions exist only on the nodes. Check the store: docs/operating/runbook.md, the archive lags."
+      - alert: LedgerlineArchiveFails
+        expr: max by (job, node) (ledgerline_archive_failing) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }}: {{ $labels.node }} cannot archive, so its log grows on disk"
+          description: "`ledgerline status` shows the cause: docs/operating/runbook.md, a node cannot archive."
       - alert: LedgerlineDiskFilling
         expr: predict_linear(ledgerline_disk_free_bytes[6h], 3 * 86400) < 0
         for: 1h

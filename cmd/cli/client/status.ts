@@ -1,6 +1,7 @@
 // `ledgerline status`: prints a table for each partition, followed by the problems that need an operator's attention.
-import type { ClusterStatus, NodeStatus } from '@ledgerline/client';
+import type { ArchiveStatus, ClusterStatus, NodeStatus } from '@ledgerline/client';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
+import { archiveProgressOf, archiveProgressText } from '../../shared/status/archive-status.ts';
 import { BLOCKED, lagOf, warningsOf } from '../../shared/status/concerns.ts';
 import { withoutQuorum } from '../../shared/status/lost-entries.ts';
 import { bytesAmount } from '../../shared/units.ts';
@@ -57,8 +58,8 @@ export function exceededThresholds(status: ClusterStatus, maxima: { readonly lag
 
 /**
  * `{cluster, acknowledge, partitions: [{partition, leader, term, committed, digestIndex, joint, nodes}], attention}`.
- * Unknown or absent values are `null`. `clocks`, `blocked`, `isCutOff` and `isUpgradePending` are present only when
- * they apply.
+ * Unknown or absent values are `null`. `archive`, `clocks`, `blocked`, `isCutOff` and `isUpgradePending` are present
+ * only when they apply.
  */
 export function statusJson(status: ClusterStatus): unknown {
   return {
@@ -72,6 +73,7 @@ export function statusJson(status: ClusterStatus): unknown {
       ...(blocked === undefined ? {} : { blocked }),
       digestIndex,
       joint: joint ?? null,
+      ...partitionArchiveJson(nodes),
       nodes: nodes.map((node) => nodeJson(node, nodes)),
     })),
     ...(status.clocks === undefined ? {} : { clocks: status.clocks }),
@@ -80,10 +82,21 @@ export function statusJson(status: ClusterStatus): unknown {
   };
 }
 
+function partitionArchiveJson(nodes: readonly NodeStatus[]): object {
+  const archive = archiveProgressOf(nodes);
+  return archive === undefined ? {} : { archive: { url: archive.url, offset: archive.offset ?? null, lagMs: archive.lagMs } };
+}
+
+function nodeArchiveJson(archive: ArchiveStatus | undefined): object {
+  if (archive === undefined) return {};
+  const { offset = null, snapshotOffset = null, failure = null } = archive;
+  return { archive: { ...archive, offset, snapshotOffset, failure } };
+}
+
 function nodeJson(node: NodeStatus, nodes: readonly NodeStatus[]): unknown {
   const { id, version, isProtected, role, last, applied, digest, storage, isCutOff } = node;
   const lag = lagOf(node, nodes);
-  const disk = storage === undefined ? null : { ...storage, claim: storage.claim ?? null };
+  const disk = storage === undefined ? null : { ...storage, claim: storage.claim ?? null, ...nodeArchiveJson(storage.archive) };
   const contact = isCutOff ? { isCutOff } : {};
   return { id, version: version ?? null, isProtected: isProtected ?? null, role, last, applied, lag, digest, storage: disk, ...contact };
 }
@@ -97,6 +110,8 @@ export function statusText(status: ClusterStatus): string {
     lines.push('', `partition ${partition}   leader ${leader === '' ? 'none' : leader}   term ${term}   committed offset ${known}`);
     if (blocked !== undefined) lines.push(`NOTHING COMMITS: ${BLOCKED[blocked]}`);
     if (joint !== undefined) lines.push(`joint membership: from ${joint.outgoing.join(', ')} to ${joint.voters.join(', ')}`);
+    const archive = archiveProgressOf(nodes);
+    if (archive !== undefined) lines.push(`archive ${archiveProgressText(archive)}`);
     lines.push(
       tableText({
         columns: [

@@ -1,4 +1,5 @@
 // The checks of `ledgerline doctor`, in order: one list for a node's machine and one for a running cluster.
+import { clusterArchiveFindings } from './archive.ts';
 import { certificateFindings, clusterCertificateFindings } from './certificates.ts';
 import { clusterClockFindings, machineClockFindings } from './clocks.ts';
 import { clusterVersionFindings, machineVersionFindings } from './configuration.ts';
@@ -29,6 +30,7 @@ export const CLUSTER_CHECKS: readonly Check<Cluster>[] = [
   { name: 'versions', run: clusterVersionFindings },
   { name: 'lag', run: lagFindings },
   { name: 'log', run: clusterLogFindings },
+  { name: 'archive', run: clusterArchiveFindings },
   { name: 'clocks', run: clusterClockFindings },
   { name: 'protection', run: clusterProtectionFindings },
   { name: 'certificates', run: clusterCertificateFindings },

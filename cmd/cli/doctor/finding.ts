@@ -17,7 +17,10 @@ export function diagnosisJson(diagnosis: Diagnosis): object {
 /** `Subject` is this machine or a cluster. */
 export interface Check<Subject> {
   readonly name: string;
-  /** Returns one finding per problem, or at least one `OK`. Throws if the check could not be performed. */
+  /**
+   * Returns one finding per problem, or at least one `OK`, or nothing if it checks a feature that is not configured.
+   * Throws if the check could not be performed.
+   */
   readonly run: (subject: Subject) => readonly Finding[] | Promise<readonly Finding[]>;
 }
 

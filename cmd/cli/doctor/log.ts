@@ -25,6 +25,9 @@ const BY_TOPIC: Readonly<Record<Concern['topic'], ((message: string) => Finding)
   'cut-off': undefined,
   blocked: undefined,
   clock: undefined,
+  'archive-failing': undefined,
+  'archive-lag': undefined,
+  'archive-missing': undefined,
 };
 
 export function clusterLogFindings({ status }: Pick<Cluster, 'status'>): readonly Finding[] {

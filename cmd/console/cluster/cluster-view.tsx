@@ -1,6 +1,8 @@
 // The cluster view: health, key figures, the timeline of the last five minutes, nodes, partitions and clients.
 import type { ClusterActivity, ClusterStatus } from '@ledgerline/client';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
+import { archiveProgressOf } from '../../shared/status/archive-status.ts';
+import { timeAmount } from '../../shared/units.ts';
 import { drawTimeline, type Timeline } from '../../timeline/timeline.ts';
 import { type TimelineData, wallClockText } from '../../timeline/timeline-data.ts';
 import { withQuery } from '../api/http.ts';
@@ -122,7 +124,22 @@ function Overview({ cluster: { health, sample }, partition, data }: OverviewProp
         </Fact>
         <Fact name="Latency, 99th percentile">{latencies.length === 0 ? '–' : `${count(Math.max(...latencies))} ms`}</Fact>
       </dl>
+      {partition !== undefined && <ArchiveRow partition={partition} />}
     </section>
+  );
+}
+
+function ArchiveRow({ partition }: { readonly partition: PartitionStatus }) {
+  const archive = archiveProgressOf(partition.nodes);
+  if (archive === undefined) return null;
+  return (
+    <dl class="figures cluster-figures archive-figures">
+      <Fact name="Archived offset">{count(archive.offset)}</Fact>
+      <Fact name="Archive lag">{timeAmount(archive.lagMs)}</Fact>
+      <Fact name="Archive">
+        <Text value={archive.url} />
+      </Fact>
+    </dl>
   );
 }
 

@@ -11,6 +11,7 @@ import type { ClientMeter, RpcEvent } from '../../../rpc/events.ts';
 import { isCaughtUp, partitionsWithoutLeader } from '../../../rpc/health/health.ts';
 import { VERSION } from '../../../rpc/version.ts';
 import { accountMetrics } from './account-metrics.ts';
+import { archiveMetrics } from './archive-metrics.ts';
 import { EVENT_COUNTERS, metricFactory, PARTITION_GAUGES, type PartitionReading } from './metric-tables.ts';
 import { timedDisk } from './timed-disk.ts';
 import { type TlsMetricSource, tlsMetrics } from './tls-metrics.ts';
@@ -111,6 +112,7 @@ export class NodeMetrics {
   );
   readonly #readTls = tlsMetrics(this.registry);
   readonly #readAccounts = accountMetrics(this.registry);
+  readonly #archive = archiveMetrics(this.registry);
   readonly #readKeyIndex = keyIndexMetrics(this.registry);
   readonly #loopAtStart: EventLoopUtilization = performance.eventLoopUtilization();
   /** The partitions that cannot commit, with the reason. */
@@ -198,6 +200,7 @@ export class NodeMetrics {
     this.#readKeyIndex(this.#sources?.keyIndexStats?.());
     for (const gauge of [this.#outage, this.#lag, this.#active, this.#clock, this.#ahead, this.#streams]) gauge.reset();
     for (const { gauge } of this.#partitions) gauge.reset();
+    this.#archive.reset();
     if (this.#sources === undefined) return;
     const { node, openStreams, audit, peerVersions } = this.#sources;
     this.#otherVersions.set((peerVersions?.() ?? []).filter((version) => version !== VERSION).length);
@@ -224,6 +227,7 @@ export class NodeMetrics {
       this.#lag.set({ partition, follower }, lastIndex - matchIndex);
       this.#active.set({ partition, follower }, Number(isActive));
     }
+    if (storage.archive !== undefined) this.#archive.record(partition, storage.archive);
     // All partitions are on one disk.
     this.#freeBytes.set(storage.freeBytes);
     this.#full.set(Number(storage.isFull));

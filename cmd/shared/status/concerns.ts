@@ -2,6 +2,7 @@
 // the console share these pure functions, so they must not use Node.js APIs.
 import type { ClusterStatus, NodeStatus } from '@ledgerline/client';
 import { bytesAmount } from '../units.ts';
+import { type ArchiveConcern, archiveConcerns } from './archive-status.ts';
 import { clockWarnings } from './clock-text.ts';
 import { lostEntries } from './lost-entries.ts';
 
@@ -17,7 +18,8 @@ type Topic =
   | 'disk-full'
   | 'states-differ'
   | 'histories-differ'
-  | 'clock';
+  | 'clock'
+  | ArchiveConcern['topic'];
 
 /** A problem that needs an operator's attention. */
 export interface Concern {
@@ -53,7 +55,7 @@ export function concernsOf(status: ClusterStatus): Concern[] {
       );
   }
   if (status.clocks !== undefined) add('clock', ...clockWarnings(status.clocks));
-  return found;
+  return [...found, ...archiveConcerns(status)];
 }
 
 /** Why a partition with a leader commits nothing. */

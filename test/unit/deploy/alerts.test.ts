@@ -27,6 +27,15 @@ const ONE_OF_THREE_INACTIVE = [
   'up{job="ledgerline",instance="n2"} 1',
 ];
 
+/** n1 is the best informed. n2 cannot reach the store, and n3 is cut off from its leader, so it has nothing to archive. */
+const ARCHIVING_NODES = [
+  'ledgerline_archive_offset{node="n1"} 50',
+  'ledgerline_archive_offset{node="n2"} 0',
+  'ledgerline_archive_lag_seconds{node="n2"} 900',
+  'ledgerline_archive_offset{node="n3"} 50',
+  'ledgerline_archive_lag_seconds{node="n3"} 0',
+];
+
 /**
  * For each alert: a metric, its per-minute values over two hours when healthy and when the alert must fire, and other
  * series with constant values.
@@ -45,6 +54,8 @@ const CASES: Readonly<Record<string, readonly [metric: string, well: string, ill
   LedgerlineStatesDiffer: ['ledgerline_diverged_nodes', '0x120', '0 1x119'],
   LedgerlineEndUnclear: ['ledgerline_unclear_end', '0x120', '0 1x119'],
   LedgerlineDiskFull: ['ledgerline_disk_full', '0x120', '0 1x119'],
+  LedgerlineArchiveLag: ['ledgerline_archive_lag_seconds{node="n1"}', '30x120', '2 31x119', ...ARCHIVING_NODES],
+  LedgerlineArchiveFails: ['ledgerline_archive_failing{node="n1"}', '0x112 1x2 0x5', '0 1x119'],
   LedgerlineDiskFilling: ['ledgerline_disk_free_bytes', '900000-1x120', '900000-300x120'],
   LedgerlineAccountMemory: ['ledgerline_account_memory_bytes', '900x120', '900 901x119', 'ledgerline_account_memory_limit_bytes 1000'],
   LedgerlineDamage: ['ledgerline_damage_repaired_total', '3x120', '0x60 1x60'],

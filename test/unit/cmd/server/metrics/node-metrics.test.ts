@@ -46,6 +46,33 @@ test('a node is live before it serves, ready while it knows all leaders, and not
   assert.deepEqual(await linesOf(metrics, 'ledgerline_has_leader'), []);
 });
 
+test('the archive has metrics only while it is configured, and repeated scrapes do not inflate its counters', async () => {
+  const metrics = new NodeMetrics('n1');
+  const node = new FakeNode();
+  const partition = node.partitions[0] ?? assert.fail();
+  metrics.serve({ node, openStreams: () => [] });
+  const archiveLines = async () => (await metrics.text()).split('\n').filter((line) => line.startsWith('ledgerline_archive'));
+  assert.deepEqual(await archiveLines(), []);
+  const failure = { code: 'STORE', message: 'down' } as const;
+  const archive = { url: 's3://b', offset: 7, lagMs: 1_500, snapshotOffset: 5, failure, failures: 3, uploadedBytes: 4_096 };
+  partition.storage = { ...partition.storage, archive };
+  await archiveLines();
+  assert.deepEqual(await archiveLines(), [
+    'ledgerline_archive_lag_seconds{partition="1",node="n1"} 1.5',
+    'ledgerline_archive_offset{partition="1",node="n1"} 7',
+    'ledgerline_archive_failing{partition="1",node="n1"} 1',
+    'ledgerline_archive_failures_total{partition="1",node="n1"} 3',
+    'ledgerline_archive_uploaded_bytes_total{partition="1",node="n1"} 4096',
+  ]);
+  partition.storage = { ...partition.storage, archive: { ...archive, offset: undefined, failure: undefined } };
+  assert.deepEqual((await archiveLines()).slice(1, 3), [
+    'ledgerline_archive_offset{partition="1",node="n1"} 0',
+    'ledgerline_archive_failing{partition="1",node="n1"} 0',
+  ]);
+  metrics.stopping();
+  assert.deepEqual(await archiveLines(), []);
+});
+
 test('accounts, holds, memory, transfers and declines are read from each partition at every scrape', async () => {
   const metrics = new NodeMetrics('n1');
   const node = new FakeNode();

@@ -1,0 +1,23 @@
+// The archive checks. They report nothing if no archive is configured.
+import { type ArchiveConcern, archiveConcerns, archiveProgressOf } from '../../shared/status/archive-status.ts';
+import { timeAmount } from '../../shared/units.ts';
+import { type Finding, fail, orOk, warn } from './finding.ts';
+import type { Cluster } from './subjects.ts';
+
+const RUNBOOK = 'docs/operating/runbook.md';
+
+const BY_TOPIC: Readonly<Record<ArchiveConcern['topic'], (message: string) => Finding>> = {
+  'archive-failing': (message) => fail(message, `${RUNBOOK}#a-node-cannot-archive`),
+  'archive-lag': (message) => warn(message, `${RUNBOOK}#the-archive-lags`),
+  'archive-missing': (message) => warn(message, 'docs/operating/rolling-restart.md'),
+};
+
+export function clusterArchiveFindings({ status }: Pick<Cluster, 'status'>): readonly Finding[] {
+  const reports = status.partitions.flatMap(({ nodes }) => archiveProgressOf(nodes) ?? []);
+  const [first] = reports;
+  if (first === undefined) return [];
+  const found = archiveConcerns(status).map(({ topic, message }) => BY_TOPIC[topic](message));
+  if (found.length === 0 && reports.some(({ offset }) => offset === undefined))
+    return [warn(`${first.url} has not responded to any node yet`, 'run this command again in a minute')];
+  return orOk(found, `${first.url} is current, with a lag of ${timeAmount(Math.max(...reports.map(({ lagMs }) => lagMs)))}`);
+}
