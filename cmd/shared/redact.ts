@@ -1,7 +1,7 @@
 // Removes secrets from this program's output: private keys, and credentials in URLs, headers and settings. Apart from
 // the trace collector's credentials, these can appear only if a user pasted them into the wrong setting.
 
-const REDACTED = '(left out)';
+export const REDACTED = '(left out)';
 
 /** JSON within JSON has a backslash before each quote. */
 const QUOTE = String.raw`(?:\\*["'])?`;

@@ -1,4 +1,4 @@
-// The archive checks. They report nothing if no archive is configured.
+// The archive check of a running cluster, from the nodes' status. It reports nothing if no node has an archive.
 import { type ArchiveConcern, archiveConcerns, archiveProgressOf } from '../../shared/status/archive-status.ts';
 import { timeAmount } from '../../shared/units.ts';
 import { type Finding, fail, orOk, warn } from './finding.ts';

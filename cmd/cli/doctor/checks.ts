@@ -1,5 +1,6 @@
 // The checks of `ledgerline doctor`, in order: one list for a node's machine and one for a running cluster.
 import { clusterArchiveFindings } from './archive.ts';
+import { machineArchiveFindings } from './archive-store.ts';
 import { certificateFindings, clusterCertificateFindings } from './certificates.ts';
 import { clusterClockFindings, machineClockFindings } from './clocks.ts';
 import { clusterVersionFindings, machineVersionFindings } from './configuration.ts';
@@ -15,6 +16,7 @@ export const MACHINE_CHECKS: readonly Check<Machine>[] = [
   { name: 'free space', run: spaceFindings },
   { name: 'disk speed', run: syncFindings },
   { name: 'log', run: machineLogFindings },
+  { name: 'archive', run: machineArchiveFindings },
   { name: 'messages', run: logFileFindings },
   { name: 'open files', run: openFilesFindings },
   { name: 'ports', run: portFindings },

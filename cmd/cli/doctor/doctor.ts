@@ -45,7 +45,7 @@ export async function diagnoseMachine(file: string, { env }: Context): Promise<D
   } catch (error) {
     return [{ check: 'configuration', ...failureOf(error) }];
   }
-  const machine = await machineOf(checked);
+  const machine = await machineOf(checked, env);
   return [...named('configuration', configurationFindings(checked)), ...(await runChecks(MACHINE_CHECKS, machine))];
 }
 

@@ -12,6 +12,8 @@ import type { ClientContext } from '../common/context.ts';
 
 export interface Machine {
   readonly config: ServerConfig;
+  /** The source of the `AWS_*` variables. */
+  readonly env: NodeJS.ProcessEnv;
   /** The process that has the data directory open, or `undefined` if there is none or the OS does not report it. */
   readonly pid: number | undefined;
   /** The disk that the log is written to. */
@@ -20,9 +22,9 @@ export interface Machine {
   readonly now: () => number;
 }
 
-export async function machineOf({ config }: CheckedConfig): Promise<Machine> {
+export async function machineOf({ config }: CheckedConfig, env: NodeJS.ProcessEnv): Promise<Machine> {
   const user = await findLockHolder(config.node.data);
-  return { config, pid: user.kind === 'in-use' ? user.pid : undefined, disk: nodeDisk(), now: Date.now };
+  return { config, env, pid: user.kind === 'in-use' ? user.pid : undefined, disk: nodeDisk(), now: Date.now };
 }
 
 export interface Cluster {

@@ -9,7 +9,7 @@ import { connectTls } from '../../../server/serve-tls.ts';
 import { loadConfig, type ServerConfig } from '../../../server/server-config.ts';
 import { CommandError, describeError, EXIT, type ExitCode } from '../../../shared/exit.ts';
 import { pathOf } from '../../../shared/paths.ts';
-import { redacted } from '../../../shared/redact.ts';
+import { REDACTED, redacted } from '../../../shared/redact.ts';
 import { outputFormat } from '../../common/client-settings.ts';
 import { type Context, withClient } from '../../common/context.ts';
 import { Renderer } from '../../common/render.ts';
@@ -33,12 +33,13 @@ interface BundleFile {
 /** Exits with 0 even if the cluster is unreachable, which is when a bundle is needed most. */
 export async function runBundle(args: BundleArguments, context: Context): Promise<ExitCode> {
   const sources = await sourcesOf(args, context);
+  const redact = redactorFor(sources);
   const parts: BundleFile[] = [];
   for (const { name, about, read } of PARTS) {
     try {
-      parts.push({ name, about, text: redacted(await read(sources)) });
+      parts.push({ name, about, text: redact(await read(sources)) });
     } catch (error) {
-      parts.push({ name, about, missing: redacted(messageOf(error)) });
+      parts.push({ name, about, missing: redact(messageOf(error)) });
     }
   }
   const name = `ledgerline-debug-${new Date().toISOString().replaceAll(/[-:]|\..*/g, '')}`;
@@ -50,6 +51,19 @@ export async function runBundle(args: BundleArguments, context: Context): Promis
   render.document({ file, parts: json }, () => [file, ...contents.map((line) => `  ${line}`)].join('\n'));
   render.note('The bundle has names and addresses, but should have no transactions, keys or passwords. Review it before you share it.');
   return EXIT.ok;
+}
+
+/**
+ * `redacted` cannot recognize an archive key, which looks like a digest. If one was pasted into `archive.keyFile`, the
+ * configuration and the error messages quote it as a path.
+ */
+function redactorFor({ config }: Sources): (text: string) => string {
+  try {
+    const [key] = /(?:[0-9a-f]{64}|[\w+/-]{43}=)$/i.exec(config().archive?.keyFile ?? '') ?? [];
+    return key === undefined ? redacted : (text) => redacted(text.replaceAll(key, REDACTED));
+  } catch {
+    return redacted;
+  }
 }
 
 /** Queries each source once. */

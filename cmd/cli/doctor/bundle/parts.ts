@@ -87,8 +87,14 @@ function variables(env: NodeJS.ProcessEnv): unknown {
 }
 
 function redactedConfig(config: ServerConfig): ServerConfig {
-  const { endpoint } = config.tracing;
-  return endpoint === undefined ? config : { ...config, tracing: { endpoint: redactedUrl(endpoint) } };
+  const { tracing, archive } = config;
+  const withRedactedEndpoint = <T extends { readonly endpoint?: string | undefined }>(section: T): T =>
+    section.endpoint === undefined ? section : { ...section, endpoint: redactedUrl(section.endpoint) };
+  return {
+    ...config,
+    tracing: withRedactedEndpoint(tracing),
+    ...(archive && { archive: { ...archive, settings: withRedactedEndpoint(archive.settings) } }),
+  };
 }
 
 async function files({ node }: ServerConfig): Promise<string> {

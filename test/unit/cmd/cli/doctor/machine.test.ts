@@ -48,7 +48,7 @@ async function configure(directory: string, { voters = 3, sections = {} }: Setti
 
 async function machineIn(context: TestContext, settings?: Settings): Promise<Machine & { readonly ports: readonly number[] }> {
   const { file, ports } = await configure(await temporaryDirectory(context), settings);
-  return { ...(await machineOf(await readChecked(file, {}))), ports };
+  return { ...(await machineOf(await readChecked(file, {}), {})), ports };
 }
 
 const silent = {
@@ -74,7 +74,8 @@ test('before the first start, a healthy machine fails no check, every check repo
     found.filter(({ check, result }) => result === 'FAIL' && check !== 'disk speed'),
     [],
   );
-  assert.deepEqual([...new Set(found.map(({ check }) => check))], ['configuration', ...MACHINE_CHECKS.map(({ name }) => name)]);
+  const applicable = MACHINE_CHECKS.map(({ name }) => name).filter((name) => name !== 'archive');
+  assert.deepEqual([...new Set(found.map(({ check }) => check))], ['configuration', ...applicable]);
   assert.deepEqual(await readdir(directory), ['node.yaml']);
 });
 
