@@ -1,4 +1,4 @@
-// The metrics of the archive. Every node reports what it has verified itself, so a follower's offset trails the leader's.
+// The metrics of the archive. Every node reports what it has verified itself, so followers trail the leader.
 import type { Registry } from 'prom-client';
 import type { ArchiveStatus } from '../../../consensus/ports/archive.ts';
 import { metricFactory } from './metric-tables.ts';

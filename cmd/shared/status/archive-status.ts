@@ -34,7 +34,7 @@ export function archiveConcerns(status: ClusterStatus): ArchiveConcern[] {
   ];
 }
 
-/** An outage of the store affects every node and partition, so each node reports one cause, and equal causes are merged. */
+/** A store outage affects every node and partition, so each node reports one cause, and equal causes are merged. */
 function failures({ partitions }: ClusterStatus): string[] {
   const failing = partitions.flatMap(({ partition, nodes }) =>
     nodes.flatMap(({ id, storage }) => (storage?.archive?.failure === undefined ? [] : [{ id, partition, ...storage.archive.failure }])),

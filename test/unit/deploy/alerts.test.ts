@@ -27,7 +27,7 @@ const ONE_OF_THREE_INACTIVE = [
   'up{job="ledgerline",instance="n2"} 1',
 ];
 
-/** n1 is the best informed. n2 cannot reach the store, and n3 is cut off from its leader, so it has nothing to archive. */
+/** n1 is the best informed. n2 cannot reach the store, and n3 is cut off, so it has nothing to archive. */
 const ARCHIVING_NODES = [
   'ledgerline_archive_offset{node="n1"} 50',
   'ledgerline_archive_offset{node="n2"} 0',

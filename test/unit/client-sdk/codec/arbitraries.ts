@@ -5,6 +5,7 @@ import type {
   ChangeMembersAnswer,
   ClientHello,
   ServerHello,
+  StorageDescription,
   TransactionFields,
   WireDelta,
   WireKey,
@@ -176,3 +177,32 @@ export const changeMembersAnswer: fc.Arbitrary<ChangeMembersAnswer> = fc.oneof(
   record({ kind: fc.constant('members-refused' as const), code: fc.constantFrom(...MEMBERS_REFUSALS), detail: fc.string() }),
   refusal,
 );
+
+const place = { from: uint, to: uint, file: fc.string(), position: uint, why: fc.string() };
+const edge = fc.option(fc.integer({ min: 1, max: 2 ** 40 }), { nil: undefined });
+const damagedRange = fc.oneof(record(place), record({ ...place, lost: record({ firstOffset: edge, lastOffset: edge }) }));
+const storageFields = {
+  firstIndex: uint,
+  logBytes: uint,
+  stateIndex: uint,
+  snapshotIndex: uint,
+  damage: fc.array(damagedRange, { maxLength: 2 }),
+  damagedRanges: uint32,
+  repairedRanges: uint32,
+  claim: maybe(record({ index: uint, term: uint })),
+  scrubbedAt: uint,
+  scrubbedIndex: uint,
+  diverged: fc.array(fc.constantFrom('n1', 'n2'), { maxLength: 2 }),
+  freeBytes: uint,
+  isFull: fc.boolean(),
+};
+const archive = record({
+  url: fc.string(),
+  offset: maybe(uint),
+  lagMs: uint,
+  snapshotOffset: maybe(uint),
+  failure: maybe(record({ code: fc.string(), message: fc.string() })),
+  failures: uint,
+  uploadedBytes: uint,
+});
+export const storage: fc.Arbitrary<StorageDescription> = fc.oneof(record(storageFields), record({ ...storageFields, archive }));

@@ -23,6 +23,7 @@ import {
   record,
   refusal,
   serverHello,
+  storage,
   transaction,
   uint,
   uint32,
@@ -138,34 +139,6 @@ const tailMessage = record({
   batches: fc.array(fc.oneof(batch, selectedBatch), { maxLength: 3 }),
 });
 
-const place = { from: uint, to: uint, file: fc.string(), position: uint, why: fc.string() };
-const edge = fc.option(fc.integer({ min: 1, max: 2 ** 40 }), { nil: undefined });
-const damagedRange = fc.oneof(record(place), record({ ...place, lost: record({ firstOffset: edge, lastOffset: edge }) }));
-const storageFields = {
-  firstIndex: uint,
-  logBytes: uint,
-  stateIndex: uint,
-  snapshotIndex: uint,
-  damage: fc.array(damagedRange, { maxLength: 2 }),
-  damagedRanges: uint32,
-  repairedRanges: uint32,
-  claim: maybe(record({ index: uint, term: uint })),
-  scrubbedAt: uint,
-  scrubbedIndex: uint,
-  diverged: fc.array(fc.constantFrom('n1', 'n2'), { maxLength: 2 }),
-  freeBytes: uint,
-  isFull: fc.boolean(),
-};
-const archive = record({
-  url: fc.string(),
-  offset: maybe(uint),
-  lagMs: uint,
-  snapshotOffset: maybe(uint),
-  failure: maybe(record({ code: fc.string(), message: fc.string() })),
-  failures: uint,
-  uploadedBytes: uint,
-});
-const storage: fc.Arbitrary<codec.StorageDescription> = fc.oneof(record(storageFields), record({ ...storageFields, archive }));
 const node = fc.constantFrom('n1', 'n2');
 /** A node sends this message only if it has something to report. */
 const clocks = record({
