@@ -317,7 +317,7 @@ class OpenDataDirectory implements DataDirectory {
   }
 }
 
-function partitionName(partition: number): string {
+export function partitionName(partition: number): string {
   return `partition-${String(partition).padStart(4, '0')}`;
 }
 

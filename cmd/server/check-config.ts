@@ -1,6 +1,7 @@
 // Checks the configuration, the certificates and the data directory of a node, for `serve --check-config` and `doctor`.
 // It changes nothing, so the node may be running.
 import { readDataDirectory } from '../../log/data-directory.ts';
+import type { ArchiveSource } from '../../log/identity/archive-source-file.ts';
 import { readOnlyDisk } from '../../log/inspect/read-only-disk.ts';
 import { ownPath } from '../../rpc/tls/chain.ts';
 import { expiryWarning } from './certificate-watch.ts';
@@ -16,6 +17,7 @@ export interface CheckedConfig {
   readonly isNew: boolean;
   /** `cluster.initialMembers` differs from the list that the cluster was bootstrapped with. */
   readonly hasOtherMembers: boolean;
+  readonly archiveSource: ArchiveSource | undefined;
 }
 
 /** Checks the configuration and data directory, but not the certificates. Throws the error that `serve` would. */
@@ -25,7 +27,7 @@ export async function readChecked(file: string, env: NodeJS.ProcessEnv): Promise
   await checkUsableDirectory(data);
   const stored = await readDataDirectory({ disk: readOnlyDisk(), path: data, nodeId: id });
   const changed = stored === undefined ? undefined : clusterEntryOf(config, stored, () => undefined).changedMembers;
-  return { config, isNew: stored?.genesisText === undefined, hasOtherMembers: changed !== undefined };
+  return { config, isNew: stored?.genesisText === undefined, hasOtherMembers: changed !== undefined, archiveSource: stored?.archiveSource };
 }
 
 /** Returns the warnings about the node's certificates. Throws if peers would reject them. */

@@ -26,6 +26,11 @@ const PROCESS_LINES = {
   'tracing-failed': ['warn', 'cannot export spans to the collector: dropping them until it recovers'],
   'tracing-setting-ignored': ['warn', 'an OTEL_* variable has a value that the node cannot use'],
   'tracing-recovered': ['info', 'exporting spans to the collector again'],
+  'archive-started': ['info', 'connected to the archive, which holds this partition up to `offset`'],
+  'archive-failed': ['warn', 'cannot archive this partition: commits continue, and retention keeps the unarchived entries'],
+  'archive-recovered': ['info', 'archiving this partition again'],
+  'archive-chunk-refilled': ['warn', 'uploaded a chunk again that was missing from the archive'],
+  'archive-snapshot-uploaded': ['info', 'uploaded a snapshot to the archive'],
   'acknowledge-received': [
     'warn',
     'ACKNOWLEDGE: RECEIVED: this cluster acknowledges transactions before they are on disk; a crash or power cut can lose acknowledged transactions',
@@ -138,6 +143,7 @@ export type Log = (event: LogEvent, fields?: LogFields, message?: string) => voi
  */
 export const REPEATED_BY: Partial<Readonly<Record<LogEvent, readonly string[]>>> = {
   'format-not-raised': [],
+  'archive-failed': ['partition', 'code'],
   'append-dropped': ['partition', 'from'],
   'write-queue-full': ['partition'],
   'client-refused': ['remote', 'call', 'code'],

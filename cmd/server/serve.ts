@@ -20,6 +20,7 @@ import { VERSION } from '../../rpc/version.ts';
 import { CommandError, describeError, EXIT, type ExitCode } from '../shared/exit.ts';
 import { parentGone } from '../shared/parent-gone.ts';
 import { pathOf } from '../shared/paths.ts';
+import type { NodeArchive, NodeArchiveOptions } from './archive/node-archive.ts';
 import { NodeAudit } from './audit/node-audit.ts';
 import { checkUsableDirectory, openKeyIndex } from './directory-guard.ts';
 import { FreeSpace } from './free-bytes.ts';
@@ -369,21 +370,20 @@ interface StartupState extends OpenStorage {
   readonly genesis: Genesis;
 }
 
+/** The archive code is loaded only if the node has an archive, or was restored from one. */
+async function loadArchive(options: NodeArchiveOptions): Promise<NodeArchive | undefined> {
+  if (options.config.archive === undefined && options.directory.archiveSource === undefined) return undefined;
+  const { NodeArchive } = await import('./archive/node-archive.ts');
+  return new NodeArchive(options);
+}
+
 /** Recovers and connects the node. */
 async function startNode(
   formed: StartupState,
   servers: Servers,
-  {
-    log,
-    opened,
-    exitNow,
-    trace,
-    metrics,
-    tracing,
-    removed,
-    tls,
-  }: ServeContext & { readonly removed: AbortController; readonly tls: NodeTls },
+  context: ServeContext & { readonly removed: AbortController; readonly tls: NodeTls },
 ): Promise<Node> {
+  const { log, env, opened, exitNow, trace, metrics, tracing, removed, tls } = context;
   const { config, genesis, directory, files, keyIndex, stateStore, format, formingDriver } = formed;
   const { id, data } = config.node;
   const space = new FreeSpace(data);
@@ -404,6 +404,8 @@ async function startNode(
   });
   opened.push(() => peers.requests.close());
   opened.push(() => peers.transport.close());
+  const timers = new NodeTimers();
+  const archive = await loadArchive({ config, genesis, directory, peerRequests: peers.requests, timers, env, log });
   const started = await Node.open({
     id,
     genesis,
@@ -422,7 +424,8 @@ async function startNode(
     deltasOf,
     freeBytes: () => space.bytes(),
     storage: config.storage,
-    timers: new NodeTimers(),
+    archiveOf: archive?.archiveOf,
+    timers,
     transport: peers.transport,
     isConnected: (other) => peers.transport.isConnected(other),
     chainDigest,
@@ -440,6 +443,8 @@ async function startNode(
   node = started;
   opened.push(() => closeWithTimeout(() => started.close(), NODE_CLOSE_MS));
   peers.serve(servers.peer, started);
+  archive?.start(started);
+  opened.push(() => archive?.close());
   return started;
 }
 

@@ -25,7 +25,11 @@ export async function runServe(flags: ServeFlags, context: Context): Promise<Exi
 
 /** Throws the error that `serve` would exit with, or the reason why peers would reject this node. */
 async function checkConfig({ config: file, output }: ServeFlags, context: Context): Promise<ExitCode> {
-  const { config, isNew, hasOtherMembers } = await readChecked(file, context.env);
+  const { config, isNew, hasOtherMembers, archiveSource } = await readChecked(file, context.env);
+  if (config.archive !== undefined) {
+    const { checkArchive } = await import('../../server/archive/check-archive.ts');
+    await checkArchive(config.archive, archiveSource);
+  }
   const warnings = await tlsWarnings(config);
   const render = new Renderer(outputFormat(output, context.env), context.streams);
   const { id, data } = config.node;

@@ -1,19 +1,19 @@
 // Resolves the `archive` section of the configuration, and derives the storage settings that keep the log within its
 // size limit. It loads no store client, and makes no request.
 import { sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type * as z from 'zod';
 import type { Retention } from '../../../consensus/ports/storage-options.ts';
 import { SEGMENT_BYTES, SNAPSHOT_INTERVAL_BYTES, SNAPSHOT_INTERVALS_MAX } from '../../../consensus/vocabulary/limits.ts';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
+import { type ArchiveUrl, parseArchiveUrl } from '../../../log/archive/stores/archive-url.ts';
 import type { StoreSettings } from '../../../log/archive/stores/object-store.ts';
-import { redacted } from '../../shared/redact.ts';
 import { configError } from '../config-document.ts';
 import { SNAPSHOT_INTERVAL_BYTES_MIN, type schema } from '../config-schema.ts';
 
 const MiB = 1024 * 1024;
 
 export interface ArchiveConfig {
+  /** `url` is normalized. */
   readonly settings: StoreSettings;
   /** An absolute path, or `undefined` if the archive is not encrypted. */
   readonly keyFile: string | undefined;
@@ -35,16 +35,20 @@ interface Surroundings {
 /** Throws a `CommandError` if the URL is invalid or inside the data directory. */
 export function archiveConfigOf(section: NonNullable<Document['archive']>, { data, origin, pathAt }: Surroundings): ArchiveConfig {
   const { keyFile, cache, ...settings } = section;
-  let directory: string | undefined;
+  let location: ArchiveUrl;
   try {
-    directory = settings.url.startsWith('file:') ? fileURLToPath(settings.url) : undefined;
+    location = parseArchiveUrl(settings.url);
   } catch (cause) {
-    throw configError(`${origin}: archive.url: ${redacted(messageOf(cause))}`, cause);
+    throw configError(`${origin}: archive.url: ${messageOf(cause)}`, cause);
   }
   // A node refuses to start if its data directory contains an unknown file.
-  if (directory !== undefined && `${directory}${sep}`.startsWith(`${data}${sep}`))
-    throw configError(`${origin}: archive.url: expected a directory outside node.data, found ${directory}`);
-  return { settings, keyFile: keyFile === undefined ? undefined : pathAt('archive.keyFile', keyFile), cacheBytes: cache };
+  if (location.kind === 'file' && `${location.path}${sep}`.startsWith(`${data}${sep}`))
+    throw configError(`${origin}: archive.url: expected a directory outside node.data, found ${location.path}`);
+  return {
+    settings: { ...settings, url: location.url },
+    keyFile: keyFile === undefined ? undefined : pathAt('archive.keyFile', keyFile),
+    cacheBytes: cache,
+  };
 }
 
 export interface LogSizing {

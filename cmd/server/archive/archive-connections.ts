@@ -1,0 +1,116 @@
+// Opens the archives of a node on first use: its own, and those of the clusters from which it was restored. A failed
+// attempt is not remembered, so the node recovers when the store or a key file does.
+import type { Genesis } from '../../../consensus/vocabulary/types.ts';
+import { createArchive, openArchive, readKeyFile } from '../../../log/archive/archive.ts';
+import { fromStore } from '../../../log/archive/archive-errors.ts';
+import { type Archive, ArchiveError, type EarlierArchive } from '../../../log/archive/archive-types.ts';
+import type { ObjectStore, StoreSettings } from '../../../log/archive/stores/object-store.ts';
+import { openStore } from '../../../log/archive/stores/open-store.ts';
+import { NEW_URL } from '../../../log/archive/write/chunk-writer.ts';
+import { hasCode } from '../../../log/format/errors.ts';
+import type { ArchiveSource } from '../../../log/identity/archive-source-file.ts';
+import type { ArchiveConfig } from './archive-config.ts';
+
+export interface ConnectionOptions {
+  readonly config: ArchiveConfig | undefined;
+  readonly source: ArchiveSource | undefined;
+  readonly genesis: Genesis;
+  readonly env: NodeJS.ProcessEnv;
+}
+
+/** Throws `OTHER_HISTORY` if the configured archive is one from which the cluster was restored, even if it is empty now. */
+export function checkNotEarlier({ settings: { url } }: ArchiveConfig, source: ArchiveSource | undefined): void {
+  if (source?.earlier.some((earlier) => earlier.url === url) !== true) return;
+  const what = `${url} holds the history from which this cluster was restored, and a restored cluster never writes there`;
+  throw new ArchiveError('OTHER_HISTORY', { what, next: NEW_URL });
+}
+
+export class ArchiveConnections {
+  readonly #options: ConnectionOptions;
+  readonly #stores = new Map<string, Promise<ObjectStore>>();
+  readonly #archives = new Map<string, Promise<Archive | undefined>>();
+  readonly #writable = new Map<string, Promise<Archive>>();
+  #isClosed = false;
+
+  constructor(options: ConnectionOptions) {
+    this.#options = options;
+  }
+
+  /** Opens the configured archive for writing, and creates it if the location is empty. */
+  openWritable(config: ArchiveConfig): Promise<Archive> {
+    const { source, genesis } = this.#options;
+    return shared(this.#writable, config.settings.url, async () => {
+      checkNotEarlier(config, source);
+      const key = await keyIn(config.keyFile);
+      const identity = {
+        cluster: genesis.clusterId,
+        partitions: genesis.partitions,
+        limits: genesis.limits,
+        earlier: source?.earlier ?? [],
+      };
+      return createArchive(await this.#store(config.settings, { isReadOnly: false }), identity, { key });
+    });
+  }
+
+  /** Reads have a connection pool of their own, so that they cannot delay uploads. */
+  openOwn(config: ArchiveConfig): Promise<Archive | undefined> {
+    return shared(this.#archives, '', async () => {
+      checkNotEarlier(config, this.#options.source);
+      const archive = await this.#openReadOnly(config.settings, [config.keyFile]);
+      if (archive === undefined || archive.identity.cluster === this.#options.genesis.clusterId) return archive;
+      throw new ArchiveError('OTHER_HISTORY', { what: `${archive.url} is the archive of another cluster`, next: NEW_URL });
+    });
+  }
+
+  /** Only the URL comes from `earlier`, which may have been read from an object. The endpoint never does. */
+  openEarlier({ url }: EarlierArchive): Promise<Archive | undefined> {
+    const { source, config } = this.#options;
+    const settings = [source?.settings, config?.settings].find((known) => known?.url.startsWith('s3:'));
+    const keyFiles = [...new Set([source?.keyFile, config?.keyFile, undefined])];
+    return shared(this.#archives, url, () => this.#openReadOnly(url.startsWith('s3:') ? { ...settings, url } : { url }, keyFiles));
+  }
+
+  /** Aborts the requests in progress. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    for (const result of await Promise.allSettled(this.#stores.values())) if (result.status === 'fulfilled') result.value.close();
+  }
+
+  /** Tries each key file in turn, where `undefined` means no encryption. */
+  async #openReadOnly(settings: StoreSettings, keyFiles: readonly (string | undefined)[]): Promise<Archive | undefined> {
+    const store = await this.#store(settings, { isReadOnly: true });
+    let failure: unknown;
+    for (const keyFile of keyFiles) {
+      try {
+        return await openArchive(store, { key: await keyIn(keyFile) });
+      } catch (error) {
+        if (!hasCode(error, 'KEY')) throw error;
+        failure ??= error;
+      }
+    }
+    throw failure;
+  }
+
+  async #store(settings: StoreSettings, { isReadOnly }: { readonly isReadOnly: boolean }): Promise<ObjectStore> {
+    if (this.#isClosed) throw new ArchiveError('STORE', { what: 'this node is shutting down', next: 'Use another node.' });
+    const open = () => fromStore(openStore(settings, { env: this.#options.env, isReadOnly }));
+    return shared(this.#stores, JSON.stringify([settings, isReadOnly]), open);
+  }
+}
+
+async function keyIn(keyFile: string | undefined): Promise<Uint8Array | undefined> {
+  return keyFile === undefined ? undefined : readKeyFile(keyFile);
+}
+
+/** Shares an attempt among its callers, and keeps its result unless that is a rejection or `undefined`. */
+function shared<T>(results: Map<string, Promise<T>>, key: string, attempt: () => Promise<T>): Promise<T> {
+  const known = results.get(key);
+  if (known !== undefined) return known;
+  const started = attempt();
+  results.set(key, started);
+  started.then(
+    (result) => result ?? results.delete(key),
+    () => results.delete(key),
+  );
+  return started;
+}
