@@ -91,7 +91,8 @@ export class TestS3 {
     const ports = await freePorts(2 * SERVICES.length);
     const server = spawn('setpriv', ['--pdeathsig=KILL', WEED, ...argumentsOf(directory, ports)], {
       cwd: directory,
-      env: { PATH: process.env.PATH, HOME: directory, TMPDIR: directory },
+      // By default it allocates seven volumes at once, which blocks uploads for the first 15 s.
+      env: { PATH: process.env.PATH, HOME: directory, TMPDIR: directory, WEED_MASTER_VOLUME_GROWTH_COPY_1: '1' },
       stdio: ['ignore', 'ignore', 'pipe'],
     });
     let log = '';
@@ -181,7 +182,7 @@ function argumentsOf(directory: string, ports: readonly number[]): string[] {
     `-ip.bind=${HOST}`,
     ...listeners,
     '-master.telemetry=false',
-    '-master.volumeSizeLimitMB=256',
+    '-master.volumeSizeLimitMB=1024',
     '-volume.max=200',
     '-volume.minFreeSpace=0',
     '-filer',
