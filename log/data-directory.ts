@@ -35,7 +35,7 @@ import { parseSnapshotName } from './snapshots/snapshot-format.ts';
 import { openSnapshotStore } from './snapshots/snapshot-store.ts';
 
 const PARTITION = /^partition-[0-9]{4}(\.created)?$/;
-const CREATED_SUFFIX = '.created';
+export const CREATED_SUFFIX = '.created';
 /** The top-level names allowed besides partitions. `lost+found` exists if the directory is a mount point. */
 const KNOWN_NAMES: ReadonlySet<string> = new Set([
   IDENTITY_FILE,
@@ -321,7 +321,7 @@ export function partitionName(partition: number): string {
   return `partition-${String(partition).padStart(4, '0')}`;
 }
 
-async function listIfExists(disk: Disk, directory: string): Promise<string[] | undefined> {
+export async function listIfExists(disk: Disk, directory: string): Promise<string[] | undefined> {
   try {
     return await disk.list(directory);
   } catch (error) {

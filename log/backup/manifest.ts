@@ -51,12 +51,23 @@ export interface FromData {
 const MISSING = ['nothing', 'perhaps', 'certainly'] as const;
 export type Missing = (typeof MISSING)[number];
 
-export interface BackedUpPartition {
+export interface PartitionRange {
   readonly partition: number;
-  /** The history starts after this entry, and `files` includes its snapshot. Index 0 if the history is complete. */
+  /** The history starts with the snapshot of this entry. Index 0 if the history is complete. */
   readonly base: LogBase;
   /** The state of the history after its last entry. */
   readonly last: LogBase;
+}
+
+/** Everything that identifies a restored history. */
+export interface History {
+  readonly cluster: string;
+  readonly limits: ClusterLimits;
+  /** All partitions of the cluster, ascending. */
+  readonly partitions: readonly PartitionRange[];
+}
+
+export interface BackedUpPartition extends PartitionRange {
   /** The snapshot of `base`, unless its index is 0, followed by the segments in order. */
   readonly files: readonly BackupFile[];
   /** `undefined` if the cluster had no snapshot between `base` and `last`. */
@@ -68,24 +79,20 @@ export interface BackedUpPartition {
 /** The value of `savedAtIs` which indicates that `savedAt` is the start of the save. */
 const BEGINNING = 'beginning';
 
-export interface BackupManifest {
+export interface BackupManifest extends History {
   /** When the save started, in milliseconds since 1970. The backup contains everything acknowledged before then. */
   readonly savedAt: number;
   /** `savedAt` is the end of the save, which is what earlier versions recorded. The start time is unknown. */
   readonly isEndTime?: true;
   /** The cluster had format 2. Versions before 0.2.0 refuse such a backup. */
   readonly isFinalized?: true;
-  readonly cluster: string;
-  readonly limits: ClusterLimits;
   /** Name of the data directory inside the backup. */
   readonly data: string;
-  /** All partitions of the cluster, ascending. */
   readonly partitions: readonly BackedUpPartition[];
 }
 
-/** The digest of a backup's history, as 64 hexadecimal digits. A restored cluster records it as its origin. */
-export function historyDigest(manifest: BackupManifest): string {
-  const { cluster, limits, partitions } = manifest;
+/** The digest of a history, as 64 hexadecimal digits. A restored cluster records it as its origin. */
+export function historyDigest({ cluster, limits, partitions }: History): string {
   const history = {
     format: FORMAT,
     version: HISTORY_VERSION,

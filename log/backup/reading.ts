@@ -74,7 +74,7 @@ export async function* readBackupEntries(
     if (limit <= from) continue;
     const path = `${source.path}/${source.manifest.data}/${file.name}`;
     for await (const found of readSegmentEntries(source.disk, { path, partition: partition.partition, limit })) {
-      const entry = found.index === last.index && straddles(found, last.nextOffset) ? entryBefore(found, last.nextOffset) : found;
+      const entry = entryUpTo(found, last.nextOffset);
       const problem = end === undefined ? undefined : mismatch(end, entry);
       if (problem !== undefined) throw backupDamaged(problem, { file: path, index: entry.index });
       end = logEndAfter(entry);
@@ -89,9 +89,10 @@ export async function* readBackupEntries(
   }
 }
 
-/** Whether the entry has transactions on both sides of this offset. */
-function straddles({ firstOffset, count }: Entry, nextOffset: number): boolean {
-  return firstOffset < nextOffset && nextOffset < firstOffset + count;
+/** Truncates the entry if it has transactions on both sides of `nextOffset`, and returns it unchanged otherwise. */
+export function entryUpTo(entry: Entry, nextOffset: number): Entry {
+  const { firstOffset, count } = entry;
+  return firstOffset < nextOffset && nextOffset < firstOffset + count ? entryBefore(entry, nextOffset) : entry;
 }
 
 /**

@@ -1,10 +1,10 @@
-// Creates a node's data directory from a backup: the same entries under a new incarnation, the base snapshot, and a
-// marker that identifies the backup. An interrupted restore can be resumed. A node does not start on the directory
-// until the restore is complete.
+// Creates a node's data directory from a backup or an archive: the same entries under a new incarnation, the base
+// snapshot, and a marker that identifies the history. An interrupted restore can be resumed. A node does not start on
+// the directory until the restore is complete.
 
 import type { Disk } from '../../consensus/ports/disk.ts';
 import type { PartitionStorage } from '../../consensus/ports/partition-storage.ts';
-import type { SnapshotStore } from '../../consensus/ports/snapshot-store.ts';
+import type { SnapshotRecord, SnapshotStore } from '../../consensus/ports/snapshot-store.ts';
 import { assert } from '../../consensus/vocabulary/assert.ts';
 import { batchRows, isBatch } from '../../consensus/vocabulary/batch.ts';
 import type { Entry, NodeId } from '../../consensus/vocabulary/types.ts';
@@ -12,14 +12,10 @@ import { type DataDirectory, openDataDirectory } from '../data-directory.ts';
 import { asLogError } from '../format/errors.ts';
 import { endOf, isSameEnd } from '../format/log-end.ts';
 import { writeRestoredFrom } from '../identity/backup-markers-file.ts';
-import { withFile } from '../inspect/partition-inventory.ts';
-import { readSnapshotRecords } from '../snapshots/snapshot-reader.ts';
 import { ChainMismatchError, EntryAppender } from './appender.ts';
-import { type BackedUpPartition, historyDigest } from './manifest.ts';
-import { type BackupSource, backupDamaged, backupSnapshot, fileBytes, readBackupEntries } from './reading.ts';
-
-/** The tag byte of the first accounts record in the `tables` section of a snapshot. */
-const ACCOUNTS_RECORD = 3;
+import type { HistorySource, PartitionSource } from './history-source.ts';
+import { historyDigest } from './manifest.ts';
+import { backupDamaged } from './reading.ts';
 
 export interface RestoreTarget {
   readonly disk: Disk;
@@ -38,6 +34,8 @@ export interface RestoreTarget {
 export interface RestoreObserver {
   /** Called with the number of snapshot and payload bytes restored since the previous call. */
   readonly onProgress: (bytes: number) => void;
+  /** Called with the records of a partition's base snapshot once it is stored, before the partition's entries. */
+  readonly onSnapshot?: (partition: PartitionSource, records: AsyncIterable<SnapshotRecord>) => Promise<void>;
   /** Called with every restored entry in order. A resumed restore skips the entries that already exist. */
   readonly onEntry?: (partition: number, entry: Entry) => Promise<void>;
 }
@@ -46,12 +44,12 @@ export interface RestoreObserver {
  * Restores all partitions. The directory is complete and durable when the promise resolves. Throws `CORRUPT` if the
  * backup is corrupt, `WRONG_NODE` if the directory holds other data, and log errors.
  */
-export async function restoreBackup(source: BackupSource, target: RestoreTarget, observer: RestoreObserver): Promise<void> {
-  const digest = historyDigest(source.manifest);
+export async function restoreBackup(source: HistorySource, target: RestoreTarget, observer: RestoreObserver): Promise<void> {
+  const digest = historyDigest(source);
   const directory = await openDataDirectory({ ...target, purpose: { kind: 'restore', digest } });
   try {
-    if (source.manifest.isFinalized) await directory.raiseFormat();
-    for (const partition of source.manifest.partitions) await restorePartition(source, { directory, partition, observer });
+    if (source.isFinalized) await directory.raiseFormat();
+    for (const partition of source.partitions) await restorePartition(source, { directory, partition, observer });
     if (directory.format === 2) await target.keyIndex?.raiseFormat();
   } finally {
     await directory.close();
@@ -65,53 +63,55 @@ export async function restoreBackup(source: BackupSource, target: RestoreTarget,
 
 interface PartitionTarget {
   readonly directory: DataDirectory;
-  readonly partition: BackedUpPartition;
+  readonly partition: PartitionSource;
   readonly observer: RestoreObserver;
 }
 
-async function restorePartition(source: BackupSource, { directory, partition, observer }: PartitionTarget): Promise<void> {
+async function restorePartition(source: HistorySource, { directory, partition, observer }: PartitionTarget): Promise<void> {
   const { base, last } = partition;
   const storage = await directory.openPartition(partition.partition);
   if (base.index > 0) {
     const snapshots = await directory.openSnapshots(partition.partition);
-    if (directory.format === 1 && (await snapshotHasAccounts(source.disk, (await backupSnapshot(source, partition)).path)))
-      await directory.raiseFormat();
-    await restoreSnapshot(source, { partition, snapshots, observer });
+    if (directory.format === 1 && (await (await partition.snapshot()).hasAccounts?.())) await directory.raiseFormat();
+    await restoreSnapshot({ partition, snapshots, observer });
     if (storage.base.index < base.index) await storage.reset(base);
+    await observer.onSnapshot?.(partition, snapshots.read(base.index));
   }
   if (storage.hardState.term < last.term) await storage.saveHardState({ term: last.term, votedFor: undefined });
   await restoreEntries(source, { directory, partition, storage, observer });
 }
 
-async function restoreSnapshot(
-  source: BackupSource,
-  target: { readonly partition: BackedUpPartition; readonly snapshots: SnapshotStore; readonly observer: RestoreObserver },
-): Promise<void> {
+async function restoreSnapshot(target: {
+  readonly partition: PartitionSource;
+  readonly snapshots: SnapshotStore;
+  readonly observer: RestoreObserver;
+}): Promise<void> {
   const { partition, snapshots, observer } = target;
   if (snapshots.list().some(({ index }) => index === partition.base.index)) return;
-  const { path, info } = await backupSnapshot(source, partition);
+  const snapshot = await partition.snapshot();
+  const { location, info } = snapshot;
   const receiver = await snapshots.receive(info);
   try {
     let position = receiver.received;
     observer.onProgress(position);
-    for await (const chunk of fileBytes(source.disk, path, position)) {
+    for await (const chunk of snapshot.bytes(position)) {
       await receiver.write(position, chunk);
       position += chunk.length;
       observer.onProgress(chunk.length);
     }
-    if (position < info.bytes) throw backupDamaged('the snapshot is truncated', { file: path, position });
+    if (position < info.bytes) throw backupDamaged('the snapshot is truncated', { file: location, position });
     await receiver.finish();
   } finally {
     await receiver.close();
   }
 }
 
-async function restoreEntries(source: BackupSource, target: PartitionTarget & { readonly storage: PartitionStorage }): Promise<void> {
+async function restoreEntries(source: HistorySource, target: PartitionTarget & { readonly storage: PartitionStorage }): Promise<void> {
   const { directory, partition, storage, observer } = target;
   const appender = await EntryAppender.open(storage);
   try {
     if (storage.lastIndex < partition.last.index) {
-      for await (const entry of readBackupEntries(source, partition, storage.lastIndex + 1)) {
+      for await (const entry of partition.entries(storage.lastIndex + 1)) {
         if (directory.format === 1 && entryHasAccounts(entry)) await directory.raiseFormat();
         await appender.add(entry);
         await observer.onEntry?.(partition.partition, entry);
@@ -121,7 +121,7 @@ async function restoreEntries(source: BackupSource, target: PartitionTarget & { 
     }
   } catch (error) {
     if (!(error instanceof ChainMismatchError)) throw error;
-    throw backupDamaged(error.message, { file: `${source.path}/${source.manifest.data}`, index: error.index }, error);
+    throw backupDamaged(error.message, { file: source.location, index: error.index }, error);
   }
   assert(isSameEnd(appender.end, endOf(partition.last)), 'the restored log ends where the manifest does');
 }
@@ -132,15 +132,4 @@ async function restoreEntries(source: BackupSource, target: PartitionTarget & { 
  */
 function entryHasAccounts({ type, payload, count }: Entry): boolean {
   return type === 'batch' && isBatch(payload, count) && batchRows(payload, count).some(({ effects }) => effects !== undefined);
-}
-
-/** Stops reading after the `tables` section. Throws `CORRUPT`, `VERSION`. */
-function snapshotHasAccounts(disk: Disk, path: string): Promise<boolean> {
-  return withFile(disk, path, async (file) => {
-    for await (const { section, bytes } of readSnapshotRecords({ file, path })) {
-      if (section === 'tables' && bytes[0] === ACCOUNTS_RECORD) return true;
-      if (section === 'named-keys' || section === 'state') break;
-    }
-    return false;
-  });
 }

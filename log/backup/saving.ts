@@ -35,6 +35,13 @@ const NEW_GENERATIONS_MAX = 3;
 /** The cluster has compacted the requested entries. */
 export class CompactedError extends Error {
   override readonly name = 'CompactedError';
+  /** The first entry that the cluster still has, if it reported that. */
+  readonly firstIndex: number | undefined;
+
+  constructor(message: string, options: { readonly firstIndex?: number | undefined; readonly cause?: unknown } = {}) {
+    super(message, { cause: options.cause });
+    this.firstIndex = options.firstIndex;
+  }
 }
 
 export interface SaveGoal {
@@ -66,6 +73,8 @@ export type SaveEvent =
   | { readonly kind: 'added'; readonly partition: number; readonly transactions: number }
   /** The cluster has compacted the start of the log, so the backup starts with this snapshot. */
   | { readonly kind: 'begins-with-snapshot'; readonly partition: number; readonly index: number; readonly offset: number }
+  /** The cluster has compacted the log up to `offset`, so a new archive starts after it. */
+  | { readonly kind: 'begins-later'; readonly partition: number; readonly offset: number }
   /** The cluster has compacted entries that the backup lacks. Generation `kept` is closed and a new one starts. */
   | { readonly kind: 'new-generation'; readonly kept: string }
   /** An earlier generation has no manifest, and is too damaged for one to be written. Its files are kept. */

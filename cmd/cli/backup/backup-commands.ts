@@ -1,11 +1,27 @@
 // Declares `backup save`, `backup verify` and `restore`, and their flags. Handlers are loaded on demand.
 import type { Argv } from 'yargs';
 import { usageError } from '../../shared/exit.ts';
-import { checkLocal } from '../../shared/paths.ts';
 import { type CommandHost, handler, OUTPUT, SHARED, text, texts, toggle } from '../common/flags.ts';
 
-const DIR = { type: 'string', demandOption: true, describe: 'The local directory of the backup' } as const;
-const GENERATION = { ...DIR, describe: 'The directory of the backup, or DIR/data-NNNN for an earlier generation' } as const;
+const DIR = {
+  type: 'string',
+  demandOption: true,
+  describe: 'The local directory of a backup, or the URL of an archive (s3:// or file://)',
+} as const;
+const GENERATION = {
+  ...DIR,
+  describe: 'The directory of a backup, DIR/data-NNNN for an earlier generation, or the URL of an archive',
+} as const;
+const ARCHIVE = {
+  's3-endpoint': text('Endpoint of an S3-compatible store (AWS_ENDPOINT_URL_S3 or AWS_ENDPOINT_URL; default: AWS)'),
+  's3-region': text('Region of the bucket (AWS_REGION or AWS_DEFAULT_REGION)'),
+  's3-path-style': { type: 'boolean', describe: 'Put the bucket in the path of a request (default: only with a custom endpoint)' },
+  's3-credentials': {
+    ...text('Source of the credentials (default: static, the AWS_* variables or the shared credentials file)'),
+    choices: ['static', 'instance', 'container', 'web-identity'],
+  },
+  'key-file': text('File with the key of an encrypted archive'),
+} as const;
 
 export function addBackupCommands(parser: Argv, host: CommandHost): Argv {
   return addRestore(addBackup(parser, host), host);
@@ -29,11 +45,11 @@ function addBackup(parser: Argv, { context, done }: CommandHost): Argv {
                 ...texts('Save from the data directory of a stopped node, when the disks of a majority are lost; repeatable'),
                 nargs: 1,
               })
+              .options(ARCHIVE)
               .example('$0 backup save /backup/ledger', 'a full backup first, then incremental ones')
+              .example('$0 backup save s3://bucket/ledger', 'the same into an archive')
               .example('$0 backup save /backup/left --from-data /var/lib/ledgerline', 'from a surviving disk of a lost cluster'),
           handler(done, ['from-data', 'fromData'], async (argv) => {
-            // Reject a URL even if an earlier release has created a local directory with that name.
-            checkLocal(argv.dir);
             if (argv.fromData !== undefined) {
               const { runBackupSaveFromData } = await import('./backup-from-data.ts');
               return runBackupSaveFromData({ ...argv, fromData: argv.fromData }, context);
@@ -44,12 +60,13 @@ function addBackup(parser: Argv, { context, done }: CommandHost): Argv {
         )
         .command(
           'verify <dir>',
-          'Check every byte of a backup, then test it by restoring it into a scratch directory; exit 6 if anything differs',
+          'Check every byte of a backup or an archive, then test it by restoring it into a scratch directory; exit 6 if anything differs',
           (command) =>
             command
               .positional('dir', GENERATION)
               .option('output', OUTPUT)
               .option('scratch', text('Directory with free space for twice the backup (default: the system temporary directory)'))
+              .options(ARCHIVE)
               .example('$0 backup verify /backup/ledger', 'prints "sound" if it is valid, or the location of any corruption'),
           handler(done, [], async (argv) => (await import('./backup-verify.ts')).runBackupVerify(argv, context)),
         )
@@ -63,7 +80,7 @@ function addBackup(parser: Argv, { context, done }: CommandHost): Argv {
 function addRestore(parser: Argv, { context, done }: CommandHost): Argv {
   return parser.command(
     'restore <dir>',
-    'Create the data directory of a node from a backup; nodes restored from the same backup form a new cluster',
+    'Create the data directory of a node from a backup or an archive; nodes restored from the same backup form a new cluster',
     (command) =>
       command
         .positional('dir', GENERATION)
@@ -72,13 +89,17 @@ function addRestore(parser: Argv, { context, done }: CommandHost): Argv {
           demandOption: true,
         })
         .option('to', {
-          ...texts('The last offset to restore; PARTITION:OFFSET if there are several partitions, repeatable (default: all)'),
+          ...texts(
+            'The last offset to restore; PARTITION:OFFSET if there are several partitions, repeatable (default: all). For an archive, @INDEX after it selects the snapshot to start from',
+          ),
           nargs: 1,
         })
         .option('until', text('Instead of --to: omit what was committed at this time or later, e.g. 14:03 or 2026-12-23T14:03Z'))
         .option('output', OUTPUT)
+        .options(ARCHIVE)
         .example('$0 restore /backup/ledger --config node.yaml', 'on every node, then start them')
-        .example('$0 restore /backup/ledger --config node.yaml --to 1234', 'the ledger as it was after offset 1234'),
+        .example('$0 restore /backup/ledger --config node.yaml --to 1234', 'the ledger as it was after offset 1234')
+        .example('$0 restore s3://bucket/ledger --config node.yaml', 'from an archive; use the printed --to flags on the other nodes'),
     handler(done, ['to'], async (argv) => (await import('./restore.ts')).runRestore(argv, context)),
   );
 }

@@ -2,7 +2,7 @@
 // partition, and reports what is omitted.
 
 import { type Cut, type CutPoint, cutPartition, type OffsetTime } from '../../../log/backup/cutting.ts';
-import type { BackedUpPartition } from '../../../log/backup/manifest.ts';
+import type { BackedUpPartition, PartitionRange } from '../../../log/backup/manifest.ts';
 import type { BackupSource } from '../../../log/backup/reading.ts';
 import { CommandError, EXIT, usageError } from '../../shared/exit.ts';
 import { parseInteger } from '../common/client-settings.ts';
@@ -31,7 +31,7 @@ export async function cutBackup(
   args: CutArguments,
 ): Promise<{ readonly source: BackupSource; readonly ends: readonly CutEnd[] }> {
   const { manifest } = source;
-  const points = recoveryTargetsOf(args, manifest);
+  const points = recoveryTargetsOf(args, manifest.partitions.length);
   if (points === undefined) return { source, ends: [] };
   const partitions: BackedUpPartition[] = [];
   const ends: CutEnd[] = [];
@@ -45,13 +45,13 @@ export async function cutBackup(
     const { partition, leftOut } = cut;
     if (point?.kind === 'time' && leftOut === undefined) checkCoversTime(original, manifest, point.before);
     partitions.push(partition);
-    ends.push({
-      partition: partition.partition,
-      lastOffset: partition.last.nextOffset - 1,
-      leftOut: leftOut === undefined ? null : withIsoTime(leftOut),
-    });
+    ends.push(cutEndOf(partition, leftOut));
   }
   return { source: { ...source, manifest: { ...manifest, partitions } }, ends };
+}
+
+export function cutEndOf({ partition, last }: PartitionRange, leftOut: OffsetTime | undefined): CutEnd {
+  return { partition, lastOffset: last.nextOffset - 1, leftOut: leftOut === undefined ? null : withIsoTime(leftOut) };
 }
 
 export function endText({ partition, lastOffset, leftOut }: CutEnd): string {
@@ -61,9 +61,9 @@ export function endText({ partition, lastOffset, leftOut }: CutEnd): string {
 }
 
 /** Returns the recovery target of each partition, or `undefined` if none was requested. Throws a usage error. */
-function recoveryTargetsOf(
+export function recoveryTargetsOf(
   { to = [], until }: CutArguments,
-  { partitions }: BackupSource['manifest'],
+  partitions: number,
 ): ((partition: number) => CutPoint | undefined) | undefined {
   if (until !== undefined && to.length > 0) throw usageError('--to and --until are mutually exclusive', 'give one of them');
   if (until !== undefined) {
@@ -73,7 +73,7 @@ function recoveryTargetsOf(
   if (to.length === 0) return undefined;
   const points = new Map<number, CutPoint>();
   for (const text of to) {
-    const { partition, last } = parseEnd(text, partitions.length);
+    const { partition, last } = parseEnd(text, partitions);
     if (points.has(partition)) throw usageError(`--to names partition ${partition} twice`, 'give one offset for each partition');
     points.set(partition, { kind: 'offset', last });
   }
@@ -81,7 +81,7 @@ function recoveryTargetsOf(
 }
 
 /** `1234`, or `2:1234` for partition 2. */
-function parseEnd(text: string, partitions: number): { readonly partition: number; readonly last: number } {
+export function parseEnd(text: string, partitions: number): { readonly partition: number; readonly last: number } {
   const [, named, offset] = /^(?:([^:]*):)?([^:]*)$/.exec(text) ?? [undefined, undefined, text];
   if (named === undefined && partitions > 1) {
     const hint = 'offsets are per partition: give --to PARTITION:OFFSET for each partition to truncate, or --until TIME for all';
@@ -93,7 +93,7 @@ function parseEnd(text: string, partitions: number): { readonly partition: numbe
   };
 }
 
-function withIsoTime({ offset, time }: OffsetTime): { readonly offset: number; readonly time: string } {
+export function withIsoTime({ offset, time }: OffsetTime): { readonly offset: number; readonly time: string } {
   return { offset, time: new Date(time).toISOString() };
 }
 

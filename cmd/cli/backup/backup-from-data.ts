@@ -22,6 +22,7 @@ import { maybeProgress } from '../common/progress.ts';
 import { Renderer } from '../common/render.ts';
 import { withTemporaryDirectory } from '../common/temporary-directory.ts';
 import { checkFree } from '../log/log-open.ts';
+import { locationToSave } from './archive-access.ts';
 import { type BackupSaveArguments, type SaveContext, saveAndReport } from './backup-save.ts';
 
 const HINT_IN_USE =
@@ -35,6 +36,12 @@ export async function runBackupSaveFromData(
   if (args.url !== undefined || args.snapshot) {
     const flag = args.snapshot ? '--snapshot' : '--url';
     throw usageError(`${flag} is for a running cluster, and --from-data for stopped nodes`, 'give only one of them');
+  }
+  if (locationToSave(args).kind === 'archive') {
+    throw usageError(
+      '--from-data cannot save to an archive: stopped nodes may have uncommitted entries, and an archive holds only committed ones',
+      'save into a local directory, and restore from that',
+    );
   }
   const path = pathOf(args.dir);
   const paths = [...new Set(args.fromData.map((directory) => pathOf(directory)))];

@@ -1,8 +1,9 @@
 // Shared code of the backup commands: opening a backup, locking a data directory, and formatting a manifest.
 
 import { stat } from 'node:fs/promises';
+import type { LogBase } from '../../../consensus/vocabulary/types.ts';
 import { findBackup } from '../../../log/backup/generations.ts';
-import { type BackedUpPartition, type BackupManifest, historyDigest } from '../../../log/backup/manifest.ts';
+import { type BackedUpPartition, type BackupManifest, historyDigest, type PartitionRange } from '../../../log/backup/manifest.ts';
 import type { BackupSource } from '../../../log/backup/reading.ts';
 import { toHex } from '../../../log/format/bytes.ts';
 import { LogError } from '../../../log/format/errors.ts';
@@ -12,8 +13,15 @@ import { openLevelKeyIndex, type VersionedKeyIndex } from '../../../log/level/le
 import { usageError } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { bytesAmount } from '../../shared/units.ts';
+import type { Context } from '../common/context.ts';
 import { asCommandError } from '../common/log-errors.ts';
+import type { Renderer } from '../common/render.ts';
 import { tableText } from '../common/table.ts';
+
+export interface OutputContext {
+  readonly context: Context;
+  readonly render: Renderer;
+}
 
 /** Printed when a resumable command is interrupted. */
 export const RESUME_NOTE = 'interrupted: run the same command again to resume';
@@ -54,12 +62,7 @@ export function manifestJson(manifest: BackupManifest): Record<string, unknown> 
     savedAt: new Date(manifest.savedAt).toISOString(),
     bytes: bytesOf(manifest),
     partitions: manifest.partitions.map(({ partition, base, last, files, state, fromData }) => ({
-      partition,
-      baseIndex: base.index,
-      baseOffset: base.nextOffset - 1,
-      lastIndex: last.index,
-      lastOffset: last.nextOffset - 1,
-      digest: toHex(last.digest),
+      ...rangeJson({ partition, base, last }),
       files: files.length,
       stateIndex: state?.index ?? null,
       ...(fromData === undefined ? {} : fromData),
@@ -67,10 +70,25 @@ export function manifestJson(manifest: BackupManifest): Record<string, unknown> 
   };
 }
 
+export function rangeJson({ partition, base, last }: PartitionRange): Record<string, unknown> {
+  return {
+    partition,
+    baseIndex: base.index,
+    baseOffset: base.nextOffset - 1,
+    lastIndex: last.index,
+    lastOffset: last.nextOffset - 1,
+    digest: toHex(last.digest),
+  };
+}
+
+export function holdsText(base: LogBase): string {
+  return base.index === 0 ? 'everything' : `after offset ${base.nextOffset - 1}, from a snapshot`;
+}
+
 export function manifestText(manifest: BackupManifest): string {
   const rows = manifest.partitions.map(({ partition, base, last, files }) => [
     String(partition),
-    base.index === 0 ? 'everything' : `after offset ${base.nextOffset - 1}, from a snapshot`,
+    holdsText(base),
     String(last.nextOffset - 1),
     String(last.index),
     String(files.length),

@@ -1,11 +1,14 @@
-// `ledgerline backup save`: saves everything that a running cluster has acknowledged into a directory. Later runs are
-// incremental, and an interrupted run can be resumed.
+// `ledgerline backup save`: saves everything that a running cluster has acknowledged into a directory or an archive.
+// Later runs are incremental, and an interrupted run can be resumed.
 
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
+import { createArchive } from '../../../log/archive/archive.ts';
+import { saveArchive } from '../../../log/archive/restore/archive-save.ts';
 import { gapsBetween } from '../../../log/backup/generations.ts';
 import { type BackupManifest, readManifest } from '../../../log/backup/manifest.ts';
 import { type ClusterSource, type SaveEvent, saveBackup } from '../../../log/backup/saving.ts';
+import { toHex } from '../../../log/format/bytes.ts';
 import { readOnlyDisk } from '../../../log/inspect/read-only-disk.ts';
 import { CommandError, describeError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
@@ -15,6 +18,8 @@ import { type ClientContext, type Context, withClient } from '../common/context.
 import { DirectoryOwner } from '../common/directory-owner.ts';
 import { asCommandError } from '../common/log-errors.ts';
 import { maybeProgress, type Progress } from '../common/progress.ts';
+import { tableText } from '../common/table.ts';
+import { type ArchiveAccess, type ArchiveFlags, accessOf, locationToSave, withStore } from './archive-access.ts';
 import { generationsOf, historyGap } from './backup-generations.ts';
 import { lockDirectory, manifestJson, manifestText, RESUME_NOTE } from './backup-open.ts';
 import { clusterSource } from './backup-source.ts';
@@ -22,7 +27,7 @@ import { clusterSource } from './backup-source.ts';
 /** Delay before a retry when the responding node has not applied enough entries yet. */
 const PAUSE_MS = 100;
 
-export interface BackupSaveArguments extends ClientFlags {
+export interface BackupSaveArguments extends ClientFlags, ArchiveFlags {
   readonly dir: string;
   /** Take a snapshot of every partition first. */
   readonly snapshot: boolean;
@@ -32,17 +37,43 @@ export interface BackupSaveArguments extends ClientFlags {
 export type SaveContext = Pick<ClientContext, 'render' | 'signal' | 'isTerminal'>;
 
 export async function runBackupSave(args: BackupSaveArguments, context: Context): Promise<ExitCode> {
-  const path = pathOf(args.dir);
+  const location = locationToSave(args);
+  const target = location.kind === 'backup' ? pathOf(location.directory) : accessOf(location.url, args);
   try {
-    return await withClient(context, args, (client) => asCommandError(() => save(path, { client, takeSnapshots: args.snapshot })));
+    return await withClient(context, args, (client) => asCommandError(() => save(target, { client, takeSnapshots: args.snapshot })));
   } catch (error) {
-    throw withRecoveryHint(error, path);
+    throw withRecoveryHint(error, typeof target === 'string' ? target : 'backup');
   }
 }
 
-async function save(path: string, options: { readonly client: ClientContext; readonly takeSnapshots: boolean }): Promise<ExitCode> {
+async function save(
+  target: string | ArchiveAccess,
+  options: { readonly client: ClientContext; readonly takeSnapshots: boolean },
+): Promise<ExitCode> {
   const { client } = options;
-  return saveAndReport(path, { cluster: clusterSource(client, options), verb: 'added' }, client);
+  const cluster = clusterSource(client, options);
+  return typeof target === 'string' ? saveAndReport(target, { cluster, verb: 'added' }, client) : saveToArchive(target, cluster, client);
+}
+
+function saveToArchive(access: ArchiveAccess, cluster: ClusterSource, client: ClientContext): Promise<ExitCode> {
+  const { render, signal } = client;
+  return withStore(access, { ...client, isReadOnly: false }, async (store, key) => {
+    const source = await withGoals(cluster);
+    const identity = { cluster: source.cluster, partitions: source.partitions, limits: source.limits, earlier: [] };
+    const archive = await createArchive(store, identity, { key });
+    const { result: saved, added } = await withReporter(source, client, (onEvent) =>
+      saveArchive(archive, { source, pause: () => delay(PAUSE_MS, undefined, { signal }), onEvent }),
+    );
+    const partitions = saved.map(({ partition, last, snapshotIndex = null }) => {
+      return { partition, lastOffset: last.nextOffset - 1, lastIndex: last.index, snapshotIndex, digest: toHex(last.digest) };
+    });
+    render.document({ archive: archive.url, added, cluster: source.cluster, partitions }, () => {
+      const columns = ['partition', 'last offset', 'last index', 'snapshot index', 'chain digest'];
+      const rows = partitions.map((partition) => Object.values(partition).map((value) => String(value ?? 'none')));
+      return `${tableText({ columns, rows })}\n${added} transactions added to ${archive.url}`;
+    });
+    return EXIT.ok;
+  });
 }
 
 /** Saves everything that the source has and prints the result. Throws `HISTORY_GAP` if this save left a gap. */
@@ -64,7 +95,6 @@ export async function saveAndReport(
   return EXIT.ok;
 }
 
-/** Saves with a progress bar. `added` counts the transactions that this call wrote. */
 async function saveWithProgress(
   path: string,
   cluster: ClusterSource,
@@ -73,24 +103,38 @@ async function saveWithProgress(
   const startedAt = Date.now();
   const source = await withGoals(cluster);
   const owner = await DirectoryOwner.prepare(path, { inherits: false });
-  const total = source.goals.reduce((sum, { offset }) => sum + offset, 0);
+  try {
+    const { result: manifest, added } = await withReporter(source, saveContext, (onEvent) =>
+      saveBackup({
+        disk: owner.disk(),
+        path,
+        source,
+        newIncarnation: () => randomBytes(16).toString('hex'),
+        now: () => startedAt,
+        lock: async (dataPath) => (await owner.lock(() => lockDirectory(dataPath))).release,
+        pause: () => delay(PAUSE_MS, undefined, { signal: saveContext.signal }),
+        onEvent,
+      }),
+    );
+    return { manifest, added };
+  } finally {
+    if (owner.warning !== undefined) saveContext.render.note(owner.warning);
+  }
+}
+
+/** Runs a save with a progress bar. `added` counts the transactions that it wrote. */
+async function withReporter<T>(
+  { goals }: { readonly goals: readonly { readonly offset: number }[] },
+  saveContext: SaveContext,
+  run: (onEvent: (event: SaveEvent) => void) => Promise<T>,
+): Promise<{ readonly result: T; readonly added: number }> {
+  const total = goals.reduce((sum, { offset }) => sum + offset, 0);
   const progress = await maybeProgress(saveContext, { label: 'saving', total, unit: 'transactions' });
   const reporter = new SaveReporter(saveContext, { progress, total });
   try {
-    const manifest = await saveBackup({
-      disk: owner.disk(),
-      path,
-      source,
-      newIncarnation: () => randomBytes(16).toString('hex'),
-      now: () => startedAt,
-      lock: async (dataPath) => (await owner.lock(() => lockDirectory(dataPath))).release,
-      pause: () => delay(PAUSE_MS, undefined, { signal: saveContext.signal }),
-      onEvent: (event) => reporter.onEvent(event),
-    });
-    return { manifest, added: reporter.added };
+    return { result: await run((event) => reporter.onEvent(event)), added: reporter.added };
   } finally {
     progress.stop();
-    if (owner.warning !== undefined) saveContext.render.note(owner.warning);
     if (saveContext.signal.aborted) saveContext.render.note(RESUME_NOTE);
   }
 }
@@ -138,6 +182,12 @@ class SaveReporter {
         this.#advance(event.offset);
         render.note(
           `partition ${event.partition}: the log has been compacted before offset ${event.offset + 1}: the backup begins with a snapshot there`,
+        );
+        break;
+      case 'begins-later':
+        this.#advance(event.offset);
+        render.note(
+          `partition ${event.partition}: the log has been compacted before offset ${event.offset + 1}: the archive can be restored from its first snapshot on`,
         );
         break;
       case 'new-generation':

@@ -6,14 +6,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Ledgerline, type PartitionSnapshots } from '@ledgerline/client';
 import { BACKUP_START_MS_MAX } from '../../../consensus/vocabulary/limits.ts';
 import type { NodeId } from '../../../consensus/vocabulary/types.ts';
-import type { BackupManifest } from '../../../log/backup/manifest.ts';
+import type { History } from '../../../log/backup/manifest.ts';
 import { FreeSpace } from '../../server/free-bytes.ts';
 import { CommandError, EXIT } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { DevCluster } from '../../testkit/dev-cluster.ts';
 import { waitForLeaders } from '../common/cluster-ready.ts';
 import { withTemporaryDirectory } from '../common/temporary-directory.ts';
-import { bytesOf } from './backup-open.ts';
 
 const NODE = 'n1' as NodeId;
 /** Headroom for preallocated segments, the state store and the key index. */
@@ -35,13 +34,13 @@ export interface Scratch {
   readonly data: string;
 }
 
-/** Runs `body` with a scratch directory, which is always removed afterwards. */
+/** Runs `body` with a scratch directory for a restore of `bytes`, which is always removed afterwards. */
 export async function withScratch<T>(
-  options: { readonly parent: string | undefined; readonly manifest: BackupManifest },
+  options: { readonly parent: string | undefined; readonly bytes: number },
   body: (scratch: Scratch) => Promise<T>,
 ): Promise<T> {
   const parent = pathOf(options.parent ?? tmpdir());
-  await checkFreeSpace(parent, bytesOf(options.manifest) * SPACE_FACTOR + SPACE_MARGIN_BYTES);
+  await checkFreeSpace(parent, options.bytes * SPACE_FACTOR + SPACE_MARGIN_BYTES);
   return withTemporaryDirectory(join(parent, 'ledgerline-verify-'), (directory) =>
     body({ id: NODE, directory, data: join(directory, NODE, 'data') }),
   );
@@ -70,17 +69,19 @@ export interface LivePartition {
 /** Starts a node on the restored data, waits until it serves every partition, and queries it. */
 export async function queryRestoredNode(
   scratch: Scratch,
-  options: { readonly manifest: BackupManifest; readonly signal: AbortSignal },
+  options: { readonly history: History; readonly signal: AbortSignal },
 ): Promise<LivePartition[]> {
-  const { manifest, signal } = options;
+  const { history, signal } = options;
   const nodeExited = new AbortController();
   const cluster = await DevCluster.start({
     directory: scratch.directory,
     nodes: 1,
-    partitions: manifest.partitions.length,
+    partitions: history.partitions.length,
     basePort: 0,
-    limits: manifest.limits,
+    limits: history.limits,
     storage: { spaceReserve: 0, scrubRate: 0 },
+    // The scratch node must not archive, even if the command runs in the environment of a real node.
+    env: { LEDGERLINE_ARCHIVE_URL: '' },
     onUnexpectedExit: () => nodeExited.abort(),
   });
   const stopSignal = AbortSignal.any([signal, nodeExited.signal]);
@@ -88,7 +89,7 @@ export async function queryRestoredNode(
     await using ledger = await connect(cluster.url, stopSignal);
     await waitForLeaders(ledger, { signal: stopSignal, deadlineMs: BACKUP_START_MS_MAX, everyNode: true });
     const live: LivePartition[] = [];
-    for (const { partition, last } of manifest.partitions) {
+    for (const { partition, last } of history.partitions) {
       const [next] = await entriesAt(ledger, { partition, index: last.index + 1, signal: stopSignal });
       live.push({
         partition,

@@ -38,7 +38,9 @@ async function* entriesOf(pieces: AsyncIterable<readonly LogEntry[]>): AsyncGene
   try {
     yield* pieces;
   } catch (error) {
-    if (LedgerlineError.is(error) && error.code === 'COMPACTED') throw new CompactedError(error.message, { cause: error });
+    // On a stream of entries, the `offset` of this error is an index.
+    if (LedgerlineError.is(error) && error.code === 'COMPACTED')
+      throw new CompactedError(error.message, { firstIndex: error.offset, cause: error });
     throw error;
   }
 }

@@ -14,6 +14,7 @@ import type { SnapshotSection } from '../../../consensus/ports/snapshot-store.ts
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import type { NodeId } from '../../../consensus/vocabulary/types.ts';
 import { earlierGenerations, findBackup, gapsBetween } from '../../../log/backup/generations.ts';
+import { backupHistory } from '../../../log/backup/history-source.ts';
 import { historyDigest, readManifest } from '../../../log/backup/manifest.ts';
 import { restoreBackup } from '../../../log/backup/restoring.ts';
 import { openDataDirectory } from '../../../log/data-directory.ts';
@@ -112,7 +113,7 @@ test('a backup of format 1 is restored: one complete partition, and one that sta
     const manifest = defined(await readManifest(disk, path), 'a manifest');
     assert.deepEqual([historyDigest(manifest), manifest.cluster, manifest.data], [BACKUP_DIGEST, CLUSTER, 'data-0001']);
     const restored = { disk, path: `${path}-restored`, nodeId: 'n1' as NodeId, newIncarnation: () => INCARNATION };
-    await restoreBackup({ disk, path, manifest }, restored, { onProgress: () => undefined });
+    await restoreBackup(backupHistory({ disk, path, manifest }), restored, { onProgress: () => undefined });
     const cluster = new FakeCluster(2);
     cluster.commit([0, 100, 3000, 200]);
     cluster.commitMembership();
@@ -161,7 +162,7 @@ test('each generation of a backup with two generations is restored, and the gap 
     for (const [name, entries] of Object.entries(expected)) {
       const source = defined(await findBackup(disk, `${path}/${name}`), 'a generation');
       const restored = { disk, path: `${path}-${name}`, nodeId: 'n1' as NodeId, newIncarnation: () => INCARNATION };
-      await restoreBackup(source, restored, { onProgress: () => undefined });
+      await restoreBackup(backupHistory(source), restored, { onProgress: () => undefined });
       const data = await openDataDirectory(restored);
       assertSameEntries(await readAll(await data.openPartition(1)), entries);
       assertSameEntries(await readAll(await data.openPartition(2)), cluster.log(2));

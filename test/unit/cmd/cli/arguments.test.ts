@@ -82,7 +82,9 @@ describe('the arguments of commands', () => {
       'status --tls-ca @',
     ];
     for (const line of lines) {
-      for (const value of ['-', 's3://bucket/ledger', 'file:///backup', 'backup@vault:ledger', 'vault:/ledger']) {
+      const takesArchive = /^(backup \w+|restore) @/.test(line);
+      const urls = takesArchive ? ['gs://bucket/ledger'] : ['s3://bucket/ledger', 'file:///backup'];
+      for (const value of ['-', ...urls, 'backup@vault:ledger', 'vault:/ledger']) {
         const { code, err } = await run(...line.split(' ').map((word) => (word === '@' ? value : word)));
         assert.deepEqual([code, /is not a path|not a local file/.test(err)], [2, true], `${line} with ${value}: ${err}`);
       }
@@ -92,7 +94,7 @@ describe('the arguments of commands', () => {
 
   test('a backup that an earlier release made under the name of a URL can be opened, but not saved into', async () => {
     await mkdir('s3:/bucket', { recursive: true });
-    assert.match((await run('backup', 'save', 's3://bucket')).err, /not a local file/);
+    assert.match((await run('backup', 'save', 's3://bucket')).err, /is also the name of the local directory/);
     assert.match((await run('backup', 'verify', 's3://bucket')).err, /holds no complete backup/);
     await rm('s3:', { recursive: true });
   });

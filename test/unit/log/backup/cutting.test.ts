@@ -3,32 +3,14 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { defined } from '../../../../consensus/vocabulary/assert.ts';
-import { batchTransactions, encodeBatch } from '../../../../consensus/vocabulary/batch.ts';
+import { batchTransactions } from '../../../../consensus/vocabulary/batch.ts';
 import type { Entry, NodeId } from '../../../../consensus/vocabulary/types.ts';
 import { type CutPoint, cutPartition } from '../../../../log/backup/cutting.ts';
 import { type BackupManifest, historyDigest } from '../../../../log/backup/manifest.ts';
 import { openDataDirectory } from '../../../../log/data-directory.ts';
-import { chainDigest } from '../../../../log/format/chain-digest.ts';
 import { INCARNATION, readAll, SIZES } from '../../../support/log-fixture.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
-import { named, submission } from '../../../support/submissions.ts';
-import { entriesIn, FakeCluster, NODE_DATA, restore, save, sourceOf } from './fake-cluster.ts';
-
-const TIME = 1_700_000_000_000;
-
-/** Commits an entry with `count` transactions, each containing its offset as text, or a no-op if `count` is 0. */
-function commit(cluster: FakeCluster, { count, second, partition = 1 }: { count: number; second: number; partition?: number }): void {
-  const log = cluster.log(partition);
-  cluster.commit([0], { partition });
-  const { index, term, firstOffset, previousDigest } = defined(log.pop(), 'a no-op');
-  const submissions = Array.from({ length: count }, (_, at) => {
-    const bytes = Buffer.from(`${firstOffset + at};`.padEnd(1500));
-    return { ...submission({ key: named(firstOffset + at) }), bytes };
-  });
-  const payload = count === 0 ? new Uint8Array(0) : encodeBatch(submissions);
-  const body = { term, type: count === 0 ? 'no-op' : 'batch', timestamp: TIME + second * 1000, firstOffset, count, payload } as const;
-  log.push({ index, ...body, previousDigest, digest: chainDigest(previousDigest, index, body) });
-}
+import { commit, entriesIn, FakeCluster, NODE_DATA, restore, save, sourceOf, TIME } from './fake-cluster.ts';
 
 /** 35 transactions in several segments. */
 async function backedUp(): Promise<{ disk: MemoryDisk; cluster: FakeCluster; manifest: BackupManifest }> {

@@ -1,15 +1,19 @@
 // A fake cluster to back up, without nodes: the entries of each partition, possibly with a compacted prefix, and
 // snapshot files.
 import { defined } from '../../../../consensus/vocabulary/assert.ts';
+import { encodeBatch } from '../../../../consensus/vocabulary/batch.ts';
 import { DEFAULT_CLUSTER_LIMITS } from '../../../../consensus/vocabulary/limits.ts';
 import type { Entry, NodeId, SnapshotInfo } from '../../../../consensus/vocabulary/types.ts';
+import { backupHistory } from '../../../../log/backup/history-source.ts';
 import type { BackupManifest } from '../../../../log/backup/manifest.ts';
 import { type BackupSource, readBackupEntries } from '../../../../log/backup/reading.ts';
 import { restoreBackup } from '../../../../log/backup/restoring.ts';
 import { type ClusterSource, CompactedError, type SaveEvent, saveBackup } from '../../../../log/backup/saving.ts';
+import { chainDigest } from '../../../../log/format/chain-digest.ts';
 import { openSnapshotStore } from '../../../../log/snapshots/snapshot-store.ts';
 import { baseAt, entriesAfter, entryAfter, membershipPayload, SIZES } from '../../../support/log-fixture.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
+import { named, submission } from '../../../support/submissions.ts';
 
 export const BACKUP = '/backup';
 export const NODE_DATA = '/node';
@@ -93,7 +97,7 @@ export class FakeCluster implements ClusterSource {
 
   async *entries(partition: number, from: number): AsyncGenerator<readonly Entry[]> {
     this.readFrom.push(from);
-    if (from < (this.first[partition - 1] ?? 1)) throw new CompactedError('gone');
+    if (from < (this.first[partition - 1] ?? 1)) throw new CompactedError('gone', { firstIndex: this.first[partition - 1] });
     for (const entry of this.log(partition).slice(from - 1)) {
       if (this.answers-- <= 0) throw new Error('the node is gone');
       yield [entry];
@@ -116,6 +120,25 @@ export class FakeCluster implements ClusterSource {
       yield file.subarray(at, at + 16);
     }
   }
+}
+
+export const TIME = 1_700_000_000_000;
+
+/** Commits an entry with `count` transactions, each containing its offset as text, or a no-op if `count` is 0. */
+export function commit(
+  cluster: FakeCluster,
+  { count, second, partition = 1 }: { count: number; second: number; partition?: number },
+): void {
+  const log = cluster.log(partition);
+  cluster.commit([0], { partition });
+  const { index, term, firstOffset, previousDigest } = defined(log.pop(), 'a no-op');
+  const submissions = Array.from({ length: count }, (_, at) => {
+    const bytes = Buffer.from(`${firstOffset + at};`.padEnd(1500));
+    return { ...submission({ key: named(firstOffset + at) }), bytes };
+  });
+  const payload = count === 0 ? new Uint8Array(0) : encodeBatch(submissions);
+  const body = { term, type: count === 0 ? 'no-op' : 'batch', timestamp: TIME + second * 1000, firstOffset, count, payload } as const;
+  log.push({ index, ...body, previousDigest, digest: chainDigest(previousDigest, index, body) });
 }
 
 /** Saves into `/backup`. */
@@ -152,5 +175,5 @@ export function sourceOf(disk: MemoryDisk, manifest: BackupManifest): BackupSour
 /** Restores `/backup` into `/node`. */
 export function restore(disk: MemoryDisk, manifest: BackupManifest, nodeId = 'n1'): Promise<void> {
   const target = { disk: disk.mount(), path: NODE_DATA, nodeId: nodeId as NodeId, newIncarnation: () => 'f'.repeat(32), ...SIZES };
-  return restoreBackup(sourceOf(disk, manifest), target, { onProgress: () => undefined });
+  return restoreBackup(backupHistory(sourceOf(disk, manifest)), target, { onProgress: () => undefined });
 }

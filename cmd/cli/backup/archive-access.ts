@@ -1,0 +1,166 @@
+// Resolves the argument of a backup command to a backup directory or an archive, and opens the archive with the
+// settings from flags, the node configuration and the environment, in that order.
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { openArchive, readKeyFile } from '../../../log/archive/archive.ts';
+import { type Archive, ArchiveError } from '../../../log/archive/archive-types.ts';
+import { IDENTITY_NAME } from '../../../log/archive/identity-object.ts';
+import { type ObjectStore, StoreError, type StoreSettings } from '../../../log/archive/stores/object-store.ts';
+import { type ArchiveUrl, openStore, parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
+import { resolveSettings } from '../../../log/archive/stores/s3-settings.ts';
+import type { ArchiveConfig } from '../../server/archive/archive-config.ts';
+import { CommandError, EXIT, usageError } from '../../shared/exit.ts';
+import { checkLocal, pathOf } from '../../shared/paths.ts';
+import type { Context } from '../common/context.ts';
+
+const ARCHIVE_URL = /^(?:s3|file):\/\//i;
+
+export interface ArchiveFlags {
+  readonly s3Endpoint?: string | undefined;
+  readonly s3Region?: string | undefined;
+  readonly s3PathStyle?: boolean | undefined;
+  readonly s3Credentials?: StoreSettings['credentials'];
+  readonly keyFile?: string | undefined;
+}
+
+type Arguments = ArchiveFlags & { readonly dir: string };
+
+/** `directory` is still to be resolved with `pathOf`. */
+export type Location = { readonly kind: 'backup'; readonly directory: string } | { readonly kind: 'archive'; readonly url: ArchiveUrl };
+
+/** A local directory is recognized by its content, whether it is given as a path or as a URL. */
+export function locationToRead(args: Arguments): Location {
+  const url = ARCHIVE_URL.test(args.dir) && !isLocalName(args.dir) ? parseUrl(args.dir) : undefined;
+  if (url?.kind === 's3') return { kind: 'archive', url };
+  const path = url?.path ?? pathOf(args.dir);
+  const isArchive = existsSync(join(path, IDENTITY_NAME)) || existsSync(join(path, 'partition-0001', 'log'));
+  return isArchive ? { kind: 'archive', url: parseUrl(pathToFileURL(path).href) } : backupAt(path, args);
+}
+
+/** A URL selects the archive format, and a path the backup format. */
+export function locationToSave(args: Arguments): Location {
+  const { dir } = args;
+  if (ARCHIVE_URL.test(dir)) {
+    if (!isLocalName(dir)) return { kind: 'archive', url: parseUrl(dir) };
+    throw usageError(
+      `the URL is also the name of the local directory ${resolve(dir)}`,
+      'rename it, because verify and restore would read it',
+    );
+  }
+  // Reject other URLs even if an earlier release has created a local directory with that name.
+  checkLocal(dir);
+  const path = pathOf(dir);
+  if (existsSync(join(path, IDENTITY_NAME)))
+    throw usageError(`${path} is an archive`, `save into it by its URL, ${pathToFileURL(path).href}`);
+  return backupAt(dir, args);
+}
+
+/** The first release took a URL for a relative path, and its backups must still be found. */
+function isLocalName(url: string): boolean {
+  return existsSync(resolve(url));
+}
+
+function backupAt(directory: string, { s3Endpoint, s3Region, s3PathStyle, s3Credentials, keyFile }: ArchiveFlags): Location {
+  if ((s3Endpoint ?? s3Region ?? s3PathStyle ?? s3Credentials ?? keyFile) === undefined) return { kind: 'backup', directory };
+  throw usageError(
+    `--key-file and the --s3 flags apply only to archives, and ${directory} is not one`,
+    'omit them, or give the URL of an archive: s3://bucket/prefix or file:///path',
+  );
+}
+
+function parseUrl(text: string): ArchiveUrl {
+  try {
+    return parseArchiveUrl(text);
+  } catch (error) {
+    throw error instanceof StoreError ? usageError(error.message, '') : error;
+  }
+}
+
+export interface ArchiveAccess {
+  readonly settings: StoreSettings;
+  /** An absolute path. */
+  readonly keyFile: string | undefined;
+  /** The key is that of another archive in the configuration, so this one may be unencrypted. */
+  readonly isKeyOptional: boolean;
+}
+
+export function accessOf(location: ArchiveUrl, flags: ArchiveFlags, configured?: ArchiveConfig): ArchiveAccess {
+  const { url } = location;
+  const key = {
+    keyFile: flags.keyFile === undefined ? configured?.keyFile : pathOf(flags.keyFile),
+    isKeyOptional: flags.keyFile === undefined && !isConfigured(url, configured),
+  };
+  if (location.kind === 'file') return { settings: { url }, ...key };
+  const section = configured?.settings;
+  const settings = {
+    url,
+    endpoint: flags.s3Endpoint ?? section?.endpoint,
+    region: flags.s3Region ?? section?.region,
+    pathStyle: flags.s3PathStyle ?? section?.pathStyle,
+    credentials: flags.s3Credentials ?? section?.credentials,
+  };
+  return { settings, ...key };
+}
+
+/** Adds the endpoint and the region from variables or a profile, which the restored node may not have. */
+export async function effectiveSettings(settings: StoreSettings, env: Context['env']): Promise<StoreSettings> {
+  if (parseUrl(settings.url).kind === 'file') return settings;
+  const { endpoint, region } = await resolveSettings(settings, env);
+  return { ...settings, endpoint, region };
+}
+
+/** Whether the configuration archives to this normalized URL. */
+export function isConfigured(url: string, configured: ArchiveConfig | undefined): boolean {
+  return configured !== undefined && parseUrl(configured.settings.url).url === url;
+}
+
+/** Runs `body` with the store and the key, and converts the errors of both to command errors. Ctrl-C aborts requests. */
+export async function withStore<T>(
+  { settings, keyFile }: ArchiveAccess,
+  { env, signal, isReadOnly }: Pick<Context, 'env' | 'signal'> & { readonly isReadOnly: boolean },
+  body: (store: ObjectStore, key: Uint8Array | undefined) => Promise<T>,
+): Promise<T> {
+  let store: ObjectStore | undefined;
+  const close = (): void => store?.close();
+  signal.addEventListener('abort', close);
+  try {
+    const key = keyFile === undefined ? undefined : await readKeyFile(keyFile);
+    store = await openStore(settings, { env, isReadOnly });
+    signal.throwIfAborted();
+    return await body(store, key);
+  } catch (error) {
+    signal.throwIfAborted();
+    throw commandErrorOf(error);
+  } finally {
+    signal.removeEventListener('abort', close);
+    close();
+  }
+}
+
+/** Runs `body` with an existing archive, through a store that cannot write. */
+export function withArchive<T>(access: ArchiveAccess, context: Context, body: (archive: Archive) => Promise<T>): Promise<T> {
+  return withStore(access, { ...context, isReadOnly: true }, async (store, key) => {
+    const archive = await openArchive(store, { key }).catch((error: unknown) => {
+      if (key === undefined || !access.isKeyOptional || !(error instanceof ArchiveError) || error.code !== 'KEY') throw error;
+      return openArchive(store).catch(() => Promise.reject(error));
+    });
+    if (archive !== undefined) return body(archive);
+    throw usageError(`${store.url} holds no archive: there is no ${IDENTITY_NAME}`, 'check the URL and the endpoint');
+  });
+}
+
+function commandErrorOf(error: unknown): unknown {
+  if (error instanceof StoreError) return new CommandError(error.message, { exit: EXIT.failed, code: 'STORE', hint: '', cause: error });
+  if (!(error instanceof ArchiveError)) return error;
+  const { code, message, next } = error;
+  const exit = code === 'DAMAGED' ? EXIT.damage : code === 'KEY' ? EXIT.usage : EXIT.failed;
+  const hint = code === 'KEY' ? `${next} The flag for the key is --key-file.` : next;
+  // Scripts get the same codes as for a backup directory.
+  return new CommandError(message, {
+    exit,
+    code: code === 'DAMAGED' ? 'CORRUPT' : code === 'GAP' ? 'HISTORY_GAP' : code,
+    hint,
+    cause: error,
+  });
+}

@@ -1,0 +1,124 @@
+// Resolves `--to` and `--until` to the history to restore from an archive, and describes that history.
+import type { Archive } from '../../../log/archive/archive-types.ts';
+import {
+  type PartitionPlan,
+  type PartitionTarget,
+  type PlannedPartition,
+  type PlanOptions,
+  planPartition,
+} from '../../../log/archive/restore/partition-plan.ts';
+import { type PlannedHistory, plannedHistory } from '../../../log/archive/restore/restore-archive.ts';
+import { historyDigest } from '../../../log/backup/manifest.ts';
+import { toHex } from '../../../log/format/bytes.ts';
+import { CommandError, EXIT } from '../../shared/exit.ts';
+import { shellLine } from '../../shared/shell.ts';
+import { parseInteger } from '../common/client-settings.ts';
+import { tableText } from '../common/table.ts';
+import { type CutArguments, parseEnd, recoveryTargetsOf, withIsoTime } from './backup-cut.ts';
+import { holdsText, rangeJson } from './backup-open.ts';
+
+/** The target of each partition, in order. A value of `--to` may end with `@INDEX`. Throws a usage error. */
+export function archiveTargetsOf({ to = [], until }: CutArguments, partitions: number): PartitionTarget[] {
+  const values = to.map((text) => {
+    const [, end = text, index] = /^(.*)@(.*)$/s.exec(text) ?? [];
+    const name = `--to ${text}: the snapshot`;
+    return { end, baseIndex: index === undefined ? undefined : parseInteger(index, { name, min: 0, max: Number.MAX_SAFE_INTEGER }) };
+  });
+  const points = recoveryTargetsOf({ to: values.map(({ end }) => end), until }, partitions);
+  const bases = new Map(values.map(({ end, baseIndex }) => [parseEnd(end, partitions).partition, baseIndex]));
+  return Array.from({ length: partitions }, (_, at) => ({ point: points?.(at + 1), baseIndex: bases.get(at + 1) }));
+}
+
+/** Throws `NOT_IN_BACKUP` if the archive does not reach a target, and `ArchiveError`. */
+export async function planHistory(archive: Archive, targets: readonly PartitionTarget[], options: PlanOptions): Promise<PlannedHistory> {
+  const partitions: PlannedPartition[] = [];
+  for (const [at, target] of targets.entries()) {
+    const plan = await planPartition(archive, at + 1, { ...target, ...options });
+    if (plan.kind !== 'planned') throw notInArchive(plan, { archive, partition: at + 1 });
+    partitions.push(plan);
+  }
+  const history = plannedHistory(archive, partitions);
+  checkCoversTime(history);
+  return history;
+}
+
+/**
+ * A restore to 14:03 must not silently omit the last payments. An idle partition looks the same as one whose uploads
+ * have stopped, so only an entry at or after the time proves that nothing before it is missing.
+ */
+function checkCoversTime(history: PlannedHistory): void {
+  const unproven = history.partitions.filter(({ isUnproven }) => isUnproven);
+  if (unproven.length === 0) return;
+  const ends = unproven.map((partition) => `partition ${partition.partition} (last transaction: ${lastTimeText(partition)})`);
+  throw notInBackup(
+    `${history.location} may lack transactions from before --until: it has no entry from that time or later in ${ends.join(', ')}`,
+    `if the cluster still runs, run ledgerline snapshot take on each of them and retry; or accept what is archived with ${toFlags(history)}`,
+  );
+}
+
+function notInArchive(
+  plan: Exclude<PartitionPlan, PlannedPartition>,
+  { archive, partition }: { readonly archive: Archive; readonly partition: number },
+): CommandError {
+  const where = `partition ${partition} of ${archive.url}`;
+  if (plan.kind === 'ends-before')
+    return notInBackup(
+      `${where} ends with offset ${plan.lastOffset}`,
+      `give an offset up to ${plan.lastOffset}, or retry when more is archived`,
+    );
+  if (plan.kind === 'no-such-base') {
+    return notInBackup(
+      `${where} has no usable snapshot of entry ${plan.index} at or before the target`,
+      `omit @${plan.index}, and restore all other nodes again with the flags that are then printed`,
+    );
+  }
+  const [earlier] = archive.identity.earlier;
+  const older = earlier === undefined ? 'restore an older backup or archive' : `restore from the earlier archive ${earlier.url}`;
+  if (plan.first === undefined) return notInBackup(`${where} has neither the start of the log nor a usable snapshot`, older);
+  const { offset, time } = withIsoTime(plan.first);
+  return notInBackup(
+    `${where} begins with the state after offset ${offset}, of ${time}: nothing earlier can be restored from it`,
+    `${older}, or give offset ${offset} or a later one`,
+  );
+}
+
+function notInBackup(message: string, hint: string): CommandError {
+  return new CommandError(message, { exit: EXIT.failed, code: 'NOT_IN_BACKUP', hint });
+}
+
+/** The values of `--to` that select this history, even after the archive has gained entries or snapshots. */
+function toValues({ partitions }: PlannedHistory): string[] {
+  return partitions.map(({ partition, base, last }) => `${partition}:${last.nextOffset - 1}@${base.index}`);
+}
+
+export function toFlags(history: PlannedHistory): string {
+  return shellLine(toValues(history).flatMap((value) => ['--to', value]));
+}
+
+export function historyJson(history: PlannedHistory): Record<string, unknown> {
+  return {
+    digest: historyDigest(history),
+    cluster: history.cluster,
+    archive: history.location,
+    to: toValues(history),
+    partitions: history.partitions.map((partition) => ({
+      ...rangeJson(partition),
+      lastTime: partition.lastTime === undefined ? null : new Date(partition.lastTime).toISOString(),
+    })),
+  };
+}
+
+export function historyText({ partitions }: PlannedHistory): string {
+  return tableText({
+    columns: ['partition', 'holds', 'last offset', 'last transaction', 'last index', 'chain digest'],
+    rows: partitions.map((plan) => {
+      const { partition, base, last } = plan;
+      return [String(partition), holdsText(base), String(last.nextOffset - 1), lastTimeText(plan), String(last.index), toHex(last.digest)];
+    }),
+  });
+}
+
+function lastTimeText({ lastTime, base, last }: PlannedPartition): string {
+  if (lastTime === undefined) return 'none';
+  return `${new Date(lastTime).toISOString()}${last.index === base.index ? ' or earlier' : ''}`;
+}

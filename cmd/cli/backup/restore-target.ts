@@ -1,0 +1,138 @@
+// The data directory that a restore creates: the checks of its configuration and content, its lock and its owner.
+
+import { randomBytes } from 'node:crypto';
+import { readdir, stat } from 'node:fs/promises';
+import type { KeyIndex } from '../../../consensus/ports/key-index.ts';
+import type { ClusterLimits } from '../../../consensus/vocabulary/types.ts';
+import type { RestoreTarget } from '../../../log/backup/restoring.ts';
+import { hasCode } from '../../../log/format/errors.ts';
+import { RESTORED_FROM_FILE } from '../../../log/identity/backup-markers-file.ts';
+import { KEY_INDEX_DIRECTORY, KEY_RUNS_DIRECTORY } from '../../../log/level/directories.ts';
+import type { FormingCluster, ServerConfig } from '../../server/server-config.ts';
+import { CommandError, EXIT } from '../../shared/exit.ts';
+import { shellLine } from '../../shared/shell.ts';
+import { DirectoryOwner } from '../common/directory-owner.ts';
+import { asCommandError } from '../common/log-errors.ts';
+import { lockDirectory } from './backup-open.ts';
+
+/** What the configuration of a restored node must match. */
+interface SourceShape {
+  readonly location: string;
+  readonly partitions: number;
+  readonly limits: ClusterLimits;
+}
+
+/** Throws unless the configured node can be restored from the source. Returns the ids of the other members. */
+export async function checkTarget(config: ServerConfig, source: SourceShape): Promise<string[]> {
+  const cluster = newClusterOf(config);
+  checkSameLimits(source, { file: config.file, cluster });
+  await checkEmpty(config.node.data);
+  return cluster.initialMembers.map(({ id }) => id).filter((id) => id !== config.node.id);
+}
+
+/** Runs `restore` on a data directory, under its lock. Returns a warning if its owner cannot read the files. */
+export async function restoreInto(
+  { id, data, partitions }: ServerConfig['node'] & { readonly partitions: number },
+  restore: (target: RestoreTarget) => Promise<void>,
+): Promise<string | undefined> {
+  const owner = await DirectoryOwner.prepare(data, { inherits: true });
+  await asCommandError(async () => {
+    const { store: keyIndex, release } = await owner.lock(() => lockDirectory(data));
+    try {
+      await checkKeyIndexEmpty(partitions, { keyIndex, data });
+      await restore({ disk: owner.disk(), path: data, nodeId: id, newIncarnation: () => randomBytes(16).toString('hex'), keyIndex });
+    } finally {
+      await release();
+    }
+  });
+  return owner.warning;
+}
+
+/** The end of the command's output. `flags` select the same history on the other nodes. */
+export function nextStepsText(
+  { file, node }: ServerConfig,
+  { others, digest, flags }: { readonly others: readonly string[]; readonly digest: string; readonly flags: string },
+): string {
+  const same = flags === '' ? '' : `, up to the same offsets: ${flags}`;
+  const restoreOthers =
+    others.length === 0
+      ? ''
+      : `Restore ${others.join(', ')}, too, each with its own configuration and from this same backup (${digest})${same}\n`;
+  const start = shellLine(['ledgerline', 'serve', '--config', file]);
+  return (
+    `${node.data} is restored for node ${node.id}.\n${restoreOthers}Then start ${others.length === 0 ? 'it' : 'them all'}: ${start}\n` +
+    `They form a new cluster${others.length === 0 ? '' : '. If one of them was not restored from this backup, the cluster does not bootstrap, and their logs name that node'}.`
+  );
+}
+
+/** If root owns the directory, the user that runs the node cannot be inferred. */
+export async function rootWarning(data: string): Promise<string | undefined> {
+  if (process.geteuid?.() !== 0 || (await stat(data)).uid !== 0) return undefined;
+  return `${data} belongs to root. If the node runs as another user, run: ${shellLine(['chown', '-R', 'USER:', data])}`;
+}
+
+/** The key index may predate this restore. It would then belong to another history, which the node would trust. */
+async function checkKeyIndexEmpty(
+  partitions: number,
+  { keyIndex, data }: { readonly keyIndex: KeyIndex; readonly data: string },
+): Promise<void> {
+  for (let partition = 1; partition <= partitions; partition++) {
+    if ((await keyIndex.appliedOffset(partition)) > 0) throw notEmpty(data, 'the data of a node');
+  }
+  const runs = await readdir(`${data}/${KEY_INDEX_DIRECTORY}/${KEY_RUNS_DIRECTORY}`).catch((error: unknown) => {
+    if (hasCode(error, 'ENOENT')) return [];
+    throw error;
+  });
+  if (runs.length > 0) throw notEmpty(data, 'the data of a node');
+}
+
+/** A backup can only be restored into a new cluster. */
+function newClusterOf({ file, cluster }: ServerConfig): FormingCluster {
+  if (cluster.kind === 'form') return cluster;
+  throw new CommandError(`${file}: cluster.join is given: a backup is restored into the nodes of a new cluster`, {
+    exit: EXIT.usage,
+    code: 'CONFIG',
+    hint: 'name them in cluster.initialMembers; a node that joins gets the log from the others and needs no backup',
+  });
+}
+
+/** The limits determine which transactions are admitted, so they must match those of the saved log. */
+function checkSameLimits(source: SourceShape, config: { readonly file: string; readonly cluster: FormingCluster }): void {
+  const { partitions, limits } = config.cluster;
+  const wanted: Readonly<Record<string, number>> = { partitions: source.partitions, ...limitsByKey(source.limits) };
+  const found: Readonly<Record<string, number>> = { partitions, ...limitsByKey(limits) };
+  const different = Object.keys(wanted).filter((key) => wanted[key] !== found[key]);
+  if (different.length === 0) return;
+  const list = different.map((key) => `cluster.${key} is ${found[key]}, and ${wanted[key]} in the backup`).join('; ');
+  throw new CommandError(`${config.file} does not match ${source.location}: ${list}`, {
+    exit: EXIT.usage,
+    code: 'CONFIG',
+    hint: 'give every node of the new cluster the values of the backup',
+  });
+}
+
+function limitsByKey(limits: FormingCluster['limits']): Record<string, number> {
+  return Object.fromEntries(Object.entries(limits).map(([key, value]) => [`limits.${key}`, value]));
+}
+
+/** The directory must be absent, be empty, or contain an interrupted restore. Runs before the lock file is created. */
+async function checkEmpty(data: string): Promise<void> {
+  let names: string[];
+  try {
+    names = await readdir(data);
+  } catch (error) {
+    if (hasCode(error, 'ENOENT')) return;
+    throw error;
+  }
+  if (names.includes(RESTORED_FROM_FILE)) return;
+  const foreign = names.find((name) => name !== 'lost+found' && name !== KEY_INDEX_DIRECTORY);
+  if (foreign !== undefined) throw notEmpty(data, foreign);
+}
+
+function notEmpty(data: string, name: string): CommandError {
+  return new CommandError(`${data} is not empty: it holds ${name}`, {
+    exit: EXIT.failed,
+    code: 'NOT_EMPTY',
+    hint: 'nothing was changed; restore into a directory that is absent or empty',
+  });
+}

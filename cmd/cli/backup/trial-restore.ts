@@ -1,0 +1,102 @@
+// The last step of `backup verify`: restores a history into a scratch directory, starts a real node on it, and compares
+// the node's history and state with an independent replay. The node gets no reference to an archive.
+import type { HistorySource } from '../../../log/backup/history-source.ts';
+import type { PartitionRange, StateMark } from '../../../log/backup/manifest.ts';
+import { type RestoreObserver, restoreBackup } from '../../../log/backup/restoring.ts';
+import { equalBytes, toHex } from '../../../log/format/bytes.ts';
+import { openLevelStateStore } from '../../../log/level/level-state-store.ts';
+import { CommandError, EXIT } from '../../shared/exit.ts';
+import { maybeProgress } from '../common/progress.ts';
+import type { OutputContext } from './backup-open.ts';
+import { type LivePartition, queryRestoredNode, type Scratch, withScratch } from './backup-scratch.ts';
+import { StateReplay } from './backup-state.ts';
+import { restoreInto } from './restore-target.ts';
+
+export interface Trial {
+  readonly history: HistorySource;
+  /** For each partition in order, the state that the source cluster reported for a snapshot. */
+  readonly marks: readonly (StateMark | undefined)[];
+  /** The size of what is restored. */
+  readonly bytes: number;
+}
+
+/** The two state comparisons of one partition. */
+interface StateVerdict {
+  /** The replayed state against the digest that the source cluster reported for a snapshot. */
+  readonly cluster: 'equal' | 'different' | 'not compared';
+  /** The replayed state against the restored node's digest, at the end of the log. */
+  readonly restored: 'equal' | 'different' | 'not compared';
+}
+
+export interface Verdict {
+  readonly partition: number;
+  readonly history: 'equal' | 'different';
+  readonly state: StateVerdict;
+}
+
+/** `parent` is the parent of the scratch directory. */
+export function trialRestore(trial: Trial, options: OutputContext & { readonly parent: string | undefined }): Promise<Verdict[]> {
+  return withScratch({ parent: options.parent, bytes: trial.bytes }, (scratch) => restoreAndCompare(trial, { ...options, scratch }));
+}
+
+export function isSound(verdicts: readonly Verdict[]): boolean {
+  return verdicts.every(({ history, state }) => ![history, state.cluster, state.restored].includes('different'));
+}
+
+export function verdictLines(verdicts: readonly Verdict[], digest: string): string[] {
+  const lines = verdicts.map(({ partition, history, state }) => {
+    return `partition ${partition}: history ${history}, state at a snapshot of the cluster ${state.cluster}, state of a restored node ${state.restored}`;
+  });
+  return [...lines, isSound(verdicts) ? `sound: ${digest}` : 'NOT SOUND: the restored data differs from the data that was backed up'];
+}
+
+async function restoreAndCompare(
+  { history, marks, bytes }: Trial,
+  { scratch, context, render }: OutputContext & { readonly scratch: Scratch },
+): Promise<Verdict[]> {
+  const { partitions } = history;
+  const store = await openLevelStateStore(`${scratch.directory}/replay`);
+  const progress = await maybeProgress({ ...context, render }, { label: 'restoring', total: bytes, unit: 'bytes' });
+  try {
+    const replays = partitions.map(({ partition }, at) => new StateReplay(store, { partition, markIndex: marks[at]?.index }));
+    let done = 0;
+    const observer: RestoreObserver = {
+      onProgress(count) {
+        context.signal.throwIfAborted();
+        done += count;
+        progress.update(done);
+      },
+      onSnapshot: async ({ partition, base }, records) => replays[partition - 1]?.load(base, records),
+      onEntry: async (partition, entry) => replays[partition - 1]?.add(entry),
+    };
+    await restoreInto({ ...scratch, partitions: partitions.length }, (target) => restoreBackup(history, target, observer));
+    progress.stop();
+    render.note('restored; starting a node on the data');
+    const live = await queryRestoredNode(scratch, { history, signal: context.signal });
+    return await Promise.all(partitions.map((range, at) => verdictOf({ ...range, state: marks[at] }, { live, replay: replays[at] })));
+  } finally {
+    progress.stop();
+    await store.close();
+  }
+}
+
+async function verdictOf(
+  { partition, last, state }: PartitionRange & { readonly state: StateMark | undefined },
+  { live, replay }: { readonly live: readonly LivePartition[]; readonly replay: StateReplay | undefined },
+): Promise<Verdict> {
+  const found = live.find((candidate) => candidate.partition === partition);
+  if (found === undefined || replay === undefined) {
+    throw new CommandError(`partition ${partition} was not restored`, { exit: EXIT.failed, code: 'FAILED', hint: 'report this' });
+  }
+  const isSameHistory = found.lastOffset === last.nextOffset - 1 && toHex(found.digest) === toHex(last.digest);
+  return {
+    partition,
+    history: isSameHistory ? 'equal' : 'different',
+    state: { cluster: compared(replay.markDigest, state?.stateDigest), restored: compared(await replay.digest(), found.stateDigest) },
+  };
+}
+
+function compared(ours: Uint8Array | undefined, theirs: Uint8Array | undefined): 'equal' | 'different' | 'not compared' {
+  if (ours === undefined || theirs === undefined) return 'not compared';
+  return equalBytes(ours, theirs) ? 'equal' : 'different';
+}

@@ -1,0 +1,97 @@
+// Reads every object of a partition, and reports all that are missing, damaged, or off the digest chain.
+import type { LogBase, SnapshotInfo } from '../../../consensus/vocabulary/types.ts';
+import { baseOf, endOf, isSameEnd, logEndAfter } from '../../format/log-end.ts';
+import type { Archive, Chunk } from '../archive-types.ts';
+import { objectName, SNAPSHOTS } from '../numbered-objects.ts';
+import { ChunkWalk, continues, isDamage, readAhead, UnusableChunkError } from './chunk-walk.ts';
+
+export interface ArchiveFinding {
+  /** The URL of the object. */
+  readonly object: string;
+  /** Includes the name of the object. */
+  readonly what: string;
+}
+
+export interface PartitionCheck {
+  readonly partition: number;
+  readonly chunks: number;
+  readonly snapshots: number;
+  /** The size of the intact objects. */
+  readonly bytes: number;
+  /** The size of the newest snapshot and the chunks after it. */
+  readonly restoreBytes: number;
+  readonly findings: readonly ArchiveFinding[];
+}
+
+/** `onProgress` gets the size of what was read, and may throw to cancel. Throws `ArchiveError` if the store fails. */
+export async function checkPartition(archive: Archive, partition: number, onProgress: (bytes: number) => void): Promise<PartitionCheck> {
+  // A snapshot is uploaded after its chunk, so in this order of listings a growing archive is consistent.
+  const indexes = new Set<number>();
+  for await (const index of archive.partition(partition).snapshotIndexes()) indexes.add(index);
+  const walk = await ChunkWalk.open(archive, partition);
+  let bytes = 0;
+  const onBytes = (count: number): void => {
+    bytes += count;
+    onProgress(count);
+  };
+  let newestBytes = 0;
+  const { findings, positions, tailBytes } = await checkChunks(walk, { indexes, onBytes });
+  for (const index of [...indexes].reverse()) {
+    const object = `${archive.url}/${objectName(SNAPSHOTS, { partition, number: index })}`;
+    try {
+      const info = await readSnapshot(archive, { partition, index, onBytes });
+      newestBytes = info?.bytes ?? 0;
+      const position = positions.get(index);
+      if (info === undefined) findings.push({ object, what: `${object} is missing` });
+      else if (position !== undefined && !isSameEnd(endOf(position), endOf(info)))
+        findings.push({ object, what: `${object} does not match the chain digest of the log` });
+    } catch (error) {
+      if (!isDamage(error)) throw error;
+      findings.push({ object, what: error.message });
+    }
+  }
+  return { partition, chunks: walk.lastNumber, snapshots: indexes.size, bytes, restoreBytes: newestBytes + tailBytes, findings };
+}
+
+/** `positions` has the state of the log at each of `indexes` that a readable chunk contains. */
+async function checkChunks(
+  walk: ChunkWalk,
+  { indexes, onBytes }: { readonly indexes: ReadonlySet<number>; readonly onBytes: (bytes: number) => void },
+): Promise<{ readonly findings: ArchiveFinding[]; readonly positions: ReadonlyMap<number, LogBase>; readonly tailBytes: number }> {
+  const errors: UnusableChunkError[] = [];
+  const positions = new Map<number, LogBase>();
+  const read = (number: number) =>
+    walk.chunk(number).catch((error: unknown) => {
+      if (error instanceof UnusableChunkError) return error;
+      throw error;
+    });
+  const [newestIndex = 0] = indexes;
+  let tailBytes = 0;
+  let previous: Chunk | undefined;
+  for await (const chunk of readAhead({ from: 1, to: walk.lastNumber }, read)) {
+    if (chunk instanceof UnusableChunkError) {
+      errors.push(chunk);
+      previous = undefined;
+      continue;
+    }
+    if (previous !== undefined && !continues(chunk, previous.last))
+      errors.push(walk.unusable(chunk.number, `does not continue chunk ${previous.number}`));
+    if (indexes.has(chunk.base.index)) positions.set(chunk.base.index, chunk.base);
+    for (const entry of chunk.entries) if (indexes.has(entry.index)) positions.set(entry.index, baseOf(logEndAfter(entry)));
+    previous = chunk;
+    if (chunk.last.index > newestIndex) tailBytes += chunk.bytes;
+    onBytes(chunk.bytes);
+  }
+  if (previous !== undefined && newestIndex > previous.last.index)
+    errors.push(walk.unusable(previous.number + 1, 'is missing: the archive has a later snapshot'));
+  return { findings: errors.map(({ object, message }) => ({ object, what: message })), positions, tailBytes };
+}
+
+async function readSnapshot(
+  archive: Archive,
+  { partition, index, onBytes }: { readonly partition: number; readonly index: number; readonly onBytes: (bytes: number) => void },
+): Promise<SnapshotInfo | undefined> {
+  const info = await archive.partition(partition).snapshotInfo(index);
+  if (info !== undefined) for await (const piece of archive.partition(partition).snapshotBytes(info)) onBytes(piece.length);
+  return info;
+}

@@ -1,0 +1,177 @@
+// Extends an archive from outside the cluster, for `backup save`. It follows the same rules as the nodes, through
+// `ChunkWriter`, so it needs no lock and can run beside them.
+import { BACKUP_IDLE_ROUNDS_MAX, ENTRY_OVERHEAD_BYTES } from '../../../consensus/vocabulary/limits.ts';
+import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
+import { type ClusterSource, CompactedError, type SaveEvent, type SaveGoal } from '../../backup/saving.ts';
+import { equalBytes } from '../../format/bytes.ts';
+import { emptyBase } from '../../format/log-end.ts';
+import { type Archive, type ArchivedPartition, ArchiveError } from '../archive-types.ts';
+import { type ChunkSource, ChunkWriter } from '../write/chunk-writer.ts';
+
+/** A node can delete a snapshot while it is uploaded. The save then starts over with the newest one. */
+const SNAPSHOT_ATTEMPTS_MAX = 3;
+
+export interface ArchiveSaveOptions {
+  readonly source: ClusterSource;
+  /** Waits briefly before the cluster is polled again. Rejects if the save is cancelled. */
+  readonly pause: () => Promise<void>;
+  readonly onEvent: (event: SaveEvent) => void;
+}
+
+export interface SavedPartition {
+  readonly partition: number;
+  /** The end of the archive, which was compared with the cluster's log. */
+  readonly last: LogBase;
+  /** The index of the cluster's newest snapshot, which is in the archive. */
+  readonly snapshotIndex: number | undefined;
+}
+
+/**
+ * Saves everything that was acknowledged before the call. Throws `ArchiveError` and errors of the source. `GAP` is
+ * thrown after the other partitions are saved, because the cluster may compact their entries too.
+ */
+export async function saveArchive(archive: Archive, options: ArchiveSaveOptions): Promise<SavedPartition[]> {
+  const { source } = options;
+  const goals = await Promise.all(Array.from({ length: source.partitions }, (_, at) => source.goal(at + 1)));
+  const saved: SavedPartition[] = [];
+  const gaps: string[] = [];
+  for (const [at, goal] of goals.entries()) {
+    const save = new PartitionSave(archive.partition(at + 1), options);
+    const result = await save.run(goal);
+    if (result === 'gap') gaps.push(`offset ${save.last.nextOffset - 1} of partition ${at + 1}`);
+    else saved.push(result);
+  }
+  if (gaps.length === 0) return saved;
+  throw new ArchiveError('GAP', {
+    what: `${archive.url} cannot be extended: the cluster has compacted the entries after ${gaps.join(' and ')}`,
+    next: 'Keep this archive, and save to a new location. Then save more often, raise storage.retention, or configure archive.url.',
+  });
+}
+
+class PartitionSave {
+  last: LogBase = emptyBase();
+  readonly #archived: ArchivedPartition;
+  readonly #options: ArchiveSaveOptions;
+  readonly #log: RemoteLog;
+  readonly #writer: ChunkWriter;
+
+  constructor(archived: ArchivedPartition, options: ArchiveSaveOptions) {
+    this.#archived = archived;
+    this.#options = options;
+    this.#log = new RemoteLog(options.source, archived.partition);
+    this.#writer = new ChunkWriter(archived, this.#log);
+  }
+
+  async run(goal: SaveGoal): Promise<SavedPartition | 'gap'> {
+    const { partition } = this.#archived;
+    const { source, onEvent } = this.#options;
+    this.last = (await this.#writer.findEnd())?.last ?? this.last;
+    onEvent({ kind: 'found', partition, transactions: this.last.nextOffset - 1 });
+    for (let attempt = 1; ; attempt++) {
+      const snapshots = await source.snapshots(partition);
+      const copies = snapshots.filter(({ info }) => info.index === snapshots[0]?.info.index);
+      const index = Math.max(goal.index, copies[0]?.info.index ?? 0);
+      if (!(await this.#appendUpTo({ offset: goal.offset, index }))) return 'gap';
+      try {
+        return { partition, last: this.last, snapshotIndex: await this.#upload(copies, attempt) };
+      } catch (error) {
+        if (attempt === SNAPSHOT_ATTEMPTS_MAX || (error instanceof ArchiveError && error.code !== 'DAMAGED')) throw error;
+        await this.#options.pause();
+      }
+    }
+  }
+
+  /** Returns `false` if the cluster has compacted the entries that would continue the archive. */
+  async #appendUpTo(goal: SaveGoal): Promise<boolean> {
+    const { partition } = this.#archived;
+    for (let idleRounds = 0; idleRounds <= BACKUP_IDLE_ROUNDS_MAX; ) {
+      const result = await this.#writer.append().catch((error: unknown) => {
+        if (!(error instanceof CompactedError) || !this.#log.maybeAdvanceFirstIndex(error)) throw error;
+        return undefined;
+      });
+      if (result === undefined) continue;
+      if (result.kind === 'gap') return false;
+      if ('end' in result) this.#advance(result.end.last, { isOwn: result.kind === 'created' });
+      const isCompared = result.kind === 'created' || result.kind === 'matches';
+      if (isCompared && this.last.nextOffset > goal.offset && this.last.index >= goal.index) return true;
+      idleRounds = 'end' in result ? 0 : idleRounds + 1;
+      if (idleRounds > 0) await this.#options.pause();
+    }
+    throw new Error(`partition ${partition}: no reachable node has applied offset ${Math.max(goal.offset, this.last.nextOffset - 1)}`);
+  }
+
+  #advance(last: LogBase, { isOwn }: { readonly isOwn: boolean }): void {
+    const { partition } = this.#archived;
+    const { onEvent } = this.#options;
+    const { firstRead } = this.#log;
+    let { nextOffset } = this.last;
+    if (isOwn && this.last.index === 0 && firstRead !== undefined && firstRead.index > 1) {
+      nextOffset = firstRead.firstOffset;
+      onEvent({ kind: 'begins-later', partition, offset: nextOffset - 1 });
+    }
+    this.last = last;
+    onEvent({ kind: isOwn ? 'added' : 'found', partition, transactions: last.nextOffset - nextOffset });
+  }
+
+  /** Each attempt uses the copy of another node. Returns the index of the snapshot, if the archive has it. */
+  async #upload(copies: Awaited<ReturnType<ClusterSource['snapshots']>>, attempt: number): Promise<number | undefined> {
+    const { source, onEvent } = this.#options;
+    const copy = copies[(attempt - 1) % copies.length];
+    if (copy === undefined) return undefined;
+    const { node, info } = copy;
+    const { partition, index } = info;
+    if (copies.some((other) => !equalBytes(other.info.stateDigest, info.stateDigest))) {
+      onEvent({ kind: 'states-differ', partition, index });
+      return undefined;
+    }
+    if ((await this.#archived.snapshotInfo(index)) !== undefined) return index;
+    const content = { bytes: info.bytes, open: () => source.fetch(partition, { node, index, position: 0 }) };
+    if ((await this.#writer.appendSnapshot(info, content)) !== 'early') return index;
+    throw new Error(`partition ${partition}: no reachable node has applied the end of the archive`);
+  }
+}
+
+/** The log of a cluster, whose first index is known only once a read has been refused. */
+class RemoteLog implements ChunkSource {
+  /** The position of the first entry that was read since the first index last changed. */
+  firstRead: Pick<Entry, 'index' | 'firstOffset'> | undefined;
+  readonly #source: ClusterSource;
+  readonly #partition: number;
+  #firstIndex = 1;
+
+  constructor(source: ClusterSource, partition: number) {
+    this.#source = source;
+    this.#partition = partition;
+  }
+
+  firstIndex(): number {
+    return this.#firstIndex;
+  }
+
+  maybeAdvanceFirstIndex({ firstIndex = 0 }: CompactedError): boolean {
+    if (firstIndex <= this.#firstIndex) return false;
+    this.#firstIndex = firstIndex;
+    this.firstRead = undefined;
+    return true;
+  }
+
+  async entries({ from, bytesMax }: { readonly from: number; readonly bytesMax: number }): Promise<Entry[]> {
+    const found: Entry[] = [];
+    let bytes = 0;
+    for await (const entries of this.#source.entries(this.#partition, from)) {
+      for (const entry of entries) {
+        this.firstRead ??= { index: entry.index, firstOffset: entry.firstOffset };
+        found.push(entry);
+        bytes += entry.payload.length + ENTRY_OVERHEAD_BYTES;
+      }
+      if (bytes >= bytesMax) break;
+    }
+    return found;
+  }
+
+  async digestAt(index: number): Promise<Uint8Array | undefined> {
+    if (index >= this.#firstIndex) return (await this.entries({ from: index, bytesMax: 1 }))[0]?.digest;
+    const [next] = await this.entries({ from: index + 1, bytesMax: 1 });
+    return next?.previousDigest ?? (await this.#source.snapshots(this.#partition)).find(({ info }) => info.index === index)?.info.digest;
+  }
+}

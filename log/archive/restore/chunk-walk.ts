@@ -1,0 +1,182 @@
+// Searches and reads the chunks of one partition for a restore. A search passes over missing and damaged chunks, so
+// that they affect only the restores that need their entries.
+import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
+import { endOf, isSameEnd } from '../../format/log-end.ts';
+import { type Archive, type ArchivedPartition, ArchiveError, type Chunk, type ChunkHead } from '../archive-types.ts';
+import { CHUNKS, objectName } from '../numbered-objects.ts';
+
+/** Chunks that are downloaded concurrently. Most are small, so the latency of a request limits a restore. */
+export const READ_AHEAD_CHUNKS = 8;
+
+/** A chunk is missing, is damaged, or does not continue its predecessor. */
+export class UnusableChunkError extends Error {
+  override readonly name = 'UnusableChunkError';
+  /** The URL of the object. */
+  readonly object: string;
+
+  constructor(what: string, object: string, cause?: unknown) {
+    super(what, { cause });
+    this.object = object;
+  }
+}
+
+/** Whether an object has the wrong content. A failure of the store says nothing about the object. */
+export function isDamage(error: unknown): error is ArchiveError {
+  return error instanceof ArchiveError && error.code === 'DAMAGED';
+}
+
+/** The readable chunks on both sides of a position. If their numbers are not consecutive, the others are unusable. */
+export interface Neighbours {
+  readonly before: ChunkHead | undefined;
+  readonly after: ChunkHead | undefined;
+}
+
+export class ChunkWalk {
+  /** The highest chunk number when the walk was opened, or 0. Later chunks are ignored. */
+  readonly lastNumber: number;
+  readonly #url: string;
+  readonly #partition: ArchivedPartition;
+  readonly #heads = new Map<number, ChunkHead | undefined>();
+
+  private constructor(url: string, partition: ArchivedPartition, lastNumber: number) {
+    this.#url = url;
+    this.#partition = partition;
+    this.lastNumber = lastNumber;
+  }
+
+  static async open(archive: Archive, number: number): Promise<ChunkWalk> {
+    const partition = archive.partition(number);
+    return new ChunkWalk(archive.url, partition, await partition.lastChunkNumber());
+  }
+
+  unusable(number: number, problem: string): UnusableChunkError {
+    const object = this.#objectOf(number);
+    return new UnusableChunkError(`${object} ${problem}`, object);
+  }
+
+  /** Throws `UnusableChunkError`, or `ArchiveError` for any other failure. */
+  async chunk(number: number): Promise<Chunk> {
+    const chunk = await this.#partition.chunk(number).catch((error: unknown) => {
+      throw isDamage(error) ? new UnusableChunkError(error.message, this.#objectOf(number), error) : error;
+    });
+    if (chunk === undefined) throw this.unusable(number, 'is missing');
+    this.#heads.set(number, { number, base: chunk.base, timestamp: chunk.timestamp });
+    return chunk;
+  }
+
+  /** Yields a range of chunks, each of which continues the previous one. Throws as `chunk` does. */
+  async *chunks(range: { readonly from: number; readonly to: number }): AsyncGenerator<Chunk, void, undefined> {
+    let previous: Chunk | undefined;
+    for await (const chunk of readAhead(range, (number) => this.chunk(number))) {
+      if (previous !== undefined && !continues(chunk, previous.last))
+        throw this.unusable(chunk.number, `does not continue chunk ${previous.number}`);
+      yield chunk;
+      previous = chunk;
+    }
+  }
+
+  /**
+   * Finds the last readable chunk for which `isBefore` holds. The search starts at the end with growing steps, so its
+   * cost depends on the distance from the end, and not on the age of the archive.
+   */
+  async search(isBefore: (head: ChunkHead) => boolean): Promise<Neighbours> {
+    let before: ChunkHead | undefined;
+    let after: ChunkHead | undefined;
+    let [from, to] = [1, this.lastNumber];
+    for (let step = 1; from <= to; step *= 2) {
+      const probe = before === undefined ? Math.max(from, to + 1 - step) : Math.ceil((from + to) / 2);
+      const head = await this.#firstReadable(probe, to);
+      if (head !== undefined && isBefore(head)) [before, from] = [head, head.number + 1];
+      else [after, to] = [head ?? after, probe - 1];
+    }
+    return { before, after };
+  }
+
+  /** The chunk that contains the entry at `index`, or `undefined` if it is outside the archive. Throws as `chunk`. */
+  async chunkWithIndex(index: number): Promise<Chunk | undefined> {
+    return this.#chunkWith((base) => base.index < index);
+  }
+
+  /** As `chunkWithIndex`, for the transaction at `offset`. */
+  async chunkWithOffset(offset: number): Promise<Chunk | undefined> {
+    return this.#chunkWith((base) => base.nextOffset <= offset);
+  }
+
+  /** Yields the entries after `base` up to chunk `to`. Throws as `chunk` does, also if they do not continue `base`. */
+  async *entriesAfter(base: Pick<LogBase, 'index'>, to = this.lastNumber): AsyncGenerator<Entry, void, undefined> {
+    const neighbours = await this.search((head) => head.base.index <= base.index);
+    for await (const chunk of this.chunks({ from: firstToRead(neighbours), to })) {
+      for (const entry of chunk.entries) if (entry.index > base.index) yield entry;
+    }
+  }
+
+  /** `precedes` states whether a position in the log is before the wanted item. */
+  async #chunkWith(precedes: (position: LogBase) => boolean): Promise<Chunk | undefined> {
+    const { before, after } = await this.search((head) => precedes(head.base));
+    const chunk = before === undefined ? undefined : await this.chunk(before.number);
+    if (chunk !== undefined && !precedes(chunk.last)) return chunk;
+    const unreadable = after === undefined ? this.lastNumber : after.number - 1;
+    if (unreadable === (before?.number ?? 0)) {
+      if (before === undefined || after === undefined) return undefined;
+      throw this.unusable(after.number, `does not continue chunk ${before.number}`);
+    }
+    // Reading the chunk reports why its head was unusable.
+    await this.chunk(unreadable);
+    throw this.unusable(unreadable, 'could not be read at first');
+  }
+
+  async #firstReadable(from: number, to: number): Promise<ChunkHead | undefined> {
+    const first = await this.#head(from);
+    if (first !== undefined || from === to) return first;
+    const missing = new Set(await this.#partition.missingChunks(from + 1, to));
+    for (let number = from + 1; number <= to; number++) {
+      const head = missing.has(number) ? undefined : await this.#head(number);
+      if (head !== undefined) return head;
+    }
+    return undefined;
+  }
+
+  async #head(number: number): Promise<ChunkHead | undefined> {
+    if (!this.#heads.has(number)) {
+      try {
+        this.#heads.set(number, await this.#partition.chunkHead(number));
+      } catch (error) {
+        if (!isDamage(error)) throw error;
+        this.#heads.set(number, undefined);
+      }
+    }
+    return this.#heads.get(number);
+  }
+
+  #objectOf(number: number): string {
+    return `${this.#url}/${objectName(CHUNKS, { partition: this.#partition.partition, number })}`;
+  }
+}
+
+/** The chunk in which the position of a search lies, or else the unusable chunk that precedes the readable ones. */
+export function firstToRead({ before, after }: Neighbours): number {
+  return before?.number ?? Math.max(1, (after?.number ?? 1) - 1);
+}
+
+export function continues(chunk: ChunkHead, previous: LogBase): boolean {
+  return isSameEnd(endOf(chunk.base), endOf(previous));
+}
+
+/** Yields `read` of each number in order, with several reads in flight. */
+export async function* readAhead<T>(
+  { from, to }: { readonly from: number; readonly to: number },
+  read: (number: number) => Promise<T>,
+): AsyncGenerator<T, void, undefined> {
+  const pending: Promise<T>[] = [];
+  for (let next = from; ; ) {
+    for (; next <= to && pending.length < READ_AHEAD_CHUNKS; next++) {
+      const result = read(next);
+      // A rejection is reported when its turn comes, and is irrelevant if the consumer stops before that.
+      result.catch(() => undefined);
+      pending.push(result);
+    }
+    const first = pending.shift();
+    if (first === undefined) return;
+    yield await first;
+  }
+}

@@ -1,0 +1,72 @@
+// What a restore reads from a backup or an archive, and the implementation for a backup.
+import type { Disk } from '../../consensus/ports/disk.ts';
+import type { Entry, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
+import { withFile } from '../inspect/partition-inventory.ts';
+import { readSnapshotRecords } from '../snapshots/snapshot-reader.ts';
+import type { BackedUpPartition, History, PartitionRange } from './manifest.ts';
+import { type BackupSource, backupSnapshot, fileBytes, readBackupEntries } from './reading.ts';
+
+/** The tag byte of the first accounts record in the `tables` section of a snapshot. */
+const ACCOUNTS_RECORD = 3;
+
+export interface SnapshotSource {
+  readonly info: SnapshotInfo;
+  /** The path or URL, for error messages. */
+  readonly location: string;
+  /** Yields the bytes of the file from `position` on. */
+  bytes(position: number): AsyncIterable<Uint8Array>;
+  /** Whether the snapshot requires cluster format 2. Absent if the history always has that format. */
+  hasAccounts?(): Promise<boolean>;
+}
+
+export interface PartitionSource extends PartitionRange {
+  /** The snapshot of `base`. Only called if its index is above 0. */
+  snapshot(): Promise<SnapshotSource>;
+  /** Yields the verified entries from `from`, which is above `base`, up to `last`. */
+  entries(from: number): AsyncIterable<Entry>;
+}
+
+export interface HistorySource extends History {
+  /** The path or URL, for error messages. */
+  readonly location: string;
+  /** The restored directory gets cluster format 2, whatever the content. */
+  readonly isFinalized: boolean;
+  readonly partitions: readonly PartitionSource[];
+}
+
+/** The history that the manifest of a backup describes. Its methods throw `CORRUPT` and `VERSION`. */
+export function backupHistory(source: BackupSource): HistorySource {
+  const { cluster, limits, data, isFinalized, partitions } = source.manifest;
+  return {
+    cluster,
+    limits,
+    location: `${source.path}/${data}`,
+    isFinalized: isFinalized === true,
+    partitions: partitions.map((partition) => ({
+      ...partition,
+      snapshot: () => snapshotOf(source, partition),
+      entries: (from) => readBackupEntries(source, partition, from),
+    })),
+  };
+}
+
+async function snapshotOf(source: BackupSource, partition: BackedUpPartition): Promise<SnapshotSource> {
+  const { path, info } = await backupSnapshot(source, partition);
+  return {
+    info,
+    location: path,
+    bytes: (position) => fileBytes(source.disk, path, position),
+    hasAccounts: () => snapshotHasAccounts(source.disk, path),
+  };
+}
+
+/** Stops reading after the `tables` section. Throws `CORRUPT`, `VERSION`. */
+function snapshotHasAccounts(disk: Disk, path: string): Promise<boolean> {
+  return withFile(disk, path, async (file) => {
+    for await (const { section, bytes } of readSnapshotRecords({ file, path })) {
+      if (section === 'tables' && bytes[0] === ACCOUNTS_RECORD) return true;
+      if (section === 'named-keys' || section === 'state') break;
+    }
+    return false;
+  });
+}

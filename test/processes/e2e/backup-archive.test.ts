@@ -1,0 +1,57 @@
+// `backup save`, `backup verify` and `restore` with the URL of an archive, on real nodes and a real S3 server.
+import assert from 'node:assert/strict';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { Ledgerline } from '@ledgerline/client';
+import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { command, commandInProcess, ready, startCluster, temporaryDirectory } from '../../support/processes.ts';
+import { NO_S3, TestS3 } from '../../support/s3.ts';
+
+test('a cluster is saved to an encrypted archive, verified, and restored from it', { skip: NO_S3, timeout: 240_000 }, async (context) => {
+  const [s3, cluster, directory] = [
+    await TestS3.start(context),
+    await startCluster(context, { nodes: 1 }),
+    await temporaryDirectory(context),
+  ];
+  const [url, keyFile] = [s3.newUrl(), join(directory, 'key')];
+  await writeFile(keyFile, 'ab'.repeat(32));
+  const run = async (args: readonly string[], env = s3.readOnlyEnv): Promise<string> => {
+    const { code, out, err } = await commandInProcess([...args, '--key-file', keyFile], { url: cluster.url, env });
+    assert.equal(code, 0, out + err);
+    return out;
+  };
+  await using ledger = await Ledgerline.connect(cluster.url);
+  const put = (key: string) => ledger.submit({ type: 'pay', key, deltas: [{ put: `balance/${key}`, value: key }] });
+  await put('a');
+  assert.match(await run(['backup', 'save', url, '--snapshot'], s3.env), /^1 transactions added/m);
+  await put('b');
+  assert.match(await run(['backup', 'save', url], s3.env), /^1 transactions added/m);
+
+  const unused = join(directory, 'unused');
+  const env = { ...s3.readOnlyEnv, LEDGERLINE_ARCHIVE_URL: pathToFileURL(unused).href };
+  const verified = await command(['backup', 'verify', url, '--key-file', keyFile], { env });
+  assert.equal(verified.code, 0, verified.out + verified.err);
+  assert.match(verified.out, /history equal, state at a snapshot of the cluster equal, state of a restored node equal\nsound: /);
+  assert.deepEqual(await readdir(directory), ['key'], 'the scratch node has no archive');
+
+  const next = await DevCluster.prepare({ directory: join(directory, 'next'), nodes: 3, partitions: 1, basePort: 0, env: s3.readOnlyEnv });
+  context.after(() => next.stop('SIGKILL'));
+  const printed = await run(['restore', url, '--config', next.configFile('n1')]);
+  const flags = /up to the same offsets: (.*)/.exec(printed)?.[1]?.split(' ') ?? [];
+  await run(['backup', 'save', url, '--snapshot'], s3.env);
+  await put('c');
+  await run(['backup', 'save', url], s3.env);
+  for (const id of ['n2', 'n3']) await run(['restore', url, '--config', next.configFile(id), ...flags]);
+  const source = await readFile(join(next.dataDirectory('n1'), 'archive-source'), 'utf8');
+  assert.deepEqual([source.includes(s3.endpoint), source.includes(String(s3.readOnlyEnv.AWS_SECRET_ACCESS_KEY))], [true, false]);
+  for (const id of next.ids()) next.startNode(id);
+  await ready(next, { everyNode: true });
+  await using restored = await Ledgerline.connect(next.url);
+  assert.equal(await restored.committedOffset(), 2);
+  assert.equal((await restored.submit({ type: 'pay', key: 'c' })).offset, 3);
+
+  const refused = await commandInProcess(['backup', 'save', url, '--key-file', keyFile], { url: next.url, env: s3.env });
+  assert.deepEqual([refused.code, /OTHER_HISTORY/.test(refused.err)], [1, true], refused.err);
+});

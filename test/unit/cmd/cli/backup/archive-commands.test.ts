@@ -1,0 +1,157 @@
+// What `restore` and `backup verify` report for archives that are damaged, incomplete or encrypted.
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { stringify } from 'yaml';
+import { emptyBase } from '../../../../../log/format/log-end.ts';
+import { commandInProcess } from '../../../../support/processes.ts';
+import { chunkName, emptyArchive, regularArchive, type SavedArchive, snapshotName } from '../../../log/archive/restore/saved-archive.ts';
+import { commit, TIME } from '../../../log/backup/fake-cluster.ts';
+
+const at = (second: number): string => new Date(TIME + second * 1000).toISOString();
+
+/** Restores into the directory `data`, or a new one. */
+async function restore(saved: SavedArchive, flags: readonly string[] = [], more: { data?: string; archive?: object; from?: string } = {}) {
+  const { data = randomUUID(), archive, from = saved.archive.url } = more;
+  const file = join(saved.directory, `${data}.yaml`);
+  const initialMembers = [{ id: 'n1', peer: '127.0.0.1:1', client: '127.0.0.1:2' }];
+  await writeFile(
+    file,
+    stringify({ node: { id: 'n1', data }, cluster: { partitions: saved.cluster.partitions, initialMembers }, archive }),
+  );
+  const { code, out, err } = await commandInProcess(['restore', from, '--config', file, '-o', 'json', ...flags]);
+  return { code, err, json: code === 0 ? JSON.parse(out) : undefined };
+}
+
+test('a damaged snapshot is skipped with a note, unless it was requested', async (context) => {
+  const saved = await regularArchive(context, { entries: 5, snapshots: [1, 3, 4], partitions: 2 });
+  await saved.flip(snapshotName(4, 2), 20);
+  await saved.flip(snapshotName(3, 2), -200);
+  const { json, err } = await restore(saved);
+  assert.deepEqual(json?.to, ['1:10@4', '2:10@1'], err);
+  for (const index of [3, 4]) assert.match(err, new RegExp(`skipping an unusable snapshot: \\S+${snapshotName(index, 2)}`));
+  assert.equal((await restore(saved, ['--to', '1:10@4', '--to', '2:10@1'])).json.digest, json.digest);
+  assert.match((await restore(saved, ['--to', '2:10@3'])).err, /NOT_IN_BACKUP.*has no usable snapshot of entry 3/);
+  assert.match((await restore(saved, ['--to', '2:10@x'])).err, /USAGE.*the snapshot 'x' is not a whole number/);
+});
+
+test('a snapshot of another history is skipped, and is a finding', async (context) => {
+  const [saved, other] = [await regularArchive(context, { entries: 3 }), await emptyArchive(context)];
+  for (const second of [7, 8]) commit(other.cluster, { count: 2, second });
+  const info = await other.cluster.snapshot();
+  await saved.archive
+    .partition(1)
+    .createSnapshot(info, { bytes: info.bytes, open: () => other.cluster.fetch(1, { node: 'n1', index: 2, position: 0 }) });
+  const { json, err } = await restore(saved);
+  assert.deepEqual([json.to, /does not match the chain digest/.test(err)], [['1:6@0'], true]);
+  assert.match((await commandInProcess(['backup', 'verify', saved.archive.url])).out, /snapshot does not match the chain digest/);
+});
+
+test('an unusable chunk fails the restore with its name and a target that works in the same directory', async (context) => {
+  for (const [number, damage] of [
+    [3, 'remove'],
+    [4, 'head'],
+    [5, 'body'],
+    [6, 'body'],
+    [6, 'head'],
+  ] as const) {
+    const saved = await regularArchive(context, { entries: 6, snapshots: [2] });
+    await (damage === 'remove' ? saved.remove(chunkName(number)) : saved.flip(chunkName(number), damage === 'head' ? 20 : 5000));
+    const { code, err } = await restore(saved, [], { data: 'n1' });
+    const last = 2 * (number - 1);
+    assert.deepEqual([code, err.includes(chunkName(number)), /--to 1:(\d+)/.exec(err)?.[1]], [6, true, String(last)], err);
+    assert.deepEqual((await restore(saved, ['--to', `1:${last}`], { data: 'n1' })).json?.to, [`1:${last}@2`]);
+  }
+});
+
+test('a snapshot beyond the last chunk reveals that chunks are lost', async (context) => {
+  const saved = await regularArchive(context, { entries: 3, snapshots: [3] });
+  await saved.remove(chunkName(3));
+  assert.match((await restore(saved)).err, new RegExp(`${chunkName(3)} is missing.*--to 1:6`));
+  assert.deepEqual((await restore(saved, ['--to', '6'])).json.to, ['1:6@3']);
+  assert.equal((await commandInProcess(['backup', 'verify', saved.archive.url])).code, 6);
+});
+
+test('a target outside the archive is refused, and one before it names the earlier archive', async (context) => {
+  const saved = await emptyArchive(context, {
+    earlier: [{ url: 's3://first', cluster: 'a'.repeat(64), through: [{ ...emptyBase(), index: 1 }] }],
+  });
+  assert.match((await restore(saved)).err, /neither the start of the log nor a usable snapshot.*earlier archive s3:\/\/first/);
+  commit(saved.cluster, { count: 2, second: 1 });
+  await saved.cluster.snapshot({ compact: true });
+  commit(saved.cluster, { count: 2, second: 2 });
+  await saved.save();
+  for (const flags of [
+    ['--to', '1'],
+    ['--until', at(1)],
+  ])
+    assert.match((await restore(saved, flags)).err, /begins with the state after offset 2.*earlier archive s3:\/\/first/);
+  assert.deepEqual((await restore(saved, ['--until', at(1.5)])).json.ends, [
+    { partition: 1, lastOffset: 2, leftOut: { offset: 3, time: at(2) } },
+  ]);
+  assert.match((await restore(saved, ['--to', '5'])).err, /NOT_IN_BACKUP.*ends with offset 4/);
+});
+
+test('a time is accepted only if every partition has an entry from then or later', async (context) => {
+  const saved = await regularArchive(context, { entries: 1, partitions: 2 });
+  commit(saved.cluster, { count: 1, second: 5 });
+  await saved.save();
+  assert.match((await restore(saved, ['--until', at(5)])).err, /may lack transactions .* in partition 2 \(last .*--to 1:2@0 --to 2:2@0/);
+  commit(saved.cluster, { count: 0, second: 5, partition: 2 });
+  await saved.save();
+  const { json } = await restore(saved, ['--until', at(5)]);
+  assert.deepEqual([json.to, json.partitions[1].lastTime], [['1:2@0', '2:2@0'], at(1)]);
+});
+
+test('a partition without chunks is restored empty, with a warning', async (context) => {
+  const saved = await emptyArchive(context, { partitions: 2 });
+  commit(saved.cluster, { count: 2, second: 1 });
+  await saved.save();
+  const { json, err } = await restore(saved, [], { from: join(saved.directory, 'archive') });
+  assert.deepEqual([json.to, /WARNING: partition 2 has no archived log/.test(err)], [['1:2@0', '2:0@0'], true]);
+});
+
+test('the key comes from the flag or the configuration, and is recorded only for an encrypted archive', async (context) => {
+  const [encrypted, plain] = [
+    await regularArchive(context, { entries: 1, key: new Uint8Array(32) }),
+    await regularArchive(context, { entries: 1 }),
+  ];
+  const keyFile = join(encrypted.directory, 'key');
+  await writeFile(keyFile, '0'.repeat(64));
+  assert.match((await restore(encrypted)).err, /no key was given.*--key-file/);
+  assert.equal((await restore(encrypted, ['--key-file', keyFile])).code, 0);
+  const same = await restore(encrypted, [], { data: 'n1', archive: { url: `${encrypted.archive.url}/`, keyFile } });
+  assert.deepEqual([same.code, /WARNING: archive.url .* is the archive of the old cluster/.test(same.err)], [0, true]);
+  const next = await restore(plain, [], { data: 'n1', archive: { url: encrypted.archive.url, keyFile } });
+  assert.deepEqual([next.code, /WARNING/.test(next.err)], [0, false]);
+  const isRecorded = async ({ directory }: SavedArchive) =>
+    (await readFile(join(directory, 'n1/archive-source'), 'utf8')).includes(keyFile);
+  assert.deepEqual([await isRecorded(encrypted), await isRecorded(plain)], [true, false]);
+  assert.match((await restore(plain, [], { archive: { url: plain.archive.url, keyFile } })).err, /unencrypted/);
+});
+
+test('verify reports every unusable object', async (context) => {
+  const saved = await regularArchive(context, { entries: 5, snapshots: [2, 4], partitions: 2 });
+  const names = [chunkName(1), chunkName(3), snapshotName(2), chunkName(5, 2), snapshotName(4, 2)];
+  for (const name of names) await (name === chunkName(1) ? saved.remove(name) : saved.flip(name, -30));
+  const { code, out } = await commandInProcess(['backup', 'verify', saved.archive.url, '-o', 'json']);
+  const files = JSON.parse(out).findings.map(({ file }: { file: string }) => file);
+  assert.deepEqual([code, files], [6, names.map((name) => `${saved.archive.url}/${name}`)]);
+});
+
+test('arguments that do not fit the kind of location are refused', async (context) => {
+  const { directory, archive } = await emptyArchive(context);
+  for (const [args, message] of [
+    [['save', archive.url, '--from-data', directory], /--from-data cannot save to an archive/],
+    [['save', join(directory, 'archive')], /is an archive/],
+    [['save', join(directory, 'new'), '--key-file', 'key'], /apply only to archives/],
+    [['verify', pathToFileURL(directory).href], /holds no complete backup/],
+    [['verify', 's3://user:secret@bucket/x'], /must not contain credentials/],
+  ] as const) {
+    const { code, err } = await commandInProcess(['backup', ...args]);
+    assert.deepEqual([code, message.test(err), err.includes('secret')], [2, true, false], err);
+  }
+});
