@@ -7,7 +7,8 @@ import type { Cluster } from './subjects.ts';
 const RUNBOOK = 'docs/operating/runbook.md';
 
 const BY_TOPIC: Readonly<Record<ArchiveConcern['topic'], (message: string) => Finding>> = {
-  'archive-failing': (message) => fail(message, `${RUNBOOK}#a-node-cannot-archive`),
+  // The remedy follows a colon, so the node's message loses its final period.
+  'archive-failing': (message) => fail(message.replace(/\.$/, ''), `${RUNBOOK}#a-node-cannot-archive`),
   'archive-lag': (message) => warn(message, `${RUNBOOK}#the-archive-lags`),
   'archive-missing': (message) => warn(message, 'docs/operating/rolling-restart.md'),
 };

@@ -74,6 +74,16 @@ test('a failing node is named although the archive is current, and equal causes 
   assert.deepEqual(results(status), ['FAIL', 'FAIL']);
 });
 
+test("doctor adds the runbook entry to a node's message", () => {
+  assert.deepEqual(clusterArchiveFindings({ status: statusOf([{ failure: { code: 'KEY', message: 'wrong key. Check it.' } }]) }), [
+    {
+      result: 'FAIL',
+      message: 'n1: cannot archive, so the log grows on disk: wrong key. Check it',
+      remedy: 'docs/operating/runbook.md#a-node-cannot-archive',
+    },
+  ]);
+});
+
 test('a node without an archive is named once, and nothing is assumed about an unreachable node', () => {
   const status = statusOf([{}, 'none', 'unreachable'], [{}, 'none', 'unreachable']);
   const [unreachable, missing, ...others] = warningsOf(status);
