@@ -4,7 +4,7 @@ import { type ChannelCredentials, type ChannelOptions, Client, type ServiceError
 import { handshakeFailure } from '@ledgerline/client/internal';
 import { type LocalFormat, type MemberUpgrade, OutdatedNodeError } from '../../consensus/ports/cluster-format.ts';
 import type { FormingHello } from '../../consensus/ports/forming-protocol.ts';
-import { FORMING_INTRODUCE_MS, FORMING_TICK_MS, PEER_FRAME_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
+import { FORMING_INTRODUCE_MS, FORMING_TICK_MS, PEER_FRAME_BYTES_MAX, PEER_HELLO_TIMEOUT_MS } from '../../consensus/vocabulary/limits.ts';
 import type { Member, NodeId } from '../../consensus/vocabulary/types.ts';
 import { certificateMismatch } from '../tls/node-name.ts';
 import { decodeIntroduceReply, encodeIntroduction, type Introduction, peerService, protocolRefusal, protocolsOf } from './peer-service.ts';
@@ -60,9 +60,14 @@ export function introductionOf(hello: FormingHello, format?: LocalFormat): Intro
 }
 
 /** Sends an introduction over `client`, which is connected to `address`. Never rejects. */
-export function introduce(client: Client, address: string, { hello, format }: Omit<Introducer, 'credentials'>): Promise<IntroduceResult> {
+export function introduce(
+  client: Client,
+  address: string,
+  { hello, format }: Omit<Introducer, 'credentials'>,
+  timeoutMs = FORMING_INTRODUCE_MS,
+): Promise<IntroduceResult> {
   const { path, requestSerialize, responseDeserialize } = peerService.introduce;
-  const deadline = Date.now() + FORMING_INTRODUCE_MS;
+  const deadline = Date.now() + timeoutMs;
   const request = encodeIntroduction(introductionOf(hello, format));
   return new Promise((resolve) => {
     const call = client.makeUnaryRequest(path, requestSerialize, responseDeserialize, request, { deadline }, (error, value) => {
@@ -102,7 +107,8 @@ export async function probeMember({ id, incarnation, peerAddress }: Member, own:
 async function introduceOnce(address: string, own: Introducer): Promise<IntroduceResult> {
   const client = new Client(address, own.credentials, FORMING_CHANNEL_OPTIONS);
   try {
-    return await introduce(client, address, own);
+    // The timeout includes the TCP and TLS handshakes, possibly with a node in another region.
+    return await introduce(client, address, own, PEER_HELLO_TIMEOUT_MS);
   } finally {
     client.close();
   }
