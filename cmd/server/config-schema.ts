@@ -8,6 +8,7 @@ import { LIMITS_ROLES } from '../../rpc/clients/account-guard.ts';
 import { DEFAULT_CLIENT_LIMITS } from '../../rpc/limits/client-usage.ts';
 import { bytesAmount, parseBytes, parseMilliseconds } from '../shared/units.ts';
 import { placesSchema } from './pod-identity.ts';
+import { raftSchema } from './raft-schema.ts';
 
 export const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;
 
@@ -325,6 +326,7 @@ export const schema = z.strictObject({
   cluster: cluster.describe(
     'The cluster that this node bootstraps or joins. This section is required, with exactly one of `initialMembers`, `join` and `places`. The other keys are fixed at bootstrap: they must be identical on every node, and keep their original values.',
   ),
+  raft: raftSchema,
   storage: storage.prefault({}).describe('Retention, snapshots and disk space. The values may differ between nodes.'),
   archive: archive.optional().describe('The continuous archive of the log and its snapshots. Use the same location and key on all nodes.'),
   tls: tls

@@ -426,6 +426,7 @@ async function startNode(
     storage: config.storage,
     archiveOf: archive?.archiveOf,
     timers,
+    timing: config.raft,
     transport: peers.transport,
     isConnected: (other) => peers.transport.isConnected(other),
     chainDigest,

@@ -11,6 +11,7 @@ import type * as z from 'zod';
 import type { StorageOptions } from '../../consensus/ports/storage-options.ts';
 import { DEFAULT_CLUSTER_LIMITS } from '../../consensus/vocabulary/limits.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import type { RaftTiming } from '../../consensus/vocabulary/raft-timing.ts';
 import type { ClusterLimits, NodeId } from '../../consensus/vocabulary/types.ts';
 import { nodeDisk } from '../../log/disk/node-disk.ts';
 import { hasCode } from '../../log/format/errors.ts';
@@ -72,6 +73,8 @@ export interface ServerConfig {
   readonly cluster: FormingCluster | JoiningCluster;
   /** The pod identity, with `cluster.places`. Until `resolvePodNodeId` has run, `node.id` is then the pod's name. */
   readonly pod?: PodIdentity | undefined;
+  /** Absent for the default timing. */
+  readonly raft?: RaftTiming;
   readonly storage: StorageOptions;
   /** The capacity of new segments, if it differs from the default. */
   readonly segmentBytes?: number | undefined;
@@ -129,7 +132,7 @@ export function parseConfig(text: string, options: { readonly file: string; read
  * exceptions, because an indentation mistake must not turn them off.
  */
 function dropEmptySections(document: Record<string, unknown>): void {
-  for (const name of ['listen', 'storage', 'log', 'audit', 'limits', 'metrics', 'tracing', 'accounts'])
+  for (const name of ['listen', 'raft', 'storage', 'log', 'audit', 'limits', 'metrics', 'tracing', 'accounts'])
     if (document[name] === null) delete document[name];
   const { cluster } = document;
   if (typeof cluster === 'object' && cluster !== null && 'limits' in cluster && cluster.limits === null) delete cluster.limits;
@@ -164,6 +167,7 @@ function configOf(document: Record<string, unknown>, { file, env }: Parameters<t
     listen: { client: endpoint('client', listen.client ?? own?.client, file), peer: endpoint('peer', listen.peer ?? own?.peer, file) },
     cluster,
     pod,
+    ...(result.data.raft === undefined ? {} : { raft: result.data.raft }),
     storage: {
       ...sizing,
       spaceReserveBytes: storage.spaceReserve,

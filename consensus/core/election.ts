@@ -1,5 +1,7 @@
 // Leader election (Raft §5.2, §5.4.1) with pre-vote (thesis §9.6) and check-quorum (thesis §6.2).
+
 import type { PreVoteReply, PreVoteRequest, VoteReply, VoteRequest } from '../vocabulary/messages.ts';
+import { roundTripFactor } from '../vocabulary/raft-timing.ts';
 import type { NodeId } from '../vocabulary/types.ts';
 import { isEligible, otherElectors } from './configurations.ts';
 import { isHardStateDurable } from './durability.ts';
@@ -15,6 +17,7 @@ const SLOW_DISK_TIMEOUTS = 2;
  * Elections are staggered when the connection to the leader is lost. The first node campaigns after
  * `FIRST_CAMPAIGN_TICKS`, by which time all nodes have noticed the loss and will grant votes. Each further node waits
  * another `CAMPAIGN_STAGGER_TICKS` to avoid a split vote. An election takes less than that, even with a cold JIT.
+ * Both are multiplied by `roundTripFactor`.
  */
 const FIRST_CAMPAIGN_TICKS = 2;
 const CAMPAIGN_STAGGER_TICKS = 3;
@@ -47,7 +50,8 @@ export function handleLeaderLost({ config, state }: StepContext, leader: NodeId)
   const at = order.indexOf(config.id);
   const rank = at < 0 ? order.length : (at + (config.succession ?? 0)) % order.length;
   state.electionElapsedTicks = config.electionTicks;
-  state.electionTimeoutTicks = config.electionTicks + Math.min(FIRST_CAMPAIGN_TICKS + rank * CAMPAIGN_STAGGER_TICKS, config.electionTicks);
+  const delayTicks = (FIRST_CAMPAIGN_TICKS + rank * CAMPAIGN_STAGGER_TICKS) * roundTripFactor(config);
+  state.electionTimeoutTicks = config.electionTicks + Math.min(delayTicks, config.electionTicks);
 }
 
 /** Whether this node may campaign: it is a voter, has no known corruption, and has all entries that it acknowledged. */
@@ -86,7 +90,8 @@ export function handlePreVoteRequest(context: StepContext, message: PreVoteReque
  * node may be unable to reach a quorum while the other one can.
  */
 function winsTieBreak({ config, state }: StepContext, { from, term, lastIndex, lastTerm }: PreVoteRequest): boolean {
-  const hasJustStarted = state.role.kind === 'pre-candidate' && state.electionElapsedTicks < CAMPAIGN_STAGGER_TICKS;
+  const hasJustStarted =
+    state.role.kind === 'pre-candidate' && state.electionElapsedTicks < CAMPAIGN_STAGGER_TICKS * roundTripFactor(config);
   const isEqual = term === state.term + 1 && comparePositions({ index: lastIndex, term: lastTerm }, state.log.lastPosition) === 0;
   return config.succession !== undefined && hasJustStarted && isEqual && config.id < from;
 }

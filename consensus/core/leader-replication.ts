@@ -1,8 +1,10 @@
 // The leader's side of log replication (Raft §5.3, §5.4.2): appending proposals, sending entries, handling responses
 // and advancing the commit index.
+
 import { assert, defined } from '../vocabulary/assert.ts';
 import { CATCH_UP_ENTRIES_MAX } from '../vocabulary/limits.ts';
 import type { AppendAccepted, AppendReceived, AppendRejected } from '../vocabulary/messages.ts';
+import { catchUpHeartbeats } from '../vocabulary/raft-timing.ts';
 import type { Progress } from './progress.ts';
 import { quorumValue } from './quorum.ts';
 import { offerSnapshot } from './snapshots.ts';
@@ -150,7 +152,7 @@ function maybeSendCatchUp(context: StepContext, progress: Progress): boolean {
   const estimated = Array.from({ length: count }, (_, position) => sizes.sizeAt(from + position));
   progress.becomeProbe(from);
   sendAppend(context, progress, { sizes: estimated, bytes: 0 });
-  progress.sentCatchUp();
+  progress.sentCatchUp(catchUpHeartbeats(context.config));
   return true;
 }
 

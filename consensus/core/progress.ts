@@ -118,9 +118,9 @@ export class Progress {
   }
 
   /** Marks the append just sent as a catch-up append. Only its response reveals how many entries the driver sent. */
-  sentCatchUp(): void {
+  sentCatchUp(graceHeartbeats = CATCH_UP_HEARTBEATS): void {
     assert(this.mode === 'probe' && this.probeInFlight, 'a catch-up append is sent as a probe');
-    this.graceHeartbeats = CATCH_UP_HEARTBEATS;
+    this.graceHeartbeats = graceHeartbeats;
   }
 
   /**

@@ -116,7 +116,7 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
       known: () => this.#knownMembers.view().members,
       introduce,
     });
-    this.#ticker = new Ticker(timers, (seed % TICK_MS) - Math.floor(TICK_MS / 2));
+    this.#ticker = new Ticker(timers, (seed % TICK_MS) - Math.floor(TICK_MS / 2), options.timing);
     this.#scheduler = new CoalescingScheduler(timers);
     this.#acknowledged = new AcknowledgedLogs(genesis.partitions);
     this.#acknowledgementStore = new AcknowledgementStore({
@@ -136,7 +136,7 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
     this.#clocks = new Clocks({ timers, others: () => this.#others(), onJump, settleMs: options.clockSettleMs });
     this.#clockWatch = new ClockWatch(options, this.#clocks, () => this.#ledPartitions());
     const replicas = () => this.#partitions.flatMap(({ replica }) => replica ?? []);
-    this.#outageWatch = new OutageWatch({ id, timers, observe, replicas, isConnected: options.isConnected });
+    this.#outageWatch = new OutageWatch({ id, timers, observe, replicas, isConnected: options.isConnected, timing: options.timing });
     this.#fullDisks = new FullDisks(id, space);
     this.#fitness = new Fitness({ isFull: (node) => this.#fullDisks.has(node), isClockSkewed: (node) => this.#clockWatch.isSkewed(node) });
     this.#balance = new LeaderBalance({ id, partitions: () => this.#partitions.map(balanced), fitness: this.#fitness, timers });

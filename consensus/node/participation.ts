@@ -70,9 +70,9 @@ export class Participation implements ReplicaHost {
 
   /** Starts the background tasks. Called after the partition has registered this participation. */
   begin(): void {
-    const { partition, node, storage, closableTimers, background, observe } = this.#context;
+    const { partition, node, storage, closableTimers, background, observe, timing } = this.#context;
     const { clientRequests, repairer, compactor, usable } = this.#partition;
-    background(() => this.confirmation.wait(closableTimers).then(() => clientRequests.applied()));
+    background(() => this.confirmation.wait(closableTimers, timing).then(() => clientRequests.applied()));
     node.handleMembershipChanged(partition);
     this.replica.handleSpace();
     if (storage.damage.length > 0) {

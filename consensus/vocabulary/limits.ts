@@ -20,13 +20,13 @@ export const DEFAULT_CLUSTER_LIMITS: ClusterLimits = {
 /** Duration of one tick of the core, in milliseconds. */
 export const TICK_MS = 25;
 /**
- * Heartbeat interval in ticks: 100 ms, so that three fit into the shortest election timeout. Each heartbeat costs a
+ * Default heartbeat interval in ticks: 100 ms, so that three fit into the shortest election timeout. Each costs a
  * three-node cluster a millisecond of CPU.
  */
 export const HEARTBEAT_TICKS = 4;
 /**
  * Minimum election timeout in ticks. The actual timeout is random, up to twice as long: 300 to 600 ms, so that failover
- * takes less than a second.
+ * takes less than a second. This is the default: raft-timing.ts adapts the limits that depend on it.
  */
 export const ELECTION_TICKS = 12;
 /**

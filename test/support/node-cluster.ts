@@ -13,6 +13,7 @@ import type { PartitionService, StateAnswer } from '../../consensus/ports/servic
 import type { StateStore } from '../../consensus/ports/state-store.ts';
 import { DEFAULT_STORAGE_OPTIONS, type StorageOptions } from '../../consensus/ports/storage-options.ts';
 import type { PeerMessage } from '../../consensus/vocabulary/messages.ts';
+import type { RaftTiming } from '../../consensus/vocabulary/raft-timing.ts';
 import type { Delta, Genesis, NodeId, Refusal, Submission, SubmitResult } from '../../consensus/vocabulary/types.ts';
 import { testDigest } from './entries.ts';
 import { MemoryLog } from './memory-log.ts';
@@ -73,6 +74,10 @@ export class TestCluster {
   isFinalized: (host: Host) => boolean = () => true;
   /** The archive of a node's partitions. It applies to the nodes that start afterwards. */
   archiveOf: ((host: Host, partition: number) => PartitionArchive) | undefined;
+  /** The timing with which a node starts. */
+  timingOf: (host: Host) => RaftTiming | undefined = () => undefined;
+  /** The one-way delay of messages, in milliseconds. */
+  delayMs = 1;
   #keys = 0;
   #seed = 7;
 
@@ -159,6 +164,7 @@ export class TestCluster {
       deltasOf: (transaction) => deltasFrom(transaction),
       freeBytes: async () => host.freeBytes,
       storage: this.storage,
+      timing: this.timingOf(host),
       seed: this.#seed++,
       invariants: 'all',
       observe: (event) => host.events.push(event),
@@ -305,7 +311,7 @@ export class TestCluster {
       await this.stop(host);
     }
     // Let in-flight messages drain.
-    await this.time.pass(5);
+    await this.time.pass(this.delayMs + 4);
     assert.equal(this.time.running, 0, 'no timer is left');
   }
 
@@ -316,7 +322,7 @@ export class TestCluster {
   #send(from: Host, to: NodeId, message: PeerMessage): void {
     if (from.node === undefined && from.failure === undefined) return;
     this.onSend(from.id, message);
-    this.time.after(1, () => {
+    this.time.after(this.delayMs, () => {
       const host = this.hosts.find(({ id }) => id === to);
       const isDelivered =
         host?.node !== undefined && this.#isReachable(from.id, to) && this.hears(from, host, message.partition) && !this.drops(message);

@@ -1,5 +1,6 @@
 // The context that all components of a partition share. Each component takes it, plus only the other components that it
 // calls. Also declares the interfaces between replica, partition and node, so that it imports no higher layer.
+
 import type { FollowerProgress, Input, Ready, Status } from '../../core/interface.ts';
 import type { Trace } from '../../core/trace.ts';
 import type { PartitionArchive } from '../../ports/archive.ts';
@@ -13,6 +14,7 @@ import type { SnapshotStores } from '../../ports/snapshot-store.ts';
 import type { DeltasOf, StateStore } from '../../ports/state-store.ts';
 import type { StorageOptions } from '../../ports/storage-options.ts';
 import type { Timers } from '../../ports/timers.ts';
+import type { RaftTiming } from '../../vocabulary/raft-timing.ts';
 import type { DamagedRange, Genesis, LogBase, NodeId, SnapshotInfo } from '../../vocabulary/types.ts';
 import type { ClosableTimers } from './closable-timers.ts';
 import type { CoalescingScheduler } from './coalescing-scheduler.ts';
@@ -43,6 +45,8 @@ export interface NodeContext {
   readonly peerRequests: PeerRequests;
   readonly chainDigest: ChainDigest;
   readonly deltasOf: DeltasOf;
+  /** The election timeout and heartbeat interval. Default: `DEFAULT_RAFT_TIMING`. */
+  readonly timing?: RaftTiming | undefined;
   /** Seeds the election jitter; different on every node, and for every partition. */
   readonly seed: number;
   /** `all` checks every invariant of the core on every step; for tests and simulation. */

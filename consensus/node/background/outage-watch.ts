@@ -6,6 +6,7 @@ import type { Status } from '../../core/interface.ts';
 import type { Cancel } from '../../ports/timers.ts';
 import { electorsOf, participantsOf } from '../../vocabulary/configuration.ts';
 import { OUTAGE_AFTER_MS, OUTAGE_CHECK_MS, OUTAGE_REPEAT_MS } from '../../vocabulary/limits.ts';
+import { outlastElectionMs } from '../../vocabulary/raft-timing.ts';
 import type { NodeId } from '../../vocabulary/types.ts';
 import type { NodeContext, RunningReplica } from './context.ts';
 import type { Outage } from './events.ts';
@@ -15,7 +16,7 @@ const GAP_INTERVALS_MAX = 3;
 
 export type WatchedReplica = Pick<RunningReplica, 'status' | 'membership'> & { readonly partition: number };
 
-export interface OutageWatchOptions extends Pick<NodeContext, 'id' | 'timers' | 'observe'> {
+export interface OutageWatchOptions extends Pick<NodeContext, 'id' | 'timers' | 'observe' | 'timing'> {
   /** The replicas of the participating partitions. */
   readonly replicas: () => readonly WatchedReplica[];
   readonly isConnected: (node: NodeId) => boolean;
@@ -34,10 +35,12 @@ export class OutageWatch {
   readonly #options: OutageWatchOptions;
   readonly #cancel: Cancel;
   readonly #stalls = new Map<number, Stall>();
+  readonly #afterMs: number;
   #checkedAt: number;
 
   constructor(options: OutageWatchOptions) {
     this.#options = options;
+    this.#afterMs = outlastElectionMs(OUTAGE_AFTER_MS, options.timing);
     this.#checkedAt = options.timers.monotonic();
     this.#cancel = options.timers.every(OUTAGE_CHECK_MS, () => this.#check());
   }
@@ -70,9 +73,9 @@ export class OutageWatch {
       this.#stalls.set(partition, { ...before, replica, commitIndex, durationMs: before.durationMs + elapsedMs });
       return undefined;
     }
-    if (isWaiting) this.#stalls.set(partition, { replica, commitIndex, durationMs: 0, dueMs: OUTAGE_AFTER_MS });
+    if (isWaiting) this.#stalls.set(partition, { replica, commitIndex, durationMs: 0, dueMs: this.#afterMs });
     else this.#stalls.delete(partition);
-    return before !== undefined && before.dueMs > OUTAGE_AFTER_MS ? before : undefined;
+    return before !== undefined && before.dueMs > this.#afterMs ? before : undefined;
   }
 
   /** Whether the node lacks a leader, or is a leader with uncommitted entries. A removed node never waits. */
@@ -87,7 +90,7 @@ export class OutageWatch {
     const outages = new Map<string, Outage>();
     for (const { partition } of replicas()) {
       const stall = this.#stalls.get(partition);
-      if (stall === undefined || stall.durationMs < OUTAGE_AFTER_MS / 2) continue;
+      if (stall === undefined || stall.durationMs < this.#afterMs / 2) continue;
       const { durationMs } = stall;
       this.#stalls.set(partition, { ...stall, dueMs: durationMs + OUTAGE_REPEAT_MS });
       const reason = this.#reasonOf(stall.replica);

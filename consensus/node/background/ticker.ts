@@ -3,12 +3,13 @@
 // ticks in between are only counted, and are delivered with the next input.
 
 import type { Cancel, Timers } from '../../ports/timers.ts';
-import { ELECTION_TICKS, FOLLOWER_SLEEP_TICKS, HEARTBEAT_TICKS, TICK_MS } from '../../vocabulary/limits.ts';
+import { TICK_MS } from '../../vocabulary/limits.ts';
+import { DEFAULT_RAFT_TIMING, followerSleepTicks, type RaftTiming } from '../../vocabulary/raft-timing.ts';
 
 /** A subscriber to ticks. */
 export interface TickSubscriber {
   /**
-   * Delivers one tick, at which a timeout may expire. `beginsPeriod` is true for every `ELECTION_TICKS`-th tick of the
+   * Delivers one tick, at which a timeout may expire. `beginsPeriod` is true for every `electionTicks`-th tick of the
    * node. Must not throw.
    */
   readonly tick: (beginsPeriod: boolean) => void;
@@ -26,13 +27,13 @@ export interface TickSubscription {
   unsubscribe(): void;
 }
 
-const HEARTBEAT_INTERVAL_MS = HEARTBEAT_TICKS * TICK_MS;
 /** The maximum shift of the timer, in milliseconds, to align it with a multiple of the heartbeat interval. */
 const ROUNDING_MS = 5;
 
 export class Ticker {
   readonly #timers: Pick<Timers, 'after' | 'endOfIteration' | 'monotonic'>;
   readonly #offsetMs: number;
+  readonly #timing: RaftTiming;
   /** The last tick delivered to each subscriber. */
   readonly #delivered = new Map<TickSubscriber, number>();
   /** The tick at which the timer last fired, and the time of that tick without the offset. */
@@ -49,11 +50,12 @@ export class Ticker {
    * `offsetMs` shifts the ticks between heartbeats relative to other nodes, by less than half of `TICK_MS` in either
    * direction. Without it, two nodes on one machine could campaign simultaneously and split the vote.
    */
-  constructor(timers: Pick<Timers, 'after' | 'endOfIteration' | 'monotonic'>, offsetMs = 0) {
+  constructor(timers: Pick<Timers, 'after' | 'endOfIteration' | 'monotonic'>, offsetMs = 0, timing = DEFAULT_RAFT_TIMING) {
     this.#timers = timers;
     this.#offsetMs = offsetMs;
+    this.#timing = timing;
     this.#tickAt = timers.monotonic();
-    this.#schedule(HEARTBEAT_TICKS);
+    this.#schedule(timing.heartbeatTicks);
   }
 
   /** Adds a subscriber. Subscribers are notified in the order in which they were added. */
@@ -100,7 +102,7 @@ export class Ticker {
     if (this.#isClosed) return;
     this.#nextTick = nextTick;
     const at = this.#tickAt + (nextTick - this.#tick) * TICK_MS;
-    const ms = (isHeartbeat(nextTick) ? alignToHeartbeat(at) : at + this.#offsetMs) - this.#timers.monotonic();
+    const ms = (this.#isHeartbeat(nextTick) ? alignToHeartbeat(at, this.#timing) : at + this.#offsetMs) - this.#timers.monotonic();
     this.#cancel = this.#timers.after(Math.max(0, Math.ceil(ms)), () => {
       this.#isFiring = true;
       // Process received messages first, because they may reset a timeout that is about to expire.
@@ -110,20 +112,21 @@ export class Ticker {
 
   #fire(): void {
     if (this.#isClosed) return;
-    const beginsPeriod = this.#nextTick % ELECTION_TICKS === 0;
+    const { electionTicks, heartbeatTicks } = this.#timing;
+    const beginsPeriod = this.#nextTick % electionTicks === 0;
     for (const subscriber of this.#delivered.keys()) {
       if (!this.#needsTick(subscriber)) continue;
       subscriber.tick(beginsPeriod);
       if (this.#delivered.has(subscriber)) this.#delivered.set(subscriber, this.#nextTick);
     }
     this.#tick = this.#nextTick;
-    this.#tickAt = this.#timers.monotonic() - (isHeartbeat(this.#tick) ? 0 : this.#offsetMs);
+    this.#tickAt = this.#timers.monotonic() - (this.#isHeartbeat(this.#tick) ? 0 : this.#offsetMs);
     this.#isFiring = false;
-    let due = this.#tick + FOLLOWER_SLEEP_TICKS;
+    let due = this.#tick + followerSleepTicks(this.#timing);
     for (const subscriber of this.#delivered.keys()) due = Math.min(due, this.#dueOf(subscriber));
     // Align all heartbeats of the node on the same ticks, unless one is due earlier.
-    const nextHeartbeat = this.#tick + HEARTBEAT_TICKS - (this.#tick % HEARTBEAT_TICKS);
-    this.#schedule(due > this.#tick + HEARTBEAT_TICKS ? due : Math.min(due, nextHeartbeat));
+    const nextHeartbeat = this.#tick + heartbeatTicks - (this.#tick % heartbeatTicks);
+    this.#schedule(due > this.#tick + heartbeatTicks ? due : Math.min(due, nextHeartbeat));
   }
 
   /**
@@ -132,24 +135,25 @@ export class Ticker {
    */
   #needsTick(subscriber: TickSubscriber): boolean {
     const ticksToDue = subscriber.ticksToDue?.() ?? 0;
-    return ticksToDue <= HEARTBEAT_TICKS || (this.#delivered.get(subscriber) ?? 0) + ticksToDue <= this.#nextTick;
+    return ticksToDue <= this.#timing.heartbeatTicks || (this.#delivered.get(subscriber) ?? 0) + ticksToDue <= this.#nextTick;
   }
 
   #dueOf(subscriber: TickSubscriber): number {
-    return (this.#delivered.get(subscriber) ?? this.#tick) + (subscriber.ticksToDue?.() ?? FOLLOWER_SLEEP_TICKS);
+    return (this.#delivered.get(subscriber) ?? this.#tick) + (subscriber.ticksToDue?.() ?? followerSleepTicks(this.#timing));
+  }
+
+  /** Whether the leaders on this node send heartbeats at this tick. */
+  #isHeartbeat(tick: number): boolean {
+    return tick % this.#timing.heartbeatTicks === 0;
   }
 }
 
-/** Whether the leaders on this node send heartbeats at this tick. */
-function isHeartbeat(tick: number): boolean {
-  return tick % HEARTBEAT_TICKS === 0;
-}
-
 /**
- * Moves a time toward a multiple of `HEARTBEAT_INTERVAL_MS`. Nodes on one machine share the monotonic clock, so their
+ * Moves a time toward a multiple of the heartbeat interval. Nodes on one machine share the monotonic clock, so their
  * heartbeats gradually align, and each process wakes only once to send its own and receive the others'.
  */
-function alignToHeartbeat(at: number): number {
-  const late = at % HEARTBEAT_INTERVAL_MS;
-  return late <= ROUNDING_MS ? at - late : at + Math.min(ROUNDING_MS, HEARTBEAT_INTERVAL_MS - late);
+function alignToHeartbeat(at: number, { heartbeatTicks }: RaftTiming): number {
+  const intervalMs = heartbeatTicks * TICK_MS;
+  const late = at % intervalMs;
+  return late <= ROUNDING_MS ? at - late : at + Math.min(ROUNDING_MS, intervalMs - late);
 }

@@ -1,19 +1,14 @@
 // Wraps the Raft core of one replica: serializes its inputs, proposes entries, and tracks the leadership state. An
 // input that arises during a step is queued until that step is fully processed. Any failure halts the replica.
 // replica.ts processes the output of each step.
+
 import type { Input, Ready } from '../../core/interface.ts';
 import { Raft } from '../../core/raft.ts';
 import { configurationOf } from '../../ports/membership.ts';
 import { assert } from '../../vocabulary/assert.ts';
 import type { Configuration } from '../../vocabulary/configuration.ts';
-import {
-  APPEND_BYTES_MAX,
-  APPEND_WINDOW_BYTES_MAX,
-  APPEND_WINDOW_MESSAGES_MAX,
-  ELECTION_TICKS,
-  ENTRY_OVERHEAD_BYTES,
-  HEARTBEAT_TICKS,
-} from '../../vocabulary/limits.ts';
+import { APPEND_BYTES_MAX, APPEND_WINDOW_BYTES_MAX, APPEND_WINDOW_MESSAGES_MAX, ENTRY_OVERHEAD_BYTES } from '../../vocabulary/limits.ts';
+import { DEFAULT_RAFT_TIMING } from '../../vocabulary/raft-timing.ts';
 import type { EntryType, LogPosition, NodeId } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
 import type { TickSubscription } from '../background/ticker.ts';
@@ -168,8 +163,7 @@ function raftOf(context: PartitionContext, start: StartingPoint): Raft {
     {
       id,
       voters: initialMembership.voters,
-      electionTicks: ELECTION_TICKS,
-      heartbeatTicks: HEARTBEAT_TICKS,
+      ...(context.timing ?? DEFAULT_RAFT_TIMING),
       seed,
       succession: partition,
       appendBytesMax: APPEND_BYTES_MAX,

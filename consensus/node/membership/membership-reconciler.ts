@@ -8,6 +8,7 @@ import type { TransferResult } from '../../ports/service.ts';
 import type { Cancel } from '../../ports/timers.ts';
 import { type Configuration, isJoint, isSameConfiguration } from '../../vocabulary/configuration.ts';
 import { MEMBERSHIP_CHECK_MS, MEMBERSHIP_IDLE_CHECKS, MEMBERSHIP_NODES_MAX, MEMBERSHIP_UNKNOWN_CHECKS } from '../../vocabulary/limits.ts';
+import { outlastElectionMs } from '../../vocabulary/raft-timing.ts';
 import type { NodeId, Refusal } from '../../vocabulary/types.ts';
 import type { PartitionContext, Target } from '../background/context.ts';
 import type { LeadershipTransferer } from '../leadership/leadership-transfer.ts';
@@ -157,7 +158,8 @@ export class MembershipReconciler {
 
   /** Transfers leadership if the target stays unknown: the local partition 1 may never learn of this node's removal. */
   #transferIfTargetUnknown(): void {
-    if (this.#checksWithoutTarget < MEMBERSHIP_UNKNOWN_CHECKS || this.#transfersFailed) return;
+    const waitMs = outlastElectionMs(MEMBERSHIP_UNKNOWN_CHECKS * MEMBERSHIP_CHECK_MS, this.#context.timing);
+    if (this.#checksWithoutTarget * MEMBERSHIP_CHECK_MS < waitMs || this.#transfersFailed) return;
     this.#checksWithoutTarget = 0;
     const to = this.#leadershipTransfer.successors();
     if (to.length > 0) void this.#transferLeadership(to);

@@ -1,7 +1,9 @@
 // Hides previously applied data from clients after a replica starts, until the leader is known to have that data too.
 // If other nodes have lost some of that data, this node halts on contact with their leader, before it can expose
 // anything that they lack (known-committed.ts).
+
 import { CONFIRMING_MS } from '../../vocabulary/limits.ts';
+import { outlastElectionMs, type RaftTiming } from '../../vocabulary/raft-timing.ts';
 import type { ClosableTimers } from '../background/closable-timers.ts';
 import type { RunningReplica } from '../background/context.ts';
 
@@ -32,8 +34,9 @@ export class Confirmation {
    * Resolves on confirmation, or after a timeout without one. The timeout counts as confirmation, because this node may
    * be the only survivor.
    */
-  async wait(closableTimers: ClosableTimers): Promise<void> {
-    for (let waitedMs = 0; waitedMs < CONFIRMING_MS && !this.isDone && !closableTimers.isClosed; waitedMs += POLL_MS)
+  async wait(closableTimers: ClosableTimers, timing?: RaftTiming): Promise<void> {
+    const timeoutMs = outlastElectionMs(CONFIRMING_MS, timing);
+    for (let waitedMs = 0; waitedMs < timeoutMs && !this.isDone && !closableTimers.isClosed; waitedMs += POLL_MS)
       await closableTimers.wait(POLL_MS);
     this.#isDone = true;
   }

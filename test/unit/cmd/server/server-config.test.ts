@@ -280,3 +280,15 @@ test('the memory for accounts is a size with a unit', () => {
   for (const value of ['2048', '0', '1KiB', 'lots'])
     assert.match(refusal(`${GOOD}accounts: { memory: ${value} }\n`), /accounts\.memory: expected a size with its unit, e\.g\. 2GiB/);
 });
+
+test('the raft section is parsed into ticks, and its two durations are validated against each other', () => {
+  const raft = (keys: string): string => `${GOOD}raft: { ${keys} }\n`;
+  assert.deepEqual([parse(GOOD).raft, parse(`${GOOD}raft:\n`).raft], [undefined, undefined]);
+  assert.deepEqual(parse(raft('electionTimeout: 4s')).raft, { electionTicks: 160, heartbeatTicks: 4 });
+  assert.deepEqual(parse(raft('electionTimeout: 1.5s, heartbeatInterval: 500ms')).raft, { electionTicks: 60, heartbeatTicks: 20 });
+  for (const value of ['275ms', '4025ms', '310ms', '2000', 'soon'])
+    assert.match(refusal(raft(`electionTimeout: ${value}`)), /raft\.electionTimeout: expected a duration with its unit, from 300ms to 4s/);
+  assert.match(refusal(raft('heartbeatInterval: 75ms')), /raft\.heartbeatInterval: expected a duration with its unit, from 100ms to 1s/);
+  assert.match(refusal(raft('heartbeatInterval: 125ms')), /raft\.heartbeatInterval: expected at most a third of .*, which is 300ms/);
+  assert.match(refusal(raft('election: 2s')), /raft.*election/);
+});

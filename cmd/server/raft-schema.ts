@@ -1,0 +1,53 @@
+// The `raft` section of a node's configuration: the election timeout and the heartbeat interval.
+import * as z from 'zod';
+import { ELECTION_TICKS, HEARTBEAT_TICKS, PEER_DEAD_PINGS, PEER_PING_MS, TICK_MS } from '../../consensus/vocabulary/limits.ts';
+import { ELECTION_HEARTBEATS_MIN, type RaftTiming } from '../../consensus/vocabulary/raft-timing.ts';
+import { parseMilliseconds } from '../shared/units.ts';
+
+/** A longer timeout has no effect: by then a follower has closed its stream to a silent leader, and campaigns. */
+const ELECTION_MS_MAX = PEER_DEAD_PINGS * PEER_PING_MS;
+/** Followers refresh their commit index and the cluster's time from heartbeats. */
+const HEARTBEAT_MS_MAX = 1_000;
+
+/** A duration that is parsed into ticks. Its minimum is the default. */
+function ticks({ defaultTicks, maxMs, description }: { defaultTicks: number; maxMs: number; description: string }) {
+  const minMs = defaultTicks * TICK_MS;
+  const range = `${minMs}ms to ${maxMs / 1000}s`;
+  const expected = `expected a duration with its unit, from ${range} in steps of ${TICK_MS}ms`;
+  return z
+    .union([z.string(), z.number()], expected)
+    .transform((value, context) => {
+      const ms = parseMilliseconds(value);
+      if (ms !== undefined && ms >= minMs && ms <= maxMs && ms % TICK_MS === 0) return ms / TICK_MS;
+      context.addIssue({ code: 'custom', message: expected });
+      return z.NEVER;
+    })
+    .default(defaultTicks)
+    .meta({ title: `duration, ${range} in steps of ${TICK_MS}ms`, description, defaultText: `\`${minMs}ms\`` });
+}
+
+export const raftSchema = z
+  .strictObject({
+    electionTimeout: ticks({
+      defaultTicks: ELECTION_TICKS,
+      maxMs: ELECTION_MS_MAX,
+      description:
+        'The minimum time without a message from the leader after which a follower starts an election. The actual timeout is random, up to twice as long. Use about ten times the round-trip time between voters.',
+    }),
+    heartbeatInterval: ticks({
+      defaultTicks: HEARTBEAT_TICKS,
+      maxMs: HEARTBEAT_MS_MAX,
+      description: 'The interval between the heartbeats of a leader. It must be at most a third of `electionTimeout`.',
+    }),
+  })
+  .transform(({ electionTimeout, heartbeatInterval }, context): RaftTiming => {
+    if (heartbeatInterval * ELECTION_HEARTBEATS_MIN <= electionTimeout)
+      return { electionTicks: electionTimeout, heartbeatTicks: heartbeatInterval };
+    const message = `expected at most a third of raft.electionTimeout, which is ${electionTimeout * TICK_MS}ms`;
+    context.addIssue({ code: 'custom', path: ['heartbeatInterval'], message });
+    return z.NEVER;
+  })
+  .optional()
+  .describe(
+    'The [election timeouts](../operating/election-timeouts.md), for voters that are far apart. Use the same values on all nodes; different ones are safe. Version 0.1.0 rejects this section.',
+  );
