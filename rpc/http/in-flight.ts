@@ -31,7 +31,7 @@ export class InFlight {
 
   /**
    * Returns false if the request must be dropped. Beyond the limit the connection is closed without a response, which
-   * tells the senders of pending writes that their outcome is unknown.
+   * leaves the outcome of pending writes unknown to their senders.
    */
   track({ raw: response, request }: FastifyReply): boolean {
     const { socket } = request.raw;

@@ -11,7 +11,9 @@ export interface StreamTiming {
   readonly authenticateMs: number;
   /** How often an event stream sends a comment, which keeps proxies from closing an idle connection. */
   readonly heartbeatMs: number;
-  /** How long a reader may accept no data of a stream, or take to read any other response, before it is disconnected. */
+  /**
+   * How long a reader may accept no data of a stream, or take to read any other response, before it is disconnected.
+   */
   readonly stallMs: number;
 }
 

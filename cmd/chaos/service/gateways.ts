@@ -83,7 +83,9 @@ export class Gateways {
     return Object.entries(flags).flatMap(([name, value]) => [`--${name}`, String(value)]);
   }
 
-  /** Issues the certificate of the gateways and a token. Only an admin can open the accounts that have a credit line. */
+  /**
+   * Issues the certificate of the gateways and a token. Only an admin can open the accounts that have a credit line.
+   */
   async #createCredentials(): Promise<NonNullable<GatewayAddress['credentials']>> {
     const certs = join(this.#options.files.cluster, 'certs');
     const { issue } = await import('../../shared/authority.ts');
