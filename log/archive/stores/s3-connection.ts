@@ -38,6 +38,8 @@ export interface RequestOptions {
   /** Added to the timeout of a request that takes the store longer. */
   readonly extraMs?: number;
   readonly attemptsMax?: number;
+  /** Disables the retry after a 409. */
+  readonly isConflictFinal?: boolean;
 }
 
 /** Settles like `work`, or rejects as soon as the signal is aborted. */
@@ -117,7 +119,8 @@ export class S3Connection {
         this.#checkOpen(action);
         const failure = failureOf(error);
         if (failure.code === TIMED_OUT) timeouts += 1;
-        if (!isTransient(failure) || attempts >= attemptsMax || timeouts >= TIMEOUTS_MAX) throw this.#errorOf(action, failure);
+        const isFinal = !isTransient(failure) || (failure.status === 409 && request.isConflictFinal === true);
+        if (isFinal || attempts >= attemptsMax || timeouts >= TIMEOUTS_MAX) throw this.#errorOf(action, failure);
       }
       const delayMs = BACKOFF_MS * 2 ** (attempts - 1) * (0.5 + Math.random() / 2);
       await sleep(delayMs, undefined, { signal: this.#closed.signal }).catch(() => undefined);

@@ -13,6 +13,8 @@ const PROBE_NAME = '.conditional-write-probe';
 const PROBE_TEXT = 'Ledgerline uses this object to verify that the store enforces conditional writes.\n';
 /** Objects are read in buffered ranges, so a slow or abandoned reader holds no connection. */
 const RANGE_BYTES = 16 << 20;
+/** The most that S3 returns in one page. */
+const PAGE_KEYS_MAX = 1000;
 const MULTIPART_STARTS_MAX = 3;
 
 interface Location {
@@ -91,7 +93,7 @@ export class S3Store implements ObjectStore {
     return first === undefined ? undefined : this.#pieces(name, first, limit);
   }
 
-  async list(directory: string): Promise<Listing> {
+  async list(directory: string, pageKeysMax = PAGE_KEYS_MAX): Promise<Listing> {
     if (directory !== '') checkName(directory);
     const action = `list ${this.url}/${directory}`;
     const Prefix = `${this.#location.prefix}${directory === '' ? '' : `${directory}/`}`;
@@ -99,7 +101,7 @@ export class S3Store implements ObjectStore {
     const directories: string[] = [];
     const tokens = new Set<string>();
     for (let token: string | undefined; ; ) {
-      const input = { Bucket: this.#location.bucket, Prefix, Delimiter: '/', ContinuationToken: token };
+      const input = { Bucket: this.#location.bucket, Prefix, Delimiter: '/', MaxKeys: pageKeysMax, ContinuationToken: token };
       const page = await this.#connection.request({ action }, async ({ client, options }) => {
         const response = await client.send(new ListObjectsV2Command(input), options);
         if (required(response.IsTruncated, 'IsTruncated')) required(response.NextContinuationToken, 'NextContinuationToken');

@@ -123,7 +123,7 @@ export async function putParts(upload: Upload, parts: AsyncIterable<Uint8Array> 
     }
     const input = { ...object, UploadId, MultipartUpload: { Parts }, IfNoneMatch: '*' };
     outcome = await connection
-      .request({ action, extraMs: COMPLETE_MS }, async ({ client, options }) => {
+      .request({ action, extraMs: COMPLETE_MS, isConflictFinal: true }, async ({ client, options }) => {
         required((await client.send(new CompleteMultipartUploadCommand(input), options)).ETag, 'ETag');
         return 'created' as const;
       })
