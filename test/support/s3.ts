@@ -91,7 +91,7 @@ export class TestS3 {
     const ports = await freePorts(2 * SERVICES.length);
     const server = spawn('setpriv', ['--pdeathsig=KILL', WEED, ...argumentsOf(directory, ports)], {
       cwd: directory,
-      // By default it allocates seven volumes at once, which blocks uploads for the first 15 s.
+      // By default, it allocates seven volumes at once.
       env: { PATH: process.env.PATH, HOME: directory, TMPDIR: directory, WEED_MASTER_VOLUME_GROWTH_COPY_1: '1' },
       stdio: ['ignore', 'ignore', 'pipe'],
     });
@@ -110,13 +110,13 @@ export class TestS3 {
       // SeaweedFS has no option for the location of these sockets.
       for (const [at, name] of SERVICES.entries()) await rm(`/tmp/seaweedfs-${name}-grpc-${ports[2 * at + 1]}.sock`, { force: true });
     });
-    // The first upload waits for the volume server, and allocates a volume.
+    // The first upload allocates a volume. The master then blocks uploads for 15 s, and the second one waits for that.
     for (const deadline = performance.now() + START_MS; ; await sleep(100)) {
       try {
         await s3.#admin.send(new CreateBucketCommand({ Bucket: BUCKET })).catch((error: Error) => {
           if (!error.name.startsWith('BucketAlready')) throw error;
         });
-        await s3.overwrite(`s3://${BUCKET}/ready`, new Uint8Array(4096));
+        for (const name of ['first', 'second']) await s3.overwrite(`s3://${BUCKET}/ready/${name}`, new Uint8Array(4096));
         return s3;
       } catch (cause) {
         const hasExited = server.exitCode !== null || server.signalCode !== null;

@@ -1,0 +1,240 @@
+// The S3 store against SeaweedFS: the contract, and the faults that a proxy injects.
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { createHash, randomBytes } from 'node:crypto';
+import { readdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { after, type TestContext, test } from 'node:test';
+import { inspect, promisify } from 'node:util';
+import { defined } from '../../../consensus/vocabulary/assert.ts';
+import type { ObjectStore } from '../../../log/archive/stores/object-store.ts';
+import { parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
+import { S3Store } from '../../../log/archive/stores/s3-store.ts';
+import { assertHolds, bytesOf, LARGE_BYTES, openFor, streamed, testObjectStore } from '../../support/object-store-contract.ts';
+import { Pki } from '../../support/pki.ts';
+import { Cleanups, temporaryDirectory, until } from '../../support/processes.ts';
+import { NO_S3, TestS3 } from '../../support/s3.ts';
+import type { S3Fault, S3Proxy, S3Request } from '../../support/s3-proxy.ts';
+
+const cleanups = new Cleanups();
+after(() => cleanups.run());
+let started: Promise<TestS3> | undefined;
+const server = (): Promise<TestS3> => (started ??= TestS3.start(cleanups));
+
+const ONE = bytesOf('one');
+const isProbe = ({ url }: S3Request): boolean => url.includes('probe');
+const isCompletion = ({ method, url }: S3Request): boolean => method === 'POST' && url.includes('uploadId');
+
+function s3Test(
+  title: string,
+  body: (given: { t: TestContext; s3: TestS3; proxy: S3Proxy; store: ObjectStore; url: string }) => Promise<void>,
+): void {
+  test(title, { skip: NO_S3 }, async (t) => {
+    const s3 = await server();
+    const [proxy, url] = [await s3.proxy(t), s3.newUrl()];
+    await body({ t, s3, proxy, url, store: await openFor(t, { url, endpoint: proxy.endpoint }, s3) });
+  });
+}
+
+testObjectStore('S3', async () => ({ url: `${(await server()).newUrl()}/a b+ü%20&`, env: (await server()).env }), { skip: NO_S3 });
+
+s3Test('an upload is conditional, is hashed once, and reuses its connection', async ({ proxy, store }) => {
+  for (let at = 0; at < 5; at += 1) await store.create(`object-${at}`, ONE);
+  const { headers } = defined(proxy.requests.at(-1), 'a request');
+  const names = ['if-none-match', 'content-md5', 'x-amz-content-sha256', 'content-encoding', 'x-amz-trailer', 'expect'];
+  const md5 = createHash('md5').update(ONE).digest('base64');
+  assert.deepEqual(
+    names.map((name) => headers[name]),
+    ['*', md5, 'UNSIGNED-PAYLOAD', undefined, undefined, undefined],
+  );
+  assert.match(headers.authorization ?? '', /SignedHeaders=\S*content-md5/);
+  assert.ok(new Set(proxy.requests.map(({ port }) => port)).size < proxy.requests.length);
+});
+
+s3Test('an upload succeeds after each kind of transient failure', async ({ proxy, store }) => {
+  const bytes = randomBytes(300_000);
+  const faults: S3Fault[] = [
+    { kind: 'error' },
+    { kind: 'error', status: 500, code: 'InternalError' },
+    { kind: 'error', status: 409, code: 'ConditionalRequestConflict' },
+    { kind: 'error', status: 200, code: 'InternalError' },
+    { kind: 'respond', status: 200, body: '' },
+    { kind: 'cut-request' },
+    { kind: 'corrupt-request' },
+    { kind: 'drop-response' },
+    { kind: 'hang' },
+  ];
+  for (const [at, fault] of faults.entries()) {
+    proxy.inject(fault, { times: 1, when: (request) => !isProbe(request) });
+    const outcome = await store.create(`object-${at}`, bytes);
+    if (fault.kind === 'drop-response') assert.equal(outcome, 'exists');
+    await assertHolds(store, `object-${at}`, bytes);
+  }
+  assert.equal(proxy.faults, faults.length);
+});
+
+s3Test('a read resumes after a broken or stalled response', async ({ proxy, store }) => {
+  const bytes = randomBytes(1 << 20);
+  await store.create('object', bytes);
+  proxy.inject({ kind: 'stall-response' }, { times: 1 });
+  proxy.inject({ kind: 'cut-response' }, { times: 7 });
+  await assertHolds(store, 'object', bytes);
+  assert.ok(proxy.requests.some(({ headers }) => /^bytes=[1-9]/.test(headers.range ?? '')));
+});
+
+s3Test('a stream fails if its object is replaced or deleted', async ({ s3, proxy, store, url }) => {
+  const changes = [
+    [() => s3.overwrite(`${url}/object`, randomBytes(1 << 20)), /replaced during the read/],
+    [() => s3.delete(`${url}/object`), /during the read/],
+  ] as const;
+  await store.create('object', randomBytes(1 << 20));
+  for (const [change, message] of changes) {
+    proxy.inject({ kind: 'cut-response' });
+    const pieces = defined(await store.stream('object'), 'the stream');
+    proxy.heal();
+    await change();
+    await assert.rejects(buffer(pieces), { name: 'StoreError', message });
+  }
+});
+
+s3Test('a multipart upload survives failed parts and failed completions', async ({ s3, proxy, store, url }) => {
+  const bytes = randomBytes(LARGE_BYTES);
+  const faults: S3Fault[] = [
+    { kind: 'error', status: 200, code: 'InternalError' },
+    { kind: 'error', status: 409, code: 'ConditionalRequestConflict' },
+    { kind: 'drop-response' },
+  ];
+  proxy.inject({ kind: 'corrupt-request' }, { times: 1, when: (request) => request.url.includes('partNumber=2') });
+  for (const [at, fault] of faults.entries()) {
+    proxy.inject(fault, { times: 1, when: (request) => isCompletion(request) && !isProbe(request) });
+    await store.create(`object-${at}`, streamed(bytes));
+    assert.ok(bytes.equals(await s3.read(`${url}/object-${at}`)));
+  }
+  assert.equal(proxy.faults, faults.length + 1);
+  // After a conflict, the upload starts over.
+  assert.ok(proxy.requests.filter((request) => request.url.includes('object-1?uploads')).length >= 2);
+});
+
+s3Test('a failed multipart upload is aborted', async ({ s3, proxy, store, url }) => {
+  proxy.inject({ kind: 'error', status: 403, code: 'AccessDenied' }, { when: (request) => request.url.includes('partNumber=2') });
+  await assert.rejects(store.create('object', streamed(new Uint8Array(LARGE_BYTES))), /403 AccessDenied/);
+  assert.deepEqual(await s3.incompleteUploads(url), []);
+  proxy.inject({ kind: 'error' }, { when: ({ method }) => method === 'DELETE' });
+  await assert.rejects(store.create('object', streamed(new Uint8Array(LARGE_BYTES))), /403 AccessDenied/);
+  assert.equal((await s3.incompleteUploads(url)).length, 1);
+});
+
+s3Test('a store that ignores conditional writes is refused before the first object', async ({ s3, proxy, store, url }) => {
+  const headers = { etag: '"1"' };
+  proxy.inject({ kind: 'respond', status: 200, body: '', headers });
+  await assert.rejects(store.create('one', ONE), /ignores conditional writes, so .* supports If-None-Match/);
+  proxy.heal();
+  const body = '<CompleteMultipartUploadResult><ETag>"1"</ETag></CompleteMultipartUploadResult>';
+  proxy.inject({ kind: 'respond', status: 200, body }, { when: isCompletion });
+  await assert.rejects(store.create('large', streamed(new Uint8Array(LARGE_BYTES))), /ignores conditional writes in multipart uploads/);
+  assert.ok(proxy.requests.every(isProbe));
+  await store.create('one', ONE);
+  assert.deepEqual(
+    (await s3.list(url)).map(({ name }) => name),
+    ['.conditional-write-probe', 'one'],
+  );
+});
+
+s3Test('a listing follows all pages', async ({ s3, proxy, store, url }) => {
+  const names = [...'abcdefghij'];
+  const isDirectory = (name: string): boolean => 'cdg'.includes(name);
+  for (const name of names) await s3.overwrite(`${url}/log/${name}${isDirectory(name) ? '/x' : ''}`, ONE);
+  assert.ok(store instanceof S3Store);
+  proxy.inject({ kind: 'cut-response' }, { times: 1, when: (request) => request.url.includes('continuation-token') });
+  const { objects, directories } = await store.list('log', 3);
+  assert.deepEqual(
+    objects.map(({ name }) => name),
+    names.filter((name) => !isDirectory(name)),
+  );
+  assert.deepEqual(directories, names.filter(isDirectory));
+  assert.equal(proxy.faults, 1);
+});
+
+s3Test('no failure passes for a missing object or an empty directory', async ({ t, s3, proxy, store }) => {
+  const missing = await openFor(t, { url: 's3://missing/archive' }, s3);
+  await assert.rejects(missing.get('one', 1), /404 NoSuchBucket.*Create the bucket/);
+  await assert.rejects(missing.list(''), /404 NoSuchBucket/);
+  const redirect = { location: s3.endpoint, 'x-amz-bucket-region': 'eu-west-1' };
+  const failures: [S3Fault, RegExp][] = [
+    [{ kind: 'error', status: 403, code: 'AccessDenied' }, /403 AccessDenied.*s3:ListBucket/],
+    [{ kind: 'error', status: 403, code: 'InvalidObjectState' }, /storage class/],
+    [{ kind: 'respond', status: 404, body: '<html>Not found</html>' }, /404.*is an S3 service/],
+    [{ kind: 'respond', status: 301, body: '', headers: redirect }, /is in eu-west-1.*redirects are not followed/],
+    [{ kind: 'error' }, /503 SlowDown.*overloaded/],
+  ];
+  for (const [fault, message] of failures) {
+    proxy.inject(fault);
+    await Promise.all([store.get('one', 1), store.list('')].map((call) => assert.rejects(call, { name: 'StoreError', message })));
+    proxy.heal();
+  }
+  proxy.inject({ kind: 'respond', status: 200, body: '<html><body>Welcome</body></html>' });
+  await assert.rejects(store.list(''), /InvalidResponse/);
+});
+
+s3Test('closing the store aborts a request that hangs', async ({ proxy, store }) => {
+  proxy.inject({ kind: 'hang' });
+  const pending = store.create('one', ONE);
+  await until('the request arrives', () => proxy.faults > 0);
+  store.close();
+  await assert.rejects(pending, /the store is closed/);
+});
+
+s3Test('errors contain no credentials, even if the store quotes them', async ({ t, s3, proxy, url }) => {
+  const env = { AWS_ACCESS_KEY_ID: 'hidden-id', AWS_SECRET_ACCESS_KEY: 'hidden-key', AWS_SESSION_TOKEN: 'hidden-token' };
+  const store = await openFor(t, { url, endpoint: proxy.endpoint }, { env });
+  proxy.inject({ kind: 'error', status: 403, code: 'InvalidAccessKeyId', message: Object.values(env).join(' ') });
+  const printed = inspect(await store.get('one', 1).catch((error: unknown) => error), { depth: 10, showHidden: true });
+  assert.match(printed, /InvalidAccessKeyId.*Check that the credentials/);
+  assert.doesNotMatch(printed, /hidden-/);
+  const reader = await openFor(t, { url }, { env: s3.readOnlyEnv });
+  await assert.rejects(reader.create('one', ONE), /403 AccessDenied.*s3:PutObject/);
+});
+
+s3Test('a rotated credentials file is used without reopening the store', async ({ t, s3, url }) => {
+  const file = join(await temporaryDirectory(t), 'credentials');
+  const rotate = (secret: unknown): Promise<void> =>
+    writeFile(file, `[default]\naws_access_key_id=${s3.env.AWS_ACCESS_KEY_ID}\naws_secret_access_key=${secret}\n`);
+  await rotate('revoked');
+  const store = await openFor(t, { url, endpoint: s3.endpoint }, { env: { AWS_SHARED_CREDENTIALS_FILE: file } });
+  await assert.rejects(store.get('one', 1), /SignatureDoesNotMatch/);
+  await rotate(s3.env.AWS_SECRET_ACCESS_KEY);
+  assert.equal(await store.get('one', 1), undefined);
+});
+
+s3Test('the bundled store prints no warning, and uses container credentials only if they are selected', async ({ t, s3, url }) => {
+  const agent = await s3.proxy(t);
+  const { AWS_ACCESS_KEY_ID: AccessKeyId, AWS_SECRET_ACCESS_KEY: SecretAccessKey } = s3.env;
+  const body = JSON.stringify({ AccessKeyId, SecretAccessKey, Token: '', Expiration: '2999-01-01T00:00:00Z' });
+  agent.inject({ kind: 'respond', status: 200, body });
+  const env = { AWS_ENDPOINT_URL: s3.endpoint, AWS_CONTAINER_CREDENTIALS_FULL_URI: agent.endpoint };
+  await assert.rejects(openFor(t, { url }, { env }), /no S3 credentials/);
+  assert.equal(agent.requests.length, 0);
+  // A file of its own shows that the store is loaded lazily.
+  const file = defined(
+    (await readdir('build/bin')).find((name) => name.startsWith('s3-store-')),
+    'the bundled S3 store',
+  );
+  const script = `import { S3Store } from './build/bin/${file}';
+    const location = ${JSON.stringify(parseArchiveUrl(url))};
+    const store = await S3Store.open(location, { credentials: 'container' }, { env: process.env, isReadOnly: false });
+    console.log(await store.create('one', Buffer.from('1')), (await store.list('')).objects.length);`;
+  const output = await promisify(execFile)(process.execPath, ['--input-type=module', '--eval', script], { env });
+  assert.deepEqual(output, { stdout: 'created 1\n', stderr: '' });
+});
+
+s3Test('HTTPS requires a trusted certificate, and AWS_CA_BUNDLE names the CA', async ({ t, s3, url }) => {
+  const pki = await Pki.make(t);
+  pki.issue('ca');
+  pki.issue('store', { by: 'ca', role: 'node', extensions: 'subjectAltName=IP:127.0.0.1' });
+  const { endpoint } = await s3.proxy(t, { cert: pki.read('store.crt'), key: pki.read('store.key') });
+  await assert.rejects((await openFor(t, { url, endpoint }, s3)).get('one', 1), /set AWS_CA_BUNDLE/);
+  const store = await openFor(t, { url, endpoint }, { env: { ...s3.env, AWS_CA_BUNDLE: pki.at('ca.crt') } });
+  await store.create('one', ONE);
+  await assertHolds(store, 'one', ONE);
+});

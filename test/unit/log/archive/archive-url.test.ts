@@ -1,0 +1,50 @@
+// The URLs of archives, and the part sizes of uploads.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { parseArchiveUrl } from '../../../../log/archive/stores/open-store.ts';
+import { partBytesOf } from '../../../../log/archive/stores/s3-uploads.ts';
+
+test('URLs of the same location are normalized to one', () => {
+  for (const text of ['s3://bucket/a/b', 'S3://bucket//a/b/'])
+    assert.deepEqual(parseArchiveUrl(text), { kind: 's3', url: 's3://bucket/a/b', bucket: 'bucket', prefix: 'a/b/' });
+  assert.deepEqual(parseArchiveUrl('s3://bucket/'), { kind: 's3', url: 's3://bucket', bucket: 'bucket', prefix: '' });
+  for (const text of ['file:///a/b%20c', 'file:///a/b c/', 'file://localhost/a/x/../b%20c'])
+    assert.deepEqual(parseArchiveUrl(text), { kind: 'file', url: 'file:///a/b%20c', path: '/a/b c' });
+});
+
+test('an invalid URL is refused without being quoted', () => {
+  const refused: [string, RegExp][] = [
+    ['/SECRET', /scheme/],
+    ['https://SECRET/a', /scheme/],
+    ['s3://key:SECRET@bucket/a', /credentials/],
+    ['s3://key:SECRET/with-slash@bucket/a', /credentials/],
+    ['s3://bucket/a?key=SECRET', /query/],
+    ['file:///a#SECRET', /fragment/],
+    ['s3://SECRET/a', /bucket name/],
+    ['s3:///a', /bucket name/],
+    ['s3://bucket--usw2-az1--x-s3/a', /directory bucket/],
+    ['s3://bucket/a/../b', /path segment/],
+    ['s3://bucket/a\n', /control/],
+    [`s3://bucket/${'a'.repeat(900)}`, /900 bytes/],
+    ['file://relative/SECRET', /absolute/],
+    ['file://', /absolute/],
+    ['file:///100%', /percent-encoding/],
+    ['file:///a%00', /percent-encoding/],
+    ['file:///a%ff', /UTF-8/],
+  ];
+  for (const [text, message] of refused) {
+    assert.throws(() => parseArchiveUrl(text), { name: 'StoreError', message }, text);
+    assert.throws(
+      () => parseArchiveUrl(text),
+      (error) => !String(error).includes('SECRET'),
+    );
+  }
+});
+
+test('parts stay within the limits of S3 for objects of every size', () => {
+  for (const bytes of [0, 1, 10_000 * 2 ** 23, 10_000 * 2 ** 23 + 1, 5 * 2 ** 40]) {
+    const partBytes = partBytesOf(bytes);
+    assert.ok(partBytes >= 5 * 2 ** 20 && partBytes <= 5 * 2 ** 30 && bytes / partBytes <= 10_000, String(bytes));
+  }
+  assert.throws(() => partBytesOf(5 * 2 ** 40 + 1), /5 TiB/);
+});
