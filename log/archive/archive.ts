@@ -128,7 +128,8 @@ export async function readKeyFile(path: string): Promise<Uint8Array> {
     throw new ArchiveError('KEY', { what: `cannot read the key file ${path}: ${messageOf(error)}`, next, cause: error });
   }
   // Windows PowerShell redirects output as UTF-16. The decoder removes a byte order mark.
-  const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8';
+  const mark = bytes.readUInt16BE();
+  const encoding = mark === 0xfffe ? 'utf-16le' : mark === 0xfeff ? 'utf-16be' : 'utf-8';
   const text = length > KEY_FILE_BYTES_MAX ? '' : new TextDecoder(encoding).decode(bytes.subarray(0, length)).trim();
   if (/^[0-9a-f]{64}$/i.test(text)) return new Uint8Array(Buffer.from(text, 'hex'));
   if (/^[\w+/-]{43}=?$/.test(text) && !/^[0-9a-f]+$/i.test(text)) return new Uint8Array(Buffer.from(text, 'base64'));

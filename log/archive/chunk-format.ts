@@ -146,6 +146,9 @@ export async function decodeChunk(bytes: Uint8Array, location: ChunkLocation): P
   let end = endOf(head.base);
   for await (const record of walkSegment({ file: fileOf(segment), size: segment.length, seed })) {
     if (record.kind === 'end') throw objectDamaged(url, 'its last write does not end at the trailer');
+    // The walker would scan the claimed size, up to 4 GiB.
+    if (record.kind === 'write' && record.position + record.header.bytes > segment.length)
+      throw objectDamaged(url, 'a write extends past the trailer');
     if (record.kind === 'damage') {
       const { position, what } = record;
       const header = segment.subarray(position, position + FRAME_HEADER_BYTES);

@@ -97,10 +97,11 @@ export class ArchiveHistory implements ArchivedHistory {
       let failure: unknown;
       for (const span of await this.#allSpans()) {
         const after = span.after?.index ?? 0;
-        if (to <= after) continue;
+        const last = Math.min(to, span.through?.index ?? to);
+        if (last <= after) continue;
         try {
           const reader = await this.#open(span);
-          const entry = await reader.firstEntryAt({ time, to: Math.min(to, span.through?.index ?? to) });
+          const entry = await reader.firstEntryAt({ time, to: last });
           if (entry === undefined) break;
           found = entry;
           failure = undefined;

@@ -18,7 +18,7 @@ const READ_AHEAD_SHARE = 0.25;
 const READ_AHEAD_ABANDONED_MS = 10_000;
 
 /** The memory that a chunk occupies. */
-export function memoryOf(chunk: Chunk): number {
+function memoryOf(chunk: Chunk): number {
   return chunk.bytes + chunk.entries.length * ENTRY_BYTES;
 }
 

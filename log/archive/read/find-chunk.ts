@@ -35,10 +35,10 @@ function distance(head: ChunkHead, target: ChunkTarget): number {
   return 'offset' in target ? target.offset - head.base.nextOffset : target.time - head.timestamp - 1;
 }
 
-/** Whether the target is known to be in this chunk, or to be the first entry of the next one. */
-function endsSearch({ last }: Known, target: ChunkTarget): boolean {
+/** Whether the target is known to be in this chunk. */
+function holds({ last }: Known, target: ChunkTarget): boolean {
   if (last === undefined) return false;
-  return 'index' in target ? target.index <= last.index + 1 : 'offset' in target && target.offset < last.nextOffset;
+  return 'index' in target ? target.index <= last.index : 'offset' in target && target.offset < last.nextOffset;
 }
 
 /** `findChunk` with a cache of heads. */
@@ -74,9 +74,10 @@ export class ChunkFinder {
     this.#remember({ number, base, timestamp, last });
   }
 
-  /** The number of the chunk that holds this entry, if the end of that chunk or the previous one is known. */
+  /** The number of the chunk that holds this entry, if that is known without a search. */
   knownNumberOf(index: number): number | undefined {
     const { before } = this.#bounds({ index });
+    if (before?.base.index === index - 1) return before.number;
     if (before?.last === undefined || index > before.last.index + 1) return undefined;
     return index <= before.last.index ? before.number : before.number + 1;
   }
@@ -87,7 +88,7 @@ export class ChunkFinder {
 
   async find(target: ChunkTarget): Promise<ChunkHead | undefined> {
     let { before, after } = this.#bounds(target);
-    if (before !== undefined && endsSearch(before, target)) return before;
+    if (before !== undefined && holds(before, target)) return before;
     // No readable chunk lies after `before` up to `low`, or from `high` up to `after`.
     let low = before?.number ?? 0;
     let high = after?.number ?? (await this.#discover()) + 1;

@@ -1,7 +1,7 @@
 // Shares a request among concurrent callers, and caches its failure briefly, so that retries do not flood the store.
 
 /** Short, because a client waits this much longer for a store that has recovered, or a chunk that has appeared. */
-export const NEGATIVE_CACHE_MS = 1_000;
+const NEGATIVE_CACHE_MS = 1_000;
 
 export class SharedRequests<Key, Value> {
   readonly #now: () => number;
