@@ -65,9 +65,9 @@ export interface ArchivedPartition {
   chunk(number: number): Promise<Chunk | undefined>;
   /** Uploads consecutive committed entries, unless the chunk exists. In that case it may end at another entry. */
   createChunk(number: number, entries: readonly Entry[]): Promise<{ readonly isCreated: boolean; readonly bytes: number }>;
-  /** The indexes of the snapshots up to `indexMax`, newest first. It lists directories only as far as it is iterated. */
+  /** The snapshots' indexes up to `indexMax`, newest first. It lists directories only as far as it is iterated. */
   snapshotIndexes(indexMax?: number): AsyncIterable<number>;
-  /** Uploads the file of a complete snapshot, unless it exists. Fails before the object exists if the file is corrupt. */
+  /** Uploads the file of a complete snapshot, unless it exists. A corrupt file is refused, and creates no object. */
   createSnapshot(info: SnapshotInfo, content: StreamedContent): Promise<{ readonly isCreated: boolean }>;
   /** The description of a snapshot, from its first bytes. Returns `undefined` if the object does not exist. */
   snapshotInfo(index: number): Promise<SnapshotInfo | undefined>;

@@ -51,7 +51,7 @@ async function startIndex(history: ArchiveHistory, base: LogBase, clock = { ms: 
   return history.startBefore(base)?.index;
 }
 
-/** An old cluster with 12 entries, and one that was restored from its snapshot at entry 5 and diverges after entry 7. */
+/** An old cluster with 12 entries, and one restored from its snapshot at entry 5 and diverges after entry 7. */
 async function restored(t: TestContext) {
   const [old, own] = [await Site.open(t), await Site.open(t)];
   const oldEntries = chain(uniform(12));
