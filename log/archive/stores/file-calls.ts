@@ -1,4 +1,4 @@
-// Limits the file system calls of a store. A call to a hung network file system cannot be cancelled, and occupies one of
+// Limits the file system calls of a store. A call to a hung network volume cannot be cancelled, and occupies one of
 // the few threads that also write the node's log. The caller therefore times out, but the call keeps its slot.
 
 /** Half of the default thread pool of Node.js. */

@@ -4,7 +4,7 @@
 export interface StoreSettings {
   /** `s3://bucket/prefix` or `file:///path`. */
   readonly url: string;
-  /** Default: `AWS_ENDPOINT_URL_S3`, then `AWS_ENDPOINT_URL`, then the profile's `endpoint_url`, then the AWS endpoint. */
+  /** Default: `AWS_ENDPOINT_URL_S3`, `AWS_ENDPOINT_URL`, the profile's `endpoint_url`, then the AWS endpoint. */
   readonly endpoint?: string | undefined;
   /** Default: `AWS_REGION`, then `AWS_DEFAULT_REGION`, then the profile's region, then `us-east-1`. */
   readonly region?: string | undefined;
@@ -55,7 +55,7 @@ export interface ObjectStore {
   get(name: string, bytesMax: number): Promise<Uint8Array | undefined>;
   /** Streams an object of any size, and resumes after a broken connection. Returns `undefined` if it does not exist. */
   stream(name: string): Promise<AsyncIterable<Uint8Array> | undefined>;
-  /** Lists all pages of a directory, where `''` is the root. A missing directory is empty; a missing bucket is an error. */
+  /** Lists a directory, where `''` is the root. A missing directory is empty; a missing bucket is an error. */
   list(directory: string): Promise<Listing>;
   /** Aborts the requests in progress, and releases the connections. */
   close(): void;

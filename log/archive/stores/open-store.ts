@@ -5,7 +5,7 @@ import type { ObjectStore, StoreOptions, StoreSettings } from './object-store.ts
 
 export { type ArchiveUrl, parseArchiveUrl } from './archive-url.ts';
 
-/** Makes no network request. Rejects with `StoreError` if the settings are unusable, or the directory cannot be created. */
+/** Makes no network request. Rejects with `StoreError` if the settings or the directory are unusable. */
 export async function openStore(settings: StoreSettings, options: StoreOptions): Promise<ObjectStore> {
   const location = parseArchiveUrl(settings.url);
   if (location.kind === 'file') return FileStore.open(location, options);

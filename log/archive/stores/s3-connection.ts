@@ -11,7 +11,7 @@ import { type Failure, failureOf, isTransient, nextStepOf, S3Error } from './s3-
 import { SILENT_LOGGER } from './s3-logger.ts';
 import type { Credentials, S3Settings } from './s3-settings.ts';
 
-/** An attempt is abandoned after this long without progress, so that a retry still meets the recovery point objective. */
+/** An attempt is abandoned after this long without progress, so that a retry meets the recovery point objective. */
 const IDLE_MS = 2500;
 /** The timeout doubles after each timeout, and adapts to a slow store, but never exceeds this. */
 const IDLE_MS_MAX = 120_000;
