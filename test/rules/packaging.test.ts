@@ -57,7 +57,8 @@ test('the package contains the alerts, and every page that its messages, alerts 
     ...[...packed].filter((path) => /^deploy\/.*\.(yaml|json|service)$/.test(path)),
   ];
   // The bundle contains a comment of Fastify that names one of its own pages, under docs/Reference.
-  const page = /\b(?:docs|deploy|log|client-sdk)\/(?!Reference\/)[\w/-]+\.(?:md|yaml)\b/g;
+  // The AWS SDK links to its own supplemental-docs folder.
+  const page = /(?<![\w-])(?:docs|deploy|log|client-sdk)\/(?!Reference\/)[\w/-]+\.(?:md|yaml)\b/g;
   const named = new Set(sources.flatMap((path) => read(path).match(page) ?? []));
   assert.ok(named.has('docs/operating/runbook.md'));
   assert.deepEqual(
