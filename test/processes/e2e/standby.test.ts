@@ -88,7 +88,7 @@ async function twoRegions(context: TestContext, settings = '') {
   return { proxy, cluster, shell, directory, prepare, joinWith };
 }
 
-const connect = (cluster: DevCluster) => Ledgerline.connect(cluster.url, { deadlineMs: READY_MS, ...cluster.connectTls });
+const connect = (cluster: DevCluster) => Ledgerline.connect(cluster.url, { defaultDeadlineMs: READY_MS, ...cluster.connectTls });
 
 /** Commits the orders `from` to `to`, and returns their receipts. */
 function order(ledger: Ledgerline, from: number, to: number) {
@@ -102,9 +102,7 @@ test('commits do not wait for the standby, it catches up after a cut, and a fail
   const { proxy, cluster, shell, directory, prepare, joinWith } = await twoRegions(context);
   await joinWith('n4', commands.add);
   await using ledger = await connect(cluster);
-  // A read from a named node fails before its deadline if the connection is slow to open, so it is repeated.
-  const standbyOffset = () => ledger.committedOffset({ node: 'n4' }).catch(() => undefined);
-  const standbyHas = (offset: number) => until(`n4 has ${offset}`, async () => (await standbyOffset()) === offset);
+  const standbyHas = (offset: number) => until(`n4 has ${offset}`, async () => (await ledger.committedOffset({ node: 'n4' })) === offset);
   const cut = () => proxy.apply(linksBetween(PRIMARY, REMOTE), { kind: 'block' });
   const kept = await order(ledger, 1, 20);
   await standbyHas(20);
