@@ -50,7 +50,7 @@ test('a cluster is saved to an encrypted archive, verified, and restored from it
   await ready(next, { everyNode: true });
   await using restored = await Ledgerline.connect(next.url);
   assert.equal(await restored.committedOffset(), 2);
-  assert.equal((await restored.submit({ type: 'pay', key: 'c' })).offset, 3);
+  assert.equal((await restored.submit({ type: 'pay', key: 'c', data: 'new' })).offset, 3);
 
   const refused = await commandInProcess(['backup', 'save', url, '--key-file', keyFile], { url: next.url, env: s3.env });
   assert.deepEqual([refused.code, /OTHER_HISTORY/.test(refused.err)], [1, true], refused.err);
