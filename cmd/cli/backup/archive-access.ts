@@ -115,7 +115,7 @@ export function isConfigured(url: string, configured: ArchiveConfig | undefined)
   return configured !== undefined && parseUrl(configured.settings.url).url === url;
 }
 
-/** Runs `body` with the store and the key, and converts the errors of both to command errors. Ctrl-C aborts requests. */
+/** Runs `body` with the store and the key, and converts archive errors to command errors. Ctrl-C aborts requests. */
 export async function withStore<T>(
   { settings, keyFile }: ArchiveAccess,
   { env, signal, isReadOnly }: Pick<Context, 'env' | 'signal'> & { readonly isReadOnly: boolean },

@@ -20,7 +20,7 @@ export class UnusableChunkError extends Error {
   }
 }
 
-/** Whether an object has the wrong content. A failure of the store says nothing about the object. */
+/** Whether an object has the wrong content. A failure of the store is not evidence of that. */
 export function isDamage(error: unknown): error is ArchiveError {
   return error instanceof ArchiveError && error.code === 'DAMAGED';
 }
