@@ -394,7 +394,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   /**
    * Returns the first offset committed at or after `time`, by the cluster's clock. If there is none, returns the offset
    * of the next transaction. A number is milliseconds since 1970. Rejects with COMPACTED if transactions from that time
-   * may have been compacted; the error's `offset` is then the start of the log.
+   * may be neither retained nor archived; the error's `offset` is then the start of the log.
    */
   async offsetAt(time: Date | number, options: ReadOptions = {}): Promise<number> {
     const wanted = checkTime(time, 'time');

@@ -56,7 +56,7 @@ export async function worldOf(t: TestContext, storage: Partial<StorageOptions> =
       closing.push(server);
       addresses.push(`127.0.0.1:${server.port}`);
     }
-    const ledger = await run(Ledgerline.connect(`ledgerline://${addresses.join(',')}`, { onlyGivenAddresses: true }));
+    const ledger = await run(Ledgerline.connect(`ledgerline://${addresses.join(',')}`, { onlyGivenAddresses: true, deadlineMs: 60_000 }));
     closing.push(ledger);
     return ledger;
   };

@@ -195,7 +195,7 @@ export interface AccountReads {
   get(ids: readonly string[], options?: CallOptions & { readonly asOf?: undefined }): Promise<(Account | undefined)[]>;
   /**
    * Returns the balance at a past offset or time, or `undefined` if the account had not been opened then. Rejects with
-   * COMPACTED if the log after `asOf` is no longer retained.
+   * COMPACTED if the log after `asOf` is neither retained nor archived.
    */
   get(id: string, options: AccountAsOfOptions): Promise<AccountBalance | undefined>;
   /** Returns the past balances of several accounts at one offset, in the order of `ids`. */
@@ -213,8 +213,8 @@ export interface AccountReads {
   holds(id: string, options?: AccountHoldsOptions): AsyncIterable<AccountHold>;
   /**
    * Yields one line for each posted leg of the account, oldest first by default. An account that does not exist has no
-   * lines. Rejects with COMPACTED if a requested line may no longer be retained; a statement is never silently
-   * shortened.
+   * lines. Rejects with COMPACTED if a requested line may be neither retained nor archived; a statement is never
+   * silently shortened.
    */
   statement(id: string, options?: AccountStatementOptions): AsyncIterable<AccountStatementLine>;
   /** Sums the debits and credits by asset. Without a prefix this is the trial balance: every `balance` is zero. */

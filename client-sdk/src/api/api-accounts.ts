@@ -129,7 +129,10 @@ export type AccountContent<Types = NoTypes> =
 /** The input of a write: the operation, its idempotency key and its content. */
 export type AccountWrite<Operation, Types = NoTypes> = Operation & { readonly key: AccountKey } & AccountContent<Types> & CallOptions;
 
-/** The result of an account write. The receipt of a retry may lack the effects if the original entry was compacted. */
+/**
+ * The result of an account write. The receipt of a retry lacks the effects if the original entry was compacted and
+ * cannot be read from an archive in time.
+ */
 export type AccountReceipt =
   | (SubmitReceipt & AccountEffects & { readonly duplicate: false })
   | (SubmitReceipt & { readonly duplicate: true });
@@ -166,7 +169,7 @@ export interface AccountWrites<Types = NoTypes> {
   release(input: AccountWrite<AccountRelease, Types>, options?: CallOptions): Promise<AccountReceipt>;
   /**
    * Posts the legs of an earlier transaction in the opposite direction, last leg first. A transaction can be reversed
-   * only once. Rejects with COMPACTED if the original is no longer retained.
+   * only once. Rejects with COMPACTED if the original is neither retained nor archived.
    */
   reverse(input: AccountWrite<AccountReverse, Types>, options?: CallOptions): Promise<AccountReceipt>;
   /**

@@ -120,8 +120,8 @@ export interface ViewOptions<Db, Transaction = CommittedTransaction> extends Fol
    */
   readonly apply: (transaction: Transaction, db: Db) => void | Promise<void>;
   /**
-   * Upserts keys of the cluster's state into the tables. If the start of the log was compacted, the view is initialized
-   * from the state instead. Without this function, the view stops with COMPACTED in that case.
+   * Upserts keys of the cluster's state into the tables. If the start of the log is neither retained nor archived, the
+   * view is initialized from the state instead. Without this function, the view stops with COMPACTED in that case.
    */
   readonly applyState?: ((changes: readonly StateChange[], db: Db) => void | Promise<void>) | undefined;
   /**

@@ -43,7 +43,7 @@ export interface TailOptions extends TailFilter {
   /**
    * Instead of `from`: starts with the first transaction committed at or after this time, by the cluster's clock. A
    * number is milliseconds since 1970. If no such transaction exists yet, the tail starts with the next one. It fails
-   * with COMPACTED if transactions from that time may have been compacted.
+   * with COMPACTED if transactions from that time may be neither retained nor archived.
    */
   readonly since?: Date | number | undefined;
   /** The last offset to deliver, after which the tail ends. Default: the tail never ends. */

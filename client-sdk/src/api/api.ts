@@ -186,7 +186,7 @@ export type ResolveAnswer = KeyCommit | { readonly kind: 'void'; readonly declin
 
 /** The storage status of one partition on one node. */
 export interface StorageStatus {
-  /** The index of the first entry that has not been compacted. */
+  /** The index of the first entry in the node's own log. Earlier ones may be readable from an archive. */
   readonly firstIndex: number;
   /** The size of the log on disk, in bytes. */
   readonly logBytes: number;
@@ -470,7 +470,7 @@ export type ErrorCode =
    * @outcome `none` or `unknown`
    */
   | 'FORBIDDEN'
-  /** The requested part of the log is no longer retained. The log starts at `offset`; see also `snapshot`. */
+  /** The requested part of the log is neither retained nor archived. It starts at `offset`; see also `snapshot`. */
   | 'COMPACTED'
   /** The cursor is not in this log, because the cluster was restored or replaced. */
   | 'OTHER_HISTORY'
