@@ -7,7 +7,7 @@ export class ArchiveUnavailableError extends Error {
   override readonly name = 'ArchiveUnavailableError';
 }
 
-/** Verified reads of archived entries. Each method may take seconds, and rejects only with `ArchiveUnavailableError`. */
+/** Verified reads of archived entries. A method may take seconds, and rejects only with `ArchiveUnavailableError`. */
 export interface ArchivedHistory {
   /**
    * The position after which archived entries continue without a gap up to `base`, the base of the local log. It is

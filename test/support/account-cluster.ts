@@ -1,3 +1,4 @@
+// Three real nodes in memory and virtual time, with SDK clients that reach chosen nodes, and a journal of transfers.
 import type { TestContext } from 'node:test';
 import { ServerCredentials } from '@grpc/grpc-js';
 import { type AccountStatementOptions, type Accounts, Ledgerline } from '@ledgerline/client';

@@ -50,7 +50,7 @@ export class AccountReplies {
 
   #queueLocal(result: Committed): Promise<SubmitResult> {
     let startNext = (): void => undefined;
-    // If the entry is compacted during the read, it takes two archive requests, which the next duplicate does not await.
+    // If the entry is compacted during the read, it takes two archive requests. The next duplicate does not wait.
     const completed = this.#reading.then(() => this.#withOutcome(result, { ms: ARCHIVE_WAIT_MS / 2, onWait: startNext }));
     this.#reading = new Promise<void>((resolve) => {
       startNext = resolve;

@@ -26,7 +26,7 @@ export class Compactor {
     if (replica() !== undefined) background(() => this.run());
   }
 
-  /** Resumes a compaction that the archive limited. The archive advances every few seconds, so this is usually a no-op. */
+  /** Resumes a compaction that the archive limited. It is called often, and is usually a no-op. */
   handleArchived(): void {
     if (!this.#isWaitingForArchive) return;
     this.#isWaitingForArchive = false;

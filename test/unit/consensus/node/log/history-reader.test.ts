@@ -190,7 +190,7 @@ test('a failure is remembered briefly, so that retries do not overload the store
 
 test('a statement makes progress on a slow store, even if the cache holds only two chunks', async (t) => {
   const { accounts, archive, journal, lines } = await archivedWorld(t);
-  archive.delayMs = 150;
+  archive.delayMs = 400;
   archive.cachedChunksMax = 2;
   assert.deepEqual(await lines(accounts, 'a'), journal.linesOf('a'));
   assert.deepEqual(await lines(accounts, 'b', { newestFirst: true }), journal.linesOf('b').reverse());
