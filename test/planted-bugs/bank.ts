@@ -3,6 +3,7 @@
 
 import { FIRST_ACCOUNTS_SEED } from '../simulation/plan.ts';
 import { ACCOUNT_BUGS } from './account-bugs.ts';
+import { ARCHIVER_BUGS } from './archiver-bugs.ts';
 import type { Bug } from './bug.ts';
 import { CLUSTER_BUGS } from './cluster-bugs.ts';
 import { GATEWAY_BUGS } from './gateway-bugs.ts';
@@ -25,6 +26,7 @@ export const BANK: readonly PlantedBug[] = [
   CLUSTER_BUGS,
   SDK_BUGS,
   GATEWAY_BUGS,
+  ARCHIVER_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 
 /** Whether each suite plants all of its bugs, instead of the sample of `make test`. */

@@ -1,5 +1,6 @@
 // Opens the archives of a node on first use: its own, and those of the clusters from which it was restored. A failed
 // attempt is not remembered, so the node recovers when the store or a key file does.
+import type { Timers } from '../../../consensus/ports/timers.ts';
 import type { Genesis } from '../../../consensus/vocabulary/types.ts';
 import { createArchive, openArchive, readKeyFile } from '../../../log/archive/archive.ts';
 import { fromStore } from '../../../log/archive/archive-errors.ts';
@@ -11,10 +12,16 @@ import { hasCode } from '../../../log/format/errors.ts';
 import type { ArchiveSource } from '../../../log/identity/archive-source-file.ts';
 import type { ArchiveConfig } from './archive-config.ts';
 
+/** How long a node that joined a restored cluster leaves the creation of the archive to the restored nodes. */
+const JOINED_WAIT_MS = 30_000;
+
 export interface ConnectionOptions {
   readonly config: ArchiveConfig | undefined;
   readonly source: ArchiveSource | undefined;
   readonly genesis: Genesis;
+  /** The cluster was restored, and this node joined it later. */
+  readonly hasJoinedRestored: boolean;
+  readonly timers: Pick<Timers, 'monotonic'>;
   readonly env: NodeJS.ProcessEnv;
 }
 
@@ -30,10 +37,12 @@ export class ArchiveConnections {
   readonly #stores = new Map<string, Promise<ObjectStore>>();
   readonly #archives = new Map<string, Promise<Archive | undefined>>();
   readonly #writable = new Map<string, Promise<Archive>>();
+  readonly #mayCreateAt: number;
   #isClosed = false;
 
   constructor(options: ConnectionOptions) {
     this.#options = options;
+    this.#mayCreateAt = options.timers.monotonic() + (options.hasJoinedRestored ? JOINED_WAIT_MS : 0);
   }
 
   /** Opens the configured archive for writing, and creates it if the location is empty. */
@@ -41,6 +50,11 @@ export class ArchiveConnections {
     const { source, genesis } = this.#options;
     return shared(this.#writable, config.settings.url, async () => {
       checkNotEarlier(config, source);
+      // Only a restored node knows the earlier archives, which `archive.json` must name.
+      if (this.#options.timers.monotonic() < this.#mayCreateAt && (await this.openOwn(config)) === undefined) {
+        const what = 'the archive does not exist yet: waiting for a restored node to create it';
+        throw new ArchiveError('STORE', { what, next: 'Configure the archive on the restored nodes first.' });
+      }
       const key = await keyIn(config.keyFile);
       const identity = {
         cluster: genesis.clusterId,

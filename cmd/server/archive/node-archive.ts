@@ -26,7 +26,7 @@ const FLUSH_MS = 3_000;
 export interface NodeArchiveOptions {
   readonly config: ServerConfig;
   readonly genesis: Genesis;
-  readonly directory: Pick<DataDirectory, 'archiveSource'>;
+  readonly directory: Pick<DataDirectory, 'archiveSource' | 'restoredFrom'>;
   readonly peerRequests: Pick<PeerRequests, 'logEnd'>;
   readonly timers: Timers;
   readonly env: NodeJS.ProcessEnv;
@@ -42,9 +42,17 @@ export class NodeArchive {
   #node: NodeService | undefined;
 
   constructor(options: NodeArchiveOptions) {
-    const { config, directory, genesis, env } = options;
+    const { config, directory, genesis, timers, env } = options;
+    const hasJoinedRestored = genesis.restoredFrom !== undefined && directory.restoredFrom === undefined;
     this.#options = options;
-    this.#connections = new ArchiveConnections({ config: config.archive, source: directory.archiveSource, genesis, env });
+    this.#connections = new ArchiveConnections({
+      config: config.archive,
+      source: directory.archiveSource,
+      genesis,
+      hasJoinedRestored,
+      timers,
+      env,
+    });
     this.#cache = new ChunkCache({ bytesMax: config.archive?.cacheBytes ?? ARCHIVE_CACHE_BYTES });
   }
 

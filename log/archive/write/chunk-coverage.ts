@@ -15,6 +15,9 @@ const RECHECK_MS = 30_000;
 
 const EMPTY_LOG: LogBase = { index: 0, term: 0, nextOffset: 1, digest: ZERO_DIGEST };
 
+/** `partial`: check again. `end-missing`: the newest chunk no longer exists. */
+export type CheckResult = 'complete' | 'partial' | 'end-missing';
+
 export interface CoverageOptions {
   readonly archive: WatchedPartition;
   readonly writer: ChunkWriter;
@@ -49,11 +52,17 @@ export class ChunkCoverage {
     this.#resets++;
   }
 
-  /**
-   * Advances `index` towards `end`, whose chain digest matches the local log. `partial`: call it again. `end-missing`:
-   * the chunk of `end` no longer exists.
-   */
-  async check(end: ChunkEnd): Promise<'complete' | 'partial' | 'end-missing'> {
+  /** Advances `index` towards `end`, whose chain digest matches the local log. A hole sets it to 0. */
+  async check(end: ChunkEnd): Promise<CheckResult> {
+    try {
+      return await this.#check(end);
+    } catch (error) {
+      if (error instanceof ArchiveError && error.code !== 'STORE') this.index = 0;
+      throw error;
+    }
+  }
+
+  async #check(end: ChunkEnd): Promise<CheckResult> {
     const { archive, timers } = this.#options;
     const resets = this.#resets;
     const isRecheck = timers.monotonic() >= this.#recheck.at;
@@ -66,6 +75,7 @@ export class ChunkCoverage {
       const [hole] = await archive.missingChunks(range.from, range.to);
       if (hole !== undefined) return this.#handleHole(hole, end);
     }
+    if (isRecheck) this.#recheck = { at: timers.monotonic() + RECHECK_MS, from: (ranges.at(-1)?.to ?? 0) + 1 };
     const last = to === end.number ? end.last : (await archive.chunk(to))?.last;
     // This comes last: it shows that the listings were of this cluster's archive.
     await archive.checkIdentity();
@@ -79,12 +89,11 @@ export class ChunkCoverage {
     const next = first + LISTING_CHUNKS;
     const from = this.#recheck.from < next || this.#recheck.from > through ? next : this.#recheck.from;
     const to = Math.min(through, from + WINDOW_CHUNKS - 1);
-    this.#recheck = { at: this.#options.timers.monotonic() + RECHECK_MS, from: to + 1 };
     const oldest = { from: first, to: next - 1 };
     return isShort ? [] : [oldest, { from, to }];
   }
 
-  async #handleHole(number: number, end: ChunkEnd): Promise<'partial' | 'end-missing'> {
+  async #handleHole(number: number, end: ChunkEnd): Promise<CheckResult> {
     const { archive, writer, onRefilled } = this.#options;
     this.index = 0;
     this.#through = Math.min(this.#through, number - 1);

@@ -239,7 +239,7 @@ export class PartitionArchiver implements ArchiveProgress {
     this.#checked = { at: this.#now, bytes: grownBytes };
     lane.run(async () => {
       const before = coverage.index;
-      const result = await coverage.check(end).catch((error: unknown) => this.#holdRetention(error));
+      const result = await coverage.check(end);
       if (result === 'end-missing') chunks.isEndUnknown = true;
       if (result === 'partial') this.#checked.at = Number.NEGATIVE_INFINITY;
       if (result !== 'complete') lane.pause(TICK_MS);

@@ -1,7 +1,7 @@
 // The archiver in single scenarios: its schedule and cost, the start of an archive, and damage to the archive.
 import assert from 'node:assert/strict';
-import { readdir, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { createArchive } from '../../../../../log/archive/archive.ts';
 import { entriesAfter } from '../../../../support/log-fixture.ts';
@@ -164,6 +164,23 @@ test('missing chunks hold retention, but not new uploads, unless they precede th
   world.start(other);
   await world.pass(5_000);
   assert.deepEqual([other.archivedIndex, other.status.failure], [6, undefined]);
+});
+
+test('the older chunks of a long log are rechecked periodically', async (t) => {
+  const world = await World.open(t);
+  const [node] = world.nodes;
+  await (await createArchive(world.store, IDENTITY)).partition(1).createChunk(1_002, [world.commit()]);
+  // Listings reveal only names, so the other chunks need no content.
+  await mkdir(dirname(world.chunkPath(1)));
+  for (let number = 1; number < 1_002; number++) await writeFile(world.chunkPath(number), '');
+  world.start(node);
+  await world.pass(3_000);
+  await rm(world.chunkPath(500));
+  await writeChunks(world, 1);
+  assert.equal(node.archivedIndex, 2);
+  await world.pass(30_000);
+  await writeChunks(world, 1);
+  assert.deepEqual([node.archivedIndex, node.status.failure?.code], [0, 'DAMAGED']);
 });
 
 test('an emptied store holds retention, and is not written to', async (t) => {

@@ -1,0 +1,105 @@
+// The `archive` section of the configuration, its check, and the rules for opening the archive of a restored cluster.
+import assert from 'node:assert/strict';
+import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import type { ArchiveConfig } from '../../../../cmd/server/archive/archive-config.ts';
+import { ArchiveConnections, type ConnectionOptions } from '../../../../cmd/server/archive/archive-connections.ts';
+import { checkArchive } from '../../../../cmd/server/archive/check-archive.ts';
+import { parseConfig } from '../../../../cmd/server/server-config.ts';
+import { DEFAULT_CLUSTER_LIMITS } from '../../../../consensus/vocabulary/limits.ts';
+import { emptyBase } from '../../../../log/format/log-end.ts';
+import { VirtualTime } from '../../../support/virtual-time.ts';
+
+const MiB = 1024 * 1024;
+const NODE = `node: { id: n1, data: data }
+cluster: { initialMembers: [{ id: n1, peer: "127.0.0.1:7501", client: "127.0.0.1:7401" }] }
+`;
+const GENESIS = { clusterId: 'c1'.repeat(32), formatVersion: 1, partitions: 1, limits: DEFAULT_CLUSTER_LIMITS, members: [] };
+
+const parse = (text: string, env: NodeJS.ProcessEnv = {}) => parseConfig(NODE + text, { file: '/etc/ledgerline/node.yaml', env });
+
+async function site(t: TestContext) {
+  const path = await mkdtemp(join(tmpdir(), 'ledgerline-node-archive-'));
+  t.after(() => rm(path, { recursive: true, force: true }));
+  const config: ArchiveConfig = { settings: { url: pathToFileURL(path).href }, keyFile: undefined, cacheBytes: MiB };
+  const connect = (options: Partial<ConnectionOptions>): ArchiveConnections => {
+    const defaults = { config, source: undefined, genesis: GENESIS, hasJoinedRestored: false, timers: new VirtualTime(), env: {} };
+    const connections = new ArchiveConnections({ ...defaults, ...options });
+    t.after(() => connections.close());
+    return connections;
+  };
+  return { path, config, connect };
+}
+
+const sourceAt = (url: string) => ({ settings: { url }, earlier: [{ url, cluster: 'd2'.repeat(32), through: [emptyBase()] }] });
+
+test('the archive section is normalized, and its key file is relative to the configuration', () => {
+  assert.equal(parse('').archive, undefined);
+  assert.deepEqual(parse('archive: { url: s3://bucket/a/, region: eu-west-1, keyFile: key }').archive, {
+    settings: { url: 's3://bucket/a', region: 'eu-west-1' },
+    keyFile: '/etc/ledgerline/key',
+    cacheBytes: 128 * MiB,
+  });
+  const variables = { LEDGERLINE_ARCHIVE_URL: 'file:///etc/ledgerline/data-archive' };
+  assert.equal(parse('', variables).archive?.settings.url, variables.LEDGERLINE_ARCHIVE_URL);
+});
+
+test('an invalid archive section is refused without quoting a secret', () => {
+  for (const [section, message] of [
+    ['', /archive: the section is empty/],
+    ['{ url: /mnt/archive }', /archive\.url: expected s3:/],
+    ['{ url: "s3://id:hunter2@bucket/a" }', /archive\.url: .*must not contain credentials/],
+    ['{ url: s3://bucket, endpoint: "https://id:hunter2@host" }', /archive\.endpoint: expected an HTTP/],
+    ['{ url: "file:///etc/ledgerline/data" }', /outside node\.data/],
+    ['{ url: "file:///etc/ledgerline/x/../data/archive" }', /outside node\.data/],
+  ] as const) {
+    assert.throws(
+      () => parse(`archive: ${section}`),
+      (error: Error) => message.test(error.message) && !error.message.includes('hunter2'),
+    );
+  }
+});
+
+test('with an archive, the sizes of the log are derived from retention.bytes', () => {
+  const sizes = (storage: string, archive = 'archive: { url: s3://bucket }') => {
+    const config = parse(`storage: { ${storage} }\n${archive}`);
+    const { retention, snapshotIntervalBytes } = config.storage;
+    return [config.segmentBytes, snapshotIntervalBytes, 'bytes' in retention ? retention.bytes : undefined].map(
+      (bytes) => bytes && bytes / MiB,
+    );
+  };
+  assert.deepEqual(sizes('retention: { bytes: 16MiB }'), [2, 1, 8]);
+  assert.deepEqual(sizes('retention: { bytes: 10GiB }'), [64, 24, 10_016]);
+  assert.deepEqual(sizes('retention: { bytes: 4MiB }, snapshotInterval: 2MiB'), [1, 2, 2]);
+  assert.deepEqual(sizes('retention: snapshot'), [undefined, 24, undefined]);
+  assert.deepEqual(sizes('retention: { bytes: 16MiB }', ''), [undefined, 24, 16]);
+});
+
+test('the configuration check reads the key file', async (t) => {
+  const { path, config } = await site(t);
+  const keyFile = join(path, 'key');
+  await writeFile(keyFile, 'short');
+  await assert.rejects(checkArchive({ ...config, keyFile }, undefined), { code: 'CONFIG', message: /^archive\.keyFile: .*32-byte key/ });
+  await writeFile(keyFile, 'ab'.repeat(32));
+  await checkArchive({ ...config, keyFile }, undefined);
+});
+
+test('a restored cluster does not write to its source, even if that is empty', async (t) => {
+  const { path, config, connect } = await site(t);
+  const source = sourceAt(config.settings.url);
+  await assert.rejects(connect({ source }).openWritable(config), { code: 'OTHER_HISTORY', next: /new, empty location/ });
+  await assert.rejects(checkArchive(config, source), { code: 'CONFIG', message: /^archive\.url: / });
+  assert.deepEqual(await readdir(path), []);
+});
+
+test('a node that joined a restored cluster lets a restored node create the archive', async (t) => {
+  const { config, connect } = await site(t);
+  const source = sourceAt('file:///earlier');
+  const joined = connect({ hasJoinedRestored: true });
+  await assert.rejects(joined.openWritable(config), { code: 'STORE', message: /waiting for a restored node/ });
+  await connect({ source }).openWritable(config);
+  assert.equal((await joined.openWritable(config)).identity.earlier[0]?.url, 'file:///earlier');
+});
