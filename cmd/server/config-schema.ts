@@ -7,6 +7,7 @@ import { isAddress, isNodeId } from '../../consensus/vocabulary/node-id.ts';
 import { LIMITS_ROLES } from '../../rpc/clients/account-guard.ts';
 import { DEFAULT_CLIENT_LIMITS } from '../../rpc/limits/client-usage.ts';
 import { bytesAmount, parseBytes, parseMilliseconds } from '../shared/units.ts';
+import { ARCHIVE_CACHE_BYTES, SNAPSHOT_INTERVAL_BYTES_MIN } from './archive/archive-config.ts';
 import { placesSchema } from './pod-identity.ts';
 import { raftSchema } from './raft-schema.ts';
 
@@ -14,11 +15,6 @@ export const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', '
 
 /** `received` acknowledges before fsync: see docs/acknowledge-received.md. */
 export const ACKNOWLEDGE = ['durable', 'received'] as const;
-
-export const SNAPSHOT_INTERVAL_BYTES_MIN = 64 * 1024;
-
-/** The default of `archive.cache`. It also applies to a restored node without that section. */
-export const ARCHIVE_CACHE_BYTES = 128 * 1024 * 1024;
 
 /** The environment variables that override individual keys of the file. */
 export const CONFIG_VARIABLES: Readonly<Record<string, readonly string[]>> = {

@@ -174,7 +174,10 @@ function configOf(document: Record<string, unknown>, { file, env }: Parameters<t
       scrubBytesPerSecond: storage.scrubRate,
       ...(accounts.memory === undefined ? {} : { accountsMemoryBytes: accounts.memory }),
     },
-    ...(archive && { segmentBytes, archive: archiveConfigOf(archive, { data, origin: origins.get('archive.url') ?? file, pathAt }) }),
+    ...(archive && {
+      segmentBytes,
+      archive: archiveConfigOf(archive, { data, origin: origins.get('archive.url') ?? file, pathAt, configError }),
+    }),
     ...(tls === undefined
       ? {}
       : {

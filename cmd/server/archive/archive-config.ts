@@ -1,16 +1,18 @@
 // Resolves the `archive` section of the configuration, and derives the storage settings that keep the log within its
 // size limit. It loads no store client, and makes no request.
 import { sep } from 'node:path';
-import type * as z from 'zod';
 import type { Retention } from '../../../consensus/ports/storage-options.ts';
 import { SEGMENT_BYTES, SNAPSHOT_INTERVAL_BYTES, SNAPSHOT_INTERVALS_MAX } from '../../../consensus/vocabulary/limits.ts';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { type ArchiveUrl, parseArchiveUrl } from '../../../log/archive/stores/archive-url.ts';
 import type { StoreSettings } from '../../../log/archive/stores/object-store.ts';
-import { configError } from '../config-document.ts';
-import { SNAPSHOT_INTERVAL_BYTES_MIN, type schema } from '../config-schema.ts';
 
 const MiB = 1024 * 1024;
+
+export const SNAPSHOT_INTERVAL_BYTES_MIN = 64 * 1024;
+
+/** The default of `archive.cache`. It also applies to a restored node without that section. */
+export const ARCHIVE_CACHE_BYTES = 128 * MiB;
 
 export interface ArchiveConfig {
   /** `url` is normalized. */
@@ -21,19 +23,29 @@ export interface ArchiveConfig {
   readonly cacheBytes: number;
 }
 
-type Document = z.infer<typeof schema>;
+/** The `archive` section, as the schema returns it. */
+interface Section extends StoreSettings {
+  readonly keyFile?: string | undefined;
+  readonly cache: number;
+}
+
+interface Sections {
+  readonly storage: { readonly retention: Retention; readonly snapshotInterval?: number | undefined };
+  readonly archive?: Section | undefined;
+}
 
 interface Surroundings {
   /** The absolute path of the data directory. */
   readonly data: string;
   /** The file or variable that set `archive.url`. */
   readonly origin: string;
+  readonly configError: (message: string, cause?: unknown) => Error;
   /** Resolves the path in a key. */
   readonly pathAt: (key: string, text: string) => string;
 }
 
 /** Throws a `CommandError` if the URL is invalid or inside the data directory. */
-export function archiveConfigOf(section: NonNullable<Document['archive']>, { data, origin, pathAt }: Surroundings): ArchiveConfig {
+export function archiveConfigOf(section: Section, { data, origin, pathAt, configError }: Surroundings): ArchiveConfig {
   const { keyFile, cache, ...settings } = section;
   let location: ArchiveUrl;
   try {
@@ -63,7 +75,7 @@ export interface LogSizing {
  * archive, it is a ceiling. Compaction runs after each snapshot and deletes whole segments, so both must be small
  * relative to the limit, and compaction must leave room for the growth until the next one.
  */
-export function logSizingOf({ storage: { retention, snapshotInterval }, archive }: Pick<Document, 'storage' | 'archive'>): LogSizing {
+export function logSizingOf({ storage: { retention, snapshotInterval }, archive }: Sections): LogSizing {
   if (archive === undefined || retention.keep !== 'bytes')
     return { retention, snapshotIntervalBytes: snapshotInterval ?? SNAPSHOT_INTERVAL_BYTES, segmentBytes: undefined };
   const { bytes } = retention;

@@ -25,7 +25,7 @@ export interface ConnectionOptions {
   readonly env: NodeJS.ProcessEnv;
 }
 
-/** Throws `OTHER_HISTORY` if the configured archive is one from which the cluster was restored, even if it is empty now. */
+/** Throws `OTHER_HISTORY` if the cluster was restored from the configured archive, even if it is empty now. */
 export function checkNotEarlier({ settings: { url } }: ArchiveConfig, source: ArchiveSource | undefined): void {
   if (source?.earlier.some((earlier) => earlier.url === url) !== true) return;
   const what = `${url} holds the history from which this cluster was restored, and a restored cluster never writes there`;

@@ -14,23 +14,24 @@ import { type ArchiverEvent, PartitionArchiver } from '../../../log/archive/writ
 import { openSnapshotFile } from '../../../log/archive/write/snapshot-file.ts';
 import { type DataDirectory, partitionName } from '../../../log/data-directory.ts';
 import { nodeDisk } from '../../../log/disk/node-disk.ts';
-import { ARCHIVE_CACHE_BYTES } from '../config-schema.ts';
-import type { Log } from '../log-lines.ts';
-import type { ServerConfig } from '../server-config.ts';
-import type { ArchiveConfig } from './archive-config.ts';
+import { ARCHIVE_CACHE_BYTES, type ArchiveConfig } from './archive-config.ts';
 import { ArchiveConnections } from './archive-connections.ts';
 
 /** The timeout of the last upload at shutdown. */
 const FLUSH_MS = 3_000;
 
 export interface NodeArchiveOptions {
-  readonly config: ServerConfig;
+  readonly config: {
+    readonly node: { readonly id: NodeId; readonly data: string };
+    readonly archive?: ArchiveConfig | undefined;
+    readonly segmentBytes?: number | undefined;
+  };
   readonly genesis: Genesis;
   readonly directory: Pick<DataDirectory, 'archiveSource' | 'restoredFrom'>;
   readonly peerRequests: Pick<PeerRequests, 'logEnd'>;
   readonly timers: Timers;
   readonly env: NodeJS.ProcessEnv;
-  readonly log: Log;
+  readonly log: (event: `archive-${ArchiverEvent['kind']}`, fields: Readonly<Record<string, unknown>>) => void;
 }
 
 /** Makes no request before `start` or the first read. */

@@ -42,7 +42,7 @@ export interface ChunkUploaderOptions {
 export class ChunkUploader {
   /** The newest chunk end whose chain digest matches the local log. */
   verified: ChunkEnd | undefined;
-  /** An end that this node has not applied yet. It is kept, so that a node that always lags still verifies something. */
+  /** An end that this node has not applied yet. It is kept, so that a node that always lags can verify it later. */
   ahead: ChunkEnd | undefined;
   isEmpty = false;
   /** Whether the end has to be read, whatever the backlog. */
@@ -76,7 +76,7 @@ export class ChunkUploader {
     return 0;
   }
 
-  /** Reads the end if necessary, and uploads one chunk if that is still due. With `yields`, it leaves that to an active writer. */
+  /** Reads the end if necessary, and uploads a chunk if one is due. With `yields`, it defers to an active writer. */
   async step({ yields, to }: { readonly yields: boolean; readonly to: number }): Promise<number> {
     const { archive, writer, timers, isUploadDue, onUploaded } = this.#options;
     const isTrusted = !this.isEndUnknown && timers.monotonic() < this.#endTrustedUntil;

@@ -19,7 +19,7 @@ const TICK_MS = 200;
 const IDLE_TICK_MS = 2_000;
 /** The age of the oldest unarchived transaction at which the leader uploads. */
 const LEADER_DELAY_MS = 2_000;
-/** The age at which a follower polls the archive, and uploads if the leader has not. Each rank waits a little longer. */
+/** The age at which a follower polls the archive, and uploads if the leader has not. Each rank waits longer. */
 const FOLLOWER_DELAY_MS = 4_000;
 const RANK_DELAY_MS = 500;
 const RANK_MAX = 3;
@@ -124,7 +124,7 @@ export class PartitionArchiver implements ArchiveProgress {
     this.#tick();
   }
 
-  /** Uploads what has been applied so far. Resolves when that is archived, an attempt has failed, or `timeoutMs` is over. */
+  /** Uploads what has been applied so far. Resolves when that is done, an attempt fails, or `timeoutMs` is over. */
   flush(timeoutMs: number): Promise<void> {
     if (this.#service === undefined) return Promise.resolve();
     return new Promise((resolve) => {

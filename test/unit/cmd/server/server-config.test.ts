@@ -141,7 +141,10 @@ test('each error names the file, the key and the expected value', () => {
     [`${GOOD}  partitions: many\n`, /cluster\.partitions: expected a whole number from 1 to 64, found "many"/],
     [`${GOOD}  limits: { locksMax: 0 }\n`, /cluster\.limits\.locksMax: expected a whole number/],
     [`${GOOD}  limits: { lockMax: 5 }\n`, /cluster\.limits\.lockMax: unknown key/],
-    [`${GOOD}nodes: 3\n`, /nodes: unknown key; expected node, listen, cluster, storage, archive, tls, log, audit, limits, metrics, tracing/],
+    [
+      `${GOOD}nodes: 3\n`,
+      /nodes: unknown key; expected node, listen, cluster, storage, archive, tls, log, audit, limits, metrics, tracing/,
+    ],
     [`${GOOD}storage: { retention: some }\n`, /storage\.retention: expected everything, snapshot, .*found "some"/],
     [`${GOOD}storage: { retention: { bytes: 10GiB, age: 1d } }\n`, /storage\.retention: expected everything/],
     [`${GOOD}storage: { spaceReserve: lots }\n`, /storage\.spaceReserve: expected a size with its unit, e\.g\. 256MiB, found "lots"/],
