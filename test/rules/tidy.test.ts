@@ -253,7 +253,7 @@ test('every command and make target that the documents name exists', () => {
   const targets = [...read('Makefile').matchAll(/^([a-z-]+):/gm)].map((match) => match[1] ?? '');
   for (const target of 'build demo dev test sim bank crash bench proto verify fix clean'.split(' '))
     assert.ok(targets.includes(target), `make ${target}`);
-  for (const path of files('*.md').filter((name) => name !== 'CHANGELOG.md' && name !== 'log/FORMAT.md')) {
+  for (const path of files('*.md').filter((name) => !['CHANGELOG.md', 'log/FORMAT.md', 'log/archive/FORMAT.md'].includes(name))) {
     const text = read(path);
     for (const match of text.matchAll(/(?:`|^\$? *|npx )ledgerline ([a-z][\w-]*)/gm))
       assert.ok(commands.includes(match[1] ?? ''), `${path}: ledgerline ${match[1]}`);
