@@ -26,11 +26,12 @@ export function decodeIn<T>(object: string, decode: () => T): T {
   }
 }
 
-/** Converts a `StoreError`. Returns other errors unchanged. */
+/** Converts a `StoreError`, and keeps its next step if it has one. Returns other errors unchanged. */
 export function asArchiveError(error: unknown): unknown {
   if (!(error instanceof StoreError)) return error;
-  const next = 'Check that the store is reachable, and that the archive settings and credentials are correct.';
-  return new ArchiveError('STORE', { what: error.message, next, cause: error });
+  const [, what = error.message, next = 'Check that the store is reachable, and that the archive settings and credentials are correct'] =
+    /^(.+)\. ([A-Z].+)$/s.exec(error.message) ?? [];
+  return new ArchiveError('STORE', { what, next: `${next}.`, cause: error });
 }
 
 /** Awaits a request to the store, and converts its error. */

@@ -79,8 +79,8 @@ async function findOccupant(store: ObjectStore): Promise<string | undefined> {
     if (directory === undefined) break;
     const prefix = directory === '' ? '' : `${directory}/`;
     const { objects, directories } = await fromStore(store.list(directory));
-    const object = objects.find(({ name }) => counts(name));
-    if (object !== undefined) return prefix + object.name;
+    const object = objects.find(counts);
+    if (object !== undefined) return prefix + object;
     for (const name of directories.filter(counts)) {
       // A store lists only directories whose names an archive could have.
       if (!/^\w[\w-]*$/.test(name)) return prefix + name;

@@ -55,7 +55,7 @@ export function listNumbers(
     const listing = await objects.list(directory);
     const length = levels[level];
     if (length === undefined) {
-      for (const { name } of [...listing.objects].reverse()) {
+      for (const name of [...listing.objects].reverse()) {
         const text = name.slice(0, digits);
         const isOurs = name === text + suffix && DIGITS.test(text) && text.startsWith(prefix);
         if (isOurs && from <= Number(text) && Number(text) <= to) yield Number(text);

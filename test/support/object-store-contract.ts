@@ -80,9 +80,8 @@ const CONTRACT: Record<string, (open: Open) => Promise<void>> = {
   async 'a listing is sorted, covers one level, and omits the internal objects'(open) {
     const store = await open();
     for (const name of ['z', 'log/2', 'log/10', 'log/deep/1', 'log-2/1', 'a']) await store.create(name, bytesOf(name));
-    const objects = (...pairs: [string, number][]): unknown => pairs.map(([name, bytes]) => ({ name, bytes }));
-    assert.deepEqual(await store.list(''), { objects: objects(['a', 1], ['z', 1]), directories: ['log', 'log-2'] });
-    assert.deepEqual(await store.list('log'), { objects: objects(['10', 6], ['2', 5]), directories: ['deep'] });
+    assert.deepEqual(await store.list(''), { objects: ['a', 'z'], directories: ['log', 'log-2'] });
+    assert.deepEqual(await store.list('log'), { objects: ['10', '2'], directories: ['deep'] });
   },
   async 'large content is stored and read back intact'(open) {
     const store = await open();

@@ -1,14 +1,16 @@
-// Limits the file system calls of a store. A call to a hung network volume cannot be cancelled, and occupies one of
-// the few threads that also write the node's log. The caller therefore times out, but the call keeps its slot.
+// Limits the file system calls of all file stores. A call to a hung network volume cannot be cancelled, and occupies
+// one of the few threads that also write the node's log. The caller therefore times out, but the call keeps its slot.
 
 /** Half of the default thread pool of Node.js. */
 const CALLS_MAX = 2;
 
+/** Module state, because the thread pool belongs to the process, which may have any number of stores. */
+const slots = { running: 0, waiting: new Set<() => void>() };
+
+/** The calls of one store. */
 export class FileCalls {
   readonly #timeoutMs: number;
-  readonly #waiting = new Set<() => void>();
   readonly #pending = new Set<(error: Error) => void>();
-  #running = 0;
 
   constructor(timeoutMs: number) {
     this.#timeoutMs = timeoutMs;
@@ -19,15 +21,15 @@ export class FileCalls {
     return new Promise((resolve, reject) => {
       const settle = (): boolean => {
         clearTimeout(timer);
-        this.#waiting.delete(start);
+        slots.waiting.delete(start);
         return this.#pending.delete(fail);
       };
       const fail = (error: Error): void => {
         if (settle()) reject(error);
       };
       const start = (): void => {
-        this.#waiting.delete(start);
-        this.#running += 1;
+        slots.waiting.delete(start);
+        slots.running += 1;
         void call()
           .then((result) => (settle() ? resolve(result) : discard?.(result)))
           .catch(fail)
@@ -36,19 +38,19 @@ export class FileCalls {
       const timedOut = (): Error => Object.assign(new Error('the file system did not respond'), { code: 'ETIMEDOUT' });
       const timer = setTimeout(() => fail(timedOut()), this.#timeoutMs);
       this.#pending.add(fail);
-      if (this.#running < CALLS_MAX) start();
-      else this.#waiting.add(start);
+      if (slots.running < CALLS_MAX) start();
+      else slots.waiting.add(start);
     });
   }
 
-  /** Rejects every caller that is waiting. */
+  /** Rejects every caller of this store that is waiting. */
   abort(error: Error): void {
     for (const fail of [...this.#pending]) fail(error);
   }
 
   #release(): void {
-    this.#running -= 1;
-    const [next] = this.#waiting;
+    slots.running -= 1;
+    const [next] = slots.waiting;
     next?.();
   }
 }

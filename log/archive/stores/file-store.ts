@@ -132,13 +132,13 @@ export class FileStore implements ObjectStore {
     if (directory !== '') checkName(directory);
     const action = `list ${this.url}/${directory}`;
     const path = join(this.#root, directory);
-    const names = (await this.#call(action, () => unless('ENOENT', readdir(path)))) ?? [];
-    const objects: { name: string; bytes: number }[] = [];
+    const entries = (await this.#call(action, () => unless('ENOENT', readdir(path, { withFileTypes: true })))) ?? [];
+    const objects: string[] = [];
     const directories: string[] = [];
-    for (const name of names.filter((one) => one !== 'lost+found')) {
-      const found = await this.#call(action, () => unless('ENOENT', stat(join(path, name))));
-      if (found?.isDirectory()) directories.push(name);
-      if (found?.isFile()) objects.push({ name, bytes: found.size });
+    for (const entry of entries.filter(({ name }) => name !== 'lost+found')) {
+      const found = entry.isSymbolicLink() ? await this.#call(action, () => unless('ENOENT', stat(join(path, entry.name)))) : entry;
+      if (found?.isDirectory()) directories.push(entry.name);
+      if (found?.isFile()) objects.push(entry.name);
     }
     await this.#checkRoot(action);
     return listingOf({ objects, directories });

@@ -24,14 +24,17 @@ export interface StoreOptions {
   readonly isReadOnly: boolean;
 }
 
-/** A request failed, even after retries. The message names the object, the cause and the next step, but no secret. */
+/**
+ * A request failed, even after retries. The message names the object and the cause, but no secret. If there is a next
+ * step, it is the last sentence.
+ */
 export class StoreError extends Error {
   override readonly name = 'StoreError';
 }
 
 export interface Listing {
-  /** The objects directly in the directory, sorted by name. Names do not include the directory. */
-  readonly objects: readonly { readonly name: string; readonly bytes: number }[];
+  /** The names of the objects directly in the directory, sorted. They do not include the directory. */
+  readonly objects: readonly string[];
   /** Its subdirectories, sorted, without a trailing `/`. They may be empty. */
   readonly directories: readonly string[];
 }

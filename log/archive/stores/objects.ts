@@ -14,7 +14,7 @@ export function checkName(name: string): void {
 export function listingOf({ objects, directories }: Listing): Listing {
   const isListed = (name: string): boolean => name !== '' && !name.startsWith('.');
   return {
-    objects: objects.filter(({ name }) => isListed(name)).sort((left, right) => (left.name < right.name ? -1 : 1)),
+    objects: objects.filter(isListed).sort(),
     directories: [...new Set(directories)].filter(isListed).sort(),
   };
 }

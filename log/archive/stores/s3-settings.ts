@@ -28,8 +28,9 @@ export interface S3Settings {
 /** Throws `StoreError`. Empty variables count as unset. */
 export async function resolveSettings(settings: StoreSettings, env: Environment): Promise<S3Settings> {
   const profile = await readProfile(env);
-  const endpoint = settings.endpoint ?? (env.AWS_ENDPOINT_URL_S3 || env.AWS_ENDPOINT_URL || profile.get('endpoint_url'));
-  const region = settings.region ?? (env.AWS_REGION || env.AWS_DEFAULT_REGION || profile.get('region') || 'us-east-1');
+  const ambient = ambientLocation(env, profile);
+  const endpoint = settings.endpoint ?? ambient.endpoint;
+  const region = settings.region ?? ambient.region ?? 'us-east-1';
   if (!/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/i.test(region)) throw new StoreError('the S3 region is invalid. Use a name such as eu-west-1');
   return {
     endpoint: endpoint === undefined ? undefined : checkEndpoint(endpoint),
@@ -37,6 +38,19 @@ export async function resolveSettings(settings: StoreSettings, env: Environment)
     isPathStyle: settings.pathStyle ?? endpoint !== undefined,
     ca: await readCa(env.AWS_CA_BUNDLE || profile.get('ca_bundle')),
     credentials: await credentialSource(settings.credentials ?? 'static', { env, region }),
+  };
+}
+
+/** Whether the variables or the profile name an endpoint or a region. Throws `StoreError`. */
+export async function hasAmbientLocation(env: Environment): Promise<boolean> {
+  const { endpoint, region } = ambientLocation(env, await readProfile(env));
+  return endpoint !== undefined || region !== undefined;
+}
+
+function ambientLocation(env: Environment, profile: ReadonlyMap<string, string>): Pick<StoreSettings, 'endpoint' | 'region'> {
+  return {
+    endpoint: env.AWS_ENDPOINT_URL_S3 || env.AWS_ENDPOINT_URL || profile.get('endpoint_url'),
+    region: env.AWS_REGION || env.AWS_DEFAULT_REGION || profile.get('region'),
   };
 }
 

@@ -97,7 +97,7 @@ export class S3Store implements ObjectStore {
     if (directory !== '') checkName(directory);
     const action = `list ${this.url}/${directory}`;
     const Prefix = `${this.#location.prefix}${directory === '' ? '' : `${directory}/`}`;
-    const objects: { name: string; bytes: number }[] = [];
+    const objects: string[] = [];
     const directories: string[] = [];
     const tokens = new Set<string>();
     for (let token: string | undefined; ; ) {
@@ -107,7 +107,7 @@ export class S3Store implements ObjectStore {
         if (required(response.IsTruncated, 'IsTruncated')) required(response.NextContinuationToken, 'NextContinuationToken');
         return response;
       });
-      for (const { Key = '', Size = 0 } of page.Contents ?? []) objects.push({ name: Key.slice(Prefix.length), bytes: Size });
+      for (const { Key = '' } of page.Contents ?? []) objects.push(Key.slice(Prefix.length));
       for (const common of page.CommonPrefixes ?? []) directories.push((common.Prefix ?? '').slice(Prefix.length, -1));
       // A short or empty page is not necessarily the last.
       if (!page.IsTruncated) return listingOf({ objects, directories });

@@ -8,7 +8,6 @@ import { join, relative } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { FileCalls } from '../../../log/archive/stores/file-calls.ts';
 import { fileFailure } from '../../../log/archive/stores/file-store.ts';
 import { assertHolds, bytesOf, openFor, streamed, testObjectStore } from '../../support/object-store-contract.ts';
 import { temporaryDirectory } from '../../support/processes.ts';
@@ -124,18 +123,4 @@ test('missing permissions, a full volume and missing hard links are explained', 
   assert.match(String(await writeFile('/dev/full', 'x').catch(explain)), /ENOSPC.*volume is full/);
   // Linking a directory fails with the same code as linking on a file system without hard links.
   assert.match(String(await link(directory, join(directory, 'link')).catch(explain)), /EPERM.*supports hard links/);
-});
-
-test('hung calls time out, and never occupy more than two threads', async (t) => {
-  t.mock.timers.enable({ apis: ['setTimeout'] });
-  const calls = new FileCalls(1000);
-  const finishers: ((result: string) => void)[] = [];
-  const discarded: string[] = [];
-  const hang = (): Promise<string> => new Promise((resolve) => finishers.push(resolve));
-  const hung = [1, 2, 3].map(() => calls.run(hang, async (result) => discarded.push(result)));
-  t.mock.timers.tick(1000);
-  await Promise.all(hung.map((call) => assert.rejects(call, { code: 'ETIMEDOUT' })));
-  const next = calls.run(async () => 'next');
-  finishers[0]?.('late');
-  assert.deepEqual([await next, finishers.length, discarded], ['next', 2, ['late']]);
 });

@@ -149,7 +149,7 @@ s3Test('a listing follows all pages', async ({ s3, proxy, store, url }) => {
   proxy.inject({ kind: 'cut-response' }, { times: 1, when: (request) => request.url.includes('continuation-token') });
   const { objects, directories } = await store.list('log', 3);
   assert.deepEqual(
-    objects.map(({ name }) => name),
+    objects,
     names.filter((name) => !isDirectory(name)),
   );
   assert.deepEqual(directories, names.filter(isDirectory));

@@ -1,0 +1,74 @@
+// The file system calls of file stores: their limit for the process, their number in a listing, and their errors.
+import assert from 'node:assert/strict';
+import { mkdir, symlink, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { asArchiveError } from '../../../../log/archive/archive-errors.ts';
+import { ArchiveError } from '../../../../log/archive/archive-types.ts';
+import { FileCalls } from '../../../../log/archive/stores/file-calls.ts';
+import { fileFailure } from '../../../../log/archive/stores/file-store.ts';
+import { StoreError } from '../../../../log/archive/stores/object-store.ts';
+import { openStore } from '../../../../log/archive/stores/open-store.ts';
+import { temporaryDirectory } from '../../../support/processes.ts';
+
+function hungVolume(t: TestContext) {
+  const finishers: ((result: string) => void)[] = [];
+  t.after(() => {
+    for (const finish of finishers) finish('at the end');
+  });
+  return { finishers, hang: (): Promise<string> => new Promise((resolve) => finishers.push(resolve)) };
+}
+
+test('hung calls time out, and never occupy more than two threads', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const calls = new FileCalls(1000);
+  const discarded: string[] = [];
+  const { hang, finishers } = hungVolume(t);
+  const hung = [1, 2, 3].map(() => calls.run(hang, async (result) => discarded.push(result)));
+  t.mock.timers.tick(1000);
+  await Promise.all(hung.map((call) => assert.rejects(call, { code: 'ETIMEDOUT' })));
+  const next = calls.run(async () => 'next');
+  finishers[0]?.('late');
+  assert.deepEqual([await next, finishers.length, discarded], ['next', 2, ['late']]);
+});
+
+test('all stores share two threads, and closing one aborts only its own calls', async (t) => {
+  const { hang, finishers } = hungVolume(t);
+  const [closed, other] = [new FileCalls(60_000), new FileCalls(60_000)];
+  const aborted = [1, 2, 3].map(() => assert.rejects(closed.run(hang), /closed/));
+  let hasStarted = false;
+  const waiting = other.run(async () => {
+    hasStarted = true;
+  });
+  closed.abort(new Error('closed'));
+  await Promise.all(aborted);
+  assert.equal(hasStarted, false);
+  finishers[0]?.('late');
+  await waiting;
+  assert.deepEqual([hasStarted, finishers.length], [true, 2]);
+});
+
+test('a listing makes no call for each file, and follows symbolic links', async (t) => {
+  const root = await temporaryDirectory(t);
+  const store = await openStore({ url: pathToFileURL(root).href }, { env: {}, isReadOnly: true });
+  t.after(() => store.close());
+  for (const name of ['a', 'b', 'c']) await writeFile(join(root, name), '');
+  await mkdir(join(root, 'd'));
+  const run = t.mock.method(FileCalls.prototype, 'run');
+  await store.list('');
+  assert.equal(run.mock.callCount(), 2);
+  for (const target of ['a', 'd', 'missing']) await symlink(target, join(root, `to-${target}`));
+  assert.deepEqual(await store.list(''), { objects: ['a', 'b', 'c', 'to-a'], directories: ['d', 'to-d'] });
+});
+
+test('a failure of a store has exactly one next step', () => {
+  const parts = (failure: StoreError) => {
+    const error = asArchiveError(failure);
+    assert.ok(error instanceof ArchiveError);
+    return [error.message, error.next];
+  };
+  const cause = Object.assign(new Error('Refused. It is read-only'), { code: 'EROFS' });
+  assert.deepEqual(parts(fileFailure('create x', cause)), ['cannot create x: Refused. It is read-only', 'Mount the volume read-write.']);
+  assert.match(parts(new StoreError('cannot read x: the store is closed')).join('|'), /is closed\|Check that the store is reachable/);
+});
