@@ -37,7 +37,7 @@ export const ARCHIVER_BUGS = {
   'snapshot-before-its-chunk': {
     story: 'A snapshot is uploaded before the chunk that contains its entry.',
     file: 'log/archive/write/snapshot-uploader.js',
-    find: 'if (isLeader && info.index > chunksIndex)',
+    find: 'if (mayUpload && info.index > chunksIndex)',
     replace: 'if (false)',
     unit: SIMULATION,
   },

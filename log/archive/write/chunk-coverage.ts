@@ -36,6 +36,8 @@ export class ChunkCoverage {
   /** The chunks from `#first` to this one have been listed. */
   #through = 0;
   #recheck = { at: Number.NEGATIVE_INFINITY, from: 0 };
+  /** No local entry precedes the archives. The local base only advances, so this stays true. */
+  #isStartCovered = false;
   /** Invalidates a check that is in progress. */
   #resets = 0;
 
@@ -49,6 +51,7 @@ export class ChunkCoverage {
     this.#first = { number: 1, firstIndex: 1 };
     this.#through = 0;
     this.#recheck = { at: Number.NEGATIVE_INFINITY, from: 0 };
+    this.#isStartCovered = false;
     this.#resets++;
   }
 
@@ -67,6 +70,11 @@ export class ChunkCoverage {
     const resets = this.#resets;
     const isRecheck = timers.monotonic() >= this.#recheck.at;
     const first = isRecheck ? await this.#locateBase(end) : this.#first.number;
+    if (first === 1 && !this.#isStartCovered) {
+      const head = await archive.chunkHead(1);
+      if (head === undefined) return this.#handleHole(1, end);
+      this.#checkStart(head);
+    }
     const through = Math.max(this.#through, first - 1);
     const to = Math.min(end.number, through + WINDOW_CHUNKS);
     const isShort = through - first < LISTING_CHUNKS;
@@ -81,8 +89,20 @@ export class ChunkCoverage {
     await archive.checkIdentity();
     if (resets !== this.#resets || last === undefined) return 'partial';
     this.#through = to;
+    this.#isStartCovered = true;
     this.index = last.index;
     return to === end.number ? 'complete' : 'partial';
+  }
+
+  /** Throws `GAP` if another node started the archive after entries that only the local log still has. */
+  #checkStart({ base }: ChunkHead): void {
+    const { archive, firstIndex } = this.#options;
+    const from = Math.max(firstIndex(), archive.earlierIndex + 1);
+    if (base.index < from) return;
+    throw new ArchiveError('GAP', {
+      what: `the archive of partition ${archive.partition} was started without entries ${from} to ${base.index}, so this node keeps its whole log`,
+      next: 'To archive them, set archive.url to a new, empty location on all nodes, starting with this one. To discard them, run this node without an archive until its retention has dropped them.',
+    });
   }
 
   #recheckRanges({ first, through, isShort }: { readonly first: number; readonly through: number; readonly isShort: boolean }) {

@@ -16,8 +16,8 @@ const IDENTITY_TRUSTED_MS = 1_000;
 const YIELD_MS = 1_000;
 /** How long another node may take to supply entries that this one lacks, before that is reported. */
 const GAP_PATIENCE_MS = 30_000;
-/** How long the start of an archive waits for a peer that does not respond. */
-const SILENT_PEER_MS = 10_000;
+/** How long the start of an archive waits for a peer that does not respond. It covers a restart. */
+const SILENT_PEER_MS = 300_000;
 
 /** The first index of a peer's log. `undefined` if the peer did not respond. */
 export interface PeerStart {
@@ -52,6 +52,8 @@ export class ChunkUploader {
   #identityTrustedUntil = Number.NEGATIVE_INFINITY;
   /** Since when this node has waited for another one to upload the chunk after `number`. */
   #waiting: { readonly number: number; readonly since: number } | undefined;
+  /** Since when each peer has not responded. */
+  #silentSince = new Map<string, number>();
 
   constructor(options: ChunkUploaderOptions) {
     this.#options = options;
@@ -140,16 +142,27 @@ export class ChunkUploader {
 
   /** An archive cannot be extended backwards, so the node with the most history writes its first chunk. */
   async #hasLongestLog(): Promise<boolean> {
-    const { archive, firstIndex, peerStarts } = this.#options;
-    if (firstIndex() === 1) return true;
+    const { archive, timers, firstIndex, peerStarts } = this.#options;
+    if (firstIndex() <= archive.earlierIndex + 1) return true;
     const waitedMs = this.#waitedMs(0);
     const peers = await peerStarts();
-    const longer = peers.find((peer) => peer.firstIndex !== undefined && peer.firstIndex < firstIndex());
-    if (longer === undefined) return waitedMs >= SILENT_PEER_MS || peers.every((peer) => peer.firstIndex !== undefined);
+    const now = timers.monotonic();
+    const silent = peers.filter((peer) => peer.firstIndex === undefined);
+    this.#silentSince = new Map(silent.map(({ node }) => [node, this.#silentSince.get(node) ?? now]));
+    const longer = peers.find((peer) => peer.firstIndex !== undefined && peer.firstIndex < firstIndex())?.node;
+    const awaited = [...this.#silentSince].find(([, since]) => now - since < SILENT_PEER_MS)?.[0];
+    if (longer === undefined && awaited === undefined) return true;
     if (waitedMs < GAP_PATIENCE_MS) return false;
+    const empty = `the archive of partition ${archive.partition} is still empty`;
+    if (longer === undefined) {
+      throw new ArchiveError('GAP', {
+        what: `${empty}, and waits for ${awaited}, which does not respond and may have a longer log`,
+        next: `Start ${awaited}, or remove it from the cluster. After ${SILENT_PEER_MS / 60_000} minutes, the archive starts without it.`,
+      });
+    }
     throw new ArchiveError('GAP', {
-      what: `the archive of partition ${archive.partition} is still empty, and must be started by ${longer.node}, which has a longer log`,
-      next: `Configure the same archive on ${longer.node}, and check that node's log.`,
+      what: `${empty}, and must be started by ${longer}, which has a longer log`,
+      next: `Configure the same archive on ${longer}, and check that node's log.`,
     });
   }
 

@@ -5,14 +5,18 @@ import type { Archive, ArchivedPartition } from '../archive-types.ts';
 
 const HEDGE_MS = 2_500;
 
-/** One partition of an archive, and the check of the archive's identity. */
-export type WatchedPartition = ArchivedPartition & Pick<Archive, 'checkIdentity'>;
+/** One partition of an archive, and what it needs of the archive's identity. */
+export interface WatchedPartition extends ArchivedPartition, Pick<Archive, 'checkIdentity'> {
+  /** The last entry that is read from earlier archives, or 0. */
+  readonly earlierIndex: number;
+}
 
 /** Snapshots and ranges of listings are not hedged, because no deadline depends on them. */
 export function hedgedPartition(archive: Archive, partition: number, timers: Timers): WatchedPartition {
   const inner = archive.partition(partition);
   return {
     partition,
+    earlierIndex: archive.identity.earlier[0]?.through[partition - 1]?.index ?? 0,
     checkIdentity: hedged(() => archive.checkIdentity(), timers),
     lastChunkNumber: hedged(() => inner.lastChunkNumber(), timers),
     chunkHead: hedged(inner.chunkHead.bind(inner), timers),

@@ -318,6 +318,7 @@ export class PartitionArchiver implements ArchiveProgress {
       snapshots: new SnapshotUploader({
         ...shared,
         openSnapshot,
+        rank: this.#options.rank,
         onUploaded: ({ index, bytes }) => {
           onUploaded(bytes);
           observe({ kind: 'snapshot-uploaded', index, bytes });

@@ -1,5 +1,5 @@
-// Uploads the leader's newest complete snapshot once the chunks have reached it. Other nodes only learn which snapshot
-// is the newest in the archive.
+// Uploads the leader's newest complete snapshot once the chunks have reached it. Other nodes learn which snapshot is
+// the newest in the archive, and upload their own if the leader makes no progress.
 import type { Timers } from '../../../consensus/ports/timers.ts';
 import type { SnapshotInfo } from '../../../consensus/vocabulary/types.ts';
 import { ArchiveError } from '../archive-types.ts';
@@ -8,6 +8,14 @@ import type { WatchedPartition } from './hedged-requests.ts';
 
 /** How long a follower gives the leader to upload a snapshot before it updates its status. */
 const FOLLOWER_REFRESH_MS = 10_000;
+/** How long a follower waits before it uploads to an archive that has no usable snapshot, and may be unrestorable. */
+const FIRST_TAKEOVER_MS = 30_000;
+/** The same if the archive has an older snapshot. It is long, because the leader may be uploading a large one. */
+const TAKEOVER_MS = 300_000;
+/** Each rank waits this much longer, so that usually only one follower uploads. */
+const RANK_DELAY_MS = 10_000;
+/** Bounds the search for a usable snapshot. */
+const CANDIDATES_MAX = 3;
 
 /** The file of a snapshot. It stays readable until it is closed, even if the node deletes the snapshot. */
 export interface OpenSnapshot extends StreamedContent {
@@ -19,6 +27,8 @@ export interface UploaderOptions {
   readonly timers: Timers;
   /** Returns `undefined` if the snapshot has been deleted. */
   readonly openSnapshot: (info: SnapshotInfo) => Promise<OpenSnapshot | undefined>;
+  /** The position of this node among the followers, from 0. */
+  readonly rank: () => number;
   readonly onUploaded: (info: SnapshotInfo) => void;
 }
 
@@ -31,7 +41,7 @@ export interface SnapshotView {
 }
 
 export class SnapshotUploader {
-  /** The newest snapshot that is known to be in the archive. */
+  /** The newest usable snapshot that is known to be in the archive. */
   archived: SnapshotInfo | undefined;
   readonly #options: UploaderOptions;
   /**
@@ -42,6 +52,8 @@ export class SnapshotUploader {
   /** The newest local snapshot when the archive was last listed. */
   #listedFor: number | undefined;
   #followerRefreshAt: number | undefined;
+  /** Since when this node has had a newer snapshot, without any progress of the archive. */
+  #behindSince: number | undefined;
   #isClosed = false;
 
   constructor(options: UploaderOptions) {
@@ -50,12 +62,13 @@ export class SnapshotUploader {
 
   /** Whether `step` has work now or, `later`, once time has passed or the chunks have advanced. */
   work({ isLeader, local, chunksIndex }: SnapshotView): 'now' | 'later' | 'none' {
-    if (this.#held !== undefined) return !isLeader || this.#held.info.index <= chunksIndex ? 'now' : 'later';
+    if (this.#held !== undefined) return !(isLeader || this.#isOverdue) || this.#held.info.index <= chunksIndex ? 'now' : 'later';
     if (this.#listedFor === undefined) return 'now';
     if (local === undefined || local.index <= (this.archived?.index ?? 0)) return 'none';
-    if (isLeader) return 'now';
-    if (local.index === this.#listedFor) return 'none';
     const now = this.#options.timers.monotonic();
+    this.#behindSince ??= now;
+    if (isLeader || this.#isOverdue) return 'now';
+    if (local.index === this.#listedFor) return 'none';
     this.#followerRefreshAt ??= now + FOLLOWER_REFRESH_MS;
     return now >= this.#followerRefreshAt ? 'now' : 'later';
   }
@@ -63,16 +76,19 @@ export class SnapshotUploader {
   /** Calls must not overlap. */
   async step({ isLeader, local, chunksIndex }: SnapshotView): Promise<void> {
     if (this.#held === undefined) {
-      if (!isLeader || local === undefined || this.#listedFor === undefined) return this.#refresh(local);
+      if (local === undefined || this.#listedFor === undefined) return this.#refresh(local);
+      if (!isLeader) await this.#refresh(local);
+      if (!isLeader && !this.#isOverdue) return;
       const file = await this.#options.openSnapshot(local);
       if (file === undefined || this.#isClosed) return file?.close();
       this.#held = { info: local, file };
     }
     const { info, file } = this.#held;
-    if (isLeader && info.index > chunksIndex) return;
+    const mayUpload = isLeader || this.#isOverdue;
+    if (mayUpload && info.index > chunksIndex) return;
     this.#held = undefined;
     try {
-      if (isLeader) await this.#upload(info, file);
+      if (mayUpload) await this.#upload(info, file);
     } finally {
       await file.close();
     }
@@ -91,26 +107,57 @@ export class SnapshotUploader {
     await held?.file.close();
   }
 
+  get #isOverdue(): boolean {
+    const { timers, rank } = this.#options;
+    if (this.#behindSince === undefined) return false;
+    const delayMs = this.archived === undefined ? FIRST_TAKEOVER_MS : TAKEOVER_MS;
+    return timers.monotonic() - this.#behindSince >= delayMs + RANK_DELAY_MS * rank();
+  }
+
   async #upload(info: SnapshotInfo, file: OpenSnapshot): Promise<void> {
     const { archive, onUploaded } = this.#options;
     await archive.checkIdentity();
-    // An earlier leader may have uploaded it.
-    const isThere = (await this.#newestIndex(info.index)) === info.index;
-    if (!isThere && (await archive.createSnapshot(info, file)).isCreated) onUploaded(info);
-    this.archived = info;
+    // Another node may have uploaded it, or may win the race to do so.
+    if (!(await this.#isStored(info))) {
+      if ((await archive.createSnapshot(info, file)).isCreated) onUploaded(info);
+      else if (!(await this.#isStored(info))) return;
+    }
+    this.#setArchived(info);
   }
 
-  /** A damaged snapshot must not prevent the upload of newer ones, so it counts as absent. */
+  async #isStored({ index }: SnapshotInfo): Promise<boolean> {
+    const found = await this.#options.archive.snapshotInfo(index).catch((cause: unknown) => {
+      if (!(cause instanceof ArchiveError) || cause.code !== 'DAMAGED') throw cause;
+      const next = 'Delete that object from the store. The newest snapshot is then uploaded again.';
+      throw new ArchiveError('DAMAGED', { what: cause.message, next, cause });
+    });
+    return found !== undefined;
+  }
+
   async #refresh(local: SnapshotInfo | undefined): Promise<void> {
-    const index = await this.#newestIndex();
-    if (index !== undefined && index !== this.archived?.index)
-      this.archived = (await this.#options.archive.snapshotInfo(index).catch(ignoreDamage)) ?? this.archived;
+    this.#setArchived(await this.#newestUsable());
     this.#listedFor = local?.index ?? 0;
     this.#followerRefreshAt = undefined;
   }
 
-  async #newestIndex(indexMax?: number): Promise<number | undefined> {
-    for await (const index of this.#options.archive.snapshotIndexes(indexMax)) return index;
+  #setArchived(info: SnapshotInfo | undefined): void {
+    if ((info?.index ?? 0) > (this.archived?.index ?? 0)) this.#behindSince = undefined;
+    this.archived = info;
+  }
+
+  /** A snapshot counts as absent if its description is damaged, or if the chunks start after it. */
+  async #newestUsable(): Promise<SnapshotInfo | undefined> {
+    const { archive } = this.#options;
+    let candidates = 0;
+    for await (const index of archive.snapshotIndexes()) {
+      const info = await archive.snapshotInfo(index).catch(ignoreDamage);
+      if (info !== undefined) {
+        // The chunks continue every snapshot after a usable one.
+        const isAfterUsable = this.archived !== undefined && index >= this.archived.index;
+        return isAfterUsable || index >= ((await archive.chunkHead(1).catch(ignoreDamage))?.base.index ?? 0) ? info : undefined;
+      }
+      if (++candidates === CANDIDATES_MAX) break;
+    }
     return undefined;
   }
 }

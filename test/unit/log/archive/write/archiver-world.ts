@@ -10,7 +10,7 @@ import { defined } from '../../../../../consensus/vocabulary/assert.ts';
 import { DEFAULT_CLUSTER_LIMITS } from '../../../../../consensus/vocabulary/limits.ts';
 import { type Entry, type SnapshotInfo, ZERO_DIGEST } from '../../../../../consensus/vocabulary/types.ts';
 import { createArchive, openArchive } from '../../../../../log/archive/archive.ts';
-import type { ArchivedPartition } from '../../../../../log/archive/archive-types.ts';
+import type { ArchivedPartition, EarlierArchive } from '../../../../../log/archive/archive-types.ts';
 import { CHUNKS, objectName } from '../../../../../log/archive/numbered-objects.ts';
 import { type ObjectStore, StoreError } from '../../../../../log/archive/stores/object-store.ts';
 import { openStore } from '../../../../../log/archive/stores/open-store.ts';
@@ -37,6 +37,8 @@ export type Fault = 'refused' | 'lost' | 'hung' | number | undefined;
 export class WorldNode {
   firstIndex = 1;
   appliedIndex = 0;
+  /** The node responds to its peers even without an archiver. */
+  isUp = false;
   /** How many entries this node is behind the committed log. */
   lag = 0;
   segmentBytes = 64 * 1024 * 1024;
@@ -66,6 +68,7 @@ export class World {
   readonly path: string;
   readonly store: ObjectStore;
   leader: WorldNode | undefined = this.nodes[0];
+  earlier: readonly EarlierArchive[] = [];
   fault: (request: Request) => Fault = () => undefined;
   /** Called after an object has been created. */
   onCreated: (name: string) => Promise<void> = async () => undefined;
@@ -96,12 +99,15 @@ export class World {
         url: store.url,
         timers: this.time,
         segmentBytes: node.segmentBytes,
-        open: () => createArchive(store, IDENTITY),
+        open: () => createArchive(store, { ...IDENTITY, earlier: this.earlier }),
         openSnapshot: (info) => openSnapshotFile(this.#snapshots.disk, PARTITION, info),
         peerStarts: async () =>
           this.nodes
             .filter((peer) => peer !== node)
-            .map((peer) => ({ node: `n${peer.rank + 1}`, firstIndex: peer.archiver && peer.firstIndex })),
+            .map((peer) => ({
+              node: `n${peer.rank + 1}`,
+              firstIndex: peer.archiver !== undefined || peer.isUp ? peer.firstIndex : undefined,
+            })),
         rank: () => node.rank,
         observe: (event) => node.events.push(event),
       });

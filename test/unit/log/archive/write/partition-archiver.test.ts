@@ -1,7 +1,7 @@
 // The archiver in single scenarios: its schedule and cost, the start of an archive, and damage to the archive.
 import assert from 'node:assert/strict';
-import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { readdir, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { createArchive } from '../../../../../log/archive/archive.ts';
 import { entriesAfter } from '../../../../support/log-fixture.ts';
@@ -111,17 +111,6 @@ test('the node with the longest log starts an empty archive', async (t) => {
   for (const node of world.nodes) assert.equal(node.archivedIndex, 10);
 });
 
-test('the start of an archive waits for a silent peer only briefly', async (t) => {
-  const world = await World.open(t);
-  await world.load(5_000);
-  world.nodes[0].firstIndex = 5;
-  world.start(world.nodes[0]);
-  await world.pass(8_000);
-  assert.equal(await chunkCount(world), 0);
-  await world.pass(8_000);
-  assert.equal(await chunkCount(world), 1);
-});
-
 test('a gap is reported only if it persists, and ends when a node with the entries returns', async (t) => {
   const world = await World.open(t);
   const [leader, follower] = world.nodes;
@@ -169,10 +158,11 @@ test('missing chunks hold retention, but not new uploads, unless they precede th
 test('the older chunks of a long log are rechecked periodically', async (t) => {
   const world = await World.open(t);
   const [node] = world.nodes;
-  await (await createArchive(world.store, IDENTITY)).partition(1).createChunk(1_002, [world.commit()]);
+  const archived = (await createArchive(world.store, IDENTITY)).partition(1);
+  const entry = world.commit();
+  for (const number of [1, 1_002]) await archived.createChunk(number, [entry]);
   // Listings reveal only names, so the other chunks need no content.
-  await mkdir(dirname(world.chunkPath(1)));
-  for (let number = 1; number < 1_002; number++) await writeFile(world.chunkPath(number), '');
+  for (let number = 2; number < 1_002; number++) await writeFile(world.chunkPath(number), '');
   world.start(node);
   await world.pass(3_000);
   await rm(world.chunkPath(500));
