@@ -30,6 +30,10 @@ const PROCESS_LINES = {
   'archive-failed': ['warn', 'cannot archive this partition: commits continue, and retention keeps the unarchived entries'],
   'archive-recovered': ['info', 'archiving this partition again'],
   'archive-chunk-refilled': ['warn', 'uploaded a chunk again that was missing from the archive'],
+  'archive-earlier-missing': [
+    'warn',
+    'the archive does not name the `earlier` one, from which this node was restored: use a new, empty archive.url',
+  ],
   'archive-snapshot-uploaded': ['info', 'uploaded a snapshot to the archive'],
   'acknowledge-received': [
     'warn',

@@ -187,7 +187,7 @@ class SaveReporter {
       case 'begins-later':
         this.#advance(event.offset);
         render.note(
-          `partition ${event.partition}: the log has been compacted before offset ${event.offset + 1}: the archive can be restored from its first snapshot on`,
+          `WARNING: partition ${event.partition}: the archive starts at offset ${event.offset + 1}, and can be restored from its first snapshot on. It has no link to earlier history: keep any earlier archive or backup`,
         );
         break;
       case 'new-generation':

@@ -7,20 +7,26 @@ import { fromStore } from '../../../log/archive/archive-errors.ts';
 import { type Archive, ArchiveError, type EarlierArchive } from '../../../log/archive/archive-types.ts';
 import type { ObjectStore, StoreSettings } from '../../../log/archive/stores/object-store.ts';
 import { openStore } from '../../../log/archive/stores/open-store.ts';
+import { hasAmbientLocation } from '../../../log/archive/stores/s3-settings.ts';
 import { NEW_URL } from '../../../log/archive/write/chunk-writer.ts';
 import { hasCode } from '../../../log/format/errors.ts';
 import type { ArchiveSource } from '../../../log/identity/archive-source-file.ts';
 import type { ArchiveConfig } from './archive-config.ts';
 
-/** How long a node that joined a restored cluster leaves the creation of the archive to the restored nodes. */
-const JOINED_WAIT_MS = 30_000;
+/**
+ * How long a joined node leaves an empty location to the restored nodes. It covers a rolling restart, and is bounded
+ * because every restored node may have been replaced under its old id.
+ */
+const JOINED_WAIT_MS = 600_000;
 
 export interface ConnectionOptions {
   readonly config: ArchiveConfig | undefined;
   readonly source: ArchiveSource | undefined;
   readonly genesis: Genesis;
-  /** The cluster was restored, and this node joined it later. */
-  readonly hasJoinedRestored: boolean;
+  /** This node joined a restored cluster, and another member may be one of the restored nodes. */
+  readonly mayPeerKnowEarlier: () => boolean;
+  /** Called once if `archive.json` does not name the archive from which this node was restored. */
+  readonly onEarlierMissing: (earlier: EarlierArchive) => void;
   readonly timers: Pick<Timers, 'monotonic'>;
   readonly env: NodeJS.ProcessEnv;
 }
@@ -37,12 +43,12 @@ export class ArchiveConnections {
   readonly #stores = new Map<string, Promise<ObjectStore>>();
   readonly #archives = new Map<string, Promise<Archive | undefined>>();
   readonly #writable = new Map<string, Promise<Archive>>();
-  readonly #mayCreateAt: number;
+  /** Since when the configured location has been reachable and without an archive. */
+  #emptySince: number | undefined;
   #isClosed = false;
 
   constructor(options: ConnectionOptions) {
     this.#options = options;
-    this.#mayCreateAt = options.timers.monotonic() + (options.hasJoinedRestored ? JOINED_WAIT_MS : 0);
   }
 
   /** Opens the configured archive for writing, and creates it if the location is empty. */
@@ -50,19 +56,20 @@ export class ArchiveConnections {
     const { source, genesis } = this.#options;
     return shared(this.#writable, config.settings.url, async () => {
       checkNotEarlier(config, source);
-      // Only a restored node knows the earlier archives, which `archive.json` must name.
-      if (this.#options.timers.monotonic() < this.#mayCreateAt && (await this.openOwn(config)) === undefined) {
-        const what = 'the archive does not exist yet: waiting for a restored node to create it';
-        throw new ArchiveError('STORE', { what, next: 'Configure the archive on the restored nodes first.' });
-      }
       const key = await keyIn(config.keyFile);
+      const store = await this.#store(config.settings, { isReadOnly: false });
+      if (this.#options.mayPeerKnowEarlier()) await this.#checkMayCreate(store, key);
       const identity = {
         cluster: genesis.clusterId,
         partitions: genesis.partitions,
         limits: genesis.limits,
         earlier: source?.earlier ?? [],
       };
-      return createArchive(await this.#store(config.settings, { isReadOnly: false }), identity, { key });
+      const archive = await createArchive(store, identity, { key });
+      const [earlier] = identity.earlier;
+      if (earlier !== undefined && !archive.identity.earlier.some(({ cluster }) => cluster === earlier.cluster))
+        this.#options.onEarlierMissing(earlier);
+      return archive;
     });
   }
 
@@ -78,16 +85,36 @@ export class ArchiveConnections {
 
   /** Only the URL comes from `earlier`, which may have been read from an object. The endpoint never does. */
   openEarlier({ url }: EarlierArchive): Promise<Archive | undefined> {
-    const { source, config } = this.#options;
+    const { source, config, env } = this.#options;
     const settings = [source?.settings, config?.settings].find((known) => known?.url.startsWith('s3:'));
     const keyFiles = [...new Set([source?.keyFile, config?.keyFile, undefined])];
-    return shared(this.#archives, url, () => this.#openReadOnly(url.startsWith('s3:') ? { ...settings, url } : { url }, keyFiles));
+    return shared(this.#archives, url, async () => {
+      if (!url.startsWith('s3:')) return this.#openReadOnly({ url }, keyFiles);
+      if (settings !== undefined || (await fromStore(hasAmbientLocation(env)))) return this.#openReadOnly({ ...settings, url }, keyFiles);
+      throw new ArchiveError('STORE', {
+        what: `${url} holds earlier history of this cluster, but this node has no S3 endpoint or region for it`,
+        next: 'Set AWS_ENDPOINT_URL_S3, or AWS_REGION for Amazon S3, in the environment of this node, and restart it.',
+      });
+    });
   }
 
   /** Aborts the requests in progress. */
   async close(): Promise<void> {
     this.#isClosed = true;
     for (const result of await Promise.allSettled(this.#stores.values())) if (result.status === 'fulfilled') result.value.close();
+  }
+
+  /** Only a restored node knows the earlier archives, which `archive.json` must name from its creation. */
+  async #checkMayCreate(store: ObjectStore, key: Uint8Array | undefined): Promise<void> {
+    const since = this.#emptySince;
+    // While the store fails, the restored nodes cannot create the archive either.
+    this.#emptySince = undefined;
+    if ((await openArchive(store, { key })) !== undefined) return;
+    const now = this.#options.timers.monotonic();
+    this.#emptySince = since ?? now;
+    if (now - this.#emptySince >= JOINED_WAIT_MS) return;
+    const what = 'the archive does not exist yet: waiting for a restored node to create it';
+    throw new ArchiveError('STORE', { what, next: 'Configure the archive on the restored nodes first.' });
   }
 
   /** Tries each key file in turn, where `undefined` means no encryption. */

@@ -31,7 +31,7 @@ export interface NodeArchiveOptions {
   readonly peerRequests: Pick<PeerRequests, 'logEnd'>;
   readonly timers: Timers;
   readonly env: NodeJS.ProcessEnv;
-  readonly log: (event: `archive-${ArchiverEvent['kind']}`, fields: Readonly<Record<string, unknown>>) => void;
+  readonly log: (event: `archive-${ArchiverEvent['kind'] | 'earlier-missing'}`, fields: Readonly<Record<string, unknown>>) => void;
 }
 
 /** Makes no request before `start` or the first read. */
@@ -50,7 +50,8 @@ export class NodeArchive {
       config: config.archive,
       source: directory.archiveSource,
       genesis,
-      hasJoinedRestored,
+      mayPeerKnowEarlier: () => hasJoinedRestored && this.#hasInitialPeer(),
+      onEarlierMissing: ({ url }) => options.log('archive-earlier-missing', { url: config.archive?.settings.url, earlier: url }),
       timers,
       env,
     });
@@ -105,6 +106,13 @@ export class NodeArchive {
 
   #memberIds(): NodeId[] {
     return this.#node?.members().members.map(({ id }) => id) ?? [];
+  }
+
+  #hasInitialPeer(): boolean {
+    const { config, genesis } = this.#options;
+    const members = this.#memberIds();
+    // A node that has just joined may not know the members yet.
+    return genesis.members.some(({ id }) => id !== config.node.id && (members.length === 0 || members.includes(id)));
   }
 
   #rank(partition: number): number {

@@ -26,8 +26,13 @@ async function site(t: TestContext) {
   t.after(() => rm(path, { recursive: true, force: true }));
   const config: ArchiveConfig = { settings: { url: pathToFileURL(path).href }, keyFile: undefined, cacheBytes: MiB };
   const connect = (options: Partial<ConnectionOptions>): ArchiveConnections => {
-    const defaults = { config, source: undefined, genesis: GENESIS, hasJoinedRestored: false, timers: new VirtualTime(), env: {} };
-    const connections = new ArchiveConnections({ ...defaults, ...options });
+    const defaults = { config, source: undefined, genesis: GENESIS, timers: new VirtualTime(), env: {} };
+    const connections = new ArchiveConnections({
+      ...defaults,
+      mayPeerKnowEarlier: () => false,
+      onEarlierMissing: () => assert.fail(),
+      ...options,
+    });
     t.after(() => connections.close());
     return connections;
   };
@@ -93,13 +98,4 @@ test('a restored cluster does not write to its source, even if that is empty', a
   await assert.rejects(connect({ source }).openWritable(config), { code: 'OTHER_HISTORY', next: /new, empty location/ });
   await assert.rejects(checkArchive(config, source), { code: 'CONFIG', message: /^archive\.url: / });
   assert.deepEqual(await readdir(path), []);
-});
-
-test('a node that joined a restored cluster lets a restored node create the archive', async (t) => {
-  const { config, connect } = await site(t);
-  const source = sourceAt('file:///earlier');
-  const joined = connect({ hasJoinedRestored: true });
-  await assert.rejects(joined.openWritable(config), { code: 'STORE', message: /waiting for a restored node/ });
-  await connect({ source }).openWritable(config);
-  assert.equal((await joined.openWritable(config)).identity.earlier[0]?.url, 'file:///earlier');
 });
