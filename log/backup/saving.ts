@@ -58,6 +58,8 @@ export interface ClusterSource {
   goal(partition: number): Promise<SaveGoal>;
   /** Yields the entries from `from` that some node has applied, possibly none. Rejects with `CompactedError`. */
   entries(partition: number, from: number): AsyncIterable<readonly Entry[]>;
+  /** The lowest first index of the nodes' local logs, 1 by default. Earlier entries may be served from an archive. */
+  localFirstIndex?(partition: number): Promise<number>;
   /** The cluster format, 1 by default. Queried after the entries are read, in case an upgrade was finalized. */
   format?(): Promise<ClusterFormat>;
   /** The snapshots on all nodes, newest first. */
@@ -278,9 +280,12 @@ interface PartitionSave {
 
 /** Returns `false` if the cluster has compacted the entries that would continue this log. */
 async function savePartition(options: SaveOptions, saving: PartitionSave): Promise<boolean> {
-  const { pause, onEvent } = options;
+  const { source, pause, onEvent } = options;
   const { partition, goal, storage } = saving;
   onEvent({ kind: 'found', partition, transactions: (await lastOf(storage)).nextOffset - 1 });
+  // A new backup must not depend on the archive, because it is needed most when the store is down.
+  if (saving.isNew && storage.lastIndex === 0 && ((await source.localFirstIndex?.(partition)) ?? 1) > 1)
+    await beginWithSnapshot(options, saving);
   for (let idleRounds = 0; ; idleRounds++) {
     const before = storage.lastIndex;
     try {

@@ -1,6 +1,6 @@
 // Adapts a running cluster as the source of a backup. It uses the SDK, so any available node can serve the requests.
 import { setTimeout as delay } from 'node:timers/promises';
-import { LedgerlineError, type LogEntry } from '@ledgerline/client';
+import { type ClusterStatus, LedgerlineError, type LogEntry } from '@ledgerline/client';
 import { type ClusterSource, CompactedError, type SaveGoal } from '../../../log/backup/saving.ts';
 import { CommandError, EXIT } from '../../shared/exit.ts';
 import type { ClientContext } from '../common/context.ts';
@@ -15,11 +15,20 @@ export function clusterSource(client: ClientContext, options: { readonly takeSna
     const index = options.takeSnapshots ? await takeSnapshot(client, partition) : 0;
     return { index, offset: await ledger.committedOffset({ partition, signal }) };
   };
+  let status: Promise<ClusterStatus> | undefined;
   return {
     cluster: ledger.cluster,
     limits: ledger.limits,
     partitions: ledger.partitions,
     goal,
+    async localFirstIndex(partition) {
+      // One status serves all partitions, because each request waits for unreachable nodes.
+      status ??= ledger.status({ signal });
+      const nodes = (await status).partitions.find((found) => found.partition === partition)?.nodes ?? [];
+      // An empty log, such as that of a joining node, starts at index 1 without holding that entry.
+      const indexes = nodes.flatMap(({ storage, last }) => (storage === undefined || last === 0 ? [] : [storage.firstIndex]));
+      return indexes.length === 0 ? 1 : Math.min(...indexes);
+    },
     format: () => ledger.clusterFormat({ signal }),
     entries: (partition, from) => entriesOf(ledger.entries({ partition, from, signal, deadlineMs: settings.timeoutMs })),
     async snapshots(partition) {

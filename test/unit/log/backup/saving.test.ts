@@ -262,3 +262,18 @@ describe('damage in a backup that is being extended', () => {
     assert.equal((await rejectsWith(save(disk, cluster), 'CORRUPT')).index, 1);
   });
 });
+
+test('a new backup does not read archived entries, and an existing one is continued through them', async () => {
+  const [existing, fresh] = [new MemoryDisk(), new MemoryDisk()];
+  let firstIndex = 1;
+  const cluster = Object.assign(new FakeCluster(), { localFirstIndex: async () => firstIndex });
+  cluster.commit([10]);
+  await save(existing, cluster);
+  cluster.commit([10, 10]);
+  firstIndex = (await cluster.snapshot()).index + 1;
+  cluster.commit([10]);
+  cluster.readFrom.length = 0;
+  assertSameEntries(await entriesIn(fresh, await save(fresh, cluster)), cluster.log().slice(3));
+  assert.deepEqual(cluster.readFrom, [4]);
+  assertSameEntries(await entriesIn(existing, await save(existing, cluster)), cluster.log());
+});
