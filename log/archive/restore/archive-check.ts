@@ -82,6 +82,8 @@ async function checkChunks(
     if (chunk.last.index > newestIndex) tailBytes += chunk.bytes;
     onBytes(chunk.bytes);
   }
+  // Every partition of a cluster has entries, even if it has no transactions.
+  if (walk.lastNumber === 0) errors.push(walk.unusable(1, 'is missing: the partition has no archived log'));
   if (previous !== undefined && newestIndex > previous.last.index)
     errors.push(walk.unusable(previous.number + 1, 'is missing: the archive has a later snapshot'));
   return { findings: errors.map(({ object, message }) => ({ object, what: message })), positions, tailBytes };

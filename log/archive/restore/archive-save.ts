@@ -7,6 +7,7 @@ import { equalBytes } from '../../format/bytes.ts';
 import { emptyBase } from '../../format/log-end.ts';
 import { type Archive, type ArchivedPartition, ArchiveError } from '../archive-types.ts';
 import { type ChunkSource, ChunkWriter } from '../write/chunk-writer.ts';
+import { ChunkWalk } from './chunk-walk.ts';
 
 /** A node can delete a snapshot while it is uploaded. The save then starts over with the newest one. */
 const SNAPSHOT_ATTEMPTS_MAX = 3;
@@ -27,8 +28,9 @@ export interface SavedPartition {
 }
 
 /**
- * Saves everything that was acknowledged before the call. Throws `ArchiveError` and errors of the source. `GAP` is
- * thrown after the other partitions are saved, because the cluster may compact their entries too.
+ * Saves everything that was acknowledged before the call. Throws `ArchiveError` and errors of the source. `GAP`, and
+ * `DAMAGED` for an end that cannot be restored, are thrown after the other partitions are saved, because the cluster
+ * may compact their entries too.
  */
 export async function saveArchive(archive: Archive, options: ArchiveSaveOptions): Promise<SavedPartition[]> {
   const { source } = options;
@@ -41,10 +43,36 @@ export async function saveArchive(archive: Archive, options: ArchiveSaveOptions)
     if (result === 'gap') gaps.push(`offset ${save.last.nextOffset - 1} of partition ${at + 1}`);
     else saved.push(result);
   }
-  if (gaps.length === 0) return saved;
+  if (gaps.length === 0) {
+    for (const partition of saved) await checkRestorable(archive, partition);
+    return saved;
+  }
   throw new ArchiveError('GAP', {
     what: `${archive.url} cannot be extended: the cluster has compacted the entries after ${gaps.join(' and ')}`,
     next: 'Keep this archive, and save to a new location. Then save more often, raise storage.retention, or configure archive.url.',
+  });
+}
+
+/** Checks that the chunks are unbroken from the newest snapshot, or from entry 1. It reads only listings and heads. */
+async function checkRestorable(archive: Archive, { partition, last }: SavedPartition): Promise<void> {
+  const archived = archive.partition(partition);
+  let baseIndex = 0;
+  for await (const index of archived.snapshotIndexes()) {
+    baseIndex = index;
+    break;
+  }
+  if (baseIndex >= last.index) return;
+  const walk = await ChunkWalk.open(archive, partition);
+  const { before } = await walk.search((head) => head.base.index <= baseIndex);
+  const missing = await archived.missingChunks(before?.number ?? 1, walk.lastNumber);
+  if (before !== undefined && missing.length === 0) return;
+  const problem =
+    missing[0] === undefined
+      ? 'no snapshot covers the entries before its first readable chunk'
+      : walk.unusable(missing[0], 'is missing').message;
+  throw new ArchiveError('DAMAGED', {
+    what: `the end of partition ${partition} cannot be restored from ${archive.url}: ${problem}`,
+    next: 'Save again with --snapshot. If the nodes have different states, see ledgerline snapshot list.',
   });
 }
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { checkPartition } from '../../../../../log/archive/restore/archive-check.ts';
 import { commit } from '../../backup/fake-cluster.ts';
-import { emptyArchive, regularArchive, type SavedArchive } from './saved-archive.ts';
+import { chunkName, emptyArchive, regularArchive, type SavedArchive } from './saved-archive.ts';
 
 async function contents({ archive }: SavedArchive, partition = 1) {
   const { chunks, snapshots, findings } = await checkPartition(archive, partition, () => undefined);
@@ -68,4 +68,21 @@ test('another history is refused, and so is a snapshot on which the nodes disagr
   saved.cluster.log().pop();
   commit(saved.cluster, { count: 2, second: 9 });
   await assert.rejects(saved.save(), { code: 'OTHER_HISTORY' });
+});
+
+test('a save fails if the log is compacted and no snapshot could be saved', async (context) => {
+  const saved = await emptyArchive(context);
+  commit(saved.cluster, { count: 3, second: 1 });
+  await saved.cluster.snapshot({ compact: true });
+  saved.cluster.lie('n2');
+  commit(saved.cluster, { count: 2, second: 2 });
+  await assert.rejects(saved.save(), { code: 'DAMAGED', message: /no snapshot covers/ });
+});
+
+test('a save fails if a chunk after the newest snapshot is missing, until a snapshot covers it', async (context) => {
+  const saved = await regularArchive(context, { entries: 4, snapshots: [1] });
+  await saved.remove(chunkName(3));
+  await assert.rejects(saved.save(), { code: 'DAMAGED', message: new RegExp(`${chunkName(3)} is missing`) });
+  await saved.cluster.snapshot();
+  assert.equal((await saved.save())[0]?.snapshotIndex, 4);
 });
