@@ -22,6 +22,8 @@ export interface EarlierArchive {
   readonly cluster: string;
   /** For each partition in order, the last entry to read from it: the snapshot from which the restore started. */
   readonly through: readonly LogBase[];
+  /** For each partition in order, the last offset that was restored from it. */
+  readonly restoredOffsets: readonly number[];
 }
 
 export interface ArchiveIdentity {

@@ -5,7 +5,19 @@ import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import { PARTITIONS_MAX } from '../../consensus/vocabulary/limits.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { fromHex, toHex } from '../format/bytes.ts';
-import { baseJson, HEX_64, integerAt, limitsJson, limitsOf, listOf, logBaseOf, recordOf, sha256, stringAt } from '../format/json-fields.ts';
+import {
+  baseJson,
+  HEX_64,
+  integerAt,
+  integersAt,
+  limitsJson,
+  limitsOf,
+  listOf,
+  logBaseOf,
+  recordOf,
+  sha256,
+  stringAt,
+} from '../format/json-fields.ts';
 import { objectDamaged, objectTooNew } from './archive-errors.ts';
 import { ArchiveError, type ArchiveIdentity } from './archive-types.ts';
 import { CIPHER, deriveKey, SALT_BYTES } from './encryption.ts';
@@ -25,7 +37,12 @@ export function encodeIdentity(identity: ArchiveIdentity, key: Uint8Array | unde
     cluster: identity.cluster,
     partitions: identity.partitions,
     limits: limitsJson(identity.limits),
-    earlier: identity.earlier.map(({ url, cluster, through }) => ({ url, cluster, through: through.map(baseJson) })),
+    earlier: identity.earlier.map(({ url, cluster, through, restoredOffsets }) => ({
+      url,
+      cluster,
+      through: through.map(baseJson),
+      restoredOffsets,
+    })),
     encryption: null,
   };
   if (key !== undefined) {
@@ -85,8 +102,10 @@ function identityOf(body: Json): ArchiveIdentity {
   const earlier = listOf(body.earlier).map((value) => {
     const record = recordOf(value);
     const through = listOf(record.through).map(logBaseOf);
-    if (through.length !== partitions) throw new TypeError('an earlier archive has another number of partitions');
-    return { url: stringAt(record, 'url', /^./), cluster: stringAt(record, 'cluster', HEX_64), through };
+    const restoredOffsets = integersAt(record, 'restoredOffsets');
+    if (through.length !== partitions || restoredOffsets.length !== partitions)
+      throw new TypeError('an earlier archive has another number of partitions');
+    return { url: stringAt(record, 'url', /^./), cluster: stringAt(record, 'cluster', HEX_64), through, restoredOffsets };
   });
   return { cluster: stringAt(body, 'cluster', HEX_64), partitions, limits: limitsOf(body.limits), earlier };
 }

@@ -36,6 +36,10 @@ export function integerAt(record: Record<string, unknown>, key: string): number 
   return value;
 }
 
+export function integersAt(record: Record<string, unknown>, key: string): number[] {
+  return listOf(record[key]).map((value) => integerAt({ [key]: value }, key));
+}
+
 export function stringAt(record: Record<string, unknown>, key: string, pattern: RegExp): string {
   const value = record[key];
   if (typeof value !== 'string' || !pattern.test(value)) throw new TypeError(`${key} is invalid`);

@@ -7,7 +7,7 @@ import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { LogBase } from '../../consensus/vocabulary/types.ts';
 import { readSmallFile, removeIfExists, TEMPORARY_SUFFIX, writeSmallFile } from '../disk/small-file.ts';
 import { LogError, unknownVersion } from '../format/errors.ts';
-import { baseJson, HEX_64, listOf, logBaseOf, recordOf, stringAt } from '../format/json-fields.ts';
+import { baseJson, HEX_64, integersAt, listOf, logBaseOf, recordOf, stringAt } from '../format/json-fields.ts';
 
 export const ARCHIVE_SOURCE_FILE = 'archive-source';
 export const COPY_ARCHIVE_SOURCE = 'Replace it with a copy from another restored node of the cluster.';
@@ -30,7 +30,12 @@ export interface ArchiveSource {
   /** The absolute path of the key of an encrypted archive. */
   readonly keyFile?: string | undefined;
   /** The archive at `settings.url`, followed by those that precede it. */
-  readonly earlier: readonly { readonly url: string; readonly cluster: string; readonly through: readonly LogBase[] }[];
+  readonly earlier: readonly {
+    readonly url: string;
+    readonly cluster: string;
+    readonly through: readonly LogBase[];
+    readonly restoredOffsets: readonly number[];
+  }[];
 }
 
 /** Writes the file durably, replacing any existing one. */
@@ -40,7 +45,12 @@ export async function writeArchiveSource(disk: Disk, directory: string, { settin
     JSON.stringify({
       settings: { url, endpoint, region, pathStyle, credentials },
       keyFile,
-      earlier: earlier.map((archive) => ({ url: archive.url, cluster: archive.cluster, through: archive.through.map(baseJson) })),
+      earlier: earlier.map((archive) => ({
+        url: archive.url,
+        cluster: archive.cluster,
+        through: archive.through.map(baseJson),
+        restoredOffsets: archive.restoredOffsets,
+      })),
     }),
   );
   const firstLine = Buffer.from(`ledgerline archive-source ${VERSION} ${digestOf(text)}\n`);
@@ -90,6 +100,7 @@ function sourceOf(body: Record<string, unknown>): ArchiveSource {
         url: stringAt(archive, 'url', /./),
         cluster: stringAt(archive, 'cluster', HEX_64),
         through: listOf(archive.through).map(logBaseOf),
+        restoredOffsets: integersAt(archive, 'restoredOffsets'),
       })),
   };
 }

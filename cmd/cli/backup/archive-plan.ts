@@ -1,5 +1,5 @@
 // Resolves `--to` and `--until` to the history to restore from an archive, and describes that history.
-import type { Archive } from '../../../log/archive/archive-types.ts';
+import type { Archive, EarlierArchive } from '../../../log/archive/archive-types.ts';
 import {
   type PartitionPlan,
   type PartitionTarget,
@@ -39,7 +39,31 @@ export async function planHistory(archive: Archive, targets: readonly PartitionT
   }
   const history = plannedHistory(archive, partitions);
   checkCoversTime(history);
+  checkCoversEarlierRestore(history, { earlier: archive.identity.earlier[0], targets });
   return history;
+}
+
+/** A restored cluster uploads the restored log again. Until it finishes, only the earlier archive has all of it. */
+function checkCoversEarlierRestore(
+  history: PlannedHistory,
+  { earlier, targets }: { readonly earlier: EarlierArchive | undefined; readonly targets: readonly PartitionTarget[] },
+): void {
+  if (earlier === undefined) return;
+  const short = history.partitions.flatMap(({ partition, last }, at) => {
+    const [end, restored = 0] = [last.nextOffset - 1, earlier.restoredOffsets[at]];
+    return targets[at]?.point === undefined && end < restored ? [`partition ${partition} ends with offset ${end} of ${restored}`] : [];
+  });
+  if (short.length === 0) return;
+  throw notInBackup(
+    `${history.location} lacks transactions that its cluster was restored with: ${short.join(', ')}`,
+    `if the cluster still runs, retry when more is archived; or ${repeatRestoreHint(earlier)}; or accept what is archived with ${toFlags(history)}`,
+  );
+}
+
+/** The offsets matter, because the earlier archive may continue with transactions that the restore excluded. */
+function repeatRestoreHint({ url, restoredOffsets }: EarlierArchive): string {
+  const flags = shellLine(restoredOffsets.flatMap((offset, at) => ['--to', `${at + 1}:${offset}`]));
+  return `restore from the earlier archive ${url} with ${flags}, which omits everything committed since that restore`;
 }
 
 /**
@@ -74,7 +98,11 @@ function notInArchive(
   }
   const [earlier] = archive.identity.earlier;
   const older = earlier === undefined ? 'restore an older backup or archive' : `restore from the earlier archive ${earlier.url}`;
-  if (plan.first === undefined) return notInBackup(`${where} has neither the start of the log nor a usable snapshot`, older);
+  if (plan.first === undefined)
+    return notInBackup(
+      `${where} has neither the start of the log nor a usable snapshot`,
+      earlier === undefined ? older : repeatRestoreHint(earlier),
+    );
   const { offset, time } = withIsoTime(plan.first);
   return notInBackup(
     `${where} begins with the state after offset ${offset}, of ${time}: nothing earlier can be restored from it`,

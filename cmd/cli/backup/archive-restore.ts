@@ -31,6 +31,12 @@ export async function restoreFromArchive(
         'Set it to a new, empty location on all nodes: until then, nothing is archived and the log is not compacted',
     );
   }
+  if (config.archive === undefined && config.storage.retention.keep !== 'everything') {
+    render.note(
+      `WARNING: ${config.file} sets storage.retention without an archive. After its first compaction, the new cluster cannot read ` +
+        `the history in ${url.url}. Before you start the nodes, set archive.url to a new, empty location on all of them`,
+    );
+  }
   const hasTarget = args.until !== undefined || (args.to ?? []).length > 0;
   const ends = hasTarget ? history.partitions.map((partition) => cutEndOf(partition, partition.leftOut)) : [];
   const { id, data } = config.node;

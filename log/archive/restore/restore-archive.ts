@@ -36,7 +36,12 @@ export interface ArchiveRestore extends Pick<ArchiveSource, 'settings' | 'keyFil
 /** As `restoreBackup`. Also throws `ArchiveError` and `DamagedSnapshotError`. */
 export async function restoreArchive(restore: ArchiveRestore, target: RestoreTarget, observer: RestoreObserver): Promise<void> {
   const { archive, history, settings, keyFile } = restore;
-  const own = { url: archive.url, cluster: history.cluster, through: history.partitions.map(({ base }) => base) };
+  const own = {
+    url: archive.url,
+    cluster: history.cluster,
+    through: history.partitions.map(({ base }) => base),
+    restoredOffsets: history.partitions.map(({ last }) => last.nextOffset - 1),
+  };
   const source = { settings, keyFile, earlier: [own, ...archive.identity.earlier] };
   const digest = historyDigest(history);
   const hasNewPlan = await maybeDiscardStale(history, target);

@@ -39,7 +39,10 @@ async function site(t: TestContext) {
   return { path, config, connect };
 }
 
-const sourceAt = (url: string) => ({ settings: { url }, earlier: [{ url, cluster: 'd2'.repeat(32), through: [emptyBase()] }] });
+const sourceAt = (url: string) => ({
+  settings: { url },
+  earlier: [{ url, cluster: 'd2'.repeat(32), through: [emptyBase()], restoredOffsets: [0] }],
+});
 
 test('the archive section is normalized, and its key file is relative to the configuration', () => {
   assert.equal(parse('').archive, undefined);

@@ -57,7 +57,7 @@ async function restored(t: TestContext) {
   const oldEntries = chain(uniform(12));
   const entries = [...oldEntries.slice(0, 7), ...chain(uniform(7, { count: 1, afterMs: 3 }), at(oldEntries, 7))];
   const archive = await old.fill(oldEntries, { size: 4, identity: { cluster: OLD, partitions: 1 } });
-  const earlier: EarlierArchive[] = [{ url: archive.url, cluster: OLD, through: [baseAt(at(entries, 5))] }];
+  const earlier: EarlierArchive[] = [{ url: archive.url, cluster: OLD, through: [baseAt(at(entries, 5))], restoredOffsets: [0] }];
   await own.fill(entries.slice(5), { size: 3, identity: { partitions: 1, earlier } });
   return { old, own, archive, entries, earlier, openEarlier: () => openArchive(old.store) };
 }
@@ -220,7 +220,7 @@ test('a restored cluster reads the earlier archive up to its snapshot, and its o
 
 test('an earlier archive without entries of its own is skipped', async (t) => {
   const { own, entries, earlier, openEarlier } = await restored(t);
-  const between = { url: 'file:///unused', cluster: 'b1'.repeat(32), through: [baseAt(at(entries, 5))] };
+  const between = { url: 'file:///unused', cluster: 'b1'.repeat(32), through: [baseAt(at(entries, 5))], restoredOffsets: [0] };
   const { history } = historyOf(own, { earlier: [between, ...earlier], openEarlier });
   assert.equal(await startIndex(history, baseAt(at(entries, 14))), 0);
   assert.deepEqual(await history.firstEntryAt({ time: at(entries, 6).timestamp, to: 14 }), at(entries, 6));
@@ -262,7 +262,11 @@ test('an earlier archive is refused unless it has the recorded cluster and diges
   const { old, own, archive, entries, openEarlier } = await restored(t);
   const through = baseAt(at(entries, 5));
   const read = (fields: Partial<EarlierArchive>) =>
-    one(historyOf(own, { earlier: [{ url: archive.url, cluster: OLD, through: [through], ...fields }], openEarlier }).history, 1);
+    one(
+      historyOf(own, { earlier: [{ url: archive.url, cluster: OLD, through: [through], restoredOffsets: [0], ...fields }], openEarlier })
+        .history,
+      1,
+    );
   const divergent = { through: [{ ...through, digest: new Uint8Array(32) }] };
   await unavailable(read({ cluster: CLUSTER }), /is the archive of cluster a0a0/);
   await unavailable(read(divergent), /not part of this cluster's history/);

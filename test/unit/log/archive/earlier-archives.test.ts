@@ -11,7 +11,7 @@ import { temporaryDirectory } from '../../../support/processes.ts';
 import { VirtualTime } from '../../../support/virtual-time.ts';
 
 const GENESIS = { clusterId: 'c1'.repeat(32), formatVersion: 1, partitions: 1, limits: DEFAULT_CLUSTER_LIMITS, members: [] };
-const EARLIER = { url: 'file:///earlier', cluster: 'd2'.repeat(32), through: [emptyBase()] };
+const EARLIER = { url: 'file:///earlier', cluster: 'd2'.repeat(32), through: [emptyBase()], restoredOffsets: [0] };
 const SOURCE = { settings: { url: EARLIER.url }, earlier: [EARLIER] };
 const WAITING = { code: 'STORE', message: /waiting for a restored node/ };
 

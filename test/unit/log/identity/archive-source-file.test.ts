@@ -17,8 +17,8 @@ const SOURCE: ArchiveSource = {
   settings: { url: 's3://ledger/second', endpoint: 'http://127.0.0.1:8333', region: 'eu-west-1', pathStyle: true, credentials: 'static' },
   keyFile: '/etc/ledgerline/clé',
   earlier: [
-    { url: 's3://ledger/second', cluster: 'b'.repeat(64), through: through(9) },
-    { url: 'file:///archive/first', cluster: 'a'.repeat(64), through: through(7) },
+    { url: 's3://ledger/second', cluster: 'b'.repeat(64), through: through(9), restoredOffsets: [52] },
+    { url: 'file:///archive/first', cluster: 'a'.repeat(64), through: through(7), restoredOffsets: [40] },
   ],
 };
 

@@ -14,13 +14,17 @@ import { commit, TIME } from '../../../log/backup/fake-cluster.ts';
 const at = (second: number): string => new Date(TIME + second * 1000).toISOString();
 
 /** Restores into the directory `data`, or a new one. */
-async function restore(saved: SavedArchive, flags: readonly string[] = [], more: { data?: string; archive?: object; from?: string } = {}) {
-  const { data = randomUUID(), archive, from = saved.archive.url } = more;
+async function restore(
+  saved: SavedArchive,
+  flags: readonly string[] = [],
+  more: { data?: string; archive?: object; storage?: object; from?: string } = {},
+) {
+  const { data = randomUUID(), archive, storage, from = saved.archive.url } = more;
   const file = join(saved.directory, `${data}.yaml`);
   const initialMembers = [{ id: 'n1', peer: '127.0.0.1:1', client: '127.0.0.1:2' }];
   await writeFile(
     file,
-    stringify({ node: { id: 'n1', data }, cluster: { partitions: saved.cluster.partitions, initialMembers }, archive }),
+    stringify({ node: { id: 'n1', data }, cluster: { partitions: saved.cluster.partitions, initialMembers }, archive, storage }),
   );
   const { code, out, err } = await commandInProcess(['restore', from, '--config', file, '-o', 'json', ...flags]);
   return { code, err, json: code === 0 ? JSON.parse(out) : undefined };
@@ -77,7 +81,7 @@ test('a snapshot beyond the last chunk reveals that chunks are lost', async (con
 
 test('a target outside the archive is refused, and one before it names the earlier archive', async (context) => {
   const saved = await emptyArchive(context, {
-    earlier: [{ url: 's3://first', cluster: 'a'.repeat(64), through: [{ ...emptyBase(), index: 1 }] }],
+    earlier: [{ url: 's3://first', cluster: 'a'.repeat(64), through: [{ ...emptyBase(), index: 1 }], restoredOffsets: [2] }],
   });
   assert.match((await restore(saved)).err, /neither the start of the log nor a usable snapshot.*earlier archive s3:\/\/first/);
   commit(saved.cluster, { count: 2, second: 1 });
@@ -153,5 +157,38 @@ test('arguments that do not fit the kind of location are refused', async (contex
   ] as const) {
     const { code, err } = await commandInProcess(['backup', ...args]);
     assert.deepEqual([code, message.test(err), err.includes('secret')], [2, true, false], err);
+  }
+});
+
+test('an archive that ends before the log its cluster was restored with needs an explicit target', async (context) => {
+  const earlier = [{ url: 's3://first', cluster: 'a'.repeat(64), through: [emptyBase()], restoredOffsets: [4] }];
+  const saved = await regularArchive(context, { entries: 1, earlier });
+  assert.match((await restore(saved)).err, /NOT_IN_BACKUP.*offset 2 of 4.*s3:\/\/first with --to 1:4.*--to 1:2@0/s);
+  assert.deepEqual((await restore(saved, ['--to', '1:2@0'])).json?.to, ['1:2@0']);
+  commit(saved.cluster, { count: 2, second: 2 });
+  await saved.save();
+  assert.deepEqual((await restore(saved)).json?.to, ['1:4@0']);
+});
+
+test('restore warns about retention without a new archive', async (context) => {
+  const saved = await regularArchive(context, { entries: 1 });
+  const storage = { retention: 'snapshot' };
+  const archive = { url: `${saved.archive.url}-new` };
+  for (const [config, isWarned] of [
+    [{ storage }, true],
+    [{ storage, archive }, false],
+    [{}, false],
+  ] as const) {
+    const { code, err } = await restore(saved, [], config);
+    assert.deepEqual([code, /WARNING: .* sets storage.retention/.test(err)], [0, isWarned], err);
+  }
+});
+
+test('verify reports a partition that has lost all its chunks', async (context) => {
+  for (const snapshots of [[], [1]]) {
+    const saved = await regularArchive(context, { entries: 1, snapshots });
+    await saved.remove(chunkName(1));
+    const { code, out } = await commandInProcess(['backup', 'verify', saved.archive.url]);
+    assert.deepEqual([code, out.includes(`${chunkName(1)} is missing`)], [6, true], out);
   }
 });

@@ -107,7 +107,7 @@ test('a key that is wrong, missing or malformed fails the check', async (context
 test('the archive from which a node was restored is checked without being configured', async (context) => {
   const { data, url, check, archiveOf, bootstrap } = await nodeIn(context);
   await bootstrap();
-  await writeArchiveSource(nodeDisk(), data, { settings: { url }, earlier: [{ url, cluster: OTHER, through: [] }] });
+  await writeArchiveSource(nodeDisk(), data, { settings: { url }, earlier: [{ url, cluster: OTHER, through: [], restoredOffsets: [] }] });
   await archiveOf(OTHER);
   assert.equal(await check(undefined), 'OK URL is the archive from which this node was restored');
   await archiveOf(OWN);

@@ -106,13 +106,21 @@ test('an offset and a snapshot select the same history after the archive has gro
 
 test('the restored directory has format 2, and names the archive and its predecessors', async (context) => {
   const earlier = [
-    { url: 'file:///first', cluster: 'a'.repeat(64), through: [{ index: 1, term: 1, nextOffset: 3, digest: new Uint8Array(32) }] },
+    {
+      url: 'file:///first',
+      cluster: 'a'.repeat(64),
+      through: [{ index: 1, term: 1, nextOffset: 3, digest: new Uint8Array(32) }],
+      restoredOffsets: [2],
+    },
   ];
   const saved = await regularArchive(context, { entries: 3, snapshots: [2], earlier });
   const { directory, base } = await restored(await restore(saved, await plan(saved)));
   const { url } = saved.archive;
   assert.deepEqual([directory.format, base.index], [2, 2]);
-  const source = { settings: { url }, earlier: [{ url, cluster: saved.cluster.cluster, through: [base] }, ...earlier] };
+  const source = {
+    settings: { url },
+    earlier: [{ url, cluster: saved.cluster.cluster, through: [base], restoredOffsets: [6] }, ...earlier],
+  };
   assert.deepEqual(directory.archiveSource, source);
 });
 

@@ -53,7 +53,9 @@ test('a rolling restart leaves the first chunk to the longest log, even if that 
 test('entries in an earlier archive neither delay the start nor hold retention', async (t) => {
   const world = await compactedWorld(t);
   const [longest, restored] = world.nodes;
-  world.earlier = [{ url: 'file:///earlier', cluster: 'd2'.repeat(32), through: [baseAt(defined(world.log[3], 'entry 4'))] }];
+  world.earlier = [
+    { url: 'file:///earlier', cluster: 'd2'.repeat(32), through: [baseAt(defined(world.log[3], 'entry 4'))], restoredOffsets: [0] },
+  ];
   world.start(restored);
   await world.pass(8_000);
   assert.equal(await baseOfArchive(world), 4);
