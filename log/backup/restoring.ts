@@ -26,7 +26,7 @@ export interface RestoreTarget {
   readonly newIncarnation: () => string;
   /** The key index, whose cluster format is raised to match the directory's. */
   readonly keyIndex?: { raiseFormat(): Promise<void> };
-  readonly segmentBytes?: number;
+  readonly segmentBytes?: number | undefined;
   readonly firstSegmentBytes?: number;
 }
 

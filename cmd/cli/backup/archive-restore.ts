@@ -100,7 +100,7 @@ async function restoreWithProgress({ archive, access, config }: Restore, history
     keyFile: archive.isEncrypted ? access.keyFile : undefined,
   };
   try {
-    const ownerWarning = await restoreInto({ ...config.node, partitions: partitions.length }, (target) =>
+    const ownerWarning = await restoreInto({ ...config.node, partitions: partitions.length, segmentBytes: config.segmentBytes }, (target) =>
       restoreArchive(source, target, observer),
     );
     const warning = ownerWarning ?? (await rootWarning(config.node.data));

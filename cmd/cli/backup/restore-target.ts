@@ -32,7 +32,7 @@ export async function checkTarget(config: ServerConfig, source: SourceShape): Pr
 
 /** Runs `restore` on a data directory, under its lock. Returns a warning if its owner cannot read the files. */
 export async function restoreInto(
-  { id, data, partitions }: ServerConfig['node'] & { readonly partitions: number },
+  { id, data, partitions, segmentBytes }: ServerConfig['node'] & Pick<ServerConfig, 'segmentBytes'> & { readonly partitions: number },
   restore: (target: RestoreTarget) => Promise<void>,
 ): Promise<string | undefined> {
   const owner = await DirectoryOwner.prepare(data, { inherits: true });
@@ -40,7 +40,8 @@ export async function restoreInto(
     const { store: keyIndex, release } = await owner.lock(() => lockDirectory(data));
     try {
       await checkKeyIndexEmpty(partitions, { keyIndex, data });
-      await restore({ disk: owner.disk(), path: data, nodeId: id, newIncarnation: () => randomBytes(16).toString('hex'), keyIndex });
+      const newIncarnation = (): string => randomBytes(16).toString('hex');
+      await restore({ disk: owner.disk(), path: data, nodeId: id, newIncarnation, keyIndex, segmentBytes });
     } finally {
       await release();
     }

@@ -49,7 +49,7 @@ export async function runRestore(args: RestoreArguments, context: Context): Prom
     progress.update(done);
   };
   try {
-    const ownerWarning = await restoreInto({ id, data, partitions }, (target) =>
+    const ownerWarning = await restoreInto({ id, data, partitions, segmentBytes: config.segmentBytes }, (target) =>
       restoreBackup(backupHistory(source), target, { onProgress }),
     );
     const warning = ownerWarning ?? (await rootWarning(data));
