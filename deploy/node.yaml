@@ -37,6 +37,16 @@ storage:
   spaceReserve: 256MiB # with less free space, the node refuses transactions
   scrubRate: 1MiB # bytes per second that are reread to detect corruption
 
+# Uploads the log and its snapshots continuously. Entries that retention drops stay readable: docs/operating/archive.md.
+# archive:
+#   url: s3://acme-ledger/production # or file:///mnt/archive, shared by all nodes
+#   region: eu-west-1
+#   endpoint: https://s3.example.com # only for a store other than AWS
+#   pathStyle: true # the default with an endpoint
+#   credentials: static # the AWS_* variables or a profile; or instance, container, web-identity
+#   keyFile: archive.key # encrypts the archive; keep a copy outside the site
+#   cache: 128MiB
+
 # Without `tls`, any client that can reach a port can read and write the ledger: docs/operating/tls.md.
 # Its other keys are `passphraseFile` and `plain`.
 # tls: { ca: ca.crt, certificate: n1.crt, key: n1.key, revoked: crl.pem }
