@@ -19,7 +19,7 @@ export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 comma := ,
 INSTALLED := node_modules/.installed
 
-.PHONY: build demo dev test test-long sim shrink model bank crash crash-states exhaustive bit-sweep power-cuts chaos chaos-run chaos-bank views soak replacement upgrade-test strangers console-million bench bench-peers bench-transfers bench-growth bench-log bench-storage coverage packages kubernetes-test proto pages verify fix clean
+.PHONY: build demo dev test test-long sim shrink model bank crash crash-states exhaustive bit-sweep power-cuts chaos chaos-run chaos-bank views soak replacement upgrade-test strangers console-million archive-test bench bench-peers bench-transfers bench-archive bench-growth bench-log bench-storage coverage packages kubernetes-test proto pages verify fix clean
 
 build: $(INSTALLED)
 	@tsc -b
@@ -48,7 +48,7 @@ test: build
 	@c8 report
 
 # Runs the long form of every suite in turn, for a scheduled job. It continues after a failure, and fails at the end.
-LONG_FORMS := sim model bank exhaustive crash-states bit-sweep power-cuts crash chaos chaos-run chaos-bank views soak replacement upgrade-test strangers console-million packages
+LONG_FORMS := sim model bank exhaustive crash-states bit-sweep power-cuts crash chaos chaos-run chaos-bank views soak replacement upgrade-test strangers console-million archive-test packages
 test-long:
 	@$(MAKE) --no-print-directory --keep-going --jobs=1 $(LONG_FORMS)
 
@@ -132,6 +132,11 @@ strangers: build
 console-million: build
 	@LEDGERLINE_CONSOLE_ACCOUNTS=1000000 $(NODE) --test --test-name-pattern 'many accounts' build/test/processes/console/console.test.js
 
+# Archives to SeaweedFS under full load, deletes all nodes and restores them. Reports the peak disk use and the largest
+# lag, and fails if the lag exceeds 10 s: make archive-test SECONDS=120
+archive-test: build
+	@LEDGERLINE_ARCHIVE_SECONDS=$(or $(SECONDS),120) $(NODE) --test build/test/processes/archive/site-loss.test.js
+
 # Simulates power loss and failing system calls on real file systems (ext4 and xfs on loop devices). Needs root:
 # make power-cuts N=200 SEED=1
 power-cuts: build
@@ -151,6 +156,10 @@ bench-peers: build
 # ONLY=pairs-64,transact.
 bench-transfers: build
 	@$(NODE) build/test/bench/transfers/main.js $(if $(SHORT),--short) $(if $(ONLY),--only '$(ONLY)') $(if $(JSON),--json '$(JSON)')
+
+# Compares transfers with and without an archive on SeaweedFS, and measures the archive lag. SHORT=1 is a smoke test.
+bench-archive: build
+	@$(NODE) build/test/bench/archive.js $(if $(SHORT),--short) $(if $(JSON),--json '$(JSON)')
 
 # Compares a large ledger with one of a million transfers: make bench-growth TRANSFERS=100000000 NODES=1 RETENTION=1GiB
 # SHORT=1 is a smoke test. DIR=PATH keeps the large ledger. STEP=fill only fills it, and can be interrupted and resumed.

@@ -37,6 +37,7 @@ const LONG = [
   'simulation/simulation.test.ts',
   'planted-bugs/bank.test.ts',
   'processes/e2e/package.test.ts',
+  'processes/archive/site-loss.test.ts',
   'processes/console/console.test.ts',
   'processes/e2e/rolling-replacement.test.ts',
   'processes/e2e/upgrade.test.ts',

@@ -1,0 +1,91 @@
+// A SeaweedFS server, and the clusters and commands that use it. They all get its endpoint and static credentials from
+// their environment, so none can contact another store.
+import assert from 'node:assert/strict';
+import { appendFile, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Ledgerline } from '@ledgerline/client';
+import { DevCluster, type DevClusterOptions } from '../../../cmd/testkit/dev-cluster.ts';
+import { type CleanupScope, type CommandResult, commandInProcess, READY_MS, ready } from '../../support/processes.ts';
+import { TestS3 } from '../../support/s3.ts';
+import type { S3Proxy } from '../../support/s3-proxy.ts';
+
+type Options = Partial<DevClusterOptions>;
+
+export interface Running {
+  readonly cluster: DevCluster;
+  readonly ledger: Ledgerline;
+}
+
+export class Site {
+  readonly s3: TestS3;
+  /** Only a node whose `archive.endpoint` names the proxy goes through it. */
+  readonly proxy: S3Proxy;
+
+  private constructor(s3: TestS3, proxy: S3Proxy) {
+    this.s3 = s3;
+    this.proxy = proxy;
+  }
+
+  static async start(scope: CleanupScope): Promise<Site> {
+    const s3 = await TestS3.start(scope);
+    return new Site(s3, await s3.proxy(scope));
+  }
+
+  /**
+   * Writes the configuration of a cluster, by default with one node and one partition. Cleanup stops and removes it.
+   */
+  async prepare(scope: CleanupScope, options: Options = {}): Promise<DevCluster> {
+    const directory = await mkdtemp(join(tmpdir(), 'ledgerline-test-'));
+    const cluster = await DevCluster.prepare({ nodes: 1, partitions: 1, basePort: 0, env: this.s3.env, ...options, directory });
+    scope.after(async () => {
+      await cluster.stop('SIGKILL');
+      await rm(directory, { recursive: true, force: true });
+    });
+    return cluster;
+  }
+
+  async startCluster(scope: CleanupScope, options: Options): Promise<Running> {
+    const cluster = await this.prepare(scope, options);
+    return { cluster, ledger: await startNodes(scope, cluster) };
+  }
+
+  /** Runs `ledgerline restore` separately for each node of a new cluster, and starts it. */
+  async restore(scope: CleanupScope, words: readonly string[], options: Options = {}): Promise<Running> {
+    const cluster = await this.prepare(scope, options);
+    for (const id of cluster.ids()) await this.succeeds('restore', ...words, '--config', cluster.configFile(id));
+    return { cluster, ledger: await startNodes(scope, cluster) };
+  }
+
+  /** Runs a command with credentials that cannot write. */
+  run(...words: string[]): Promise<CommandResult> {
+    return commandInProcess(words, { env: this.s3.readOnlyEnv });
+  }
+
+  async succeeds(...words: string[]): Promise<void> {
+    const { code, out, err } = await this.run(...words);
+    assert.equal(code, 0, out + err);
+  }
+
+  /** The names of an archive's objects that end with `suffix`, oldest first in each partition. */
+  async names(url: string, suffix: string): Promise<string[]> {
+    return (await this.s3.list(url)).map(({ name }) => name).filter((name) => name.endsWith(suffix));
+  }
+}
+
+/** Starts all nodes, and returns a client once they are ready. */
+export async function startNodes(scope: CleanupScope, cluster: DevCluster): Promise<Ledgerline> {
+  for (const id of cluster.ids()) cluster.startNode(id);
+  await ready(cluster, { everyNode: true });
+  const ledger = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS, ...cluster.connectTls });
+  scope.after(() => ledger.close());
+  return ledger;
+}
+
+/** Restarts the only node of a cluster with an `archive` section. */
+export async function enableArchive(cluster: DevCluster, url: string): Promise<void> {
+  await cluster.stop();
+  await appendFile(cluster.configFile('n1'), `archive: { url: "${url}" }\n`);
+  cluster.startNode('n1');
+  await ready(cluster, { everyNode: true });
+}
