@@ -14,24 +14,37 @@ export interface LogHolder {
 /**
  * Queries all nodes for one that can serve the log from an offset or an index. Never rejects. Takes a second if a node
  * does not respond.
+ *
+ * A node reports the first index of its local log only, although it may read earlier entries from an archive. If no
+ * local log has the index, the holder is the node with the longest history, if that is longer than that of `refusedBy`.
  */
 export async function findHolder(
   cluster: Cluster,
   partition: number,
-  wanted: { readonly offset: number } | { readonly index: number },
+  wanted: { readonly offset: number } | { readonly index: number; readonly refusedBy: NodeConnection },
 ): Promise<LogHolder> {
   const logStarts = new Map<string, number>();
+  const firstOffsets = new Map<string, number>();
   for (const description of await cluster.describeAll()) {
     const found = description?.partitions.find((candidate) => candidate.partition === partition);
     if (description?.hello === undefined || found === undefined) continue;
     logStarts.set(description.hello.node, 'offset' in wanted ? found.firstOffset : found.storage.firstIndex);
+    firstOffsets.set(description.hello.node, found.firstOffset);
   }
   const from = 'offset' in wanted ? wanted.offset : wanted.index;
   const holders = [...logStarts].filter(([, first]) => first <= from).map(([node]) => node);
+  if (holders.length === 0 && 'index' in wanted) holders.push(...longestHistories(firstOffsets, wanted.refusedBy.node));
   const holder = holders[Math.floor(Math.random() * holders.length)];
   return {
     holder: holder === undefined ? undefined : cluster.connectionTo(holder),
     first: logStarts.size === 0 ? undefined : Math.min(...logStarts.values()),
     isCertain: cluster.members.every((node) => logStarts.has(node)),
   };
+}
+
+/** The nodes whose history starts earliest. Empty if `refusedBy` is one of them. */
+function longestHistories(firstOffsets: ReadonlyMap<string, number>, refusedBy: string | undefined): string[] {
+  const earliest = Math.min(...firstOffsets.values());
+  const nodes = [...firstOffsets].filter(([, first]) => first === earliest).map(([node]) => node);
+  return refusedBy !== undefined && nodes.includes(refusedBy) ? [] : nodes;
 }

@@ -30,7 +30,7 @@ export interface ResumableRead<T> {
   /** Whether everything has been received. */
   isComplete(): boolean;
   /** Finds a node that still retains the entries that another node has compacted. `undefined` if there is none. */
-  findHolder?(): Promise<NodeConnection | undefined>;
+  findHolder?(refusedBy: NodeConnection): Promise<NodeConnection | undefined>;
   /** Chooses the node for each attempt. Default: round robin. */
   readonly choice?: Pick<NodeChoice, 'next'>;
   /** Whether a healthy node rejected the attempt, so that it should be retried. Throws LedgerlineError. */
@@ -77,7 +77,7 @@ export async function* readAll<T>(
         scope.check();
         if (reading.maybeHandleRefusal?.(cause, scope)) continue;
         const terminal = terminalError(cause, options.partition);
-        if (terminal?.code === 'COMPACTED' && options.node === undefined) holder = await reading.findHolder?.();
+        if (terminal?.code === 'COMPACTED' && options.node === undefined) holder = await reading.findHolder?.(connection);
         if (terminal !== undefined && holder === undefined) throw terminal;
         scope.lastFailure = cause;
         windowBytes = stream.windowForRetry() ?? windowBytes;

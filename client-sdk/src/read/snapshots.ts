@@ -221,7 +221,7 @@ export function readEntries(context: ClientContext, partition: number, options: 
       return { hello, item: entries.length === 0 ? undefined : entries };
     },
     isComplete: () => end !== undefined && next > end,
-    findHolder: async () => (await findHolder(context.cluster, partition, { index: next })).holder,
+    findHolder: async (refusedBy) => (await findHolder(context.cluster, partition, { index: next, refusedBy })).holder,
   };
   return readAll(context, reading, { ...options, partition, node: options.node });
 }
