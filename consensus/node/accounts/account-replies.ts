@@ -19,14 +19,16 @@ const COPY_BYTES_MAX = 16 * 1024;
  * after 2 s without a result.
  */
 const ARCHIVE_WAIT_MS = 1_500;
+/** The maximum number of concurrent archive reads for duplicates. */
+const ARCHIVE_READS_MAX = 8;
 
 export class AccountReplies {
   readonly #history: AccountHistory;
   readonly #context: Pick<PartitionContext, 'timers' | 'fatal'>;
   /** Serializes the log reads for duplicates, which bounds memory and lets consecutive duplicates share an entry. */
   #reading: Promise<unknown> = Promise.resolve();
-  /** The same for archived transactions, so that they do not delay the others. */
-  #readingArchive: Promise<unknown> = Promise.resolve();
+  /** The last read of each queue for archived transactions. The queues are used round robin. */
+  readonly #archiveQueues: Promise<unknown>[] = Array.from({ length: ARCHIVE_READS_MAX }, () => Promise.resolve());
 
   constructor(history: AccountHistory, context: Pick<PartitionContext, 'timers' | 'fatal'>) {
     this.#history = history;
@@ -63,8 +65,9 @@ export class AccountReplies {
   #queueArchived(result: Committed): Promise<SubmitResult> {
     const { timers } = this.#context;
     const wait = sharedWait(timers, ARCHIVE_WAIT_MS);
-    const completed = this.#readingArchive.then(() => (wait.ms > 0 ? this.#withOutcome(result, wait) : result));
-    this.#readingArchive = completed;
+    const previous = defined(this.#archiveQueues.shift(), 'a queue');
+    const completed = previous.then(() => (wait.ms > 0 ? this.#withOutcome(result, wait) : result));
+    this.#archiveQueues.push(completed);
     return completed;
   }
 
