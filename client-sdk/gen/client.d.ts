@@ -2188,6 +2188,9 @@ export namespace ledgerline {
                 /** Refusal duplicate. */
                 duplicate: boolean;
 
+                /** Refusal blockedBy. */
+                blockedBy: ledgerline.client.v1.BlockedBy;
+
                 /**
                  * Creates a new Refusal instance using the specified properties.
                  * @param [properties] Properties to set
@@ -2244,12 +2247,28 @@ export namespace ledgerline {
                     /** Refusal duplicate */
                     duplicate?: boolean;
 
+                    /** Refusal blockedBy */
+                    blockedBy?: ledgerline.client.v1.BlockedBy;
+
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
                 }
 
                 /** Shape of a Refusal. */
                 type $Shape = ledgerline.client.v1.Refusal.$Properties;
+            }
+
+            /** BlockedBy enum. */
+            enum BlockedBy {
+
+                /** BLOCKED_BY_UNSPECIFIED value */
+                BLOCKED_BY_UNSPECIFIED = 0,
+
+                /** BLOCKED_BY_READ value */
+                BLOCKED_BY_READ = 1,
+
+                /** BLOCKED_BY_ORDER value */
+                BLOCKED_BY_ORDER = 2
             }
 
             /**

@@ -5097,6 +5097,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {string} [detail] Refusal detail
                  * @property {ledgerline.client.v1.AccountDecline.$Properties} [decline] Refusal decline
                  * @property {boolean} [duplicate] Refusal duplicate
+                 * @property {ledgerline.client.v1.BlockedBy} [blockedBy] Refusal blockedBy
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -5192,6 +5193,14 @@ export const ledgerline = $root.ledgerline = (() => {
                  */
                 Refusal.prototype.duplicate = false;
 
+                /**
+                 * Refusal blockedBy.
+                 * @member {ledgerline.client.v1.BlockedBy} blockedBy
+                 * @memberof ledgerline.client.v1.Refusal
+                 * @instance
+                 */
+                Refusal.prototype.blockedBy = 0;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
@@ -5249,6 +5258,8 @@ export const ledgerline = $root.ledgerline = (() => {
                         $root.ledgerline.client.v1.AccountDecline.encode(message.decline, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
                     if (message.duplicate != null && $Object.hasOwnProperty.call(message, "duplicate") && message.duplicate !== false)
                         writer.uint32(/* id 8, wireType 0 =*/64).bool(message.duplicate);
+                    if (message.blockedBy != null && $Object.hasOwnProperty.call(message, "blockedBy") && message.blockedBy !== 0)
+                        writer.uint32(/* id 9, wireType 0 =*/72).int32(message.blockedBy);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -5360,6 +5371,15 @@ export const ledgerline = $root.ledgerline = (() => {
                                     delete message.duplicate;
                                 continue;
                             }
+                        case 9: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.int32())
+                                    message.blockedBy = value;
+                                else
+                                    delete message.blockedBy;
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -5378,6 +5398,22 @@ export const ledgerline = $root.ledgerline = (() => {
                 };
 
                 return Refusal;
+            })();
+
+            /**
+             * BlockedBy enum.
+             * @name ledgerline.client.v1.BlockedBy
+             * @enum {number}
+             * @property {number} BLOCKED_BY_UNSPECIFIED=0 BLOCKED_BY_UNSPECIFIED value
+             * @property {number} BLOCKED_BY_READ=1 BLOCKED_BY_READ value
+             * @property {number} BLOCKED_BY_ORDER=2 BLOCKED_BY_ORDER value
+             */
+            v1.BlockedBy = (function() {
+                const valuesById = $Object.create(null), values = $Object.create(valuesById);
+                values[valuesById[0] = "BLOCKED_BY_UNSPECIFIED"] = 0;
+                values[valuesById[1] = "BLOCKED_BY_READ"] = 1;
+                values[valuesById[2] = "BLOCKED_BY_ORDER"] = 2;
+                return values;
             })();
 
             v1.Result = (function() {

@@ -34,9 +34,9 @@ const LOOKUP_NEEDED = { kind: 'lookup-needed' } as const;
 const UNDECIDED: Readonly<Record<Undecided, AdmissionDecision>> = {
   'lookup-needed': LOOKUP_NEEDED,
   compacted: answered(refused({ code: 'COMPACTED', detail: 'the transaction to be reversed is no longer retained' })),
-  unavailable: answered(refused({ code: 'OVERLOADED' })),
+  unavailable: answered(refused({ code: 'OVERLOADED', blockedBy: 'read' })),
   'archive-unavailable': answered(
-    refused({ code: 'OVERLOADED', detail: 'the transaction to be reversed is in the archive, which is slow or unavailable' }),
+    refused({ code: 'OVERLOADED', blockedBy: 'read', detail: 'a reversal needs the archive, which is slow or unavailable' }),
   ),
   'too-large': answered(refused({ code: 'TOO_LARGE', detail: 'the effects of the account operations exceed 1 MiB' })),
 };

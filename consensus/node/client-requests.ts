@@ -120,7 +120,7 @@ export class ClientRequests implements PartitionService {
     let stream: SubmitStream | undefined;
     let streamReplica: Replica | undefined;
     return {
-      submit: (submissions, reply, committed) => {
+      submit: (submissions, reply, committed, requestId) => {
         const replica = this.#partition.running?.replica;
         // The replica has restarted.
         if (replica !== undefined && replica !== streamReplica) {
@@ -128,7 +128,7 @@ export class ClientRequests implements PartitionService {
           stream?.close();
           stream = replica.admission.openStream();
         }
-        if (stream !== undefined) stream.submit(submissions, reply, committed);
+        if (stream !== undefined) stream.submit(submissions, reply, committed, requestId);
         else for (let at = 0; at < submissions.length; at++) reply(at, NOT_PARTICIPATING, false);
       },
       close: () => stream?.close(),

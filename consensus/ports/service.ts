@@ -41,9 +41,10 @@ export type CommittedReply = (position: number, first: Committed, count: number,
 export interface SubmitStream {
   /**
    * A refusal with `OVERLOADED` happens before anything is appended. If `committed` is given, it receives the results
-   * that it can represent, and `reply` receives the rest.
+   * that it can represent, and `reply` receives the rest. Calls with the same `requestId` are parts of one request.
+   * After a refusal with `blockedBy`, the rest of the call and the waiting parts of its request are refused too.
    */
-  submit(submissions: readonly Submission[], reply: SubmitReply, committed?: CommittedReply): void;
+  submit(submissions: readonly Submission[], reply: SubmitReply, committed?: CommittedReply, requestId?: number): void;
   /** Called when the client disconnects. Pending replies are dropped, but admitted transactions stay admitted. */
   close(): void;
 }

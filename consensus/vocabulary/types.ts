@@ -236,6 +236,11 @@ export interface Refusal {
   readonly decline?: Decline;
   /** DECLINED: true if this is a retry of an attempt that was already declined. */
   readonly duplicate?: boolean;
+  /**
+   * OVERLOADED, if the node is not busy. `read`: the transaction reverses one that cannot be read now. `order`: it
+   * follows such a transaction in its request.
+   */
+  readonly blockedBy?: 'read' | 'order';
 }
 
 /** The entry that holds a transaction. Its chain digest (32 bytes) identifies the history. */

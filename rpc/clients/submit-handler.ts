@@ -22,7 +22,7 @@ import {
   CLIENT_STREAM_TRANSACTIONS_MAX,
   DECODED_VALUE_BYTES,
 } from '../../consensus/vocabulary/limits.ts';
-import type { Submission } from '../../consensus/vocabulary/types.ts';
+import type { Submission, SubmitResult } from '../../consensus/vocabulary/types.ts';
 import type { WriteStatistics } from '../activity/write-statistics.ts';
 import { BoundedWriter } from '../bounded-stream.ts';
 import type { ClientMeter, SubmitTracer } from '../events.ts';
@@ -277,7 +277,7 @@ export class SubmitHandler {
     submitConsecutive(message, submissions, firstId + message.next);
   }
 
-  #submitPrivileged({ session, answer }: ReceivedMessage, { id, submission, operations }: PrivilegedTransaction): void {
+  #submitPrivileged({ session, firstId, answer }: ReceivedMessage, { id, submission, operations }: PrivilegedTransaction): void {
     const { guard } = this.#options;
     const { partition } = session.partition;
     const refusal = guard.refusal(partition, operations);
@@ -286,13 +286,14 @@ export class SubmitHandler {
       return;
     }
     this.#unreported++;
-    session.stream.submit([submission], (_, result) => {
+    const reply = (_: number, result: SubmitResult): void => {
       this.#unreported--;
       guard.report(partition, operations, result);
       answer({ id, result }, 1);
       // Deferred, because admission may still be iterating over the stream's messages.
       if (this.#hasEnded) queueMicrotask(() => this.#maybeCloseStream());
-    });
+    };
+    session.stream.submit([submission], reply, undefined, firstId);
   }
 
   /** A closed stream drops its results, but the audit log needs them even after the client has disconnected. */
@@ -389,6 +390,7 @@ export class SubmitHandler {
 
 /** The refusal for the transactions that follow a refused one in its message. `undefined` if they can proceed. */
 function maybeInterruption(refusal: Refused): Refused | undefined {
+  if (refusal.blockedBy !== undefined) return { ...refusal, blockedBy: 'order' };
   switch (refusal.code) {
     case 'OVERLOADED':
     case 'NO_SPACE':
@@ -403,7 +405,11 @@ function maybeInterruption(refusal: Refused): Refused | undefined {
 }
 
 /** Submits transactions with consecutive ids. `end` is the id after the last one. */
-function submitConsecutive({ session, interruption, answer }: ReceivedMessage, submissions: readonly Submission[], end: number): void {
+function submitConsecutive(
+  { session, firstId: requestId, interruption, answer }: ReceivedMessage,
+  submissions: readonly Submission[],
+  end: number,
+): void {
   if (submissions.length === 0) return;
   const firstId = end - submissions.length;
   if (interruption !== undefined) {
@@ -414,6 +420,7 @@ function submitConsecutive({ session, interruption, answer }: ReceivedMessage, s
     submissions,
     (position, result) => answer({ id: firstId + position, result }, 1),
     (position, result, count, accountOutcomes) => answer({ id: firstId + position, result, count, accountOutcomes }, count),
+    requestId,
   );
 }
 

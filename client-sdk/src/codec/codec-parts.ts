@@ -37,6 +37,7 @@ const REFUSAL_CODES: readonly (WireRefusalCode | undefined)[] = [
   'FORBIDDEN',
 ];
 const OUTCOMES: readonly (Outcome | undefined)[] = [undefined, 'none', 'unknown'];
+const BLOCKED_BY: readonly WireRefusal['blockedBy'][] = [undefined, 'read', 'order'];
 
 const DIGEST_BYTES = 32;
 export const GENERATED_KEY_BYTES = 16;
@@ -161,12 +162,14 @@ export function refusalFields(refusal: WireRefusal): ledgerline.client.v1.Refusa
     ...(refusal.detail === undefined ? {} : { detail: refusal.detail }),
     ...declineFields(refusal.decline),
     ...(refusal.duplicate ? { duplicate: true } : {}),
+    ...(refusal.blockedBy === undefined ? {} : { blockedBy: BLOCKED_BY.indexOf(refusal.blockedBy) }),
   };
 }
 
 export function refusalOf(message: ledgerline.client.v1.Refusal.$Properties): WireRefusal {
   const code = REFUSAL_CODES[message.code ?? 0];
   const outcome = OUTCOMES[message.outcome ?? 0];
+  const blockedBy = BLOCKED_BY[message.blockedBy ?? 0];
   if (code === undefined) throw new WireError(`refusal code ${message.code} is unknown`);
   if (outcome === undefined) throw new WireError(`outcome ${message.outcome} is unknown`);
   return {
@@ -179,6 +182,7 @@ export function refusalOf(message: ledgerline.client.v1.Refusal.$Properties): Wi
     ...(message.detail ? { detail: message.detail } : {}),
     ...declineOf(message.decline),
     ...(message.duplicate ? { duplicate: true } : {}),
+    ...(blockedBy === undefined ? {} : { blockedBy }),
   };
 }
 

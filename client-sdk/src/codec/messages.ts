@@ -43,6 +43,7 @@ export interface WireRefusal {
   readonly detail?: string;
   readonly decline?: WireDecline;
   readonly duplicate?: boolean;
+  readonly blockedBy?: 'read' | 'order';
 }
 
 /** The entry that contains a transaction. Its digest identifies the log up to that entry. */

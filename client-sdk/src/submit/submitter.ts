@@ -378,8 +378,7 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
         break;
       case 'OVERLOADED':
       case 'NO_SPACE':
-        this.#slowDown(refusal);
-        this.#retry(call);
+        this.#onBusy(call, refusal);
         break;
       case 'SEEN_AHEAD':
         this.#onAhead(stream, call, refusal);
@@ -421,6 +420,17 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
     if (node !== undefined) this.#context.cluster.notLeader(this.partition, node, hint);
   }
 
+  /**
+   * A blocked reversal backs off alone, so that the calls that were rejected with it are resent without it. A sequence
+   * is resent as a whole, so its calls must not wait separately.
+   */
+  #onBusy(call: SubmitCall, refusal: WireRefusal): void {
+    const blockedBy = call.sequence === undefined ? refusal.blockedBy : undefined;
+    if (blockedBy === undefined) this.#slowDown(refusal);
+    if (blockedBy === 'read' && !call.isOverdue) this.#retryAfter(call, backoffMs(call.attempts));
+    else this.#retry(call);
+  }
+
   /** Backs off before sending anything more, because the leader's queue is full or too many disks are full. */
   #slowDown(refusal: WireRefusal): void {
     if (this.#pause !== undefined) return;
@@ -447,7 +457,11 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
       return;
     }
     if (isKnown && waitedMs > LAGGING_LEADER_MS && stream === this.#stream) this.#leaveLeader(stream, undefined);
-    this.#after(backoffMs(AHEAD_BACKOFF), () => {
+    this.#retryAfter(call, backoffMs(AHEAD_BACKOFF));
+  }
+
+  #retryAfter(call: SubmitCall, ms: number): void {
+    this.#after(ms, () => {
       this.#retry(call);
       this.#scheduleFlush();
     });

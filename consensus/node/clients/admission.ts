@@ -15,7 +15,7 @@ import {
   ITERATION_BYTES_MAX,
   ITERATION_TRANSACTIONS_MAX,
 } from '../../vocabulary/limits.ts';
-import type { Submission, SubmitResult } from '../../vocabulary/types.ts';
+import type { Refusal, Submission, SubmitResult } from '../../vocabulary/types.ts';
 import type { AccountHistory } from '../accounts/account-history.ts';
 import { AccountReplies, declining } from '../accounts/account-replies.ts';
 import { HoldExpiry } from '../accounts/hold-expiry.ts';
@@ -31,6 +31,8 @@ interface Message {
   readonly submissions: readonly Submission[];
   readonly reply: SubmitReply;
   readonly committed: CommittedReply | undefined;
+  /** See `SubmitStream.submit`. */
+  readonly requestId: number | undefined;
 }
 
 interface WaitingMessage extends Message {
@@ -105,7 +107,7 @@ export class Admission {
     const stream: Stream = { messages: [], closed: false };
     this.#streams.add(stream);
     return {
-      submit: (submissions, reply, committed) => this.#submit(stream, { submissions, reply, committed }),
+      submit: (submissions, reply, committed, requestId) => this.#submit(stream, { submissions, reply, committed, requestId }),
       close: () => this.#closeStream(stream),
     };
   }
@@ -131,15 +133,24 @@ export class Admission {
     for (const stream of this.#streams) {
       const messages = stream.messages;
       stream.messages = [];
-      for (const message of messages) {
-        const first = message.next;
-        this.#release(message);
-        for (let at = first; at < message.submissions.length; at++) message.reply(at, result, false);
-      }
+      for (const message of messages) this.#refuseRest(message, result);
     }
   }
 
-  #submit(stream: Stream, { submissions, reply, committed }: Message): void {
+  #refuseRest(message: WaitingMessage, result: SubmitResult): void {
+    const first = message.next;
+    this.#release(message);
+    for (let at = first; at < message.submissions.length; at++) message.reply(at, result, false);
+  }
+
+  /** Refuses what follows a blocked transaction in its request, because it may depend on that transaction. */
+  #refuseRequest(stream: Stream, blocked: WaitingMessage, refusal: Refusal): void {
+    const { requestId } = blocked;
+    const parts = requestId === undefined ? [blocked] : stream.messages.filter((message) => message.requestId === requestId);
+    for (const part of parts) this.#refuseRest(part, { ...refusal, blockedBy: 'order' });
+  }
+
+  #submit(stream: Stream, { submissions, reply, committed, requestId }: Message): void {
     const bytes = waitingBytesOf(submissions);
     const refused = this.#earlyRefusal(submissions.length, bytes);
     if (refused !== undefined) {
@@ -158,6 +169,7 @@ export class Admission {
       submissions,
       reply: whileOpen,
       committed: committed === undefined ? undefined : committedWhileOpen,
+      requestId,
       bytes,
       next: 0,
       lookups: [],
@@ -218,7 +230,7 @@ export class Admission {
     const outdated: WaitingMessage[] = [];
     for (const stream of this.#streams) {
       for (let message = stream.messages[0]; message !== undefined && !batches.isBudgetSpent; message = stream.messages[0]) {
-        if (!this.#admitMessage(message, batches)) {
+        if (!this.#admitMessage(stream, message, batches)) {
           if (!message.isLookingUp && !batches.isBudgetSpent) outdated.push(message);
           break;
         }
@@ -269,7 +281,7 @@ export class Admission {
    * Returns true if the whole message was processed. Otherwise the remainder needs a key index lookup, or exceeds the
    * budget of this iteration.
    */
-  #admitMessage(message: WaitingMessage, batches: BatchBuilder): boolean {
+  #admitMessage(stream: Stream, message: WaitingMessage, batches: BatchBuilder): boolean {
     if (message.isLookingUp) return false;
     for (;;) {
       const submission = message.submissions[message.next];
@@ -291,7 +303,11 @@ export class Admission {
       if (admission.kind === 'admitted') {
         this.#parts.replies.addAppended(admission.offset, to);
         batches.add(submission);
-      } else this.#handleDecision(admission, to, batches);
+        continue;
+      }
+      this.#handleDecision(admission, to, batches);
+      if (admission.kind === 'answered' && admission.result.kind === 'refused' && admission.result.blockedBy !== undefined)
+        this.#refuseRequest(stream, message, admission.result);
     }
   }
 

@@ -138,6 +138,7 @@ export const refusal: fc.Arbitrary<WireRefusal> = record(
     detail: fc.string({ minLength: 1 }),
     decline,
     duplicate: fc.constant(true),
+    blockedBy: fc.constantFrom('read' as const, 'order' as const),
   },
   ['kind', 'code', 'outcome'],
 );

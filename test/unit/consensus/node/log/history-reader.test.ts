@@ -96,6 +96,71 @@ test('a duplicate gets the effects of an archived transfer, and a slow archive o
   assert.deepEqual(await run(accounts.transfer(OLD)), { ...old, duplicate: true });
 });
 
+test('a reversal that waits for the archive refuses the rest of its request, which the SDK resends without it', async (t) => {
+  const { cluster, leader, archive, run, connect } = await archivedWorld(t);
+  archive.store = 'hung';
+  const results: string[] = [];
+  const accounts = await connect([leader], (partition) => ({
+    openSubmitStream: () => {
+      const stream = partition.openSubmitStream();
+      return {
+        close: () => stream.close(),
+        submit: (submissions, reply, _committed, requestId) => {
+          const record: typeof reply = (position, result, isVoid) => {
+            results.push(result.kind === 'refused' ? `${result.code} ${result.blockedBy}` : result.kind);
+            reply(position, result, isVoid);
+          };
+          stream.submit(submissions, record, undefined, requestId);
+        },
+      };
+    },
+  }));
+  // An account without a lower limit is privileged, so the server submits the request in three parts.
+  const reversal = accounts.reverse({ key: 'undo', of: 'old' });
+  const rest = [
+    accounts.transfer({ key: 'second', legs: LEGS }),
+    accounts.open({ id: 'third', asset: 'EUR/2', min: null }),
+    accounts.transfer({ key: 'fourth', legs: LEGS }),
+  ];
+  await run(Promise.all(rest));
+  assert.deepEqual(results.slice(0, 4), ['OVERLOADED read', 'OVERLOADED order', 'OVERLOADED order', 'OVERLOADED order']);
+  archive.recover();
+  assert.equal((await run(reversal)).duplicate, false);
+  assert.ok(cluster.hosts.every(({ failure }) => failure === undefined));
+});
+
+test('duplicates of archived transfers are read concurrently, so that a healthy store returns all their effects', async (t) => {
+  const { cluster, accounts: before, archive, run, dropLog } = await unarchivedWorld(t);
+  const transfers = Array.from({ length: 60 }, (_, at) => ({ key: `paid-${at}`, legs: LEGS }));
+  for (const transfer of transfers) await run(before.transfer(transfer));
+  await cluster.snapshot();
+  await run(before.transfer({ key: 'last', legs: LEGS }));
+  await cluster.snapshot();
+  const accounts = (await dropLog()).accounts();
+  archive.delayMs = 80;
+  const receipts = await run(Promise.all(transfers.map((transfer) => accounts.transfer(transfer))));
+  assert.ok(archive.requests >= 25);
+  assert.equal(receipts.filter((receipt) => receipt.duplicate && 'balances' in receipt).length, transfers.length);
+});
+
+test('entries() moves from a node without an archive to one that reads the archive', async (t) => {
+  const { cluster, leader, follower, run, connectLedger } = await archivedWorld(t);
+  const plain = defined(
+    cluster.hosts.find((host) => host !== leader && host !== follower),
+    'a third node',
+  );
+  cluster.archiveOf = undefined;
+  await cluster.stop(plain);
+  await cluster.start(plain);
+  await cluster.caughtUp();
+  await cluster.snapshot();
+  await cluster.time.until(() => plain.log.base.index > 0);
+  const ledger = await connectLedger([plain, leader]);
+  await assert.rejects(run(collect(ledger.entries({ node: plain.id }))), { code: 'COMPACTED' });
+  // Each read starts at a random node.
+  for (let read = 0; read < 8; read++) assert.equal((await run(collect(ledger.entries({ to: 3 })))).flat().length, 3);
+});
+
 test('an entry that is compacted during its read comes from the archive', async (t) => {
   const { cluster, leader, follower, archive, run } = await unarchivedWorld(t);
   await cluster.stop(leader);
