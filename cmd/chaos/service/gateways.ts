@@ -20,6 +20,8 @@ import { ShellProcess } from './shell-process.ts';
 const GATEWAY_COUNT = 2;
 /** Shorter than the deadline of the workload's writes, so that an outage of the cluster causes 5xx responses. */
 const TIMEOUT = '2s';
+/** The time to exit after SIGTERM. A gateway may drain for `TIMEOUT` plus five seconds, on a loaded machine. */
+const STOP_MS = 30_000;
 /** The lowest rate limit, which leaves room for the set-up of the workload. */
 const RATE_MIN = 20;
 /** Longer than any run. */
@@ -50,7 +52,7 @@ export class Gateways {
       kind: 'gateway',
       count: GATEWAY_COUNT,
       hasLoad: true,
-      limits: { ...LIMITS, firstListenMs: LIMITS.restartMs },
+      limits: { ...LIMITS, firstListenMs: LIMITS.restartMs, serviceStopMs: STOP_MS },
       record,
       onFailure: (message) => record({ kind: 'error', time: now(), message }),
       spawn: (name, _start, { PORT }) =>
