@@ -7,7 +7,7 @@ import type { CallerRole } from '../../rpc/http/api-context.ts';
 import { CommandError, EXIT } from '../shared/exit.ts';
 import { decodeText } from '../shared/text-encoding.ts';
 
-export const TOKEN_ROLES: readonly CallerRole[] = ['reader', 'writer', 'admin'];
+const TOKEN_ROLES: readonly CallerRole[] = ['reader', 'writer', 'admin'];
 export const TOKEN_NAME = /^[A-Za-z0-9][\w.@-]{0,63}$/;
 /** Finds tokens in text. Their prefix also lets secret scanners recognize them. */
 export const TOKEN_PATTERN = /llt_[\da-f]{64}/g;

@@ -11,7 +11,7 @@ export interface Route {
   readonly partition: number;
 }
 
-export function parseRoute(fragment: string): Route {
+function parseRoute(fragment: string): Route {
   const [, view = '', id = '', search = ''] = /^#?\/?([^/?]*)\/?([^?]*)\??(.*)$/s.exec(fragment) ?? [];
   const query = new URLSearchParams(search);
   return { view, id: decoded(id), query, partition: Number(query.get('partition')) || 1 };
