@@ -14,6 +14,12 @@ const TIMEOUT_MS = 180_000;
 /** The `skip` option of a test that needs a browser. */
 export const SKIP_WITHOUT_BROWSER = EXECUTABLE === undefined && 'Chromium is not installed';
 
+/**
+ * Matches the failed requests that the console retries and that a test cannot prevent: a deadline that passes on a
+ * loaded machine, and Chromium's reaction when another process changes a network interface.
+ */
+export const TRANSIENT_FAILURE = /status of 50[34]|ERR_NETWORK_CHANGED/;
+
 export interface BrowserPage {
   readonly page: Page;
   /** Script errors, console errors, and requests for anything but a local file or the given origins. */

@@ -14,6 +14,9 @@ export interface HttpCredentials {
   readonly token?: string;
 }
 
+/** Idle connections close before the gateway's 72 s, so that no request races with that close. */
+const KEEP_ALIVE = { keepAlive: true, timeout: 60_000 };
+
 type Headers = Readonly<Record<string, string>>;
 
 export interface HttpResult {
@@ -34,7 +37,7 @@ export class HttpClient {
     const read = (path: string | undefined) => (path === undefined ? undefined : readFileSync(path));
     const tls = { ca: read(ca), cert: read(certificate), key: read(key), servername: 'localhost' };
     this.#base = base;
-    this.#agent = base.startsWith('https:') ? new https.Agent({ keepAlive: true, ...tls }) : new http.Agent({ keepAlive: true });
+    this.#agent = base.startsWith('https:') ? new https.Agent({ ...KEEP_ALIVE, ...tls }) : new http.Agent(KEEP_ALIVE);
     this.#headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
   }
 

@@ -2,23 +2,27 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
-import { accessibilityViolations, openBrowser, SKIP_WITHOUT_BROWSER } from '../../support/browser.ts';
+import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
+import { accessibilityViolations, openBrowser, SKIP_WITHOUT_BROWSER, TRANSIENT_FAILURE } from '../../support/browser.ts';
 import { startGateway } from '../../support/gateway.ts';
-import { ready, startCluster, until } from '../../support/processes.ts';
+import { READY_MS, ready, startCluster, until } from '../../support/processes.ts';
 
 const CLIENT_NAME = '<img src=x>';
 
 test('the cluster view follows a failover, and never shows an old status as healthy', { skip: SKIP_WITHOUT_BROWSER }, async (context) => {
   const cluster = await startCluster(context);
-  const gateway = await startGateway(context, cluster);
-  const ledger = await Ledgerline.connect(cluster.url, { name: CLIENT_NAME });
+  const gateway = await startGateway(context, cluster, { listen: `127.0.0.1:${(await freePorts(1))[0]}` });
+  const ledger = await Ledgerline.connect(cluster.url, { name: CLIENT_NAME, deadlineMs: READY_MS, defaultDeadlineMs: READY_MS });
   context.after(() => ledger.close());
   const { page, problems } = await openBrowser(context, [gateway.http]);
   const health = (summary: string) => page.getByRole('heading', { name: summary, exact: true }).waitFor();
   await page.goto(`${gateway.http}/#/cluster`);
   await health('3 of 3 nodes, can lose 1');
-  await ledger.accounts().open([{ id: 'alice', asset: 'EUR/2' }]);
-  await page.getByRole('img', { name: /Highest throughput: [1-9]/ }).waitFor();
+  // A single write might not be counted, if its leader is deposed before it responds.
+  await until('the chart shows the writes', async () => {
+    await ledger.submit({ type: 'note', data: 'x' });
+    return page.getByRole('img', { name: /Highest throughput: [1-9]/ }).isVisible();
+  });
   await page.getByRole('cell', { name: CLIENT_NAME }).waitFor();
   await until('every node has a lane', async () => (await page.locator('.lane-name').allTextContents()).join() === 'n1,n2,n3');
   await page.locator('.events summary').press('Enter');
@@ -47,9 +51,8 @@ test('the cluster view follows a failover, and never shows an old status as heal
   }
   await page.setViewportSize({ width: 360, height: 700 });
   await page.waitForFunction('document.documentElement.scrollWidth <= innerWidth');
-  // A poll may time out during the failover, and the console then repeats it.
   assert.deepEqual(
-    problems.filter((problem) => !/status of 50[34]/.test(problem)),
+    problems.filter((problem) => !TRANSIENT_FAILURE.test(problem)),
     [],
   );
 

@@ -9,8 +9,9 @@ import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { Ledgerline, verifyReceipt } from '@ledgerline/client';
 import { parse } from 'csv-parse/sync';
-import type { Locator, Page, Request } from 'playwright-core';
-import { accessibilityViolations, openBrowser, SKIP_WITHOUT_BROWSER } from '../../support/browser.ts';
+import type { Download, Locator, Page, Request } from 'playwright-core';
+import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
+import { accessibilityViolations, openBrowser, SKIP_WITHOUT_BROWSER, TRANSIENT_FAILURE } from '../../support/browser.ts';
 import { startGateway } from '../../support/gateway.ts';
 import { Cleanups, commandInProcess, exitOf, firstLine, MAIN, READY_MS, temporaryDirectory, until } from '../../support/processes.ts';
 import { fillSampleLedger, type Post, poster } from './sample-ledger.ts';
@@ -34,6 +35,8 @@ let post: Post;
 let ledger: Ledgerline;
 let invoice: Awaited<ReturnType<Post>>;
 const origins: string[] = [];
+/** Chromium logs every failed request. These patterns match the failures that the current test causes. */
+const expectedFailures: RegExp[] = [];
 
 /** Loads the console afresh. */
 async function open(fragment: string, base = http): Promise<void> {
@@ -59,18 +62,20 @@ async function shows(elements: Locator, expected: readonly string[]): Promise<vo
   }).catch(() => assert.deepEqual(actual, expected));
 }
 
+/** The console does not retry a download, so this clicks again if an election made it fail. */
 async function download(name: string): Promise<string> {
-  const [file] = await Promise.all([page.waitForEvent('download'), button(name).click()]);
-  return readFileSync(await file.path(), 'utf8');
-}
-
-/** Chromium logs every failed request. Removes those that the test caused. */
-function expectFailedRequests(pattern: RegExp): void {
-  problems.splice(0, problems.length, ...problems.filter((problem) => !pattern.test(problem)));
+  const files: Download[] = [];
+  page.once('download', (file) => files.push(file));
+  await button(name).click();
+  await until(`${name} starts a download`, async () => {
+    if (await page.locator('.failure').isVisible()) await button(name).click();
+    return files.length > 0;
+  });
+  return readFileSync(await (files[0] ?? assert.fail()).path(), 'utf8');
 }
 
 async function assertFitsScreen(what: string): Promise<void> {
-  assert.ok(await page.evaluate('document.documentElement.scrollWidth <= innerWidth'), `${what} is wider than the screen`);
+  await until(`${what} fits the screen`, () => page.evaluate<boolean>('document.documentElement.scrollWidth <= innerWidth'));
 }
 
 test('the console is smaller than 150 kB when compressed', () => {
@@ -98,15 +103,19 @@ describe('the console', { skip: SKIP_WITHOUT_BROWSER }, () => {
   });
   afterEach(async () => {
     await page.goto('about:blank');
-    // The console retries after the 5xx responses that a loaded machine can cause.
-    expectFailedRequests(/status of 50[34]/);
-    assert.deepEqual(problems.splice(0), []);
+    // Filtered only now, because a view keeps sending requests until it is closed.
+    const expected = [TRANSIENT_FAILURE, ...expectedFailures.splice(0)];
+    const unexpected = problems.splice(0).filter((problem) => !expected.some((pattern) => pattern.test(problem)));
+    assert.deepEqual(unexpected, []);
   });
 
   test('the commands of the empty state make a payment, which then appears', async () => {
     await open('?partition=3');
     const commands = String(await page.locator('.empty pre').textContent());
-    await promisify(execFile)('sh', ['-ec', commands], { env: { PATH: process.env.PATH } });
+    await until('the outcome of the commands is known', async () => {
+      const { stdout } = await promisify(execFile)('sh', ['-ec', commands], { env: { PATH: process.env.PATH } });
+      return !stdout.includes('"outcome":"unknown"');
+    });
     await shows(rowsOf('Transactions').first().locator('td:nth-child(n+3)'), [
       'top-up-1',
       'transfer',
@@ -156,7 +165,7 @@ describe('the console', { skip: SKIP_WITHOUT_BROWSER }, () => {
     assert.equal(await heading('Not found').count(), 0);
     await page.unrouteAll();
     await heading('Went through').waitFor();
-    expectFailedRequests(/ERR_FAILED/);
+    expectedFailures.push(/ERR_FAILED/);
   });
 
   test('a text that is a key, an offset and an account shows all three', async () => {
@@ -166,7 +175,7 @@ describe('the console', { skip: SKIP_WITHOUT_BROWSER }, () => {
     await page.getByText('The transaction with this idempotency key in partition 2').waitFor();
     await page.getByText('The transaction at this offset in partition 1').waitFor();
     await shows(rowsOf('Accounts in partition 2'), ['2 open 0.00 EUR 0.00 EUR']);
-    expectFailedRequests(/status of 404/);
+    expectedFailures.push(/status of 404/);
   });
 
   test('the tree has totals, and leads to an account with its holds, statement and CSV export', async () => {
@@ -238,7 +247,7 @@ describe('the console', { skip: SKIP_WITHOUT_BROWSER }, () => {
   test('a missing account shows the problem', async () => {
     await open('accounts/carol');
     await page.getByRole('alert').getByText('carol').waitFor();
-    expectFailedRequests(/status of 404/);
+    expectedFailures.push(/status of 404/);
   });
 
   test('the keyboard reaches the content, the search and the tree, and the focus follows navigation', async () => {
@@ -364,7 +373,9 @@ describe('the console', { skip: SKIP_WITHOUT_BROWSER }, () => {
   test('a gateway with tokens asks for one, and the console recovers after the gateway restarts', async (t) => {
     const tokens = join(await temporaryDirectory(t), 'tokens.txt');
     const token = (await commandInProcess(['gateway', 'token', 'create', 'support', '--role', 'reader', '--tokens', tokens])).out.trim();
-    const gateway = await startGateway(t, url, { args: ['--tokens', tokens] });
+    // A reserved port, which nothing else takes while the gateway is down.
+    const options = { args: ['--tokens', tokens, '--timeout', '60s'], listen: `127.0.0.1:${(await freePorts(1))[0]}` };
+    const gateway = await startGateway(t, url, options);
     origins.push(gateway.http);
     await open('?q=invoice-4711', gateway.http);
     await page.getByLabel('Token').fill('wrong');
@@ -385,14 +396,13 @@ describe('the console', { skip: SKIP_WITHOUT_BROWSER }, () => {
     await gateway.stop('SIGKILL');
     await page.getByText('Gateway unreachable').waitFor();
     await post('transactions?partition=2', { type: 'restart', data: 'b' }, { key: 'during' });
-    await startGateway(t, url, { args: ['--tokens', tokens], listen: new URL(gateway.http).host });
+    await startGateway(t, url, options);
     await shows(keys, ['during', 'before']);
     await page.getByText('3 of 3 nodes, can lose 1').waitFor();
 
     await button('Sign out').click();
     await heading('Sign in to Ledgerline').waitFor();
     assert.equal(await page.evaluate('sessionStorage.length'), 0);
-    await page.goto('about:blank');
-    expectFailedRequests(/status of 401|net::ERR_/);
+    expectedFailures.push(/status of 401|net::ERR_/);
   });
 });

@@ -13,7 +13,7 @@ import { type DevCluster, freePorts } from '../../../cmd/testkit/dev-cluster.ts'
 import { startGateway, type TestGateway } from '../../support/gateway.ts';
 import { HttpClient } from '../../support/http-client.ts';
 import { roundRobin, startLoadBalancer } from '../../support/load-balancer.ts';
-import { Cleanups, commandInProcess, READY_MS, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
+import { Cleanups, commandInProcess, READY_MS, SETTLE_MS, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
 
 const cleanups = new Cleanups();
 let cluster: DevCluster;
@@ -65,7 +65,8 @@ test('a page of another origin cannot write, and gets no CORS headers', async ()
       assert.doesNotMatch(Object.keys(headers).join(), /access-control/);
     }
   }
-  assert.equal((await submit(local, 'origin', { origin: gateway.http })).json.duplicate, false);
+  assert.equal((await local.get('/v1/keys/origin')).json.kind, 'not-yet');
+  assert.equal((await submit(local, 'origin', { origin: gateway.http })).status, 200);
 });
 
 test('responses have security headers, and the console is compressed and revalidated', async () => {
@@ -140,7 +141,7 @@ test('an idle client is closed, and one in use is not', async (t) => {
   assert.equal(typeof (await busy.committedOffset()), 'number');
 });
 
-test('a slow request times out', { timeout: READY_MS }, async (t) => {
+test('a slow request times out', { timeout: SETTLE_MS }, async (t) => {
   const limited = await startGateway(t, cluster, { args: ['--header-timeout', '200ms', '--request-timeout', '400ms'] });
   const [silent, headers, body] = [await openSocket(limited), await openSocket(limited), await openSocket(limited)];
   const start = 'POST /v1/transfers HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nIdempotency-Key: slow\r\n';
@@ -149,7 +150,7 @@ test('a slow request times out', { timeout: READY_MS }, async (t) => {
   for (const { closed } of [silent, headers, body]) assert.match(await closed, /^HTTP\/1.1 408/);
 });
 
-test('a connection beyond the limit is closed', { timeout: READY_MS }, async (t) => {
+test('a connection beyond the limit is closed', { timeout: SETTLE_MS }, async (t) => {
   const limited = await startGateway(t, cluster, { env: { LEDGERLINE_GATEWAY_MAX_CONNECTIONS: '1' } });
   const first = new HttpClient(limited.http);
   assert.equal((await first.get('/livez')).status, 200);

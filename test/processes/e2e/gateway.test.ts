@@ -17,7 +17,7 @@ import { HttpClient } from '../../support/http-client.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
 import { Page } from '../../support/page.ts';
 import { DAY_MS, Pki } from '../../support/pki.ts';
-import { Cleanups, commandInProcess, leaderOf, ready, temporaryDirectory, until } from '../../support/processes.ts';
+import { Cleanups, commandInProcess, leaderOf, ready, SETTLE_MS, temporaryDirectory, until } from '../../support/processes.ts';
 
 const cleanups = new Cleanups();
 const page = new Page('docs/operating/gateway.md');
@@ -97,7 +97,8 @@ test('a caller has the role of its credentials, and both logs name it', async ()
     client.post('/v1/transfers', { from: 'bank', to: 'alice', amount: '5' }, { 'idempotency-key': 'roles' });
   assert.equal((await reader.get('/v1/accounts/alice')).status, 200);
   assert.equal((await pay(reader)).status, 403);
-  assert.equal((await pay(writer)).json.duplicate, false);
+  assert.equal((await reader.get('/v1/keys/roles')).json.kind, 'not-yet');
+  assert.equal((await pay(writer)).status, 200);
   // Only the nodes check this rule, although the gateway's own certificate is an admin's.
   const mint = { id: 'mint', asset: 'EUR/2', min: null };
   assert.equal((await writer.post('/v1/accounts', mint)).status, 403);
@@ -116,7 +117,7 @@ test('a caller has the role of its credentials, and both logs name it', async ()
 });
 
 test('a revoked token, a revoked certificate and an expired one lose their open streams and connections', {
-  timeout: 120_000,
+  timeout: SETTLE_MS,
 }, async () => {
   const [token, revoked] = [await newToken('leaked', 'reader'), await newCertificate('stolen', 'reader')];
   const streams = [await token.open('/v1/log/events'), await revoked.open('/v1/log/events')];
@@ -196,7 +197,7 @@ test('unusable TLS files stop the gateway at startup, with the name of the flag'
   }
 });
 
-test('while the leader is killed, every payment succeeds and is made once', { timeout: 180_000 }, async () => {
+test('while the leader is killed, every payment succeeds and is made once', { timeout: SETTLE_MS }, async () => {
   const client = await newToken('load', 'writer');
   const leader = await leaderOf(cluster);
   const statuses = new Set<number>();

@@ -9,10 +9,12 @@ import { request } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { commandsIn } from '../../support/page.ts';
-import { type CleanupScope, exitOf, firstLine, SETTLE_MS, startCommand } from '../../support/processes.ts';
+import { type CleanupScope, exitOf, firstLine, startCommand } from '../../support/processes.ts';
 
 const FOLDER = 'docs/quickstarts';
 const INVOICE = 'invoice-4711';
+/** With an empty build cache, Go first compiles its standard library. */
+const RUN_MS = 360_000;
 /** Go must not download modules or toolchains. */
 const OFFLINE = { GOTOOLCHAIN: 'local', GOPROXY: 'off', GOFLAGS: '', CGO_ENABLED: '0', no_proxy: '127.0.0.1' };
 /** Saves CPU time in a JVM that runs for only a moment. */
@@ -71,6 +73,8 @@ async function startProxy(scope: CleanupScope, dev: Dev, faultOf: (attempt: numb
     });
     incoming.pipe(forwarded);
   });
+  // Closing an idle connection could race with a request, and cost the program an attempt that is not recorded.
+  server.keepAliveTimeout = 0;
   await once(server.listen(0, '127.0.0.1'), 'listening');
   scope.after(async () => void server.close().closeAllConnections());
   return { http: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, keys };
@@ -79,7 +83,7 @@ async function startProxy(scope: CleanupScope, dev: Dev, faultOf: (attempt: numb
 function run(script: string, { http, token, tls }: Dev): Promise<{ isOk: boolean; out: string; err: string }> {
   const env = { ...process.env, ...OFFLINE, ...SHORT_LIVED_JVM, LEDGERLINE_HTTP: http, LEDGERLINE_TOKEN: token, LEDGERLINE_TLS_CA: tls.ca };
   return new Promise((resolve) => {
-    execFile('sh', ['-ec', script], { cwd: FOLDER, env, timeout: SETTLE_MS }, (error, out, err) =>
+    execFile('sh', ['-ec', script], { cwd: FOLDER, env, timeout: RUN_MS }, (error, out, err) =>
       resolve({ isOk: error === null, out, err }),
     );
   });

@@ -88,7 +88,8 @@ async function twoRegions(context: TestContext, settings = '') {
   return { proxy, cluster, shell, directory, prepare, joinWith };
 }
 
-const connect = (cluster: DevCluster) => Ledgerline.connect(cluster.url, { defaultDeadlineMs: READY_MS, ...cluster.connectTls });
+const connect = (cluster: DevCluster) =>
+  Ledgerline.connect(cluster.url, { deadlineMs: READY_MS, defaultDeadlineMs: READY_MS, ...cluster.connectTls });
 
 /** Commits the orders `from` to `to`, and returns their receipts. */
 function order(ledger: Ledgerline, from: number, to: number) {
@@ -153,6 +154,8 @@ test('with the documented election timeout, the cluster moves to the other regio
   for (const [id, command] of Object.entries(commands.replace)) await joinWith(id, command);
   await order(ledger, 11, 20);
   await shell.repeat(commands.transfer);
+  // The client follows the leader, and so knows a node of the new region before it loses the nodes of its URL.
+  await order(ledger, 21, 25);
   await shell.repeat(`LEDGERLINE_URL='${cluster.url}' ${commands.remove}`);
   await Promise.all(PRIMARY.map((id) => cluster.kill(id)));
 
