@@ -301,7 +301,7 @@ export const CONNECTION_MEMORY_MIB = 64;
 
 /** Interval between the introductions that a node sends during bootstrap. */
 export const FORMING_TICK_MS = 200;
-/** Timeout of one introduction. */
+/** The initial timeout of an introduction. */
 export const FORMING_INTRODUCE_MS = 1_000;
 /** Ticks for which a received hello counts as fresh: one second. */
 export const FORMING_FRESH_TICKS = 5;

@@ -6,7 +6,7 @@ import type { LocalFormat, MemberUpgrade } from '../../consensus/ports/cluster-f
 import type { FormingEvent, FormingFailure, FormingInput, FormingMachine, FormingSave } from '../../consensus/ports/forming-protocol.ts';
 import { genesisTextOf } from '../../consensus/ports/genesis.ts';
 import type { MembershipAt } from '../../consensus/ports/members-view.ts';
-import { FORMING_TICK_MS } from '../../consensus/vocabulary/limits.ts';
+import { FORMING_INTRODUCE_MS, FORMING_TICK_MS } from '../../consensus/vocabulary/limits.ts';
 import type { Genesis, Member } from '../../consensus/vocabulary/types.ts';
 import {
   FORMING_CHANNEL_OPTIONS,
@@ -44,11 +44,16 @@ export interface FormingDriverOptions {
   readonly format?: LocalFormat | undefined;
 }
 
+/** The limit up to which the timeout of an introduction doubles. It delays noticing that a peer has a new address. */
+const INTRODUCE_MS_MAX = 4 * FORMING_INTRODUCE_MS;
+
 interface Peer {
   readonly id: string;
   readonly address: string;
   client: Client | undefined;
   isBusy: boolean;
+  /** The timeout of the next introduction. */
+  timeoutMs: number;
   /** The peer's last reply. */
   answer: Introduction | undefined;
 }
@@ -65,7 +70,8 @@ export class FormingDriver {
     this.#options = options;
     this.#peers = new Map(
       options.peers.map(
-        ({ id, peerAddress }) => [id, { id, address: peerAddress, client: undefined, isBusy: false, answer: undefined }] as const,
+        ({ id, peerAddress }) =>
+          [id, { id, address: peerAddress, client: undefined, isBusy: false, timeoutMs: FORMING_INTRODUCE_MS, answer: undefined }] as const,
       ),
     );
   }
@@ -175,8 +181,12 @@ export class FormingDriver {
     if (peer === undefined || peer.isBusy) return;
     peer.isBusy = true;
     peer.client ??= new Client(peer.address, this.#options.credentials, FORMING_CHANNEL_OPTIONS);
-    void introduce(peer.client, peer.address, this.#introducer()).then((result) => {
+    const startedAt = performance.now();
+    void introduce(peer.client, peer.address, this.#introducer(), peer.timeoutMs).then((result) => {
       peer.isBusy = false;
+      // Each retry starts a new connection, so a fixed timeout would never reach a peer whose handshake takes longer.
+      const wasSlow = result.kind === 'failed' && performance.now() - startedAt > peer.timeoutMs / 2;
+      if (wasSlow) peer.timeoutMs = Math.min(2 * peer.timeoutMs, INTRODUCE_MS_MAX);
       if (this.#isClosed) return;
       if (result.kind === 'answered') peer.answer = result;
       this.#step({ ...result, dialed: id });

@@ -1,6 +1,9 @@
 // A node joins a cluster over real gRPC on loopback. It is probed, waits, receives its membership, saves that before
 // the genesis, and is then accepted as a peer.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import { pipeline } from 'node:stream';
 import { type TestContext, test } from 'node:test';
 import { credentials, ServerCredentials } from '@grpc/grpc-js';
 import { Joining } from '../../../../consensus/node/membership/joining-machine.ts';
@@ -8,7 +11,7 @@ import type { FormingMachine } from '../../../../consensus/ports/forming-protoco
 import { genesisTextOf, parseGenesis } from '../../../../consensus/ports/genesis.ts';
 import type { MembershipAt } from '../../../../consensus/ports/members-view.ts';
 import { genesisMembership, type MemberRecord, membershipOf } from '../../../../consensus/ports/membership.ts';
-import { DEFAULT_CLUSTER_LIMITS } from '../../../../consensus/vocabulary/limits.ts';
+import { DEFAULT_CLUSTER_LIMITS, FORMING_INTRODUCE_MS } from '../../../../consensus/vocabulary/limits.ts';
 import type { NodeId } from '../../../../consensus/vocabulary/types.ts';
 import { clusterIdOf } from '../../../../log/identity/genesis-file.ts';
 import { FormingDriver } from '../../../../rpc/peers/forming-driver.ts';
@@ -158,4 +161,22 @@ test('a node that cannot save its join record saves no genesis', async (t) => {
 test('probing an address without a node fails with a clear error', async (t) => {
   const founder = await nodeOf(t, joiningOf(N1, ['unused:1'], { genesis: TEXT }), []);
   await assert.rejects(founder.introducer.ask('127.0.0.1:1'), /does not respond at 127\.0\.0\.1:1/);
+});
+
+test('a node reaches a peer whose connections take longer to establish than the first timeout', { timeout: 60_000 }, async (t) => {
+  const newest: MembershipAt = { index: 0, membership: genesisMembership(GENESIS, 1) };
+  const founder = await nodeOf(t, joiningOf(N1, ['unused:1'], { genesis: TEXT, newestMembership: () => newest }), []);
+  const slow = createServer((socket) => {
+    const timer = setTimeout(
+      () => pipeline(socket, connect(founder.server.port, '127.0.0.1'), socket, () => {}),
+      1.2 * FORMING_INTRODUCE_MS,
+    );
+    socket.on('error', () => {}).on('close', () => clearTimeout(timer));
+  });
+  await once(slow.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => void slow.close());
+  const address = `127.0.0.1:${(slow.address() as AddressInfo).port}`;
+  const comer = await nodeOf(t, joiningOf(N4, [address]), [address]);
+  comer.introducer.form().catch(() => {});
+  await until(() => comer.introducer.waitingFor().includes('members add n4'), 'the peer has responded');
 });
