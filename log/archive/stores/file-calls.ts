@@ -3,16 +3,24 @@
 
 /** Half of the default thread pool of Node.js. */
 const CALLS_MAX = 2;
+/** Leaves a slot for uploads, even if the volume of an earlier archive hangs. */
+const READ_ONLY_CALLS_MAX = 1;
 
 /** Module state, because the thread pool belongs to the process, which may have any number of stores. */
-const slots = { running: 0, waiting: new Set<() => void>() };
+const slots = { running: 0, readOnly: 0, waiting: new Map<() => void, { readonly isReadOnly: boolean }>() };
+
+function hasSlot({ isReadOnly }: { readonly isReadOnly: boolean }): boolean {
+  return slots.running < CALLS_MAX && (!isReadOnly || slots.readOnly < READ_ONLY_CALLS_MAX);
+}
 
 /** The calls of one store. */
 export class FileCalls {
+  readonly isReadOnly: boolean;
   readonly #timeoutMs: number;
   readonly #pending = new Set<(error: Error) => void>();
 
-  constructor(timeoutMs: number) {
+  constructor(timeoutMs: number, { isReadOnly = false } = {}) {
+    this.isReadOnly = isReadOnly;
     this.#timeoutMs = timeoutMs;
   }
 
@@ -30,6 +38,7 @@ export class FileCalls {
       const start = (): void => {
         slots.waiting.delete(start);
         slots.running += 1;
+        if (this.isReadOnly) slots.readOnly += 1;
         void call()
           .then((result) => (settle() ? resolve(result) : discard?.(result)))
           .catch(fail)
@@ -38,8 +47,8 @@ export class FileCalls {
       const timedOut = (): Error => Object.assign(new Error('the file system did not respond'), { code: 'ETIMEDOUT' });
       const timer = setTimeout(() => fail(timedOut()), this.#timeoutMs);
       this.#pending.add(fail);
-      if (slots.running < CALLS_MAX) start();
-      else slots.waiting.add(start);
+      if (hasSlot(this)) start();
+      else slots.waiting.set(start, this);
     });
   }
 
@@ -50,7 +59,7 @@ export class FileCalls {
 
   #release(): void {
     slots.running -= 1;
-    const [next] = slots.waiting;
-    next?.();
+    if (this.isReadOnly) slots.readOnly -= 1;
+    for (const [start, calls] of slots.waiting) if (hasSlot(calls)) start();
   }
 }

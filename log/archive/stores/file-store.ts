@@ -52,7 +52,7 @@ export class FileStore implements ObjectStore {
   readonly url: string;
   readonly #root: string;
   readonly #isReadOnly: boolean;
-  readonly #calls = new FileCalls(CALL_TIMEOUT_MS);
+  readonly #calls: FileCalls;
   #rootSeen: Stats | undefined;
   #sweptAt = Number.NEGATIVE_INFINITY;
   #isClosed = false;
@@ -61,6 +61,7 @@ export class FileStore implements ObjectStore {
     this.url = location.url;
     this.#root = location.path;
     this.#isReadOnly = options.isReadOnly;
+    this.#calls = new FileCalls(CALL_TIMEOUT_MS, options);
   }
 
   /** Creates the directory, unless the store is read-only. It is never created again. */

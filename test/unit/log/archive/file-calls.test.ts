@@ -49,6 +49,16 @@ test('all stores share two threads, and closing one aborts only its own calls', 
   assert.deepEqual([hasStarted, finishers.length], [true, 2]);
 });
 
+test('a hung read-only store leaves a thread for uploads', async (t) => {
+  const { hang, finishers } = hungVolume(t);
+  const earlier = new FileCalls(60_000, { isReadOnly: true });
+  const aborted = [1, 2].map(() => assert.rejects(earlier.run(hang), /closed/));
+  assert.equal(await new FileCalls(5_000).run(async () => 'uploaded'), 'uploaded');
+  assert.equal(finishers.length, 1);
+  earlier.abort(new Error('closed'));
+  await Promise.all(aborted);
+});
+
 test('a listing makes no call for each file, and follows symbolic links', async (t) => {
   const root = await temporaryDirectory(t);
   const store = await openStore({ url: pathToFileURL(root).href }, { env: {}, isReadOnly: true });
