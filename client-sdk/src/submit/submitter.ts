@@ -427,7 +427,9 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
   #onBusy(call: SubmitCall, refusal: WireRefusal): void {
     const blockedBy = call.sequence === undefined ? refusal.blockedBy : undefined;
     if (blockedBy === undefined) this.#slowDown(refusal);
-    if (blockedBy === 'read' && !call.isOverdue) this.#retryAfter(call, backoffMs(call.attempts));
+    // A reversal behind the blocked one may block next, so it does not return to the head of the queue either.
+    const mayBlock = blockedBy !== undefined && call.accountOperations?.some(({ kind }) => kind === 'reverse') === true;
+    if ((blockedBy === 'read' || mayBlock) && !call.isOverdue) this.#retryAfter(call, backoffMs(call.attempts));
     else this.#retry(call);
   }
 
