@@ -83,9 +83,12 @@ async function writePaced(): Promise<void> {
 /** Pays as fast as the cluster allows, and returns once every payment is acknowledged. */
 async function writeUnpaced(seconds: number): Promise<void> {
   const endMs = performance.now() + seconds * 1000;
+  // A slow machine continues past the end, until every payer has written its share.
+  const paymentsMin = (LIMITS_WRITTEN * LIMIT_BYTES * PARTITIONS.length) / UNPACED.dataBytes / UNPACED.inFlight;
   const payer = async (_: unknown, at: number): Promise<void> => {
     const options = { partition: 1 + (at % PARTITIONS.length), dataBytes: UNPACED.dataBytes };
-    while (performance.now() < endMs) acknowledgedMs.set(await payments.pay(ledger, options), performance.now());
+    for (let paid = 0; paid < paymentsMin || performance.now() < endMs; paid++)
+      acknowledgedMs.set(await payments.pay(ledger, options), performance.now());
   };
   await Promise.all(Array.from({ length: UNPACED.inFlight }, payer));
   lostMs = performance.now();
