@@ -278,7 +278,7 @@ test('retention by snapshot drops what the older snapshot covers, and readers be
     const onwards = { fromOffset: base.nextOffset, fromIndex: base.index, bytesMax: 1 };
     assert.deepEqual(await cluster.resolved(partition.readApplied(onwards)), [entry]);
     const refused = await cluster.resolved(partition.readEntries({ fromIndex: base.index, bytesMax: 1 }));
-    assert.deepEqual(refused, { kind: 'refused', code: 'COMPACTED', outcome: 'none', offset: base.nextOffset });
+    assert.deepEqual(refused, { kind: 'refused', code: 'COMPACTED', outcome: 'none', offset: base.nextOffset, index: base.index + 1 });
     const entries = await cluster.resolved(partition.readEntries({ fromIndex: base.index + 1, bytesMax: 1 }));
     assert.ok(Array.isArray(entries) && entries[0].index === base.index + 1);
     assert.equal(hex(await cluster.resolved(partition.digestAt(base.index))), hex(base.digest));
