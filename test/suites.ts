@@ -55,7 +55,7 @@ export function inOrder(sources: readonly string[], folders: readonly string[]):
 }
 
 /** The slow unit tests of the log, which are not needed for branch coverage. */
-const BESIDE_BRANCHES = /^unit\/log\/(level|backup|inspect|journal|recovery\/(bit-sweep|crash-property))/;
+const BESIDE_BRANCHES = /^unit\/log\/(level|backup|archive|inspect|journal|recovery\/(bit-sweep|crash-property))/;
 
 /** The tests that together cover every branch of recovery and frames: see .c8rc.json. */
 export function takesBranches(source: string): boolean {
