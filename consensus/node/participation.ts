@@ -114,6 +114,7 @@ export class Participation implements ReplicaHost {
     const { index, term } = info;
     this.#context.replica()?.input({ kind: 'snapshotted', position: { index, term } });
     this.#context.background(() => this.#partition.comparison.compare(info));
+    if (!info.isThin) this.#partition.compactor.outdated.handleUse();
     await this.#partition.compactor.run();
     this.#partition.completeIfDue();
   }

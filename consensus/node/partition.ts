@@ -60,7 +60,10 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
     this.usable = new UsableLog(context, { repairer: this.repairer, compactor: this.compactor, cover }, () => this.#restart());
     this.#missingSnapshot = new SnapshotRecovery(context, cover);
     this.comparison = new StateComparison(context);
-    this.peerResponder = new PeerResponder(context, this.repairer, this.memberships);
+    this.peerResponder = new PeerResponder(context, this.repairer, this.memberships, {
+      complete: (index) => this.replica?.completer.request(index) ?? false,
+      handleRead: () => this.compactor.outdated.handleUse(),
+    });
     this.clientRequests = new ClientRequests(context, this);
     options.space.onLow(() => {
       this.compactor.runInBackground();
@@ -120,7 +123,7 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
 
   /** See `SnapshotCompleter.completeIfDue`. */
   completeIfDue(): void {
-    this.replica?.completer.completeIfDue();
+    this.replica?.completer.completeIfDue(this.compactor.hold.isHeld);
   }
 
   handleUnrepairable(): void {

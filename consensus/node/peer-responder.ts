@@ -13,15 +13,25 @@ const ENTRIES_MAX = 4096;
 /** How many times a read is attempted if it hits corruption or a concurrent compaction. */
 const ATTEMPTS = 3;
 
+/** The effects of reading a snapshot. */
+export interface SnapshotSupply {
+  /** See `SnapshotCompleter.request`. */
+  complete(index: number): boolean;
+  /** Called for each read of a complete snapshot. */
+  handleRead(): void;
+}
+
 export class PeerResponder {
   readonly #context: PartitionContext;
   readonly #repairer: Repairer;
   readonly #memberships: PartitionMemberships;
+  readonly #supply: SnapshotSupply;
 
-  constructor(context: PartitionContext, repairer: Repairer, memberships: PartitionMemberships) {
+  constructor(context: PartitionContext, repairer: Repairer, memberships: PartitionMemberships, supply: SnapshotSupply) {
     this.#context = context;
     this.#repairer = repairer;
     this.#memberships = memberships;
+    this.#supply = supply;
   }
 
   /**
@@ -119,7 +129,12 @@ export class PeerResponder {
     return (kind === 'thin' ? snapshots.thin : snapshots).list();
   }
 
-  snapshotBytes(request: { readonly index: number; readonly position: number; readonly length: number }): Promise<Uint8Array> {
-    return this.#context.snapshots.readBytes({ ...request, length: Math.min(request.length, SNAPSHOT_FETCH_BYTES) });
+  /** See `PeerRequests.snapshotBytes`. */
+  async snapshotBytes(request: { readonly index: number; readonly position: number; readonly length: number }): Promise<Uint8Array> {
+    const { snapshots } = this.#context;
+    const isRequested = ({ index }: SnapshotInfo): boolean => index === request.index;
+    if (snapshots.list().some(isRequested)) this.#supply.handleRead();
+    else if (snapshots.thin.list().some(isRequested) && this.#supply.complete(request.index)) return new Uint8Array(0);
+    return snapshots.readBytes({ ...request, length: Math.min(request.length, SNAPSHOT_FETCH_BYTES) });
   }
 }

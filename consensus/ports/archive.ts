@@ -1,6 +1,6 @@
 // The archive of one partition, as the driver uses it: the limit of compaction, and reads of entries that precede the
 // local log. log/archive implements it, and uploads through `PartitionService`.
-import type { Entry, LogBase } from '../vocabulary/types.ts';
+import type { Entry, LogBase, SnapshotInfo } from '../vocabulary/types.ts';
 
 /** The object store is unreachable, or an object is missing or corrupt. A later attempt may succeed. */
 export class ArchiveUnavailableError extends Error {
@@ -46,6 +46,10 @@ export interface ArchiveStatus {
 export interface ArchiveProgress {
   /** The entries up to this index are verified to be in the archive. Retention deletes no others. Initially 0. */
   readonly archivedIndex: number;
+  /** Whether the archive alone can rebuild the named keys: it starts at entry 1, or has a usable snapshot. */
+  readonly isRestorable: boolean;
+  /** The newest usable snapshot that is known to be in the archive. `undefined` until the store has been listed. */
+  readonly newestSnapshot: SnapshotInfo | 'none' | undefined;
   /** Calls back whenever `archivedIndex` has advanced. */
   onArchived(callback: () => void): void;
   status(): ArchiveStatus;

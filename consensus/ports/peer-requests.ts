@@ -41,6 +41,10 @@ export interface PeerRequests {
   committedOffset(node: NodeId, partition: number): Promise<number | undefined>;
   /** The complete snapshots of the peer, or its thin ones, which cannot be fetched. */
   snapshots(node: NodeId, partition: number, kind?: 'thin'): Promise<readonly SnapshotInfo[]>;
+  /**
+   * Reads a complete snapshot. If the peer has only a thin one at that index, it completes it, and returns no bytes
+   * while a completion is running.
+   */
   snapshotBytes(
     node: NodeId,
     request: { readonly partition: number; readonly index: number; readonly position: number; readonly length: number },

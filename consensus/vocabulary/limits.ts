@@ -432,6 +432,13 @@ export const SNAPSHOT_KEYS_SHARE_MAX = 0.25;
 /** Milliseconds after a failed completion of a thin snapshot before the next attempt: each may write gigabytes. */
 export const SNAPSHOT_COMPLETION_RETRY_MS = 5_000;
 /**
+ * With an archive: how long a node keeps a complete snapshot that precedes its log after the last use, and how long a
+ * leader keeps its log for a lagging follower that has stopped responding. It covers the restart of a reader.
+ */
+export const SNAPSHOT_GRACE_MS = 30_000;
+/** The interval at which the node checks whether it can release either of these. */
+export const SNAPSHOT_RELEASE_CHECK_MS = 1_000;
+/**
  * Rate limit for writing state and named keys to a snapshot. It takes a twelfth of a core (measured: 36 ms of CPU per
  * MiB, nearly all in LevelDB), and adds a few writes per second to those of the log.
  */

@@ -4,12 +4,14 @@ import assert from 'node:assert/strict';
 import { type ArchivedHistory, type ArchiveProgress, type ArchiveStatus, ArchiveUnavailableError } from '../../consensus/ports/archive.ts';
 import type { PartitionStorage } from '../../consensus/ports/partition-storage.ts';
 import type { Timers } from '../../consensus/ports/timers.ts';
-import { type Entry, type LogBase, ZERO_DIGEST } from '../../consensus/vocabulary/types.ts';
+import { type Entry, type LogBase, type SnapshotInfo, ZERO_DIGEST } from '../../consensus/vocabulary/types.ts';
 
 const CHUNK_ENTRIES = 2;
 
 export class RecordedArchive implements ArchivedHistory, ArchiveProgress {
   archivedIndex = 0;
+  isRestorable = true;
+  newestSnapshot: SnapshotInfo | 'none' | undefined = 'none';
   /** `undefined` until the store has responded. */
   start: LogBase | undefined = { index: 0, term: 0, nextOffset: 1, digest: ZERO_DIGEST };
   /** What a request reveals if `start` is unknown. */

@@ -1,23 +1,31 @@
 // Keeps the two newest snapshots from which the log can be replayed, and deletes older ones. Also deletes the log
 // prefix that retention no longer requires, but never an entry that awaits archiving. retention.ts computes the prefix.
 
-import { allSnapshots, hasSnapshot } from '../../ports/snapshot-store.ts';
-import { SNAPSHOTS_KEPT } from '../../vocabulary/limits.ts';
+import { allSnapshots, hasSnapshot, storeOf } from '../../ports/snapshot-store.ts';
+import { SNAPSHOT_RELEASE_CHECK_MS, SNAPSHOTS_KEPT } from '../../vocabulary/limits.ts';
 import { messageOf } from '../../vocabulary/message-of.ts';
 import type { DamagedRange, SnapshotInfo } from '../../vocabulary/types.ts';
 import type { KnownDamage, PartitionContext } from '../background/context.ts';
 import { isSnapshotInLog } from '../log/starting-log.ts';
+import { FollowerHold } from './follower-hold.ts';
+import { OutdatedSnapshots } from './outdated-snapshots.ts';
 import { compactThrough, isFallbackLost } from './retention.ts';
+import { reliesOnArchive } from './snapshot-kinds.ts';
 
 export class Compactor {
+  readonly hold: FollowerHold;
+  readonly outdated: OutdatedSnapshots;
   readonly #context: PartitionContext;
   readonly #damage: KnownDamage;
   /** Whether the last run may have kept entries only because they were not archived yet. */
   #isWaitingForArchive = false;
+  #isWatchingReleases = false;
 
   constructor(context: PartitionContext, damage: KnownDamage) {
     this.#context = context;
     this.#damage = damage;
+    this.hold = new FollowerHold(context);
+    this.outdated = new OutdatedSnapshots(context);
   }
 
   /** Calls `run` in the background, if the partition is participating. */
@@ -37,11 +45,40 @@ export class Compactor {
   async run(): Promise<void> {
     await this.#removeSnapshots();
     await this.#removeThinSnapshots();
-    const lost = await this.#lostRangesAfterFallback();
+    await this.#compact();
+    await this.outdated.removeUnused();
+    if (!this.#isWatchingReleases) this.#context.background(() => this.#watchReleases());
+  }
+
+  /**
+   * Filters for the snapshots within this log, newest first. The others precede its base, or were received but not yet
+   * installed. `among` defaults to the complete snapshots.
+   */
+  usable(among: readonly SnapshotInfo[] = this.#context.snapshots.list()): SnapshotInfo[] {
+    const { storage, replica } = this.#context;
+    const appliedIndex = replica()?.appliedIndex ?? 0;
+    return among.filter((info) => info.index <= appliedIndex && isSnapshotInLog(storage, info));
+  }
+
+  /** One usable snapshot of either kind for each snapshot-point, newest first. */
+  #points(): SnapshotInfo[] {
+    return this.usable(allSnapshots(this.#context.snapshots)).filter(({ index }, at, all) => index !== all[at - 1]?.index);
+  }
+
+  /** The snapshots up to which the log may be compacted, newest first. */
+  #limits(): SnapshotInfo[] {
+    if (!reliesOnArchive(this.#context) || this.#context.archive?.progress?.isRestorable !== true) return this.usable();
+    const points = this.#points();
+    return this.hold.check(this.#retentionLimit(points, []) ?? 0) ? this.usable() : points;
+  }
+
+  async #compact(): Promise<void> {
+    const verified = await this.#verifyLastFallback();
     const { partition, storage, lock, replica, observe } = this.#context;
     const base = await lock.run(async () => {
-      const through = this.#compactionLimit(lost);
-      const [newest] = this.usable();
+      const limits = this.#limits();
+      const [newest] = limits;
+      const through = this.#compactionLimit(limits, newest === verified ? this.#lostRanges() : []);
       if (through === undefined || newest === undefined) return undefined;
       // The core must know about the snapshot before the entries that it covers are deleted.
       replica()?.input({ kind: 'snapshotted', position: { index: newest.index, term: newest.term } });
@@ -54,14 +91,20 @@ export class Compactor {
     observe({ kind: 'compacted', partition, firstIndex: base.index + 1 });
   }
 
-  /**
-   * Filters for the snapshots within this log, newest first. The others precede its base, or were received but not yet
-   * installed. `among` defaults to the complete snapshots, because thin ones do not allow compaction.
-   */
-  usable(among: readonly SnapshotInfo[] = this.#context.snapshots.list()): SnapshotInfo[] {
-    const { storage, replica } = this.#context;
-    const appliedIndex = replica()?.appliedIndex ?? 0;
-    return among.filter((info) => info.index <= appliedIndex && isSnapshotInLog(storage, info));
+  /** Frees the space of a hold or an outdated snapshot when it ends, even if the node takes no further snapshot. */
+  async #watchReleases(): Promise<void> {
+    const { closableTimers, replica } = this.#context;
+    this.#isWatchingReleases = true;
+    try {
+      while (this.hold.isHeld || this.outdated.exist) {
+        await closableTimers.wait(SNAPSHOT_RELEASE_CHECK_MS);
+        if (closableTimers.isClosed) return;
+        if (this.hold.isHeld && !this.hold.check() && replica() !== undefined) await this.#compact();
+        await this.outdated.removeUnused();
+      }
+    } finally {
+      this.#isWatchingReleases = false;
+    }
   }
 
   /** A failure is reported, and the deletion is retried after the next snapshot. */
@@ -82,7 +125,7 @@ export class Compactor {
   /** Keeps the thin snapshots of the two newest snapshot-points. */
   async #removeThinSnapshots(): Promise<void> {
     const { partition, snapshots, observe } = this.#context;
-    const index = [...new Set(this.usable(allSnapshots(snapshots)).map((info) => info.index))][SNAPSHOTS_KEPT - 1];
+    const index = this.#points()[SNAPSHOTS_KEPT - 1]?.index;
     if (index === undefined) return;
     try {
       await snapshots.thin.removeBelow(index);
@@ -96,33 +139,42 @@ export class Compactor {
     return this.#context.storage.damage.some(({ from, to }) => from <= index && index <= to);
   }
 
+  #lostRanges(): readonly DamagedRange[] {
+    return this.#context.storage.damage.filter((range) => this.#damage.isUnrepairable(range));
+  }
+
   /**
-   * Returns the unrepairable ranges if they make the older snapshot useless. The newest snapshot is verified first,
-   * because the log that the older one needs is about to be deleted. If verification fails, the newest snapshot is
-   * quarantined and no range is returned.
+   * If unrepairable ranges make the older snapshot useless, verifies and returns the newest one, because the log that
+   * the older one needs is about to be deleted. If verification fails, the newest snapshot is quarantined.
    */
-  async #lostRangesAfterFallback(): Promise<readonly DamagedRange[]> {
-    const { partition, storage, snapshots, storageOptions, observe } = this.#context;
-    const lost = storage.damage.filter((range) => this.#damage.isUnrepairable(range));
-    const [newest] = this.usable();
-    if (newest === undefined || storageOptions.retention.keep === 'everything' || !isFallbackLost(this.usable(), lost)) return [];
+  async #verifyLastFallback(): Promise<SnapshotInfo | undefined> {
+    const { partition, snapshots, storageOptions, observe } = this.#context;
+    const limits = this.#limits();
+    const [newest] = limits;
+    if (newest === undefined || storageOptions.retention.keep === 'everything' || !isFallbackLost(limits, this.#lostRanges()))
+      return undefined;
+    const store = storeOf(snapshots, newest);
     try {
-      await snapshots.verify(newest.index);
-      return lost;
+      await store.verify(newest.index);
+      return newest;
     } catch (error) {
-      if (hasSnapshot(snapshots, newest.index))
-        observe({ kind: 'snapshot-damaged', partition, index: newest.index, why: messageOf(error) });
-      return [];
+      if (hasSnapshot(store, newest.index)) observe({ kind: 'snapshot-damaged', partition, index: newest.index, why: messageOf(error) });
+      return undefined;
     }
   }
 
-  #compactionLimit(lost: readonly DamagedRange[]): number | undefined {
-    const { storage, storageOptions, time, replica, archive } = this.#context;
-    const now = time.forAge(replica()?.lastTime ?? 0);
-    const through = compactThrough({ retention: storageOptions.retention, storage, snapshots: this.usable(), lost, now });
-    const archivedIndex = archive?.progress?.archivedIndex;
-    if (through === undefined || archivedIndex === undefined) return through;
-    this.#isWaitingForArchive = archivedIndex < through;
-    return archivedIndex > storage.base.index ? Math.min(through, archivedIndex) : undefined;
+  #retentionLimit(snapshots: readonly SnapshotInfo[], lost: readonly DamagedRange[]): number | undefined {
+    const { storage, storageOptions, time, replica } = this.#context;
+    return compactThrough({ retention: storageOptions.retention, storage, snapshots, lost, now: time.forAge(replica()?.lastTime ?? 0) });
+  }
+
+  #compactionLimit(snapshots: readonly SnapshotInfo[], lost: readonly DamagedRange[]): number | undefined {
+    const { storage, archive } = this.#context;
+    const through = this.#retentionLimit(snapshots, lost);
+    const progress = archive?.progress;
+    if (progress === undefined) return through;
+    const { archivedIndex, isRestorable } = progress;
+    this.#isWaitingForArchive = archivedIndex < (through ?? 0) || (reliesOnArchive(this.#context) && !isRestorable);
+    return through !== undefined && archivedIndex > storage.base.index ? Math.min(through, archivedIndex) : undefined;
   }
 }

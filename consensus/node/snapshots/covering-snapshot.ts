@@ -8,6 +8,10 @@ import type { PartitionContext } from '../background/context.ts';
 import { isSnapshotInLog } from '../log/starting-log.ts';
 import { fetchSnapshot } from './snapshot-fetching.ts';
 
+type SearchResult = SnapshotInfo | 'unavailable' | 'later';
+
+type IsWanted = (info: SnapshotInfo) => Promise<boolean>;
+
 /** After this many failed fetches, a peer's snapshot is treated as unavailable. */
 const ATTEMPTS_MAX = 3;
 
@@ -22,24 +26,57 @@ export class CoveringSnapshot {
 
   /**
    * Returns `covered` if a covering snapshot is now stored locally, `unavailable` if all peers responded and none has
-   * one, and `later` if a peer did not respond or a fetch failed.
+   * one, and `later` if a peer did not respond, is completing a thin snapshot, or a fetch failed.
    */
   async find(range: DamagedRange): Promise<'covered' | 'unavailable' | 'later'> {
-    const found = await this.#search(async (info) => info.index >= range.to && (await this.#matchesLog(info)));
+    // A leader can still replace the range, so do not wait for a peer that cannot complete its snapshot.
+    const found = await this.#search(async (info) => info.index >= range.to && (await this.#matchesLog(info)), 'unavailable');
     return typeof found === 'string' ? found : 'covered';
   }
 
   /** Like `find`, for a snapshot from which the log can be replayed, to replace the local ones. */
-  findInLog(): Promise<SnapshotInfo | 'unavailable' | 'later'> {
-    return this.#search((info) => this.#matchesLog(info));
+  findInLog(): Promise<SearchResult> {
+    return this.#search((info) => this.#matchesLog(info), 'later');
   }
 
   /** Like `find`, for a snapshot beyond the end of the log. */
-  findAhead(): Promise<SnapshotInfo | 'unavailable' | 'later'> {
-    return this.#search(async (info) => info.index > this.#context.storage.lastIndex);
+  findAhead(): Promise<SearchResult> {
+    return this.#search(async (info) => info.index > this.#context.storage.lastIndex, 'later');
   }
 
-  async #search(isWanted: (info: SnapshotInfo) => Promise<boolean>): Promise<SnapshotInfo | 'unavailable' | 'later'> {
+  /** `ifRefused` is the result if only thin snapshots are suitable, and no peer can complete one now. */
+  async #search(isWanted: IsWanted, ifRefused: 'unavailable' | 'later'): Promise<SearchResult> {
+    const found = await this.#searchComplete(isWanted);
+    if (typeof found !== 'string') return found;
+    const requested = await this.#requestCompletion(isWanted);
+    if (requested === 'refused' && found === 'unavailable') return ifRefused;
+    return requested === 'later' ? requested : found;
+  }
+
+  /** Asks the peers that have a suitable thin snapshot to complete it, until one of them does. */
+  async #requestCompletion(isWanted: IsWanted): Promise<'later' | 'refused' | 'unavailable'> {
+    const { peers, peerRequests, partition, closableTimers, space, isFinalized } = this.#context;
+    if (isFinalized?.() === false) return 'unavailable';
+    let result: 'later' | 'refused' | 'unavailable' = 'unavailable';
+    for (const peer of peers.all()) {
+      if (closableTimers.isClosed || space.isFull) return 'later';
+      try {
+        const thin = await peerRequests.snapshots(peer, partition, 'thin');
+        for (const info of thin) {
+          if (info.partition !== partition || this.#hasFailed(peer, info) || !(await isWanted(info))) continue;
+          const read = peerRequests.snapshotBytes(peer, { partition, index: info.index, position: 0, length: 1 });
+          if (await read.then(() => true).catch(() => false)) return 'later';
+          if (result === 'unavailable') result = 'refused';
+        }
+      } catch {
+        // The peer is unreachable.
+        result = 'later';
+      }
+    }
+    return result;
+  }
+
+  async #searchComplete(isWanted: IsWanted): Promise<SearchResult> {
     const { peers, peerRequests, partition, closableTimers, space } = this.#context;
     let result: 'unavailable' | 'later' = 'unavailable';
     for (const peer of peers.all()) {
@@ -82,11 +119,15 @@ export class CoveringSnapshot {
     return entry?.digest.every((byte, at) => byte === info.digest[at]) === true;
   }
 
+  #hasFailed(peer: NodeId, { index }: SnapshotInfo): boolean {
+    return (this.#failed.get(`${peer} ${index}`) ?? 0) >= ATTEMPTS_MAX;
+  }
+
   async #maybeFetch(peer: NodeId, info: SnapshotInfo): Promise<'covered' | 'unavailable' | 'later'> {
     const { partition, closableTimers, observe } = this.#context;
+    if (this.#hasFailed(peer, info)) return 'unavailable';
     const name = `${peer} ${info.index}`;
     const failed = this.#failed.get(name) ?? 0;
-    if (failed >= ATTEMPTS_MAX) return 'unavailable';
     try {
       if (failed === 0) observe({ kind: 'installing', partition, from: peer, index: info.index, bytes: info.bytes });
       await fetchSnapshot(this.#context, peer, info);

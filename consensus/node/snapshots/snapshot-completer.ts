@@ -6,6 +6,7 @@ import type { Entry, SnapshotInfo } from '../../vocabulary/types.ts';
 import { ClosedError } from '../background/closable-timers.ts';
 import type { PartitionContext, ReplicaHost } from '../background/context.ts';
 import { isSnapshotInLog } from '../log/starting-log.ts';
+import { canCatchUp } from './follower-hold.ts';
 import { PacedWriter, reportFailure, SnapshotWriteError, writing } from './paced-writer.ts';
 import { isCompletionDue } from './snapshot-kinds.ts';
 
@@ -18,6 +19,8 @@ export class SnapshotCompleter {
   #cancelRetryDelay: (() => void) | undefined;
   /** Bytes of log applied since the snapshot at `index` became the newest complete one. */
   #appliedSince = { index: 0, bytes: 0 };
+  /** Totals since the replica started. */
+  readonly #applied = { bytes: 0, transactions: 0 };
 
   constructor(context: PartitionContext, host: ReplicaHost) {
     this.#context = context;
@@ -25,15 +28,20 @@ export class SnapshotCompleter {
   }
 
   applied(entries: readonly Entry[]): void {
-    for (const entry of entries) this.#appliedSince.bytes += entry.payload.length + ENTRY_OVERHEAD_BYTES;
+    for (const { payload, count } of entries) {
+      const bytes = payload.length + ENTRY_OVERHEAD_BYTES;
+      this.#appliedSince.bytes += bytes;
+      this.#applied.bytes += bytes;
+      this.#applied.transactions += count;
+    }
   }
 
   /**
-   * Starts a completion if retention needs one, or if a damaged range is covered only by a thin snapshot. It does not
-   * wait for a repair: the peers may be lost permanently, and a backup from this data directory can use only a complete
-   * snapshot.
+   * Starts a completion if retention or the archive needs one, or if a damaged range is covered only by a thin
+   * snapshot. It does not wait for a repair: the peers may be lost permanently, and the key index could not be rebuilt.
+   * `isHeld`: see `FollowerHold`.
    */
-  completeIfDue(): void {
+  completeIfDue(isHeld: boolean): void {
     const { snapshots, storage } = this.#context;
     const [complete] = this.#inLog(snapshots.list());
     const completeIndex = complete?.index ?? 0;
@@ -41,22 +49,36 @@ export class SnapshotCompleter {
     const [thin] = this.#inLog(snapshots.thin.list());
     if (thin === undefined || thin.index <= completeIndex) return;
     const isOnlyCover = storage.damage.some((range) => completeIndex < range.to && range.to <= thin.index);
-    if (isOnlyCover || isCompletionDue(this.#context, complete, this.#appliedSince.bytes)) this.#start(thin);
+    const { bytes, transactions } = this.#applied;
+    const transactionBytes = transactions === 0 ? 0 : bytes / transactions;
+    const state = { thin, complete, appliedBytes: this.#appliedSince.bytes, transactionBytes, isHeld };
+    if (isOnlyCover || isCompletionDue(this.#context, state)) this.#start(thin);
+  }
+
+  /**
+   * Completes the thin snapshot at `index` for a peer or a backup, unless another completion is running. Returns
+   * whether one is running now. The caller has checked that no complete snapshot exists at that index.
+   */
+  request(index: number): boolean {
+    const thin = this.#inLog(this.#context.snapshots.thin.list()).find((info) => info.index === index);
+    if (thin !== undefined) this.#start(thin);
+    return this.#running !== undefined;
   }
 
   /**
    * Rewrites the core's `install-snapshot` message, which may name a thin snapshot, to name the newest complete
-   * snapshot at or after `baseIndex`. If there is none, it starts a completion and returns `undefined`. The core
-   * resends the message with every heartbeat.
+   * snapshot at or after `baseIndex`. If there is none, it returns `undefined`, and starts a completion if the
+   * follower can use it. The core resends the message with every heartbeat.
    */
   offerFor(offer: InstallSnapshot, baseIndex: number): InstallSnapshot | undefined {
-    const { snapshots } = this.#context;
+    const { snapshots, replica } = this.#context;
     const thin = this.#inLog(snapshots.thin.list()).find(({ index }) => index >= baseIndex);
     const complete = this.#inLog(snapshots.list()).find(({ index }) => index >= baseIndex);
     if (complete !== undefined) return { ...offer, index: complete.index, indexTerm: complete.term };
     // All snapshots are damaged. The follower may fetch the offered one from another node.
     if (thin === undefined) return offer;
-    this.#start(thin);
+    const followers = replica()?.membership.followers() ?? [];
+    if (followers.some((follower) => follower.id === offer.to && canCatchUp(this.#context, follower))) this.#start(thin);
     return undefined;
   }
 

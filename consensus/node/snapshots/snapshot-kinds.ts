@@ -25,23 +25,61 @@ export function nextSnapshotBytes(context: PartitionContext): number {
 }
 
 /**
- * Whether the node needs a newer complete snapshot than `complete`, the newest one within the log. The key index can be
- * rebuilt from a complete snapshot and the log after it, so periodic ones are needed only if retention deletes the log,
- * or for the archive, where they bound the time of a restore. The leader uploads those.
- * One is due when the log has grown by the size of `complete`, which keeps the cost proportional to the log.
- * `appliedBytes` counts the bytes of log applied since `complete` was finished or this node started.
+ * Whether the archive, instead of a local complete snapshot, is the second copy of the named keys. The log is then
+ * compacted up to thin snapshots, so its size does not depend on the number of keys.
  */
-export function isCompletionDue(
-  { storage, storageOptions, archive, replica }: PartitionContext,
-  complete: SnapshotInfo | undefined,
-  appliedBytes: number,
-): boolean {
+export function reliesOnArchive({ archive, storageOptions }: PartitionContext): boolean {
+  return archive?.progress !== undefined && storageOptions.retention.keep !== 'everything';
+}
+
+/** The state of a node that has a thin snapshot to complete. */
+export interface CompletionState {
+  /** The newest thin snapshot within the log. */
+  readonly thin: SnapshotInfo;
+  /** The newest complete snapshot within the log. It is older than `thin`. */
+  readonly complete: SnapshotInfo | undefined;
+  /** The bytes of log applied since `complete` was finished or this node started. */
+  readonly appliedBytes: number;
+  /** The average bytes of log for each transaction that this node has applied since it started, or 0. */
+  readonly transactionBytes: number;
+  /** See `FollowerHold`. */
+  readonly isHeld: boolean;
+}
+
+/**
+ * Whether the node needs a newer complete snapshot. The key index can be rebuilt from a complete snapshot and the log
+ * after it, so periodic ones are needed only if compaction waits for them, or for the archive, where they bound the
+ * time of a restore. The leader uploads those.
+ * One is due when the log has grown by the size of the previous one, which keeps the cost proportional to the log.
+ */
+export function isCompletionDue(context: PartitionContext, state: CompletionState): boolean {
+  const { storage, storageOptions, archive, replica } = context;
   const isUploader = archive?.progress !== undefined && replica()?.status().role === 'leader';
+  if (reliesOnArchive(context)) return isUploader && (isUploadDue(context, state) || (state.isHeld && isHoldTooLarge(context, state)));
   const isPeriodic = isUploader || storageOptions.retention.keep !== 'everything';
-  if (complete === undefined) return isPeriodic || storage.base.index > 0;
-  if (!isPeriodic) return false;
+  if (state.complete === undefined) return isPeriodic || storage.base.index > 0;
+  return isPeriodic && logBytesAfterComplete(context, state) >= state.complete.bytes;
+}
+
+/** The log since the previous snapshot may have been compacted, so its size is estimated from the offsets. */
+function isUploadDue({ archive, snapshots }: PartitionContext, { thin, complete, transactionBytes }: CompletionState): boolean {
+  const archived = archive?.progress?.newestSnapshot;
+  if (archived === undefined) return false;
+  // If the archive has no snapshot, its chunks may start after a local one that precedes the log.
+  const previous = archived === 'none' ? complete : (snapshots.list().find(({ index }) => index > archived.index) ?? archived);
+  return previous === undefined || (thin.nextOffset - previous.nextOffset) * transactionBytes >= previous.bytes;
+}
+
+/** A follower that never catches up holds no more log than a node without an archive would keep. */
+function isHoldTooLarge(context: PartitionContext, state: CompletionState): boolean {
+  const previous = state.complete ?? context.archive?.progress?.newestSnapshot;
+  return typeof previous === 'object' && logBytesAfterComplete(context, state) >= previous.bytes;
+}
+
+/** Without a complete snapshot, this counts the whole local log. */
+function logBytesAfterComplete({ storage }: PartitionContext, { complete, appliedBytes }: CompletionState): number {
   // Sealed segments account for the log from before the last restart.
   let sealedBytes = 0;
-  for (const { lastIndex, bytes } of storage.sealedSegments()) if (lastIndex > complete.index) sealedBytes += bytes;
-  return Math.max(appliedBytes, sealedBytes) >= complete.bytes;
+  for (const { lastIndex, bytes } of storage.sealedSegments()) if (lastIndex > (complete?.index ?? 0)) sealedBytes += bytes;
+  return complete === undefined ? sealedBytes : Math.max(appliedBytes, sealedBytes);
 }

@@ -30,6 +30,8 @@ export interface CoverageOptions {
 export class ChunkCoverage {
   /** See `ArchiveProgress.archivedIndex`. */
   index = 0;
+  /** Whether a check has seen that the chunks start at entry 1. */
+  startsAtEntryOne = false;
   readonly #options: CoverageOptions;
   /** The chunk that held the local base when the log started at `firstIndex`. */
   #first = { number: 1, firstIndex: 1 };
@@ -52,6 +54,7 @@ export class ChunkCoverage {
     this.#through = 0;
     this.#recheck = { at: Number.NEGATIVE_INFINITY, from: 0 };
     this.#isStartCovered = false;
+    this.startsAtEntryOne = false;
     this.#resets++;
   }
 
@@ -74,6 +77,7 @@ export class ChunkCoverage {
       const head = await archive.chunkHead(1);
       if (head === undefined) return this.#handleHole(1, end);
       this.#checkStart(head);
+      if (resets === this.#resets) this.startsAtEntryOne = head.base.index === 0;
     }
     const through = Math.max(this.#through, first - 1);
     const to = Math.min(end.number, through + WINDOW_CHUNKS);

@@ -35,7 +35,7 @@ const RECOVERED_MS = 5_000;
 /** The part of `PartitionService` that the archiver uses. */
 export interface ArchivedService extends Pick<PartitionService, 'onApplied' | 'readEntries' | 'digestAt' | 'snapshots'> {
   status(): Pick<PartitionStatus, 'role' | 'appliedIndex' | 'appliedOffset'>;
-  storageStatus(): Pick<StorageStatus, 'firstIndex' | 'logBytes'>;
+  storageStatus(): Pick<StorageStatus, 'firstIndex' | 'logBytes' | 'snapshotIndex'>;
 }
 
 export type ArchiverEvent =
@@ -97,6 +97,15 @@ export class PartitionArchiver implements ArchiveProgress {
 
   get archivedIndex(): number {
     return this.#parts?.coverage.index ?? 0;
+  }
+
+  get isRestorable(): boolean {
+    return typeof this.newestSnapshot === 'object' || this.#parts?.coverage.startsAtEntryOne === true;
+  }
+
+  get newestSnapshot(): SnapshotInfo | 'none' | undefined {
+    const snapshots = this.#parts?.snapshots;
+    return snapshots?.isListed === true ? (snapshots.archived ?? 'none') : undefined;
   }
 
   onArchived(callback: () => void): void {
@@ -178,14 +187,14 @@ export class PartitionArchiver implements ArchiveProgress {
     if (service === undefined) return;
     const { role, appliedIndex, appliedOffset } = service.status();
     const local = service.snapshots().find(({ index }) => index <= appliedIndex);
-    const { logBytes } = service.storageStatus();
+    const { logBytes, snapshotIndex } = service.storageStatus();
     this.#backlog.add({ at: this.#appliedAt ?? this.#now, appliedOffset, snapshotIndex: local?.index ?? 0, logBytes });
     this.#appliedAt = undefined;
     const isLeader = role === 'leader';
     const isBusy = [
       this.#driveChunks(service, { isLeader, appliedIndex }),
       this.#driveCoverage(),
-      this.#driveSnapshots({ isLeader, local, chunksIndex: this.#parts?.chunks.verified?.last.index ?? 0 }),
+      this.#driveSnapshots({ isLeader, local, pointIndex: snapshotIndex, chunksIndex: this.#parts?.chunks.verified?.last.index ?? 0 }),
     ].includes(true);
     if (isBusy) this.#scheduleTick();
     if (this.#flush !== undefined && (this.#backlog.oldestAt ?? Number.POSITIVE_INFINITY) > this.#flush.at) this.#flush.finish();

@@ -6,8 +6,8 @@ import { ArchiveError } from '../archive-types.ts';
 import type { StreamedContent } from '../stores/object-store.ts';
 import type { WatchedPartition } from './hedged-requests.ts';
 
-/** How long a follower gives the leader to upload a snapshot before it updates its status. */
-const FOLLOWER_REFRESH_MS = 10_000;
+/** How long a node gives the others to upload a snapshot before it lists the archive again. */
+const REFRESH_MS = 10_000;
 /** How long a follower waits before it uploads to an archive that has no usable snapshot, and may be unrestorable. */
 const FIRST_TAKEOVER_MS = 30_000;
 /** The same if the archive has an older snapshot. It is long, because the leader may be uploading a large one. */
@@ -36,6 +36,8 @@ export interface SnapshotView {
   readonly isLeader: boolean;
   /** The newest complete snapshot of this node. */
   readonly local: SnapshotInfo | undefined;
+  /** The index of this node's newest snapshot of either kind. Another node may have uploaded it as a complete one. */
+  readonly pointIndex: number;
   /** The verified end of the chunks. */
   readonly chunksIndex: number;
 }
@@ -49,35 +51,43 @@ export class SnapshotUploader {
    * otherwise delete every snapshot before its upload has finished, or even begun.
    */
   #held: { readonly info: SnapshotInfo; readonly file: OpenSnapshot } | undefined;
-  /** The newest local snapshot when the archive was last listed. */
+  /** The value of `pointIndex` when the archive was last listed. */
   #listedFor: number | undefined;
-  #followerRefreshAt: number | undefined;
+  #refreshAt: number | undefined;
   /** Since when this node has had a newer snapshot, without any progress of the archive. */
   #behindSince: number | undefined;
+  /** The index of a local snapshot that precedes the first chunk, and so can never be restored. */
+  #tooOld = 0;
   #isClosed = false;
 
   constructor(options: UploaderOptions) {
     this.#options = options;
   }
 
+  /** Whether `archived` reflects a listing of the archive. */
+  get isListed(): boolean {
+    return this.#listedFor !== undefined;
+  }
+
   /** Whether `step` has work now or, `later`, once time has passed or the chunks have advanced. */
-  work({ isLeader, local, chunksIndex }: SnapshotView): 'now' | 'later' | 'none' {
+  work({ isLeader, local, pointIndex, chunksIndex }: SnapshotView): 'now' | 'later' | 'none' {
     if (this.#held !== undefined) return !(isLeader || this.#isOverdue) || this.#held.info.index <= chunksIndex ? 'now' : 'later';
     if (this.#listedFor === undefined) return 'now';
-    if (local === undefined || local.index <= (this.archived?.index ?? 0)) return 'none';
     const now = this.#options.timers.monotonic();
-    this.#behindSince ??= now;
-    if (isLeader || this.#isOverdue) return 'now';
-    if (local.index === this.#listedFor) return 'none';
-    this.#followerRefreshAt ??= now + FOLLOWER_REFRESH_MS;
-    return now >= this.#followerRefreshAt ? 'now' : 'later';
+    if (this.#isNew(local)) {
+      this.#behindSince ??= now;
+      if (isLeader || this.#isOverdue) return 'now';
+    } else this.#behindSince = undefined;
+    if (pointIndex === this.#listedFor || pointIndex <= (this.archived?.index ?? 0)) return 'none';
+    this.#refreshAt ??= now + REFRESH_MS;
+    return now >= this.#refreshAt ? 'now' : 'later';
   }
 
   /** Calls must not overlap. */
-  async step({ isLeader, local, chunksIndex }: SnapshotView): Promise<void> {
+  async step({ isLeader, local, pointIndex, chunksIndex }: SnapshotView): Promise<void> {
     if (this.#held === undefined) {
-      if (local === undefined || this.#listedFor === undefined) return this.#refresh(local);
-      if (!isLeader) await this.#refresh(local);
+      if (!this.#isNew(local) || this.#listedFor === undefined) return this.#refresh(pointIndex);
+      if (!isLeader) await this.#refresh(pointIndex);
       if (!isLeader && !this.#isOverdue) return;
       const file = await this.#options.openSnapshot(local);
       if (file === undefined || this.#isClosed) return file?.close();
@@ -98,6 +108,7 @@ export class SnapshotUploader {
   forgetArchived(): void {
     this.archived = undefined;
     this.#listedFor = undefined;
+    this.#tooOld = 0;
   }
 
   async close(): Promise<void> {
@@ -105,6 +116,10 @@ export class SnapshotUploader {
     this.#isClosed = true;
     this.#held = undefined;
     await held?.file.close();
+  }
+
+  #isNew(local: SnapshotInfo | undefined): local is SnapshotInfo {
+    return local !== undefined && local.index > Math.max(this.archived?.index ?? 0, this.#tooOld);
   }
 
   get #isOverdue(): boolean {
@@ -117,6 +132,10 @@ export class SnapshotUploader {
   async #upload(info: SnapshotInfo, file: OpenSnapshot): Promise<void> {
     const { archive, onUploaded } = this.#options;
     await archive.checkIdentity();
+    if (!(await this.#isContinued(info.index))) {
+      this.#tooOld = info.index;
+      return;
+    }
     // Another node may have uploaded it, or may win the race to do so.
     if (!(await this.#isStored(info))) {
       if ((await archive.createSnapshot(info, file)).isCreated) onUploaded(info);
@@ -134,10 +153,10 @@ export class SnapshotUploader {
     return found !== undefined;
   }
 
-  async #refresh(local: SnapshotInfo | undefined): Promise<void> {
+  async #refresh(pointIndex: number): Promise<void> {
     this.#setArchived(await this.#newestUsable());
-    this.#listedFor = local?.index ?? 0;
-    this.#followerRefreshAt = undefined;
+    this.#listedFor = pointIndex;
+    this.#refreshAt = undefined;
   }
 
   #setArchived(info: SnapshotInfo | undefined): void {
@@ -151,14 +170,16 @@ export class SnapshotUploader {
     let candidates = 0;
     for await (const index of archive.snapshotIndexes()) {
       const info = await archive.snapshotInfo(index).catch(ignoreDamage);
-      if (info !== undefined) {
-        // The chunks continue every snapshot after a usable one.
-        const isAfterUsable = this.archived !== undefined && index >= this.archived.index;
-        return isAfterUsable || index >= ((await archive.chunkHead(1).catch(ignoreDamage))?.base.index ?? 0) ? info : undefined;
-      }
+      if (info !== undefined) return (await this.#isContinued(index)) ? info : undefined;
       if (++candidates === CANDIDATES_MAX) break;
     }
     return undefined;
+  }
+
+  /** Whether the chunks start at or before this snapshot. That holds for every snapshot after a usable one. */
+  async #isContinued(index: number): Promise<boolean> {
+    if (this.archived !== undefined && index >= this.archived.index) return true;
+    return index >= ((await this.#options.archive.chunkHead(1).catch(ignoreDamage))?.base.index ?? 0);
   }
 }
 

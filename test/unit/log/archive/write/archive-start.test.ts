@@ -115,3 +115,29 @@ test('a damaged snapshot is reported, and uploaded again once it is deleted', as
   await world.pass(8_000);
   assert.deepEqual([leader.status.snapshotOffset, leader.status.failure], [3, undefined]);
 });
+
+test('an archive that starts at entry 1 is restorable without a snapshot', async (t) => {
+  const world = await World.open(t);
+  world.start(...world.nodes);
+  assert.deepEqual([world.nodes[0].archiver?.isRestorable, world.nodes[0].archiver?.newestSnapshot], [false, undefined]);
+  await world.load(8_000);
+  for (const { archiver } of world.nodes) assert.deepEqual([archiver?.isRestorable, archiver?.newestSnapshot], [true, 'none']);
+});
+
+test('an archive that starts later is restorable only with a snapshot that its chunks continue', async (t) => {
+  const world = await World.open(t);
+  const [leader, follower] = world.nodes;
+  world.commit();
+  await world.snapshot();
+  await world.load(2_000);
+  for (const node of world.nodes) node.firstIndex = 5;
+  follower.isThin = true;
+  world.start(...world.nodes);
+  await world.load(15_000);
+  assert.ok(leader.archivedIndex > 5);
+  for (const { archiver } of world.nodes) assert.deepEqual([archiver?.isRestorable, archiver?.newestSnapshot], [false, 'none']);
+  assert.ok(!world.requests.some(({ kind, name }) => kind === 'create' && name.endsWith('.snapshot')));
+  const info = await world.snapshot();
+  await world.pass(15_000);
+  for (const { archiver } of world.nodes) assert.deepEqual([archiver?.isRestorable, archiver?.newestSnapshot], [true, info]);
+});

@@ -41,6 +41,8 @@ export class WorldNode {
   isUp = false;
   /** How many entries this node is behind the committed log. */
   lag = 0;
+  /** The node takes only thin snapshots. */
+  isThin = false;
   segmentBytes = 64 * 1024 * 1024;
   archiver: PartitionArchiver | undefined;
   readonly events: ArchiverEvent[] = [];
@@ -193,9 +195,10 @@ export class World {
       }),
       storageStatus: () => ({
         firstIndex: node.firstIndex,
+        snapshotIndex: this.#snapshots.store.list().find(({ index }) => index <= node.appliedIndex)?.index ?? 0,
         logBytes: this.log.slice(node.firstIndex - 1, node.appliedIndex).reduce((bytes, { payload }) => bytes + payload.length, 0),
       }),
-      snapshots: () => this.#snapshots.store.list(),
+      snapshots: () => (node.isThin ? [] : this.#snapshots.store.list()),
       onApplied: (listener) => {
         node.listeners.add(listener);
         return () => node.listeners.delete(listener);

@@ -1,0 +1,50 @@
+// Deletes the complete snapshots that compaction up to thin ones has left before the start of the log. The node cannot
+// start from them, but the archiver, a peer or a backup may still be about to read one.
+
+import { SNAPSHOT_GRACE_MS, SNAPSHOTS_KEPT } from '../../vocabulary/limits.ts';
+import { messageOf } from '../../vocabulary/message-of.ts';
+import type { PartitionContext } from '../background/context.ts';
+import { reliesOnArchive } from './snapshot-kinds.ts';
+
+export class OutdatedSnapshots {
+  readonly #context: PartitionContext;
+  #usedAt = Number.NEGATIVE_INFINITY;
+
+  constructor(context: PartitionContext) {
+    this.#context = context;
+  }
+
+  /** Whether any valid one remains. */
+  get exist(): boolean {
+    const { snapshots, storage } = this.#context;
+    return reliesOnArchive(this.#context) && snapshots.list().some(({ index }) => index < storage.base.index);
+  }
+
+  /** Called when a complete snapshot has been written, or another process reads one. */
+  handleUse(): void {
+    this.#usedAt = this.#context.timers.monotonic();
+  }
+
+  /** A failure is reported, and the deletion is retried after the next snapshot. */
+  async removeUnused(): Promise<void> {
+    const { partition, snapshots, storage, observe } = this.#context;
+    if (!reliesOnArchive(this.#context)) return;
+    const index = Math.min(storage.base.index, this.#oldestNeeded() ?? Number.POSITIVE_INFINITY);
+    try {
+      await snapshots.removeBelow(index);
+    } catch (error) {
+      observe({ kind: 'snapshot-failed', partition, index, why: `older snapshots cannot be deleted: ${messageOf(error)}` });
+    }
+  }
+
+  #oldestNeeded(): number | undefined {
+    const { snapshots, archive, space, timers } = this.#context;
+    // The node can complete another snapshot when it has space again.
+    if (space.isFull) return undefined;
+    const listed = snapshots.list();
+    if (timers.monotonic() - this.#usedAt < SNAPSHOT_GRACE_MS) return listed.slice(0, SNAPSHOTS_KEPT).at(-1)?.index;
+    const archived = archive?.progress?.newestSnapshot;
+    const newest = listed[0]?.index ?? 0;
+    return typeof archived === 'object' && archived.index >= newest ? undefined : newest;
+  }
+}
