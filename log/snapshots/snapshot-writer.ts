@@ -2,7 +2,7 @@
 // reading it back, renames it, and fsyncs the directory. The caller supplies the content, and the store lists the
 // result.
 
-import { createHash, type Hash } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import type { Disk, DiskFile } from '../../consensus/ports/disk.ts';
 import type { SnapshotSection, SnapshotWriter } from '../../consensus/ports/snapshot-store.ts';
 import { assert } from '../../consensus/vocabulary/assert.ts';
@@ -11,17 +11,12 @@ import type { SnapshotHeader, SnapshotInfo } from '../../consensus/vocabulary/ty
 import { removeIfExists } from '../disk/small-file.ts';
 import { equalBytes } from '../format/bytes.ts';
 import { asLogError } from '../format/errors.ts';
-import { SnapshotContent } from './snapshot-content.ts';
+import { SnapshotEncoder } from './snapshot-encoder.ts';
 import {
-  encodeChunkHeader,
-  encodeSnapshotHeader,
-  encodeTrailer,
   infoOf,
   isSameSnapshot,
-  sealTrailer,
   snapshotDamaged,
   snapshotName,
-  snapshotSeed,
   TRAILER_BYTES,
   TRAILER_DIGESTED_BYTES,
   WRITING_SUFFIX,
@@ -38,11 +33,11 @@ export interface SnapshotDestination {
 
 /** Starts writing a snapshot. Its temporary file must not exist. */
 export async function createSnapshot(location: SnapshotDestination, header: SnapshotHeader): Promise<SnapshotWriter> {
-  const bytes = encodeSnapshotHeader(header);
+  const encoder = new SnapshotEncoder(header);
   const path = `${location.directory}/${snapshotName(header.index, header)}${WRITING_SUFFIX}`;
   const file = await location.disk.open(path, { create: true });
-  const writer = new SnapshotFileWriter({ location, header, file, path, seed: snapshotSeed(bytes) });
-  await writer.begin(bytes);
+  const writer = new SnapshotFileWriter({ location, header, file, path, encoder });
+  await writer.begin(encoder.headerBytes);
   return writer;
 }
 
@@ -51,9 +46,7 @@ class SnapshotFileWriter implements SnapshotWriter {
   readonly #header: SnapshotHeader;
   readonly #file: DiskFile;
   readonly #path: string;
-  readonly #seed: number;
-  readonly #hash: Hash = createHash('sha256');
-  readonly #content: SnapshotContent;
+  readonly #encoder: SnapshotEncoder;
   /** Buffers the bytes from `#position` on. Later it is reused for reading the file back. */
   readonly #buffer = new Uint8Array(SNAPSHOT_IO_BYTES);
   #buffered = 0;
@@ -62,13 +55,12 @@ class SnapshotFileWriter implements SnapshotWriter {
   #syncedTo = 0;
   #state: 'writing' | 'finishing' | 'ended' = 'writing';
 
-  constructor(options: { location: SnapshotDestination; header: SnapshotHeader; file: DiskFile; path: string; seed: number }) {
+  constructor(options: { location: SnapshotDestination; header: SnapshotHeader; file: DiskFile; path: string; encoder: SnapshotEncoder }) {
     this.#location = options.location;
     this.#header = options.header;
     this.#file = options.file;
     this.#path = options.path;
-    this.#seed = options.seed;
-    this.#content = new SnapshotContent(options.header.nextOffset);
+    this.#encoder = options.encoder;
   }
 
   /** Writes the header. */
@@ -83,9 +75,7 @@ class SnapshotFileWriter implements SnapshotWriter {
 
   async write(section: SnapshotSection, record: Uint8Array): Promise<void> {
     assert(this.#state === 'writing', 'a finished snapshot is not written to');
-    const chunk = encodeChunkHeader({ section, record, position: this.#position + this.#buffered, seed: this.#seed });
-    this.#content.add(section, record);
-    await this.#add([chunk, record]);
+    await this.#add([this.#encoder.add(section, record), record]);
   }
 
   async finish(onRead?: (bytes: number) => Promise<void>): Promise<SnapshotInfo> {
@@ -154,14 +144,10 @@ class SnapshotFileWriter implements SnapshotWriter {
   /** Writes the trailer and fsyncs the file. */
   async #writeTrailer(): Promise<SnapshotInfo> {
     await this.#flush();
-    const { records, namedKeys, stateKeys } = this.#content;
-    const trailer = { position: this.#position, records, namedKeys, stateKeys, stateDigest: this.#content.stateDigest() };
-    const bytes = encodeTrailer(trailer);
-    const fileDigest = new Uint8Array(this.#hash.update(bytes.subarray(0, TRAILER_DIGESTED_BYTES)).digest());
-    sealTrailer(bytes, fileDigest, this.#seed);
+    const { trailer, bytes } = this.#encoder.finish();
     await this.#try(() => this.#file.write(trailer.position, [bytes]));
     await this.#try(() => this.#file.sync());
-    return infoOf(this.#header, { ...trailer, fileDigest });
+    return infoOf(this.#header, trailer);
   }
 
   /** Appends bytes through the write buffer. */
@@ -187,10 +173,7 @@ class SnapshotFileWriter implements SnapshotWriter {
 
   async #write(parts: readonly Uint8Array[]): Promise<void> {
     const position = this.#position;
-    for (const part of parts) {
-      this.#hash.update(part);
-      this.#position += part.length;
-    }
+    for (const part of parts) this.#position += part.length;
     await this.#try(() => this.#file.write(position, parts));
     if (this.#position - this.#syncedTo < SNAPSHOT_SYNC_BYTES) return;
     this.#syncedTo = this.#position;
