@@ -1,15 +1,10 @@
-// Reads the applied position of a stopped node's state without modifying its directory. LevelDB has no read-only mode,
-// so this opens a scratch directory with copies of the small files and symlinks to the immutable tables.
+// Reads the applied position of a stopped node's state without modifying its directory.
 
-import { copyFile, mkdir, readdir, symlink } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { StateProgress } from '../../consensus/ports/state-store.ts';
 import { PARTITIONS_MAX } from '../../consensus/vocabulary/limits.ts';
 import { hasCode } from '../format/errors.ts';
 import { openLevelStateStore } from './level-state-store.ts';
-
-const TABLE = /\.(ldb|sst)$/;
-const LOCK = 'LOCK';
+import { createScratchCopy } from './scratch-copy.ts';
 
 /**
  * Returns the progress of each partition with stored state. `path` is the state store. `scratch` is an absolute path
@@ -17,17 +12,11 @@ const LOCK = 'LOCK';
  */
 export async function readStateProgress(path: string, scratch: string): Promise<ReadonlyMap<number, StateProgress>> {
   const found = new Map<number, StateProgress>();
-  let names: string[];
   try {
-    names = await readdir(path);
+    await createScratchCopy(path, scratch);
   } catch (error) {
     if (hasCode(error, 'ENOENT')) return found;
     throw error;
-  }
-  await mkdir(scratch);
-  for (const name of names) {
-    if (TABLE.test(name)) await symlink(join(path, name), join(scratch, name));
-    else if (name !== LOCK) await copyFile(join(path, name), join(scratch, name));
   }
   const store = await openLevelStateStore(scratch);
   try {
