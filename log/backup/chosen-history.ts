@@ -10,8 +10,8 @@ import { equalBytes } from '../format/bytes.ts';
 import { baseOf, logEndAfter } from '../format/log-end.ts';
 import { compareLogs, SalvagedLog } from './salvaged-log.ts';
 
-/** A snapshot that has been fully verified. */
-export interface VerifiedSnapshot extends LogBase {
+/** A snapshot that the caller has verified, or will verify before a backup starts from it. */
+export interface OwnedSnapshot extends LogBase {
   readonly owner: string;
 }
 
@@ -35,10 +35,7 @@ interface LogPrefix {
 }
 
 /** Returns `undefined` if every log lacks early entries that no snapshot covers. Throws `DifferentHistoriesError`. */
-export async function chooseHistory(
-  logs: readonly SalvagedLog[],
-  snapshots: readonly VerifiedSnapshot[],
-): Promise<ChosenHistory | undefined> {
+export async function chooseHistory(logs: readonly SalvagedLog[], snapshots: readonly OwnedSnapshot[]): Promise<ChosenHistory | undefined> {
   let left = [...logs, ...snapshots.map((snapshot) => SalvagedLog.ofSnapshot(snapshot.owner, snapshot))];
   const lost: LostEntries[] = [];
   while (left.length > 0) {
@@ -46,7 +43,7 @@ export async function chooseHistory(
     const parts = await matchingPrefixes(left);
     const { lastIndex } = defined(left[0], 'a log');
     const gap = lastGap(parts, lastIndex);
-    const usable: VerifiedSnapshot[] = [];
+    const usable: OwnedSnapshot[] = [];
     for (const snapshot of snapshots)
       if (await belongsToHistory(parts, snapshot, { from: gap?.to ?? 0, to: lastIndex })) usable.push(snapshot);
     if (gap === undefined || usable.length > 0) {
@@ -70,7 +67,7 @@ export class ChosenHistory {
   /** All entries from this index on are readable. If it is above 1, a snapshot covers the earlier ones. */
   readonly firstIndex: number;
   /** The snapshots of this history from which the readable entries continue, newest first. */
-  readonly snapshots: readonly VerifiedSnapshot[];
+  readonly snapshots: readonly OwnedSnapshot[];
   readonly lost: readonly LostEntries[];
   readonly #parts: readonly LogPrefix[];
 

@@ -1,11 +1,10 @@
 // Opens a stopped node's data directory, or a backup, to salvage its cluster's data. It runs normal recovery on an
-// in-memory overlay, so the directory is not modified. Every entry and snapshot is verified once.
+// in-memory overlay, so the directory is not modified. Every entry and complete snapshot is verified once.
 
 import type { ClusterFormat } from '../../consensus/ports/cluster-format.ts';
 import type { Disk } from '../../consensus/ports/disk.ts';
 import { GenesisError, parseGenesis } from '../../consensus/ports/genesis.ts';
 import type { PartitionStorage } from '../../consensus/ports/partition-storage.ts';
-import type { SnapshotStore } from '../../consensus/ports/snapshot-store.ts';
 import { BACKUP_WRITE_BYTES } from '../../consensus/vocabulary/limits.ts';
 import type { ClusterLimits, Genesis } from '../../consensus/vocabulary/types.ts';
 import { type DataDirectory, openDataDirectory } from '../data-directory.ts';
@@ -16,14 +15,14 @@ import { overlayDisk } from '../inspect/overlay-disk.ts';
 import { findBackup } from './generations.ts';
 import type { BackupManifest } from './manifest.ts';
 import { SalvagedLog } from './salvaged-log.ts';
+import { SalvagedSnapshots } from './salvaged-snapshots.ts';
 import { BACKUP_NODE } from './saving.ts';
 
 /** One directory's copy of a partition. */
 export interface SalvagedPartition {
   readonly log: SalvagedLog;
   readonly storage: PartitionStorage;
-  /** All listed snapshots have been verified. */
-  readonly snapshots: SnapshotStore;
+  readonly snapshots: SalvagedSnapshots;
 }
 
 /** The owner of the directory. */
@@ -41,9 +40,11 @@ export class SalvagedDirectory {
   readonly partitions: number;
   readonly format: ClusterFormat;
   readonly origin: Origin;
+  readonly #disk: Disk;
   readonly #directory: DataDirectory;
 
-  private constructor(path: string, origin: Origin, directory: DataDirectory) {
+  private constructor(disk: Disk, path: string, origin: Origin, directory: DataDirectory) {
+    this.#disk = disk;
     this.path = path;
     this.dataPath = origin.kind === 'backup' ? origin.dataPath : path;
     this.format = origin.kind === 'backup' && origin.manifest.isFinalized ? 2 : directory.format;
@@ -67,14 +68,14 @@ export class SalvagedDirectory {
       const purpose = { kind: 'backup', cluster: manifest.cluster } as const;
       const data = `${backup.path}/${manifest.data}`;
       const directory = await openDataDirectory({ disk: overlayDisk(disk), path: data, nodeId: BACKUP_NODE, newIncarnation, purpose });
-      return new SalvagedDirectory(path, { kind: 'backup', manifest, dataPath: data }, directory);
+      return new SalvagedDirectory(disk, path, { kind: 'backup', manifest, dataPath: data }, directory);
     }
     const names = await namesIn(disk, path);
     if (!names.includes(IDENTITY_FILE) || !names.includes(GENESIS_FILE)) throw notADataDirectory(path);
     const identity = await loadIdentity(disk, path);
     const genesis = await genesisIn(disk, path);
     const directory = await openDataDirectory({ disk: overlayDisk(disk), path, nodeId: identity.nodeId, newIncarnation });
-    return new SalvagedDirectory(path, { kind: 'node', identity, genesis }, directory);
+    return new SalvagedDirectory(disk, path, { kind: 'node', identity, genesis }, directory);
   }
 
   /** Opens and verifies a partition. `onRead` reports bytes read, and may throw to cancel. Throws recovery errors. */
@@ -94,7 +95,8 @@ export class SalvagedDirectory {
       });
       onRead(bytes);
     }
-    return { log: SalvagedLog.ofStorage(this.path, storage), storage, snapshots };
+    const keys = { disk: this.#disk, path: this.dataPath, partition };
+    return { log: SalvagedLog.ofStorage(this.path, storage), storage, snapshots: new SalvagedSnapshots(snapshots, keys) };
   }
 
   close(): Promise<void> {

@@ -6,7 +6,6 @@ import { decodeMembership, genesisMembership, type Membership } from '../../cons
 import type { StateProgress } from '../../consensus/ports/state-store.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import { electorsOf } from '../../consensus/vocabulary/configuration.ts';
-import { SEGMENT_READ_BYTES } from '../../consensus/vocabulary/limits.ts';
 import type { Genesis, NodeId, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import { LogError } from '../format/errors.ts';
 import { endOf, pendingClaim } from '../format/log-end.ts';
@@ -15,6 +14,7 @@ import type { FromData, Missing } from './manifest.ts';
 import { repairFromCopies } from './salvage-repair.ts';
 import type { SalvagedDirectory, SalvagedPartition } from './salvaged-directory.ts';
 import { compareLogs, type SalvagedLog } from './salvaged-log.ts';
+import type { UnusableSnapshot } from './salvaged-snapshots.ts';
 import { type ClusterSource, CompactedError } from './saving.ts';
 
 const EVERYTHING = [{ from: 1, to: Number.MAX_SAFE_INTEGER }];
@@ -34,6 +34,8 @@ export interface SalvagedHistory extends FromData {
   readonly whole: readonly NodeId[];
   /** Directories that cannot be used for this partition, each with the reason. */
   readonly unusable: readonly { readonly path: string; readonly why: string }[];
+  /** Thin snapshots that are damaged, or that were needed and could not be completed, each with the reason. */
+  readonly unusableSnapshots: readonly (UnusableSnapshot & { readonly path: string })[];
 }
 
 export interface Survey {
@@ -50,6 +52,10 @@ export interface SurveyOptions {
   readonly applied: (directory: SalvagedDirectory) => Promise<ReadonlyMap<number, StateProgress>>;
   /** Called with the number of bytes read since the previous call. Throwing cancels the survey. */
   readonly onRead: (bytes: number) => void;
+  /** Called before a thin snapshot and its key index are verified, which takes long if there are many keys. */
+  readonly onCompleting?: (thin: { readonly partition: number; readonly path: string; readonly index: number }) => void;
+  /** Cancels the reading of a snapshot from the returned source. */
+  readonly signal?: AbortSignal;
 }
 
 /**
@@ -66,10 +72,10 @@ export async function surveyDirectories(directories: readonly SalvagedDirectory[
   const found: PartitionSurvey[] = [];
   for (let partition = 1; partition <= first.partitions; partition++) {
     const progress = directories.map((directory) => committedIn(directory, partition, applied.get(directory)?.get(partition)));
-    found.push(await survey(partition, { directories, progress, onRead: options.onRead }));
+    found.push(await survey(partition, { ...options, directories, progress }));
   }
   return {
-    source: { ...sourceOf(first, found), format: async () => (directories.some(({ format }) => format === 2) ? 2 : 1) },
+    source: { ...sourceOf(first, found, options), format: async () => (directories.some(({ format }) => format === 2) ? 2 : 1) },
     histories: found.map(({ result }) => result),
     isAcknowledgedEarly: directories.some(isAcknowledgedEarly),
   };
@@ -89,7 +95,7 @@ function committedIn({ origin }: SalvagedDirectory, partition: number, progress:
 
 async function survey(
   partition: number,
-  options: Pick<SurveyOptions, 'onRead'> & {
+  options: SurveyOptions & {
     readonly directories: readonly SalvagedDirectory[];
     readonly progress: readonly number[];
   },
@@ -104,7 +110,7 @@ async function survey(
       unusable.push({ path: directory.path, why: error.what });
     }
   }
-  const history = await choose(partition, copies, unusable);
+  const history = await chooseWithSnapshot({ partition, copies, unusable }, options);
   const membership = await membershipAtEnd(partition, history, copies);
   const whole = membership === undefined ? [] : coveredVoters(membership, history, { directories: options.directories, copies });
   const committed = committedIndexes(options, copies);
@@ -113,7 +119,8 @@ async function survey(
   const missing: Missing = isLost ? 'certainly' : isFullyCovered ? 'nothing' : 'perhaps';
   const provenIndex = Math.max(...committed.map(({ owner, index }) => Math.min(index, history.sharedWith(owner))));
   const provenOffset = await history.offsetAt(Math.max(provenIndex, history.firstIndex - 1));
-  return { result: { partition, history, membership, whole, unusable, provenOffset, missing }, copies };
+  const unusableSnapshots = unusableSnapshotsIn(copies);
+  return { result: { partition, history, membership, whole, unusable, unusableSnapshots, provenOffset, missing }, copies };
 }
 
 /** An index that a directory proves to be committed. */
@@ -131,7 +138,7 @@ function committedIndexes(
 ): CommittedIndex[] {
   return directories.flatMap((directory, at) => {
     const found = copies.find((candidate) => candidate.directory === directory);
-    const covered = found === undefined ? [] : [found.log.base, ...found.snapshots.list()];
+    const covered = found === undefined ? [] : [found.log.base, ...found.snapshots.all];
     return [...covered.map(({ index }) => index), progress[at] ?? 0].map((index) => {
       const log = found?.log.readableUpTo(index) === index ? found.log : undefined;
       return { owner: directory.path, index, log };
@@ -144,10 +151,46 @@ function isMissing({ owner, index, log }: CommittedIndex, history: ChosenHistory
   return index > history.end.index || (log !== undefined && index >= history.firstIndex && index > history.sharedWith(owner));
 }
 
-async function choose(partition: number, copies: readonly PartitionCopy[], unusable: SalvagedHistory['unusable']): Promise<ChosenHistory> {
+interface ChoiceInput extends Pick<SalvagedHistory, 'partition' | 'unusable'> {
+  readonly copies: readonly PartitionCopy[];
+}
+
+/**
+ * Selects a history that starts at entry 1 or has a complete snapshot. A thin snapshot is completed only if the history
+ * has neither. If that fails, the selection is repeated without it, so the loop ends.
+ */
+async function chooseWithSnapshot(input: ChoiceInput, { onRead, onCompleting }: SurveyOptions): Promise<ChosenHistory> {
+  const { partition, copies } = input;
+  for (;;) {
+    const history = await choose(input);
+    if (history.firstIndex === 1 || completeSnapshots(history, copies).length > 0) return history;
+    const { owner, index } = defined(history.snapshots[0], 'a snapshot that covers the first entries');
+    onCompleting?.({ partition, path: owner, index });
+    await copyOf(copies, owner).snapshots.complete(index, onRead);
+  }
+}
+
+/** The snapshots of the history that are available as complete ones, newest first. */
+function completeSnapshots(history: ChosenHistory, copies: readonly PartitionCopy[]): { node: string; info: SnapshotInfo }[] {
+  return history.snapshots.flatMap(({ owner, index }) => {
+    const info = copyOf(copies, owner).snapshots.completeAt(index);
+    return info === undefined ? [] : [{ node: owner, info }];
+  });
+}
+
+function unusableSnapshotsIn(copies: readonly PartitionCopy[]): SalvagedHistory['unusableSnapshots'] {
+  return copies.flatMap(({ directory, snapshots }) => snapshots.unusable.map((found) => ({ ...found, path: directory.path })));
+}
+
+/** The line of the report for a thin snapshot that cannot be used. */
+export function describeUnusable({ path, index, why }: SalvagedHistory['unusableSnapshots'][number]): string {
+  return `the thin snapshot of entry ${index} in ${path} cannot be used: ${why}`;
+}
+
+async function choose({ partition, copies, unusable }: ChoiceInput): Promise<ChosenHistory> {
   const logs = copies.map(({ log }) => log);
   const storages = copies.map(({ storage }) => storage);
-  const snapshots = copies.flatMap(({ directory, snapshots: store }) => store.list().map((info) => ({ ...info, owner: directory.path })));
+  const snapshots = copies.flatMap(({ directory, snapshots: own }) => own.candidates.map((info) => ({ ...info, owner: directory.path })));
   let history: ChosenHistory | undefined;
   try {
     do history = await chooseHistory(logs, snapshots);
@@ -162,9 +205,9 @@ async function choose(partition: number, copies: readonly PartitionCopy[], unusa
     });
   }
   if (history !== undefined) return history;
-  const reasons = unusable.map(({ path, why }) => `; ${path}: ${why}`).join('');
+  const reasons = [...unusable.map(({ path, why }) => `${path}: ${why}`), ...unusableSnapshotsIn(copies).map(describeUnusable)];
   throw new LogError('CORRUPT', {
-    what: `partition ${partition}: no remaining log begins with entry 1 or after a valid snapshot${reasons}`,
+    what: `partition ${partition}: no remaining log begins with entry 1 or after a valid snapshot${reasons.map((reason) => `; ${reason}`).join('')}`,
     next: 'Nothing was saved. Add the newest backup with another --from-data: it may contain the missing entries.',
     location: { file: copies[0]?.directory.path ?? '' },
   });
@@ -185,19 +228,9 @@ async function membershipAtEnd(
     const membership = decodeMembership(payload, genesis.clusterId);
     if (membership !== undefined) return membership;
   }
-  const newest = history.firstIndex > 1 ? history.snapshots[0] : undefined;
-  if (newest !== undefined) {
-    const store = defined(
-      copies.find(({ directory }) => directory.path === newest.owner),
-      'the owner of a snapshot',
-    ).snapshots;
-    for await (const { section, bytes } of store.read(newest.index)) {
-      const membership = section === 'membership' ? decodeMembership(bytes, genesis.clusterId) : undefined;
-      if (membership !== undefined) return membership;
-      break;
-    }
-  }
-  return genesisMembership(genesis, partition);
+  const [newest] = history.firstIndex > 1 ? completeSnapshots(history, copies) : [];
+  const record = newest && (await copyOf(copies, newest.node).snapshots.membershipRecord(newest.info.index));
+  return (record && decodeMembership(record, genesis.clusterId)) ?? genesisMembership(genesis, partition);
 }
 
 function genesisOf(copies: readonly PartitionCopy[]): Genesis | undefined {
@@ -230,7 +263,7 @@ function coveredVoters(
 
 function holdsAllOf(history: ChosenHistory, { log, storage, snapshots }: PartitionCopy): boolean {
   const isCovered = pendingClaim(storage.claim, endOf(history.end)) === undefined;
-  return isCovered && snapshots.list().every((info) => compareLogs(info, history.end) <= 0) && history.holdsAllOf(log);
+  return isCovered && snapshots.all.every((info) => compareLogs(info, history.end) <= 0) && history.holdsAllOf(log);
 }
 
 function hasMajorities({ voters, outgoing }: Membership, whole: readonly NodeId[]): boolean {
@@ -241,7 +274,11 @@ function isAcknowledgedEarly({ origin }: SalvagedDirectory): boolean {
   return origin.kind === 'node' && origin.genesis.acknowledge === 'received';
 }
 
-function sourceOf({ cluster, limits, partitions }: SalvagedDirectory, found: readonly PartitionSurvey[]): Survey['source'] {
+function sourceOf(
+  { cluster, limits, partitions }: SalvagedDirectory,
+  found: readonly PartitionSurvey[],
+  { signal }: SurveyOptions,
+): Survey['source'] {
   const of = (partition: number): PartitionSurvey => defined(found[partition - 1], 'a partition');
   return {
     cluster,
@@ -258,16 +295,10 @@ function sourceOf({ cluster, limits, partitions }: SalvagedDirectory, found: rea
     },
     async snapshots(partition) {
       const { result, copies } = of(partition);
-      return result.history.snapshots.map(({ owner, index }) => ({ node: owner, info: infoOf(copies, owner, index) }));
+      return completeSnapshots(result.history, copies);
     },
-    async *fetch(partition, { node, index, position }) {
-      const { snapshots } = copyOf(of(partition).copies, node);
-      for (let at = position; ; ) {
-        const bytes = await snapshots.readBytes({ index, position: at, length: SEGMENT_READ_BYTES });
-        if (bytes.length === 0) return;
-        yield bytes;
-        at += bytes.length;
-      }
+    fetch(partition, wanted) {
+      return copyOf(of(partition).copies, wanted.node).snapshots.bytes(wanted, () => signal?.throwIfAborted());
     },
     async finalState(partition) {
       const { provenOffset, missing, history } = of(partition).result;
@@ -288,13 +319,5 @@ function copyOf(copies: readonly PartitionCopy[], path: string): PartitionCopy {
   return defined(
     copies.find(({ directory }) => directory.path === path),
     'the owner of a snapshot',
-  );
-}
-
-function infoOf(copies: readonly PartitionCopy[], path: string, index: number): SnapshotInfo {
-  const { snapshots } = copyOf(copies, path);
-  return defined(
-    snapshots.list().find((info) => info.index === index),
-    'a valid snapshot',
   );
 }

@@ -34,6 +34,9 @@ export function isDiskFull(error: unknown): boolean {
   return error instanceof NoSpaceError || isNoSpace(error);
 }
 
+/** The part of the directory that reading needs. Offline tools provide it without opening the index. */
+export type RunFiles = Pick<RunDirectory, 'disk' | 'path' | 'damaged' | 'checkOpen'>;
+
 export class RunDirectory {
   readonly disk: Disk;
   readonly path: string;

@@ -5,7 +5,7 @@ import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
 import { KEY_ROW_BYTES, type KeyRows } from '../../consensus/vocabulary/key-rows.ts';
 import { checksum, getUint32, viewOf } from '../format/bytes.ts';
 import { hasCode } from '../format/errors.ts';
-import { type RunDirectory, runName } from './run-directory.ts';
+import { type RunFiles, runName } from './run-directory.ts';
 import { filterBytesFor } from './run-filter.ts';
 
 /** One page, so that a lookup costs one disk read. */
@@ -19,7 +19,7 @@ export const STEP_BYTES = STEP_BLOCKS * BLOCK_BYTES;
 
 /** Identifies a run. These fields seed its checksums, so a block from another run or position is detected. */
 export interface RunLocation {
-  readonly directory: RunDirectory;
+  readonly directory: RunFiles;
   readonly partition: number;
   readonly number: number;
   readonly seed: number;

@@ -4,7 +4,7 @@ import { NoSpaceError } from '../../consensus/ports/errors.ts';
 import { readSmallFile, writeSmallFile } from '../disk/small-file.ts';
 import { checksum, getUint64, setUint64, viewOf } from '../format/bytes.ts';
 import { ioFailed, isNoSpace, unknownVersion } from '../format/errors.ts';
-import { manifestName, type RunDirectory } from './run-directory.ts';
+import { manifestName, type RunDirectory, type RunFiles } from './run-directory.ts';
 
 /** `LLKM` */
 const MAGIC = 0x4d4b4c4c;
@@ -59,7 +59,7 @@ export async function writeManifest(directory: RunDirectory, partition: number, 
 }
 
 /** Throws `CORRUPT`, or `VERSION` if a later version wrote it. */
-export async function readManifest(directory: RunDirectory, partition: number): Promise<Manifest> {
+export async function readManifest(directory: RunFiles, partition: number): Promise<Manifest> {
   const name = manifestName(partition);
   const file = `${directory.path}/${name}`;
   const bytes = await readSmallFile(directory.disk, file, BYTES_MAX);

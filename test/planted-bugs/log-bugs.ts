@@ -16,6 +16,20 @@ export const LOG_BUGS = {
     replace: 'true',
     unit: 'unit/log/backup/salvaged-source: excludes a node that cannot read the last entries that it acknowledged',
   },
+  'salvage-accepts-short-key-index': {
+    story: 'A thin snapshot is completed from a key index that ends before it, so the backup lacks keys.',
+    file: 'log/backup/salvaged-keys.js',
+    find: 'appliedOffset >= throughOffset',
+    replace: 'true',
+    unit: 'unit/log/backup/salvaged-snapshots: the key index ends one entry before the newer one',
+  },
+  'salvage-omits-unmigrated-keys': {
+    story: 'A thin snapshot is completed without the keys that are still in LevelDB.',
+    file: 'log/backup/salvaged-keys.js',
+    find: 'manifest.levelOffset > 0',
+    replace: 'false',
+    unit: 'unit/log/backup/salvaged-snapshots: in LevelDB and in runs, during a migration',
+  },
   'directory-not-synced': {
     story: 'The data directory’s own directory entry is not durable when its identity is first used.',
     file: 'log/data-directory.js',

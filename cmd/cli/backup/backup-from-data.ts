@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { electorsOf, isJoint } from '../../../consensus/vocabulary/configuration.ts';
 import { readManifest } from '../../../log/backup/manifest.ts';
 import { SalvagedDirectory } from '../../../log/backup/salvaged-directory.ts';
-import { type SalvagedHistory, type Survey, surveyDirectories } from '../../../log/backup/salvaged-source.ts';
+import { describeUnusable, type SalvagedHistory, type Survey, surveyDirectories } from '../../../log/backup/salvaged-source.ts';
 import { LogError } from '../../../log/format/errors.ts';
 import { takeInventory } from '../../../log/inspect/inventory.ts';
 import { readOnlyDisk } from '../../../log/inspect/read-only-disk.ts';
@@ -103,6 +103,10 @@ async function survey(directories: readonly SalvagedDirectory[], saveContext: Sa
           done += bytes;
           progress.update(Math.min(done, total));
         },
+        signal,
+        onCompleting({ partition, path, index }) {
+          render.note(`partition ${partition}: completing the thin snapshot of entry ${index} in ${path} with the key index`);
+        },
         async applied(directory) {
           try {
             return await readStateProgress(join(directory.path, STATE_DIRECTORY), join(scratch, String(directories.indexOf(directory))));
@@ -132,6 +136,7 @@ function historyLines(kept: SalvagedHistory, { isAcknowledgedEarly }: Survey): s
   const { partition, history, unusable, provenOffset } = kept;
   const last = history.end.nextOffset - 1;
   const lines = unusable.map(({ path, why }) => `the log in ${path} cannot be used: ${why}`);
+  lines.push(...kept.unusableSnapshots.map(describeUnusable));
   for (const { from, to, through } of history.lost) {
     lines.push(`no good copy of entries ${from} to ${to} is left: these and all later entries, up to entry ${through}, are omitted`);
   }

@@ -191,11 +191,11 @@ function isId(name: string): boolean {
   return NODES.some((id) => id === name);
 }
 
-function incarnationOf(id: Id): string {
+export function incarnationOf(id: Id): string {
   return id.slice(1).repeat(32);
 }
 
-const GENESIS = genesisTextOf({
+export const GENESIS = genesisTextOf({
   formatVersion: 1,
   partitions: 1,
   limits: DEFAULT_CLUSTER_LIMITS,

@@ -1,0 +1,124 @@
+// Reads one partition's named keys from the key index of a stopped node, without modifying it: the sorted runs, and
+// LevelDB if the migration is unfinished (docs/internals/key-index.md). Every byte is verified as it is read. Memory
+// use is one read buffer per run; the Bloom filters are verified but not loaded.
+
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Disk } from '../../consensus/ports/disk.ts';
+import type { KeyRows } from '../../consensus/vocabulary/key-rows.ts';
+import { listIfExists } from '../data-directory.ts';
+import { corrupt, LogError } from '../format/errors.ts';
+import { mergeRows } from '../keys/row-order.ts';
+import { Run } from '../keys/run.ts';
+import { manifestName, type RunFiles } from '../keys/run-directory.ts';
+import { type Manifest, readManifest } from '../keys/run-manifest.ts';
+import { KEY_INDEX_DIRECTORY, KEY_RUNS_DIRECTORY } from '../level/directories.ts';
+import { openLevelKeyIndex } from '../level/level-key-index.ts';
+import { createScratchCopy } from '../level/scratch-copy.ts';
+
+/** A merge compares all of its inputs for each row, so the hundreds of runs of a large index are merged as a tree. */
+const MERGE_WIDTH = 8;
+/** How LevelDB reports a missing or unreadable file. Other I/O errors, such as a full disk, are not corruption. */
+const LOST_FILE = /No such file|Input\/output error/;
+
+export interface WantedKeys {
+  /** Only read. LevelDB is always read from the local file system. */
+  readonly disk: Disk;
+  /** The data directory. */
+  readonly path: string;
+  readonly partition: number;
+  /** The index must hold all keys up to this offset. */
+  readonly throughOffset: number;
+}
+
+/** The key index is intact as far as it was read, but lacks keys. It may still suffice for an older snapshot. */
+export class KeysMissingError extends Error {
+  override readonly name = 'KeysMissingError';
+}
+
+/**
+ * Yields all keys of the partition in id order, including those after `throughOffset`. Each chunk is valid until the
+ * next is requested. Throws `KeysMissingError`, `CORRUPT`, `VERSION`, or a disk error.
+ */
+export async function* salvagedKeys(wanted: WantedKeys): AsyncGenerator<KeyRows, void, undefined> {
+  const { disk, partition, throughOffset } = wanted;
+  if (throughOffset === 0) return;
+  const path = `${wanted.path}/${KEY_INDEX_DIRECTORY}`;
+  if ((await listIfExists(disk, path)) === undefined) throw new KeysMissingError('the key index is missing');
+  const directory = runFiles(disk, `${path}/${KEY_RUNS_DIRECTORY}`);
+  if (!(await listIfExists(disk, directory.path))?.includes(manifestName(partition))) {
+    // The migration of this partition has not started, or its manifest is lost.
+    yield* levelKeys(path, partition, (appliedOffset) => checkReaches(appliedOffset, throughOffset));
+    return;
+  }
+  const manifest = await readManifest(directory, partition);
+  checkReaches(manifest.appliedOffset, throughOffset);
+  const sources = manifest.runs.map((info) => runKeys({ directory, partition, number: info.number, seed: manifest.seed }, info));
+  if (manifest.levelOffset > 0) sources.push(levelKeys(path, partition, (found) => checkLevelOffset(manifest, { found, path })));
+  yield* mergeAsTree(sources);
+}
+
+function checkReaches(appliedOffset: number, throughOffset: number): void {
+  if (appliedOffset >= throughOffset) return;
+  throw new KeysMissingError(`the key index ends at offset ${appliedOffset}, but the keys up to offset ${throughOffset} are needed`);
+}
+
+function checkLevelOffset({ levelOffset }: Manifest, { found, path }: { readonly found: number; readonly path: string }): void {
+  if (found === levelOffset) return;
+  throw corrupt(`the key index is damaged: LevelDB must hold the keys up to offset ${levelOffset}, but ends at ${found}`, { file: path });
+}
+
+function runFiles(disk: Disk, path: string): RunFiles {
+  return {
+    disk,
+    path,
+    // A reader is cancelled by ending its iteration.
+    checkOpen: () => undefined,
+    damaged: (name, why, position = 0) => corrupt(`the key index is damaged: ${why} (${name})`, { file: `${path}/${name}`, position }),
+  };
+}
+
+async function* runKeys(...[location, info]: Parameters<typeof Run.open>): AsyncGenerator<KeyRows, void, undefined> {
+  const run = await Run.open(location, info);
+  try {
+    for await (const _ of run.file.summaryPieces(info.summaryCrc)) {
+      // Only the checksum of the summary proves that this file is the run that the manifest lists.
+    }
+    yield* run.file.chunks();
+  } finally {
+    await run.release();
+  }
+}
+
+/** `check` receives LevelDB's applied offset, and throws to reject it. */
+async function* levelKeys(path: string, partition: number, check: (offset: number) => void): AsyncGenerator<KeyRows, void, undefined> {
+  const scratch = await mkdtemp(join(tmpdir(), 'ledgerline-keys-'));
+  try {
+    await createScratchCopy(path, join(scratch, KEY_INDEX_DIRECTORY));
+    const level = await openLevelKeyIndex(join(scratch, KEY_INDEX_DIRECTORY));
+    try {
+      const view = await level.all(partition);
+      check(view.appliedOffset);
+      yield* view;
+    } finally {
+      // This also closes the view.
+      await level.close();
+    }
+  } catch (error) {
+    if (error instanceof LogError && error.code === 'IO' && LOST_FILE.test(error.what)) throw corrupt(error.what, { file: path }, error);
+    throw error;
+  } finally {
+    await rm(scratch, { recursive: true, force: true });
+  }
+}
+
+function mergeAsTree(sources: readonly AsyncIterable<KeyRows>[]): AsyncIterable<KeyRows> {
+  let level = sources;
+  while (level.length > MERGE_WIDTH) {
+    const inputs = level;
+    const length = Math.ceil(inputs.length / MERGE_WIDTH);
+    level = Array.from({ length }, (_, group) => mergeRows(inputs.slice(group * MERGE_WIDTH, (group + 1) * MERGE_WIDTH)));
+  }
+  return mergeRows(level);
+}

@@ -1,0 +1,168 @@
+// The snapshots of one partition in a salvaged directory, and their bytes as complete snapshots. A thin snapshot is
+// completed with the directory's key index, as a node would complete it. The result is never stored: one pass verifies
+// the inputs and computes the size and the digest, and a second pass streams the same bytes into the backup.
+
+import { namedKeyRecords, SnapshotRecordError } from '../../consensus/ports/snapshot-records.ts';
+import { allSnapshots, type SnapshotRecord, type SnapshotStores, storeOf } from '../../consensus/ports/snapshot-store.ts';
+import { defined } from '../../consensus/vocabulary/assert.ts';
+import type { KeyRows } from '../../consensus/vocabulary/key-rows.ts';
+import { SEGMENT_READ_BYTES } from '../../consensus/vocabulary/limits.ts';
+import type { SnapshotInfo } from '../../consensus/vocabulary/types.ts';
+import { hasCode, LogError } from '../format/errors.ts';
+import { SnapshotEncoder } from '../snapshots/snapshot-encoder.ts';
+import { infoOf } from '../snapshots/snapshot-format.ts';
+import { KeysMissingError, salvagedKeys, type WantedKeys } from './salvaged-keys.ts';
+
+/** A thin snapshot from which no backup can start. */
+export interface UnusableSnapshot {
+  readonly index: number;
+  readonly why: string;
+}
+
+export class SalvagedSnapshots {
+  /** The snapshots of both kinds, newest first. Each proves that its entry is committed, even if it is unusable. */
+  readonly all: readonly SnapshotInfo[];
+  readonly #stores: SnapshotStores;
+  readonly #keys: Omit<WantedKeys, 'throughOffset'>;
+  /** The results of `complete`, keyed by index. */
+  readonly #completed = new Map<number, SnapshotInfo>();
+  readonly #unusable = new Map<number, string>();
+  /** Set once the key index is found to be corrupt, so that it is not read again for an older snapshot. */
+  #keyIndexDamage: LogError | undefined;
+
+  /** The complete snapshots in `stores` must have been verified. Thin ones are verified when they are completed. */
+  constructor(stores: SnapshotStores, keys: Omit<WantedKeys, 'throughOffset'>) {
+    this.all = allSnapshots(stores);
+    this.#stores = stores;
+    this.#keys = keys;
+    for (const { index } of stores.thin.damaged()) this.#unusable.set(index, 'its header or trailer is damaged');
+  }
+
+  /** The snapshots from which a backup may start: the complete ones, and the thin ones not known to be unusable. */
+  get candidates(): SnapshotInfo[] {
+    return this.all.filter(({ index, isThin }) => !isThin || !this.#unusable.has(index));
+  }
+
+  get unusable(): UnusableSnapshot[] {
+    return [...this.#unusable].map(([index, why]) => ({ index, why }));
+  }
+
+  /** The complete snapshot at this index, if there is a verified file or `complete` has succeeded. */
+  completeAt(index: number): SnapshotInfo | undefined {
+    return this.#stores.list().find((info) => info.index === index) ?? this.#completed.get(index);
+  }
+
+  /**
+   * Verifies a thin snapshot and the key index. Afterwards the snapshot is either available from `completeAt`, or
+   * listed in `unusable`. `onRead` reports bytes read, and may throw to cancel. Throws `VERSION` and disk errors.
+   */
+  async complete(index: number, onRead: (bytes: number) => void): Promise<void> {
+    try {
+      const parts = this.#encode(index, onRead);
+      let next = await parts.next();
+      while (next.done !== true) next = await parts.next();
+      this.#completed.set(index, next.value);
+    } catch (error) {
+      this.#unusable.set(index, reasonOf(error));
+    }
+  }
+
+  /** Yields the file of the snapshot that `completeAt` returns, from `position` on. `check` throws to cancel. */
+  async *bytes({ index, position }: { readonly index: number; readonly position: number }, check: () => void): AsyncGenerator<Uint8Array> {
+    if (this.#completed.has(index)) {
+      yield* batchesFrom(this.#encode(index, check), position);
+      return;
+    }
+    for (let at = position; ; ) {
+      check();
+      const bytes = await this.#stores.readBytes({ index, position: at, length: SEGMENT_READ_BYTES });
+      if (bytes.length === 0) return;
+      yield bytes;
+      at += bytes.length;
+    }
+  }
+
+  /** The membership record of the snapshot that `completeAt` returns, if it has one. */
+  async membershipRecord(index: number): Promise<Uint8Array | undefined> {
+    const store = this.#completed.has(index) ? this.#stores.thin : this.#stores;
+    for await (const { section, bytes } of store.read(index)) return section === 'membership' ? bytes : undefined;
+    return undefined;
+  }
+
+  /** Yields the parts of the complete snapshot's file, and returns its description. */
+  async *#encode(index: number, onRead: (bytes: number) => void): AsyncGenerator<Uint8Array, SnapshotInfo, undefined> {
+    const thin = defined(
+      this.all.find((info) => info.isThin && info.index === index),
+      'a thin snapshot',
+    );
+    const { partition, term, nextOffset, digest, timestamp } = thin;
+    const header = { partition, index, term, nextOffset, digest, timestamp };
+    const encoder = new SnapshotEncoder(header);
+    yield encoder.headerBytes;
+    const throughOffset = nextOffset - 1;
+    const keys = namedKeyRecords(this.#keyRows(throughOffset, onRead), { throughOffset });
+    for await (const { section, bytes } of withNamedKeys(storeOf(this.#stores, thin).read(index), keys)) {
+      if (section !== 'named-keys') onRead(bytes.length);
+      yield encoder.add(section, bytes);
+      yield bytes;
+    }
+    const { trailer, bytes } = encoder.finish();
+    yield bytes;
+    return infoOf(header, trailer);
+  }
+
+  async *#keyRows(throughOffset: number, onRead: (bytes: number) => void): AsyncGenerator<KeyRows, void, undefined> {
+    if (this.#keyIndexDamage !== undefined) throw this.#keyIndexDamage;
+    try {
+      for await (const rows of salvagedKeys({ ...this.#keys, throughOffset })) {
+        onRead(rows.length);
+        yield rows;
+      }
+    } catch (error) {
+      if (error instanceof LogError && error.code === 'CORRUPT') this.#keyIndexDamage = error;
+      throw error;
+    }
+  }
+}
+
+/** Inserts the section of the named keys at its place, which is before the state. */
+async function* withNamedKeys(thin: AsyncIterable<SnapshotRecord>, keys: AsyncIterable<Uint8Array>): AsyncGenerator<SnapshotRecord> {
+  let isInserted = false;
+  async function* insert(): AsyncGenerator<SnapshotRecord> {
+    isInserted = true;
+    for await (const bytes of keys) yield { section: 'named-keys', bytes };
+  }
+  for await (const record of thin) {
+    if (record.section === 'state' && !isInserted) yield* insert();
+    yield record;
+  }
+  if (!isInserted) yield* insert();
+}
+
+/** Drops the first `position` bytes, and joins the remaining parts so that the backup is written in large blocks. */
+async function* batchesFrom(parts: AsyncIterable<Uint8Array>, position: number): AsyncGenerator<Uint8Array, void, undefined> {
+  let skipped = 0;
+  let batch: Uint8Array[] = [];
+  let batchBytes = 0;
+  for await (const part of parts) {
+    const rest = part.subarray(Math.min(part.length, position - skipped));
+    skipped += part.length - rest.length;
+    if (rest.length === 0) continue;
+    batch.push(rest);
+    batchBytes += rest.length;
+    if (batchBytes < SEGMENT_READ_BYTES) continue;
+    yield Buffer.concat(batch);
+    batch = [];
+    batchBytes = 0;
+  }
+  if (batchBytes > 0) yield Buffer.concat(batch);
+}
+
+/** Describes missing or corrupt data, and rethrows any other error. */
+function reasonOf(error: unknown): string {
+  if (error instanceof KeysMissingError) return error.message;
+  if (error instanceof SnapshotRecordError) return `the key index is damaged: ${error.message}`;
+  if (error instanceof LogError && error.code === 'CORRUPT') return error.what;
+  if (hasCode(error, 'EIO')) return 'the disk cannot read the key index';
+  throw error;
+}
