@@ -8,6 +8,7 @@ import { bytesAmount } from '../../shared/units.ts';
 import { maybeProgress } from '../common/progress.ts';
 import { type ArchiveFlags, accessOf, withArchive } from './archive-access.ts';
 import { archiveTargetsOf, historyJson, historyText, planHistory } from './archive-plan.ts';
+import { gapText } from './backup-generations.ts';
 import type { OutputContext } from './backup-open.ts';
 import { isSound, trialRestore, verdictLines } from './trial-restore.ts';
 
@@ -24,7 +25,9 @@ export function verifyArchive(
       .flatMap((check) => check.findings)
       .map(({ object, what }) => ({ file: object, position: null, index: null, what }));
     const { cluster, partitions, earlier } = archive.identity;
-    const json = { cluster, archive: archive.url, checked, earlierArchives: earlier.map((source) => source.url) };
+    const gaps = checks.flatMap(({ gap }) => gap ?? []);
+    for (const gap of gaps) render.note(`WARNING: ${gapText(gap)} lie between the earlier archive and this one, and cannot be read`);
+    const json = { cluster, archive: archive.url, checked, gaps, earlierArchives: earlier.map((source) => source.url) };
     if (findings.length > 0) {
       render.document({ sound: false, findings, ...json }, () => findings.map(({ what }) => `damage: ${what}`).join('\n'));
       return EXIT.damage;

@@ -57,6 +57,6 @@ export async function unevenPartitionsWarning({ disk, path, manifest }: BackupSo
   );
 }
 
-function gapText({ partition, fromOffset, toOffset }: HistoryGap): string {
+export function gapText({ partition, fromOffset, toOffset }: HistoryGap): string {
   return `offsets ${fromOffset} to ${toOffset} of partition ${partition}`;
 }

@@ -1,5 +1,6 @@
 // Reads every object of a partition, and reports all that are missing, damaged, or off the digest chain.
 import type { LogBase, SnapshotInfo } from '../../../consensus/vocabulary/types.ts';
+import type { HistoryGap } from '../../backup/generations.ts';
 import { baseOf, endOf, isSameEnd, logEndAfter } from '../../format/log-end.ts';
 import type { Archive, Chunk } from '../archive-types.ts';
 import { objectName, SNAPSHOTS } from '../numbered-objects.ts';
@@ -21,6 +22,8 @@ export interface PartitionCheck {
   /** The size of the newest snapshot and the chunks after it. */
   readonly restoreBytes: number;
   readonly findings: readonly ArchiveFinding[];
+  /** The transactions between the earlier archive and the first chunk, if any. A restore does not need them. */
+  readonly gap: HistoryGap | undefined;
 }
 
 /** `onProgress` gets the size of what was read, and may throw to cancel. Throws `ArchiveError` if the store fails. */
@@ -35,7 +38,15 @@ export async function checkPartition(archive: Archive, partition: number, onProg
     onProgress(count);
   };
   let newestBytes = 0;
-  const { findings, positions, tailBytes } = await checkChunks(walk, { indexes, onBytes });
+  const [earlier] = archive.identity.earlier;
+  const through = earlier?.through[partition - 1];
+  const { findings, positions, tailBytes, start } = await checkChunks(walk, { indexes, onBytes });
+  if (start !== undefined && start.index === through?.index && !isSameEnd(endOf(start), endOf(through))) {
+    const { object, message } = walk.unusable(1, `does not continue the earlier archive ${earlier?.url}`);
+    findings.push({ object, what: message });
+  }
+  const hasGap = start !== undefined && through !== undefined && through.nextOffset < start.nextOffset;
+  const gap = hasGap ? { partition, fromOffset: through.nextOffset, toOffset: start.nextOffset - 1 } : undefined;
   for (const index of [...indexes].reverse()) {
     const object = `${archive.url}/${objectName(SNAPSHOTS, { partition, number: index })}`;
     try {
@@ -50,14 +61,22 @@ export async function checkPartition(archive: Archive, partition: number, onProg
       findings.push({ object, what: error.message });
     }
   }
-  return { partition, chunks: walk.lastNumber, snapshots: indexes.size, bytes, restoreBytes: newestBytes + tailBytes, findings };
+  return { partition, chunks: walk.lastNumber, snapshots: indexes.size, bytes, restoreBytes: newestBytes + tailBytes, findings, gap };
 }
 
-/** `positions` has the state of the log at each of `indexes` that a readable chunk contains. */
+interface ChunksCheck {
+  readonly findings: ArchiveFinding[];
+  /** The state of the log at each requested index that a readable chunk contains. */
+  readonly positions: ReadonlyMap<number, LogBase>;
+  readonly tailBytes: number;
+  /** The base of chunk 1, if it is readable. */
+  readonly start: LogBase | undefined;
+}
+
 async function checkChunks(
   walk: ChunkWalk,
   { indexes, onBytes }: { readonly indexes: ReadonlySet<number>; readonly onBytes: (bytes: number) => void },
-): Promise<{ readonly findings: ArchiveFinding[]; readonly positions: ReadonlyMap<number, LogBase>; readonly tailBytes: number }> {
+): Promise<ChunksCheck> {
   const errors: UnusableChunkError[] = [];
   const positions = new Map<number, LogBase>();
   const read = (number: number) =>
@@ -67,6 +86,7 @@ async function checkChunks(
     });
   const [newestIndex = 0] = indexes;
   let tailBytes = 0;
+  let start: LogBase | undefined;
   let previous: Chunk | undefined;
   for await (const chunk of readAhead({ from: 1, to: walk.lastNumber }, read)) {
     if (chunk instanceof UnusableChunkError) {
@@ -76,6 +96,7 @@ async function checkChunks(
     }
     if (previous !== undefined && !continues(chunk, previous.last))
       errors.push(walk.unusable(chunk.number, `does not continue chunk ${previous.number}`));
+    if (chunk.number === 1) start = chunk.base;
     if (indexes.has(chunk.base.index)) positions.set(chunk.base.index, chunk.base);
     for (const entry of chunk.entries) if (indexes.has(entry.index)) positions.set(entry.index, baseOf(logEndAfter(entry)));
     previous = chunk;
@@ -86,7 +107,7 @@ async function checkChunks(
   if (walk.lastNumber === 0) errors.push(walk.unusable(1, 'is missing: the partition has no archived log'));
   if (previous !== undefined && newestIndex > previous.last.index)
     errors.push(walk.unusable(previous.number + 1, 'is missing: the archive has a later snapshot'));
-  return { findings: errors.map(({ object, message }) => ({ object, what: message })), positions, tailBytes };
+  return { findings: errors.map(({ object, message }) => ({ object, what: message })), positions, tailBytes, start };
 }
 
 async function readSnapshot(

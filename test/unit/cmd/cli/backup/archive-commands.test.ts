@@ -184,6 +184,21 @@ test('restore warns about retention without a new archive', async (context) => {
   }
 });
 
+test('verify warns about the offsets between the earlier archive and the first chunk', async (context) => {
+  const saved = await emptyArchive(context, {
+    earlier: [{ url: 's3://first', cluster: 'a'.repeat(64), through: [emptyBase()], restoredOffsets: [0] }],
+  });
+  commit(saved.cluster, { count: 2, second: 1 });
+  await saved.cluster.snapshot({ compact: true });
+  commit(saved.cluster, { count: 2, second: 2 });
+  await saved.save();
+  // With damage, the command does not start a node.
+  await saved.flip(snapshotName(1), -30);
+  const { out, err } = await commandInProcess(['backup', 'verify', saved.archive.url, '-o', 'json']);
+  assert.deepEqual(JSON.parse(out).gaps, [{ partition: 1, fromOffset: 1, toOffset: 2 }]);
+  assert.match(err, /WARNING: offsets 1 to 2 of partition 1 lie between the earlier archive and this one/);
+});
+
 test('verify reports a partition that has lost all its chunks', async (context) => {
   for (const snapshots of [[], [1]]) {
     const saved = await regularArchive(context, { entries: 1, snapshots });

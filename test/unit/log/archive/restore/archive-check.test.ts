@@ -1,0 +1,35 @@
+// The check of an archive's objects reports the transactions between an earlier archive and its first chunk.
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { defined } from '../../../../../consensus/vocabulary/assert.ts';
+import { checkPartition } from '../../../../../log/archive/restore/archive-check.ts';
+import { baseAt } from '../../../../support/log-fixture.ts';
+import { commit, FakeCluster } from '../../backup/fake-cluster.ts';
+import { chunkName, emptyArchive } from './saved-archive.ts';
+
+/** Checks an archive that starts after entry 3, of a cluster that was restored from the snapshot of entry `index`. */
+async function check(context: TestContext, { index, firstSecond = 1 }: { index: number; firstSecond?: number }) {
+  const original = new FakeCluster();
+  for (const second of [firstSecond, 2, 3, 4]) commit(original, { count: 2, second });
+  const through = [baseAt(defined(original.log()[index - 1], 'an entry'))];
+  const saved = await emptyArchive(context, { earlier: [{ url: 's3://first', cluster: 'a'.repeat(64), through, restoredOffsets: [0] }] });
+  for (const second of [1, 2, 3]) commit(saved.cluster, { count: 2, second });
+  await saved.cluster.snapshot({ compact: true });
+  commit(saved.cluster, { count: 2, second: 4 });
+  await saved.save();
+  const { gap, findings } = await checkPartition(saved.archive, 1, () => undefined);
+  return { gap, findings: findings.map(({ what }) => what.slice(saved.archive.url.length + 1)) };
+}
+
+test('a gap after the earlier archive is reported, but is not damage', async (context) => {
+  assert.deepEqual(await check(context, { index: 2 }), { gap: { partition: 1, fromOffset: 5, toOffset: 6 }, findings: [] });
+});
+
+test('an archive that continues or overlaps the earlier one has no gap', async (context) => {
+  for (const index of [3, 4]) assert.deepEqual(await check(context, { index }), { gap: undefined, findings: [] });
+});
+
+test('a first chunk with another chain digest than the end of the earlier archive is damage', async (context) => {
+  const findings = [`${chunkName(1)} does not continue the earlier archive s3://first`];
+  assert.deepEqual(await check(context, { index: 3, firstSecond: 0 }), { gap: undefined, findings });
+});
