@@ -9,6 +9,7 @@ import { readSmallFile, removeIfExists, TEMPORARY_SUFFIX, writeSmallFile } from 
 import { fromHex, toHex } from '../format/bytes.ts';
 import { hasCode, LogError, unknownVersion } from '../format/errors.ts';
 import { baseJson, HEX_64, integerAt, limitsJson, limitsOf, listOf, logBaseOf, recordOf, sha256, stringAt } from '../format/json-fields.ts';
+import { type ArchiveSource, archiveSourceJson, archiveSourceOf } from '../identity/archive-source-file.ts';
 import { DATA_DIRECTORY_FORMAT } from '../identity/format-file.ts';
 
 export const MANIFEST_FILE = 'manifest.json';
@@ -89,6 +90,8 @@ export interface BackupManifest extends History {
   /** Name of the data directory inside the backup. */
   readonly data: string;
   readonly partitions: readonly BackedUpPartition[];
+  /** The cluster's archive, which holds the history up to each `base`. `earlier` lists only those that precede it. */
+  readonly archive?: ArchiveSource;
 }
 
 /** The digest of a history, as 64 hexadecimal digits. A restored cluster records it as its origin. */
@@ -168,6 +171,7 @@ function manifestJson(manifest: BackupManifest): Record<string, unknown> {
       state: state === undefined ? null : { index: state.index, stateDigest: toHex(state.stateDigest), stateKeys: state.stateKeys },
       ...(fromData === undefined ? {} : { fromData: { provenOffset: fromData.provenOffset, missing: fromData.missing } }),
     })),
+    ...(manifest.archive === undefined ? {} : { archive: archiveSourceJson(manifest.archive) }),
   };
 }
 
@@ -181,6 +185,7 @@ function manifestOf(body: Record<string, unknown>): BackupManifest {
     limits: limitsOf(body.limits),
     data: stringAt(body, 'data', DATA_NAME),
     partitions: listOf(body.partitions).map(partitionOf),
+    ...(body.archive === undefined ? {} : { archive: archiveSourceOf(recordOf(body.archive)) }),
   };
   const inOrder = manifest.partitions.every(({ partition }, at) => partition === at + 1);
   if (!inOrder || manifest.partitions.length === 0) throw new TypeError('its partitions are not numbered consecutively from 1');

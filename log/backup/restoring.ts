@@ -13,7 +13,7 @@ import { asLogError } from '../format/errors.ts';
 import { endOf, isSameEnd } from '../format/log-end.ts';
 import { writeRestoredFrom } from '../identity/backup-markers-file.ts';
 import { ChainMismatchError, EntryAppender } from './appender.ts';
-import type { HistorySource, PartitionSource } from './history-source.ts';
+import type { HistorySource, PartitionSource, SnapshotSource } from './history-source.ts';
 import { historyDigest } from './manifest.ts';
 import { backupDamaged } from './reading.ts';
 
@@ -88,16 +88,24 @@ async function restoreSnapshot(target: {
 }): Promise<void> {
   const { partition, snapshots, observer } = target;
   if (snapshots.list().some(({ index }) => index === partition.base.index)) return;
-  const snapshot = await partition.snapshot();
+  await receiveSnapshot(snapshots, await partition.snapshot(), observer.onProgress);
+}
+
+/** Copies a snapshot into a store, and resumes an earlier attempt. Throws `CORRUPT`, and the errors of the source. */
+export async function receiveSnapshot(
+  snapshots: SnapshotStore,
+  snapshot: SnapshotSource,
+  onProgress: (bytes: number) => void,
+): Promise<void> {
   const { location, info } = snapshot;
   const receiver = await snapshots.receive(info);
   try {
     let position = receiver.received;
-    observer.onProgress(position);
+    onProgress(position);
     for await (const chunk of snapshot.bytes(position)) {
       await receiver.write(position, chunk);
       position += chunk.length;
-      observer.onProgress(chunk.length);
+      onProgress(chunk.length);
     }
     if (position < info.bytes) throw backupDamaged('the snapshot is truncated', { file: location, position });
     await receiver.finish();

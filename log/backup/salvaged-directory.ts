@@ -14,6 +14,7 @@ import { IDENTITY_FILE, type Identity, loadIdentity } from '../identity/identity
 import { overlayDisk } from '../inspect/overlay-disk.ts';
 import { findBackup } from './generations.ts';
 import type { BackupManifest } from './manifest.ts';
+import type { BackupSource } from './reading.ts';
 import { SalvagedLog } from './salvaged-log.ts';
 import { SalvagedSnapshots } from './salvaged-snapshots.ts';
 import { BACKUP_NODE } from './saving.ts';
@@ -31,7 +32,7 @@ type Origin =
   | { readonly kind: 'backup'; readonly manifest: BackupManifest; readonly dataPath: string };
 
 export class SalvagedDirectory {
-  /** The path as the operator gave it. */
+  /** The path as the operator gave it, or the URL of a staged archive. */
   readonly path: string;
   /** The directory that contains the partitions. For a backup, it is a subdirectory of `path`. */
   readonly dataPath: string;
@@ -61,21 +62,22 @@ export class SalvagedDirectory {
 
   /** Never writes to `disk`. Throws `WRONG_NODE` if no cluster member has used the directory, or a recovery error. */
   static async open(disk: Disk, path: string): Promise<SalvagedDirectory> {
-    const newIncarnation = (): string => '0'.repeat(32);
     const backup = await findBackup(disk, path);
-    if (backup !== undefined) {
-      const { manifest } = backup;
-      const purpose = { kind: 'backup', cluster: manifest.cluster } as const;
-      const data = `${backup.path}/${manifest.data}`;
-      const directory = await openDataDirectory({ disk: overlayDisk(disk), path: data, nodeId: BACKUP_NODE, newIncarnation, purpose });
-      return new SalvagedDirectory(disk, path, { kind: 'backup', manifest, dataPath: data }, directory);
-    }
+    if (backup !== undefined) return SalvagedDirectory.ofBackup(backup, path);
     const names = await namesIn(disk, path);
     if (!names.includes(IDENTITY_FILE) || !names.includes(GENESIS_FILE)) throw notADataDirectory(path);
     const identity = await loadIdentity(disk, path);
     const genesis = await genesisIn(disk, path);
     const directory = await openDataDirectory({ disk: overlayDisk(disk), path, nodeId: identity.nodeId, newIncarnation });
     return new SalvagedDirectory(disk, path, { kind: 'node', identity, genesis }, directory);
+  }
+
+  /** Never writes to the backup. `name` identifies it in messages. Throws recovery errors. */
+  static async ofBackup({ disk, path, manifest }: BackupSource, name: string): Promise<SalvagedDirectory> {
+    const purpose = { kind: 'backup', cluster: manifest.cluster } as const;
+    const data = `${path}/${manifest.data}`;
+    const directory = await openDataDirectory({ disk: overlayDisk(disk), path: data, nodeId: BACKUP_NODE, newIncarnation, purpose });
+    return new SalvagedDirectory(disk, name, { kind: 'backup', manifest, dataPath: data }, directory);
   }
 
   /** Opens and verifies a partition. `onRead` reports bytes read, and may throw to cancel. Throws recovery errors. */
@@ -102,6 +104,10 @@ export class SalvagedDirectory {
   close(): Promise<void> {
     return this.#directory.close();
   }
+}
+
+function newIncarnation(): string {
+  return '0'.repeat(32);
 }
 
 async function namesIn(disk: Disk, path: string): Promise<string[]> {

@@ -67,6 +67,8 @@ export interface ClusterSource {
   fetch(partition: number, wanted: { readonly node: string; readonly index: number; readonly position: number }): AsyncIterable<Uint8Array>;
   /** Only for a source that never grows: the partition's exact end, and how much of it is known to be committed. */
   finalState?(partition: number): Promise<{ readonly last: LogBase; readonly fromData: FromData }>;
+  /** The archive that holds the history before these partitions, for the manifest. */
+  archiveBefore?(partitions: readonly BackedUpPartition[]): BackupManifest['archive'];
 }
 
 export type SaveEvent =
@@ -121,7 +123,8 @@ export async function saveBackup(options: SaveOptions): Promise<BackupManifest> 
     const data = dataName(generation);
     const { manifest, isComplete } = await fillGeneration(options, { data, previous, goals });
     if (isComplete) {
-      const complete = { ...manifest, savedAt };
+      const archive = source.archiveBefore?.(manifest.partitions);
+      const complete = { ...manifest, savedAt, ...(archive === undefined ? {} : { archive }) };
       await writeManifest(disk, path, complete);
       // An interrupted save may have closed this generation while the only node with the missing entries was down.
       await removeIfExists(disk, `${path}/${earlierManifestName(data)}`);

@@ -39,20 +39,8 @@ export interface ArchiveSource {
 }
 
 /** Writes the file durably, replacing any existing one. */
-export async function writeArchiveSource(disk: Disk, directory: string, { settings, keyFile, earlier }: ArchiveSource): Promise<void> {
-  const { url, endpoint, region, pathStyle, credentials } = settings;
-  const text = Buffer.from(
-    JSON.stringify({
-      settings: { url, endpoint, region, pathStyle, credentials },
-      keyFile,
-      earlier: earlier.map((archive) => ({
-        url: archive.url,
-        cluster: archive.cluster,
-        through: archive.through.map(baseJson),
-        restoredOffsets: archive.restoredOffsets,
-      })),
-    }),
-  );
+export async function writeArchiveSource(disk: Disk, directory: string, source: ArchiveSource): Promise<void> {
+  const text = Buffer.from(JSON.stringify(archiveSourceJson(source)));
   const firstLine = Buffer.from(`ledgerline archive-source ${VERSION} ${digestOf(text)}\n`);
   await removeIfExists(disk, `${directory}/${ARCHIVE_SOURCE_FILE}${TEMPORARY_SUFFIX}`);
   await writeSmallFile(disk, { directory, name: ARCHIVE_SOURCE_FILE }, Buffer.concat([firstLine, text]));
@@ -73,13 +61,28 @@ export async function readArchiveSource(disk: Disk, directory: string, names: Re
   if (version !== VERSION)
     throw unknownVersion(`the archive-source file has format ${version}, this version supports ${VERSION}`, { file });
   try {
-    return sourceOf(recordOf(JSON.parse(text.toString('utf8'))));
+    return archiveSourceOf(recordOf(JSON.parse(text.toString('utf8'))));
   } catch (cause) {
     throw damaged(`has invalid values: ${messageOf(cause)}`, cause);
   }
 }
 
-function sourceOf(body: Record<string, unknown>): ArchiveSource {
+export function archiveSourceJson({ settings, keyFile, earlier }: ArchiveSource): Record<string, unknown> {
+  const { url, endpoint, region, pathStyle, credentials } = settings;
+  return {
+    settings: { url, endpoint, region, pathStyle, credentials },
+    keyFile,
+    earlier: earlier.map((archive) => ({
+      url: archive.url,
+      cluster: archive.cluster,
+      through: archive.through.map(baseJson),
+      restoredOffsets: archive.restoredOffsets,
+    })),
+  };
+}
+
+/** Throws `TypeError`. */
+export function archiveSourceOf(body: Record<string, unknown>): ArchiveSource {
   const settings = recordOf(body.settings);
   const { pathStyle } = settings;
   if (pathStyle !== undefined && typeof pathStyle !== 'boolean') throw new TypeError('pathStyle is invalid');

@@ -24,10 +24,16 @@ export class Page {
   readonly #path: string;
   readonly #left: string[];
 
-  /** `path` is relative to the repository root. */
-  constructor(path: string) {
+  /** `path` is relative to the repository root. Two tests can divide a page at a heading, with `before` and `from`. */
+  constructor(path: string, { before, from }: { readonly before?: string; readonly from?: string } = {}) {
+    const markdown = readFileSync(path, 'utf8');
+    const positionOf = (heading: string | undefined): number | undefined => {
+      if (heading === undefined) return undefined;
+      assert.ok(markdown.includes(`\n${heading}\n`), `${path} has the heading ${heading}`);
+      return markdown.indexOf(`\n${heading}\n`);
+    };
     this.#path = path;
-    this.#left = commandsIn(readFileSync(path, 'utf8'));
+    this.#left = commandsIn(markdown.slice(positionOf(from), positionOf(before)));
   }
 
   /** Returns the next command of the page, and asserts that it starts with `beginning`. */

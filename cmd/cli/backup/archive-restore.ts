@@ -25,18 +25,7 @@ export async function restoreFromArchive(
     const others = await checkTarget(config, { ...archive.identity, location: archive.url });
     return { others, history: await restoreWithFallback({ archive, access, config }, args, output) };
   });
-  if (isConfigured(url.url, config.archive)) {
-    render.note(
-      `WARNING: archive.url in ${config.file} is the archive of the old cluster, and the new cluster never writes there. ` +
-        'Set it to a new, empty location on all nodes: until then, nothing is archived and the log is not compacted',
-    );
-  }
-  if (config.archive === undefined && config.storage.retention.keep !== 'everything') {
-    render.note(
-      `WARNING: ${config.file} sets storage.retention without an archive. After its first compaction, the new cluster cannot read ` +
-        `the history in ${url.url}. Before you start the nodes, set archive.url to a new, empty location on all of them`,
-    );
-  }
+  warnAboutArchiveSettings(url.url, config, output);
   const hasTarget = args.until !== undefined || (args.to ?? []).length > 0;
   const ends = hasTarget ? history.partitions.map((partition) => cutEndOf(partition, partition.leftOut)) : [];
   const { id, data } = config.node;
@@ -46,6 +35,22 @@ export async function restoreFromArchive(
     return [historyText(history), ...omitted, nextSteps].join('\n');
   });
   return EXIT.ok;
+}
+
+/** Warns if the configuration would not let the new cluster archive, or keep reading the history at `url`. */
+export function warnAboutArchiveSettings(url: string, config: ServerConfig, { render }: OutputContext): void {
+  if (isConfigured(url, config.archive)) {
+    render.note(
+      `WARNING: archive.url in ${config.file} is the archive of the old cluster, and the new cluster never writes there. ` +
+        'Set it to a new, empty location on all nodes: until then, nothing is archived and the log is not compacted',
+    );
+  }
+  if (config.archive === undefined && config.storage.retention.keep !== 'everything') {
+    render.note(
+      `WARNING: ${config.file} sets storage.retention without an archive. After its first compaction, the new cluster cannot read ` +
+        `the history in ${url}. Before you start the nodes, set archive.url to a new, empty location on all of them`,
+    );
+  }
 }
 
 interface Restore {
@@ -94,8 +99,8 @@ async function restoreWithProgress({ archive, access, config }: Restore, history
     },
   };
   const source = {
-    archive,
     history,
+    earlier: archive.identity.earlier,
     settings: await effectiveSettings(access.settings, context.env),
     keyFile: archive.isEncrypted ? access.keyFile : undefined,
   };

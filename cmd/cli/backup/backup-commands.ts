@@ -42,13 +42,19 @@ function addBackup(parser: Argv, { context, done }: CommandHost): Argv {
               .options(SHARED)
               .option('snapshot', toggle('Take a snapshot of the cluster first, so that verify can compare states at that point'))
               .option('from-data', {
-                ...texts('Save from the data directory of a stopped node, when the disks of a majority are lost; repeatable'),
+                ...texts(
+                  'Save from the data directory of a stopped node, a backup or the URL of the archive, when the disks of a majority are lost; repeatable',
+                ),
                 nargs: 1,
               })
               .options(ARCHIVE)
               .example('$0 backup save /backup/ledger', 'a full backup first, then incremental ones')
               .example('$0 backup save s3://bucket/ledger', 'the same into an archive')
-              .example('$0 backup save /backup/left --from-data /var/lib/ledgerline', 'from a surviving disk of a lost cluster'),
+              .example('$0 backup save /backup/left --from-data /var/lib/ledgerline', 'from a surviving disk of a lost cluster')
+              .example(
+                '$0 backup save /backup/left --from-data /var/lib/ledgerline --from-data s3://bucket/ledger',
+                'combined with its archive',
+              ),
           handler(done, ['from-data', 'fromData'], async (argv) => {
             if (argv.fromData !== undefined) {
               const { runBackupSaveFromData } = await import('./backup-from-data.ts');

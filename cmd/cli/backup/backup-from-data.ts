@@ -1,6 +1,6 @@
 // `ledgerline backup save --from-data`: builds a backup from the data directories of stopped nodes after the cluster
-// has lost its majority. Before it writes anything, it reports what is proven to be committed and whether acknowledged
-// transactions may be missing.
+// has lost its majority, optionally combined with backups and the archive. Before it saves anything, it reports what is
+// proven to be committed and whether acknowledged transactions may be missing.
 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -24,6 +24,7 @@ import { withTemporaryDirectory } from '../common/temporary-directory.ts';
 import { checkFree } from '../log/log-open.ts';
 import { locationToSave } from './archive-access.ts';
 import { type BackupSaveArguments, type SaveContext, saveAndReport } from './backup-save.ts';
+import { checkReachesArchive, linkedSource, type SalvagedArchive, sourcesOf, withSalvagedArchive } from './from-data-archive.ts';
 
 const HINT_IN_USE =
   'nothing was saved; stop the node first. If this system cannot detect a running node, use a copy of the directory without the file key-index/LOCK';
@@ -37,21 +38,25 @@ export async function runBackupSaveFromData(
     const flag = args.snapshot ? '--snapshot' : '--url';
     throw usageError(`${flag} is for a running cluster, and --from-data for stopped nodes`, 'give only one of them');
   }
-  if (locationToSave(args).kind === 'archive') {
+  const { paths, url } = sourcesOf(args.fromData);
+  // With an archive among the sources, the flags for archives apply to it.
+  if (locationToSave(url === undefined ? args : { dir: args.dir }).kind === 'archive') {
     throw usageError(
       '--from-data cannot save to an archive: stopped nodes may have uncommitted entries, and an archive holds only committed ones',
       'save into a local directory, and restore from that',
     );
   }
   const path = pathOf(args.dir);
-  const paths = [...new Set(args.fromData.map((directory) => pathOf(directory)))];
   return asCommandError(async () => {
-    await checkTarget(path, paths);
+    await checkTarget(path, url?.kind === 'file' ? [...paths, url.path] : paths);
     for (const directory of paths) await checkFree(directory, HINT_IN_USE);
     const directories: SalvagedDirectory[] = [];
     try {
       for (const directory of paths) directories.push(await SalvagedDirectory.open(readOnlyDisk(), directory));
-      return await saveFrom(directories, { path, saveContext });
+      if (url === undefined) return await saveFrom(directories, { path, saveContext });
+      return await withSalvagedArchive({ url, flags: args, path, directories, context: saveContext }, (archive) =>
+        saveFrom(directories, { path, saveContext, archive }),
+      );
     } finally {
       for (const directory of directories) await directory.close();
     }
@@ -72,14 +77,18 @@ async function checkTarget(path: string, paths: readonly string[]): Promise<void
 
 async function saveFrom(
   directories: readonly SalvagedDirectory[],
-  { path, saveContext }: { readonly path: string; readonly saveContext: SaveContext },
+  { path, saveContext, archive }: { readonly path: string; readonly saveContext: SaveContext; readonly archive?: SalvagedArchive },
 ): Promise<ExitCode> {
   const { render } = saveContext;
   const checkNoneInUse = async (): Promise<void> => {
     for (const { dataPath } of directories) await checkFree(dataPath, HINT_IN_USE);
   };
   await checkNoneInUse();
-  const found = await survey(directories, saveContext);
+  for (const { partition, last, damage } of archive?.partitions ?? [])
+    if (damage !== undefined)
+      render.note(`partition ${partition}: the download of the archive ends with offset ${last.nextOffset - 1}: ${damage}`);
+  const found = await survey(archive === undefined ? directories : [...directories, archive.directory], saveContext);
+  if (archive !== undefined) checkReachesArchive(archive, found);
   for (const line of found.histories.flatMap((history) => historyLines(history, found))) render.note(line);
   const { source } = found;
   const finalState: typeof source.finalState = async (partition) => {
@@ -87,7 +96,12 @@ async function saveFrom(
     await checkNoneInUse();
     return source.finalState(partition);
   };
-  return saveAndReport(path, { cluster: { ...source, finalState }, verb: 'saved' }, saveContext);
+  const cluster = { ...source, finalState };
+  return saveAndReport(
+    path,
+    { cluster: archive === undefined ? cluster : linkedSource(cluster, archive, saveContext), verb: 'saved' },
+    saveContext,
+  );
 }
 
 async function survey(directories: readonly SalvagedDirectory[], saveContext: SaveContext): Promise<Survey> {
@@ -108,6 +122,7 @@ async function survey(directories: readonly SalvagedDirectory[], saveContext: Sa
           render.note(`partition ${partition}: completing the thin snapshot of entry ${index} in ${path} with the key index`);
         },
         async applied(directory) {
+          if (directory.origin.kind === 'backup') return new Map();
           try {
             return await readStateProgress(join(directory.path, STATE_DIRECTORY), join(scratch, String(directories.indexOf(directory))));
           } catch (error) {
@@ -138,7 +153,9 @@ function historyLines(kept: SalvagedHistory, { isAcknowledgedEarly }: Survey): s
   const lines = unusable.map(({ path, why }) => `the log in ${path} cannot be used: ${why}`);
   lines.push(...kept.unusableSnapshots.map(describeUnusable));
   for (const { from, to, through } of history.lost) {
-    lines.push(`no good copy of entries ${from} to ${to} is left: these and all later entries, up to entry ${through}, are omitted`);
+    // A shorter log, such as that of the archive, may have supplied the start of the range.
+    const first = Math.min(to, Math.max(from, history.end.index + 1));
+    lines.push(`no good copy of entries ${first} to ${to} is left: these and all later entries, up to entry ${through}, are omitted`);
   }
   if (provenOffset > 0) lines.push(`everything up to offset ${provenOffset} is proven to be committed`);
   if (last > provenOffset)

@@ -61,6 +61,7 @@ export function manifestJson(manifest: BackupManifest): Record<string, unknown> 
     cluster: manifest.cluster,
     savedAt: new Date(manifest.savedAt).toISOString(),
     bytes: bytesOf(manifest),
+    ...(manifest.archive === undefined ? {} : { archive: manifest.archive.settings.url }),
     partitions: manifest.partitions.map(({ partition, base, last, files, state, fromData }) => ({
       ...rangeJson({ partition, base, last }),
       files: files.length,
@@ -96,7 +97,8 @@ export function manifestText(manifest: BackupManifest): string {
     toHex(last.digest),
   ]);
   const table = tableText({ columns: ['partition', 'holds', 'last offset', 'last index', 'files', 'size', 'chain digest'], rows });
-  return [table, ...manifest.partitions.flatMap(missingText)].join('\n');
+  const earlier = manifest.archive === undefined ? [] : [`earlier history: ${manifest.archive.settings.url}`];
+  return [table, ...earlier, ...manifest.partitions.flatMap(missingText)].join('\n');
 }
 
 /** Warns that a backup made from data directories is, or may be, incomplete. */

@@ -1,6 +1,7 @@
 // `ledgerline restore`: creates one node's data directory from a backup or an archive. When all initial members are
 // restored to the same history, they bootstrap a new cluster with it.
 
+import { restoreArchive } from '../../../log/archive/restore/restore-archive.ts';
 import { backupHistory } from '../../../log/backup/history-source.ts';
 import { historyDigest } from '../../../log/backup/manifest.ts';
 import { restoreBackup } from '../../../log/backup/restoring.ts';
@@ -12,7 +13,7 @@ import type { Context } from '../common/context.ts';
 import { maybeProgress } from '../common/progress.ts';
 import { Renderer } from '../common/render.ts';
 import { type ArchiveFlags, locationToRead } from './archive-access.ts';
-import { restoreFromArchive } from './archive-restore.ts';
+import { restoreFromArchive, warnAboutArchiveSettings } from './archive-restore.ts';
 import { cutBackup, endText } from './backup-cut.ts';
 import { unevenPartitionsWarning } from './backup-generations.ts';
 import { bytesOf, manifestJson, manifestText, openBackup, RESUME_NOTE } from './backup-open.ts';
@@ -42,6 +43,8 @@ export async function runRestore(args: RestoreArguments, context: Context): Prom
   const uneven = ends.length === 0 ? await unevenPartitionsWarning(backup) : undefined;
   if (uneven !== undefined) render.note(uneven);
   const progress = await maybeProgress({ ...context, render }, { label: 'restoring', total: bytesOf(source.manifest), unit: 'bytes' });
+  const { archive } = source.manifest;
+  const history = backupHistory(source);
   let done = 0;
   const onProgress = (bytes: number): void => {
     context.signal.throwIfAborted();
@@ -50,7 +53,9 @@ export async function runRestore(args: RestoreArguments, context: Context): Prom
   };
   try {
     const ownerWarning = await restoreInto({ id, data, partitions, segmentBytes: config.segmentBytes }, (target) =>
-      restoreBackup(backupHistory(source), target, { onProgress }),
+      archive === undefined
+        ? restoreBackup(history, target, { onProgress })
+        : restoreArchive({ ...archive, history }, target, { onProgress }),
     );
     const warning = ownerWarning ?? (await rootWarning(data));
     progress.stop();
@@ -59,6 +64,7 @@ export async function runRestore(args: RestoreArguments, context: Context): Prom
     progress.stop();
     if (context.signal.aborted) render.note(RESUME_NOTE);
   }
+  if (archive !== undefined) warnAboutArchiveSettings(archive.settings.url, config, { context, render });
   const { manifest } = source;
   render.document({ node: id, data, ...manifestJson(manifest), ...(ends.length === 0 ? {} : { ends }) }, () => {
     // A time argument can resolve differently on the next node, so suggest offsets instead.

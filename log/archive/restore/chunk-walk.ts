@@ -25,6 +25,15 @@ export function isDamage(error: unknown): error is ArchiveError {
   return error instanceof ArchiveError && error.code === 'DAMAGED';
 }
 
+export async function unlessUnusable<T>(read: Promise<T>): Promise<T | undefined> {
+  try {
+    return await read;
+  } catch (error) {
+    if (!(error instanceof UnusableChunkError)) throw error;
+    return undefined;
+  }
+}
+
 /** The readable chunks on both sides of a position. If their numbers are not consecutive, the others are unusable. */
 export interface Neighbours {
   readonly before: ChunkHead | undefined;

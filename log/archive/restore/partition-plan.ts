@@ -9,7 +9,7 @@ import { entryUpTo } from '../../backup/reading.ts';
 import { baseOf, emptyBase, endOf, isSameEnd, logEndAfter } from '../../format/log-end.ts';
 import { type Archive, type ArchivedPartition, ArchiveError, type Chunk } from '../archive-types.ts';
 import { objectName, SNAPSHOTS } from '../numbered-objects.ts';
-import { ChunkWalk, continues, firstToRead, isDamage, UnusableChunkError } from './chunk-walk.ts';
+import { ChunkWalk, continues, firstToRead, isDamage, UnusableChunkError, unlessUnusable } from './chunk-walk.ts';
 
 export interface PartitionTarget {
   /** `undefined` for the end of the archive. */
@@ -69,6 +69,22 @@ export async function planPartition(archive: Archive, number: number, options: P
   }
 }
 
+export interface NewestPlan {
+  readonly walk: ChunkWalk;
+  /** The index of the newest snapshot object, usable or not, or 0. */
+  readonly newestIndex: number;
+  /** The newest usable snapshot. */
+  readonly snapshot: SnapshotSource | undefined;
+}
+
+/** Finds the start of a partition's newest state, even if later chunks are unusable. Throws `ArchiveError`. */
+export async function planNewest(archive: Archive, number: number, options: PlanOptions): Promise<NewestPlan> {
+  const newestIndex = await firstOf(archive.partition(number).snapshotIndexes());
+  const walk = await ChunkWalk.open(archive, number);
+  const snapshot = await new Planner(archive, { ...options, point: undefined, number, newestIndex, walk }).newestSnapshot();
+  return { walk, newestIndex: newestIndex ?? 0, snapshot };
+}
+
 interface PlannerInput extends PartitionTarget, PlanOptions {
   readonly number: number;
   readonly newestIndex: number | undefined;
@@ -116,6 +132,11 @@ class Planner {
       snapshot: async () => this.#snapshotSource(defined(info, 'the base snapshot')),
       entries: (from) => this.#entries({ ...range, from, lastNumber }),
     };
+  }
+
+  async newestSnapshot(): Promise<SnapshotSource | undefined> {
+    const info = await this.#newestSnapshot(this.#input.newestIndex, () => true);
+    return info && this.#snapshotSource(info);
   }
 
   /** The last offset up to the target that a restore can reach, or `undefined` if it has nothing to start from. */
@@ -268,15 +289,6 @@ function entryWithOffset({ entries }: Chunk, offset: number): Entry {
     entries.find(({ firstOffset, count }) => offset < firstOffset + count),
     'the entry of an offset in its chunk',
   );
-}
-
-async function unlessUnusable<T>(read: Promise<T>): Promise<T | undefined> {
-  try {
-    return await read;
-  } catch (error) {
-    if (!(error instanceof UnusableChunkError)) throw error;
-    return undefined;
-  }
 }
 
 async function firstOf<T>(items: AsyncIterable<T>): Promise<T | undefined> {

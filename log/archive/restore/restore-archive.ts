@@ -28,21 +28,22 @@ export function plannedHistory({ url, identity }: Archive, partitions: readonly 
   return { cluster: identity.cluster, limits: identity.limits, location: url, isFinalized: true, partitions };
 }
 
-export interface ArchiveRestore extends Pick<ArchiveSource, 'settings' | 'keyFile'> {
-  readonly archive: Archive;
+/** `earlier` lists only the archives that precede the one at `settings.url`. */
+export interface ArchiveRestore extends ArchiveSource {
+  /** Read from that archive, or from a backup that continues it. */
   readonly history: HistorySource;
 }
 
 /** As `restoreBackup`. Also throws `ArchiveError` and `DamagedSnapshotError`. */
 export async function restoreArchive(restore: ArchiveRestore, target: RestoreTarget, observer: RestoreObserver): Promise<void> {
-  const { archive, history, settings, keyFile } = restore;
+  const { history, settings, keyFile, earlier } = restore;
   const own = {
-    url: archive.url,
+    url: settings.url,
     cluster: history.cluster,
     through: history.partitions.map(({ base }) => base),
     restoredOffsets: history.partitions.map(({ last }) => last.nextOffset - 1),
   };
-  const source = { settings, keyFile, earlier: [own, ...archive.identity.earlier] };
+  const source = { settings, keyFile, earlier: [own, ...earlier] };
   const digest = historyDigest(history);
   const hasNewPlan = await maybeDiscardStale(history, target);
   // This refuses a directory with other data, and marks a new one as incomplete before anything else is written.

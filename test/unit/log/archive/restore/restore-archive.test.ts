@@ -26,7 +26,7 @@ async function plan({ archive }: SavedArchive, target: Partial<PartitionTarget> 
 
 async function restore({ archive }: SavedArchive, history: PlannedHistory, disk = new MemoryDisk()): Promise<MemoryDisk> {
   await restoreArchive(
-    { archive, history, settings: { url: archive.url } },
+    { history, settings: { url: archive.url }, earlier: archive.identity.earlier },
     { ...TARGET, disk: disk.mount() },
     { onProgress: () => undefined },
   );

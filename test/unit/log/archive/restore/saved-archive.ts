@@ -11,7 +11,7 @@ import { saveArchive } from '../../../../../log/archive/restore/archive-save.ts'
 import { type ObjectStore, StoreError } from '../../../../../log/archive/stores/object-store.ts';
 import { openStore } from '../../../../../log/archive/stores/open-store.ts';
 import type { SaveEvent } from '../../../../../log/backup/saving.ts';
-import { commit, FakeCluster } from '../../backup/fake-cluster.ts';
+import { CLUSTER, commit, FakeCluster } from '../../backup/fake-cluster.ts';
 
 export const chunkName = (number: number, partition = 1): string => objectName(CHUNKS, { partition, number });
 export const snapshotName = (number: number, partition = 1): string => objectName(SNAPSHOTS, { partition, number });
@@ -32,9 +32,16 @@ export interface SavedArchive {
   flip(name: string, position: number): Promise<void>;
 }
 
+interface ArchiveOptions {
+  readonly partitions?: number;
+  readonly earlier?: readonly EarlierArchive[];
+  readonly key?: Uint8Array;
+  readonly clusterId?: string;
+}
+
 export async function emptyArchive(
   context: TestContext,
-  { partitions = 1, earlier = [], key }: { partitions?: number; earlier?: readonly EarlierArchive[]; key?: Uint8Array } = {},
+  { partitions = 1, earlier = [], key, clusterId = CLUSTER }: ArchiveOptions = {},
 ): Promise<SavedArchive> {
   const directory = await mkdtemp(join(tmpdir(), 'ledgerline-archive-'));
   context.after(() => rm(directory, { recursive: true }));
@@ -55,6 +62,7 @@ export async function emptyArchive(
     close: () => files.close(),
   };
   const cluster = new FakeCluster(partitions);
+  cluster.cluster = clusterId;
   const archive = await createArchive(store, { cluster: cluster.cluster, partitions, limits: cluster.limits, earlier }, { key });
   return {
     ...{ directory, archive, cluster, requests, failing, events },

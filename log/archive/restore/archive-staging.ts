@@ -1,0 +1,142 @@
+// Downloads the newest usable snapshot of each partition of an archive, and the entries after it, into a temporary data
+// directory. `backup save --from-data` then treats that directory as it treats a backup. Unlike a restore, this keeps
+// the trailing entries without transactions, and stops at an unusable chunk instead of failing.
+import type { Disk } from '../../../consensus/ports/disk.ts';
+import type { PartitionStorage } from '../../../consensus/ports/partition-storage.ts';
+import type { SnapshotStore } from '../../../consensus/ports/snapshot-store.ts';
+import type { LogBase } from '../../../consensus/vocabulary/types.ts';
+import { ChainMismatchError, EntryAppender, lastOf } from '../../backup/appender.ts';
+import type { PartitionRange } from '../../backup/manifest.ts';
+import { receiveSnapshot } from '../../backup/restoring.ts';
+import { SalvagedDirectory } from '../../backup/salvaged-directory.ts';
+import { BACKUP_NODE } from '../../backup/saving.ts';
+import { type DataDirectory, openDataDirectory } from '../../data-directory.ts';
+import { baseOf, logEndAfter } from '../../format/log-end.ts';
+import type { Archive } from '../archive-types.ts';
+import { type ChunkWalk, UnusableChunkError, unlessUnusable } from './chunk-walk.ts';
+import { DamagedSnapshotError, fallbackNote, planNewest } from './partition-plan.ts';
+
+const DATA = 'data';
+
+export interface StagingOptions {
+  readonly disk: Disk;
+  /** An existing directory, which the caller removes afterwards. */
+  readonly path: string;
+  /** Called with the number of bytes downloaded since the previous call. Throwing cancels the download. */
+  readonly onProgress: (partition: number, bytes: number) => void;
+  /** Reports a snapshot that is passed over. */
+  readonly onNote: (text: string) => void;
+}
+
+export interface StagedPartition extends PartitionRange {
+  /** The archive proves that the log is committed up to this index. It exceeds `last.index` only if there is damage. */
+  readonly committedIndex: number;
+  /** Why the entries after `last` could not be downloaded. It names the object. */
+  readonly damage: string | undefined;
+}
+
+export interface StagedArchive {
+  /** Its `path` is the URL of the archive. The caller closes it. */
+  readonly directory: SalvagedDirectory;
+  readonly partitions: readonly StagedPartition[];
+}
+
+/** Throws `ArchiveError` if the store fails, and `LogError` if the disk does. */
+export async function stageArchive(archive: Archive, options: StagingOptions): Promise<StagedArchive> {
+  const { disk, path } = options;
+  const { cluster, limits } = archive.identity;
+  const purpose = { kind: 'backup', cluster } as const;
+  const newIncarnation = (): string => '0'.repeat(32);
+  const target = await openDataDirectory({ disk, path: `${path}/${DATA}`, nodeId: BACKUP_NODE, newIncarnation, purpose });
+  const partitions: StagedPartition[] = [];
+  try {
+    for (let partition = 1; partition <= archive.identity.partitions; partition++) {
+      const onProgress = (bytes: number): void => options.onProgress(partition, bytes);
+      partitions.push(await stagePartition(archive, { target, partition, onProgress, onNote: options.onNote }));
+    }
+  } finally {
+    await target.close();
+  }
+  // The manifest is not written, so that a directory left by a killed command cannot be mistaken for a backup.
+  const described = partitions.map(({ partition, base, last }) => ({ partition, base, last, files: [], state: undefined }));
+  const manifest = { savedAt: 0, isFinalized: true, cluster, limits, data: DATA, partitions: described } as const;
+  return { directory: await SalvagedDirectory.ofBackup({ disk, path, manifest }, archive.url), partitions };
+}
+
+interface PartitionStaging extends Pick<StagingOptions, 'onNote'> {
+  readonly onProgress: (bytes: number) => void;
+  readonly target: DataDirectory;
+  readonly partition: number;
+}
+
+async function stagePartition(archive: Archive, staging: PartitionStaging): Promise<StagedPartition> {
+  const { target, partition, onProgress } = staging;
+  const storage = await target.openPartition(partition);
+  const { walk, newestIndex, base } = await stageSnapshot(archive, { ...staging, snapshots: await target.openSnapshots(partition) });
+  if (base !== undefined) await startAfter(storage, base);
+  const problem = await stageEntries(walk, { storage, onProgress, url: archive.url });
+  const last = await lastOf(storage);
+  const range = { partition, base: storage.base, last };
+  if (problem === undefined && newestIndex <= last.index) return { ...range, committedIndex: last.index, damage: undefined };
+  const damage = problem ?? walk.unusable(walk.lastNumber + 1, 'is missing: the archive has a later snapshot').message;
+  return { ...range, committedIndex: Math.max(newestIndex, await indexBeyond(walk, last)), damage };
+}
+
+/** Damage inside a snapshot shows only during its download. An older snapshot is then used. */
+async function stageSnapshot(
+  archive: Archive,
+  { partition, snapshots, onProgress, onNote }: PartitionStaging & { readonly snapshots: SnapshotStore },
+): Promise<{ readonly walk: ChunkWalk; readonly newestIndex: number; readonly base: LogBase | undefined }> {
+  const damaged = new Set<string>();
+  for (;;) {
+    const { walk, newestIndex, snapshot } = await planNewest(archive, partition, { damaged, onNote });
+    try {
+      if (snapshot !== undefined) await receiveSnapshot(snapshots, snapshot, onProgress);
+      return { walk, newestIndex, base: snapshot?.info };
+    } catch (error) {
+      if (!(error instanceof DamagedSnapshotError)) throw error;
+      damaged.add(error.object);
+      onNote(fallbackNote(error.message));
+    }
+  }
+}
+
+async function startAfter(storage: PartitionStorage, { index, term, nextOffset, digest }: LogBase): Promise<void> {
+  await storage.saveHardState({ term, votedFor: undefined });
+  await storage.reset({ index, term, nextOffset, digest });
+}
+
+/** Appends the entries after the base of `storage`. Returns the problem if it stopped before the last chunk. */
+async function stageEntries(
+  walk: ChunkWalk,
+  { storage, onProgress, url }: Pick<PartitionStaging, 'onProgress'> & { readonly storage: PartitionStorage; readonly url: string },
+): Promise<string | undefined> {
+  let appender = await EntryAppender.open(storage);
+  let problem: string | undefined;
+  try {
+    for await (const entry of walk.entriesAfter(storage.base)) {
+      if (appender.end.lastIndex === 0 && entry.index > 1) {
+        // Without a snapshot, the entries can still continue one in a data directory. A chunk does not record the term
+        // of its base, so the first entry becomes the base.
+        await startAfter(storage, baseOf(logEndAfter(entry)));
+        appender = await EntryAppender.open(storage);
+      } else await appender.add(entry);
+      onProgress(entry.payload.length);
+    }
+  } catch (error) {
+    if (error instanceof UnusableChunkError) problem = error.message;
+    else if (error instanceof ChainMismatchError) problem = `the log in ${url} does not continue its snapshot: ${error.message}`;
+    else throw error;
+  }
+  await appender.flush();
+  return problem;
+}
+
+/** The highest index that is known to be archived, given that the chunks after `last` are not all usable. */
+async function indexBeyond(walk: ChunkWalk, last: LogBase): Promise<number> {
+  const { before: newest } = await walk.search(() => true);
+  if (newest === undefined) return last.index + 1;
+  const end = await unlessUnusable(walk.chunk(newest.number));
+  // Every chunk has at least one entry, including the unreadable ones at the end.
+  return (end?.last.index ?? newest.base.index + 1) + walk.lastNumber - newest.number;
+}
