@@ -19,6 +19,8 @@ export class Compactor {
   readonly #damage: KnownDamage;
   /** Whether the last run may have kept entries only because they were not archived yet. */
   #isWaitingForArchive = false;
+  /** Whether the last run found that the archive cannot rebuild the keys. No callback reports when that changes. */
+  #isWaitingForRestorable = false;
   #isWatchingReleases = false;
 
   constructor(context: PartitionContext, damage: KnownDamage) {
@@ -91,15 +93,20 @@ export class Compactor {
     observe({ kind: 'compacted', partition, firstIndex: base.index + 1 });
   }
 
-  /** Frees the space of a hold or an outdated snapshot when it ends, even if the node takes no further snapshot. */
+  /**
+   * Frees space when a hold ends, the archive becomes restorable or an outdated snapshot is no longer needed, even if
+   * the node takes no further snapshot.
+   */
   async #watchReleases(): Promise<void> {
-    const { closableTimers, replica } = this.#context;
+    const { closableTimers, replica, archive } = this.#context;
     this.#isWatchingReleases = true;
     try {
-      while (this.hold.isHeld || this.outdated.exist) {
+      while (this.hold.isHeld || this.#isWaitingForRestorable || this.outdated.exist) {
         await closableTimers.wait(SNAPSHOT_RELEASE_CHECK_MS);
         if (closableTimers.isClosed) return;
-        if (this.hold.isHeld && !this.hold.check() && replica() !== undefined) await this.#compact();
+        const isReleased = this.hold.isHeld && !this.hold.check();
+        const isNowRestorable = this.#isWaitingForRestorable && archive?.progress?.isRestorable === true;
+        if ((isReleased || isNowRestorable) && replica() !== undefined) await this.#compact();
         await this.outdated.removeUnused();
       }
     } finally {
@@ -174,7 +181,8 @@ export class Compactor {
     const progress = archive?.progress;
     if (progress === undefined) return through;
     const { archivedIndex, isRestorable } = progress;
-    this.#isWaitingForArchive = archivedIndex < (through ?? 0) || (reliesOnArchive(this.#context) && !isRestorable);
+    this.#isWaitingForRestorable = reliesOnArchive(this.#context) && !isRestorable;
+    this.#isWaitingForArchive = archivedIndex < (through ?? 0) || this.#isWaitingForRestorable;
     return through !== undefined && archivedIndex > storage.base.index ? Math.min(through, archivedIndex) : undefined;
   }
 }

@@ -120,6 +120,16 @@ test('the log is not compacted up to a thin snapshot until the archive can rebui
   for (const host of site.cluster.hosts) assert.ok(entriesOf(host) <= LOG_ENTRIES_MAX);
 });
 
+test('an idle node compacts its log once the archive can rebuild the keys', async (t) => {
+  const site = await started(t, 3);
+  site.archive.isRestorable = false;
+  await site.commit(200);
+  // A snapshot upload does not advance `archivedIndex`, so no callback reports it.
+  site.archive.isRestorable = true;
+  await site.cluster.time.pass(AFTER_GRACE_MS);
+  for (const host of site.cluster.hosts) assert.ok(entriesOf(host) <= LOG_ENTRIES_MAX, `${host.id} has ${entriesOf(host)} entries`);
+});
+
 test('a complete snapshot before the log stays until it is archived and no longer read', async (t) => {
   const site = await started(t, 1);
   const { cluster } = site;
