@@ -3,13 +3,14 @@
 
 import type { Random } from '../../cmd/shared/random.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
-import { type Plan, SUDDEN_FAULTS, type SuddenFault } from './plan.ts';
+import { type ArchivePlan, type Plan, SUDDEN_FAULTS, type SuddenFault } from './plan.ts';
 
 /**
  * `beyond` causes more corruption than the fault model allows. `members` is a membership change by the operator.
- * `lost-disk` destroys a member's disk.
+ * `lost-disk` destroys a member's disk. In a history with an archive, `store-outage` disturbs the object store,
+ * `lost-keys` deletes a key index, and `archive-start` restarts all nodes with the archive in their configuration.
  */
-export type ActionKind = SuddenFault | 'every-copy' | 'beyond' | 'members' | 'lost-disk';
+export type ActionKind = SuddenFault | 'every-copy' | 'beyond' | 'members' | 'lost-disk' | 'store-outage' | 'lost-keys' | 'archive-start';
 
 export interface PlannedAction {
   /** Simulated milliseconds since the faults began. */
@@ -34,6 +35,10 @@ const LOST_DISK_MS = 8000;
 /** The mean interval between attempts to corrupt one entry on every node. */
 const EVERY_COPY_MS = 3000;
 
+/** The mean intervals between outages of the object store, and between attempts to delete a key index. */
+const STORE_OUTAGE_MS = 6000;
+const LOST_KEYS_MS = 4000;
+
 /** Plans the actions of a fault phase of `ms` milliseconds. */
 export function planActions(options: {
   readonly plan: Plan;
@@ -49,7 +54,16 @@ export function planActions(options: {
     plan.membership === undefined ? [] : spread(ms, plan.membership.everyMs, random.fork('members'), () => 'members' as const);
   const lost = plan.membership?.losesDisks === true ? spread(ms, LOST_DISK_MS, random.fork('lost-disk'), () => 'lost-disk' as const) : [];
   const copies = plan.faults.has('every-copy') ? spread(ms, EVERY_COPY_MS, random.fork('every-copy'), () => 'every-copy' as const) : [];
-  return [...faults, ...exceeding, ...members, ...lost, ...copies].sort((left, right) => left.at - right.at);
+  const archive = plan.archive === undefined ? [] : archiveActions(plan.archive, ms, random.fork('archive'));
+  return [...faults, ...exceeding, ...members, ...lost, ...copies, ...archive].sort((left, right) => left.at - right.at);
+}
+
+function archiveActions({ hasOutages, losesKeys, startsAtMs }: ArchivePlan, ms: number, random: Random): PlannedAction[] {
+  return [
+    ...(hasOutages ? spread(ms, STORE_OUTAGE_MS, random.fork('store-outage'), () => 'store-outage') : []),
+    ...(losesKeys ? spread(ms, LOST_KEYS_MS, random.fork('lost-keys'), () => 'lost-keys') : []),
+    ...(startsAtMs === undefined ? [] : [{ at: startsAtMs, fault: 'archive-start' as const, node: undefined, seed: random.next() }]),
+  ];
 }
 
 function spread(ms: number, everyMs: number, random: Random, kind: (random: Random) => ActionKind): PlannedAction[] {

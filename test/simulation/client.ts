@@ -2,6 +2,7 @@
 // reads the committed offset and tails the log. It reports every response to the oracle, which checks it.
 
 import type { Random } from '../../cmd/shared/random.ts';
+import { ArchiveUnavailableError } from '../../consensus/ports/archive.ts';
 import type { ReadAt, StateQuery } from '../../consensus/ports/service.ts';
 import type { Entry, NodeId, Refusal, SubmitResult } from '../../consensus/vocabulary/types.ts';
 import type { AccountReader } from './account-reader.ts';
@@ -34,6 +35,7 @@ export interface ClientOptions {
   /** The mean pauses between two operations, and between two reads of the committed offset. */
   readonly thinkMs: number;
   readonly readMs: number;
+  readonly hasArchive: boolean;
 }
 
 export class Client {
@@ -78,11 +80,11 @@ export class Client {
   }
 
   /** Submits a blind write with a unique key, and retries until it has committed. */
-  async confirm(name: string): Promise<void> {
+  async confirm(name: string, dataBytes = 0): Promise<void> {
     this.#loops++;
     const { workload } = this.#options;
     const key = { kind: 'named', bytes: Buffer.from(`${name}-${this.#options.name}`) } as const;
-    const transaction = workload.prepare({ type: 'sim.v1', header: 0, locks: [], key, seen: undefined, data: new Uint8Array(0) });
+    const transaction = workload.prepare({ type: 'sim.v1', header: 0, locks: [], key, seen: undefined, data: new Uint8Array(dataBytes) });
     for (;;) {
       const result = await this.#attempt(transaction);
       if (isSettled(result) && !(typeof result === 'object' && result.kind === 'accepted')) break;
@@ -100,7 +102,8 @@ export class Client {
     else if (choice <= 90) await this.#readState();
     else if (choice <= 95) await this.#lookup();
     else if (choice <= 99) await this.#resolve();
-    else await this.#takeSnapshot();
+    // Frequent complete snapshots would hide the state in which a node has only thin ones.
+    else if (!this.#options.hasArchive || this.#options.random.chance(0.1)) await this.#takeSnapshot();
   }
 
   async #submit(): Promise<void> {
@@ -176,7 +179,7 @@ export class Client {
     const read = await link.call(node, ATTEMPT_MS, async (service) => {
       // Skips what was compacted, as if the client had read a snapshot.
       const from = Math.max(asked, service.firstOffset());
-      return { from, entries: await service.readApplied({ fromOffset: from, bytesMax: READ_BYTES }) };
+      return { from, entries: await service.readApplied({ fromOffset: from, bytesMax: READ_BYTES }).catch(noneIfUnavailable) };
     });
     if (typeof read === 'string') return;
     const { from, entries } = read;
@@ -241,6 +244,12 @@ export class Client {
     if (this.#remembered.length < REMEMBERED) this.#remembered.push(transaction);
     else this.#remembered[this.#options.random.integer(0, REMEMBERED - 1)] = transaction;
   }
+}
+
+/** A read of the archive may fail, and the client retries it later. */
+function noneIfUnavailable(error: unknown): readonly Entry[] {
+  if (error instanceof ArchiveUnavailableError) return [];
+  throw error;
 }
 
 /** Whether the result is final, so that a retry with the same key cannot change it. */

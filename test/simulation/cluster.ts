@@ -6,6 +6,7 @@ import { GENESIS_FORMAT_VERSION, genesisTextOf, parseGenesis } from '../../conse
 import type { Member, NodeId } from '../../consensus/vocabulary/types.ts';
 import { chainDigest } from '../../log/format/chain-digest.ts';
 import { clusterIdOf } from '../../log/identity/genesis-file.ts';
+import type { ArchiveStore } from './archive-store.ts';
 import type { PartitionChecker } from './checkers.ts';
 import { RIGHT_MS, wrongClocks } from './clocks.ts';
 import type { Coverage } from './coverage.ts';
@@ -29,6 +30,7 @@ export interface ClusterOptions {
   readonly network: SimNetwork;
   readonly checkers: ReadonlyMap<number, PartitionChecker>;
   readonly snapshotCheckers: ReadonlyMap<number, SnapshotChecker>;
+  readonly archive: ArchiveStore | undefined;
   readonly beyond: boolean;
   readonly trace: Trace;
   readonly report: Report;
@@ -42,6 +44,8 @@ export class Cluster {
   /** Includes nodes that have not joined yet, and removed ones. */
   readonly all: readonly SimNode[];
   readonly network: SimNetwork;
+  /** Only in a history with an archive. */
+  readonly archive: ArchiveStore | undefined;
   readonly #options: ClusterOptions;
   readonly #byId: ReadonlyMap<NodeId, SimNode>;
   #nodes: readonly SimNode[] = [];
@@ -51,6 +55,7 @@ export class Cluster {
     const { plan, ids, spares, random } = options;
     this.#options = options;
     this.network = options.network;
+    this.archive = options.archive;
     const wrong = wrongClocks(plan, ids, random.fork('clocks'));
     this.all = [...ids, ...spares].map((id, position) => {
       const forked = random.fork(id);

@@ -241,6 +241,25 @@ export const MUST_HAPPEN_TO_ACCOUNTS: readonly string[] = [
   'refused: LEADERSHIP_LOST, unknown',
 ];
 
+/** The states that only compaction up to thin snapshots reaches. The seeds of `make test` must reach all of them. */
+export const MUST_HAPPEN_TO_THIN_LOGS: readonly string[] = [
+  'archive: a node needs the keys of a peer',
+  'archive: compacted past the last complete snapshot',
+  'archive: completed on request of a peer',
+  'archive: installed while the leader holds its log',
+  'archive: logs are within their bound',
+  'archive: snapshot uploaded',
+];
+
+/** Events that must occur at least once in 400 seeds with an archive. */
+export const MUST_HAPPEN_TO_ARCHIVES: readonly string[] = [
+  ...MUST_HAPPEN_TO_THIN_LOGS,
+  ...[...SUDDEN_FAULTS, 'archive-start', 'lost-disk', 'lost-keys', 'store-outage'].map((fault) => `fault: ${fault}`),
+  'archive: starts after entry 1',
+  'archiver: failed, STORE',
+  'members: a new node begins with a snapshot',
+];
+
 /** The required events that did not occur. */
 export function missingOf(total: ReadonlyMap<string, unknown>, wanted = MUST_HAPPEN): string[] {
   return wanted.filter((what) => !total.has(what));

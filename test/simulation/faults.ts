@@ -4,6 +4,7 @@
 import type { Random } from '../../cmd/shared/random.ts';
 import type { LossKind } from '../support/disk-image.ts';
 import type { ActionKind } from './actions.ts';
+import { OUTAGE_KINDS } from './archive-store.ts';
 import type { Cluster } from './cluster.ts';
 import type { Coverage } from './coverage.ts';
 import { chainOf, cutBetween, type FailedLink, starAround } from './links.ts';
@@ -16,6 +17,8 @@ import type { Trace } from './trace.ts';
 
 /** The maximum duration of a long outage. */
 const OUTAGE_MS = 8000;
+/** The mean duration of an outage of the object store. */
+const STORE_OUTAGE_MS = 3000;
 /** The usual time for the other nodes to elect a leader. */
 const ELECTION_MS = 900;
 /** The mean duration of a partial partition, whose effects take several elections to show. */
@@ -60,6 +63,7 @@ export class Faults {
   /** Stops injecting faults. Nodes restart immediately from now on, except those in `away`. */
   end(away: readonly SimNode[]): void {
     this.#active = false;
+    this.#options.cluster.archive?.outages.clear();
     this.#away.clear();
     for (const node of away) this.#away.add(node);
   }
@@ -97,6 +101,9 @@ export class Faults {
     } else if (fault === 'outage') this.#outage(node, random);
     else if (fault === 'low-space') this.#fillDisk(node, random);
     else if (fault === 'wiped-store') this.#wipe(node, random);
+    else if (fault === 'lost-keys') this.#loseKeys(node, random);
+    else if (fault === 'store-outage') this.#disturbStore(node, random);
+    else if (fault === 'archive-start') this.#startArchive(random);
     else if (fault === 'members') {
       if (this.#active) this.#options.operator?.act(random);
     } else if (fault === 'lost-disk') this.#loseDisk(node, random);
@@ -150,10 +157,46 @@ export class Faults {
 
   #wipe(node: SimNode, random: Random): void {
     const what = random.pick(['key-index', 'state'] as const);
+    if (what === 'key-index' && !this.#mayLoseKeys(node)) return;
     this.#whileDown(node, random, () => {
       this.#hit('wiped-store');
       node.wipe(what);
     });
+  }
+
+  #loseKeys(node: SimNode, random: Random): void {
+    if (!this.#mayLoseKeys(node)) return;
+    this.#hit('lost-keys');
+    if (node.isUp) this.#crash(node, random);
+    node.wipe('key-index');
+  }
+
+  /**
+   * With an archive, a node without its key index may need a peer's snapshot, and does not vote until it has one. The
+   * other nodes must therefore be a quorum.
+   */
+  #mayLoseKeys(node: SimNode): boolean {
+    const { cluster, operator } = this.#options;
+    if (cluster.archive?.isConfigured !== true) return true;
+    const lacking = new Set(cluster.nodes.filter((other) => other === node || other.lacksKeys).map(({ id }) => id));
+    return operator?.isMinority(lacking) ?? lacking.size * 2 < cluster.nodes.length;
+  }
+
+  #disturbStore(node: SimNode, random: Random): void {
+    const { cluster, scheduler, trace } = this.#options;
+    const outage = { kind: random.pick(OUTAGE_KINDS), node: random.chance(0.3) ? node.id : undefined };
+    this.#hit('store-outage');
+    trace.add(scheduler.now, 'store-outage', outage.kind, outage.node ?? 'all');
+    cluster.archive?.outages.add(outage);
+    scheduler.after(random.exponential(STORE_OUTAGE_MS), () => cluster.archive?.outages.delete(outage));
+  }
+
+  #startArchive(random: Random): void {
+    const { archive, nodes } = this.#options.cluster;
+    if (archive === undefined) return;
+    this.#hit('archive-start');
+    archive.isConfigured = true;
+    for (const node of nodes) this.#crashAs('kill', node, random);
   }
 
   /** Fills or nearly fills the disk of one node or of all nodes. */
@@ -175,7 +218,7 @@ export class Faults {
     const { cluster, operator, rot, scheduler, coverage } = this.#options;
     if (operator === undefined || !operator.hasSpare || node.standing !== 'member') return;
     if (cluster.all.some(({ standing }) => standing === 'lost') && !operator.isRid()) return;
-    if (rot.hasOpenDamage() || !operator.canLose(node.id)) return;
+    if (rot.hasOpenDamage() || cluster.nodes.some((other) => other.lacksKeys) || !operator.canLose(node.id)) return;
     this.#hit('lost-disk');
     coverage.hit(node.leads(1) ? 'members: a leader loses its disk' : 'members: a follower loses its disk');
     node.loseDisk();

@@ -1,12 +1,12 @@
 // The simulator's command: runs many seeds in worker processes or one seed with its trace, or shrinks a failing seed
-// to a script. Seeds from 1000000 on have an account workload. Progress goes to stderr. Exits with 1 if a seed fails.
+// to a script. Seeds from 1000000 on have accounts, and from 3000000 on an archive. Exits with 1 if a seed fails.
 //   node build/test/simulation/main.js [--seeds 200] [--first 1] [--jobs 2] [--coverage] [--beyond | --old-copies]
 //   node build/test/simulation/main.js --seed N [--beyond | --old-copies] [--trace]
 //   node build/test/simulation/main.js --shrink N [--beyond] [--bug NAME] [--out FILE]
 import { parseArgs } from 'node:util';
-import { addCounts, MUST_HAPPEN_TO_ACCOUNTS, missingOf, SELDOM } from './coverage.ts';
+import { addCounts, MUST_HAPPEN_TO_ACCOUNTS, MUST_HAPPEN_TO_ARCHIVES, missingOf, SELDOM } from './coverage.ts';
 import { describeResult } from './describe.ts';
-import { FIRST_ACCOUNTS_SEED } from './plan.ts';
+import { FIRST_ACCOUNTS_SEED, FIRST_ARCHIVE_SEED } from './plan.ts';
 import { runSeeds } from './seeds.ts';
 import { shrinkSeed } from './shrink-command.ts';
 import type { SimulationResult } from './simulation.ts';
@@ -81,7 +81,8 @@ async function runMany(options: {
     if (done % 50 === 0) console.error(`${done} of ${options.count} seeds, ${failed.length} failed, ${rate(done, startedAt)} seeds/s`);
   });
   // The required events do not apply to runs beyond the fault model or with rolled-back disks.
-  const wanted = options.first >= FIRST_ACCOUNTS_SEED ? MUST_HAPPEN_TO_ACCOUNTS : undefined;
+  const withoutArchive = options.first >= FIRST_ACCOUNTS_SEED ? MUST_HAPPEN_TO_ACCOUNTS : undefined;
+  const wanted = options.first >= FIRST_ARCHIVE_SEED ? MUST_HAPPEN_TO_ARCHIVES : withoutArchive;
   const missing = options.beyond || options.oldCopies ? [] : missingOf(total, wanted);
   const isEnough = options.count >= SEEDS_FOR_ALL;
   if (missing.length > 0 && (isEnough || values.coverage)) console.log(`never occurred, and so are not tested:\n  ${missing.join('\n  ')}`);

@@ -158,7 +158,7 @@ export class Nemesis {
   }
 }
 
-/** Whether the node is running, without known corruption or a claim. */
+/** Whether the node is running with its keys, and without known corruption or a claim. */
 function isValid(node: SimNode): boolean {
-  return node.isUp && node.partitions().every(({ damage, claim }) => damage.length === 0 && claim === undefined);
+  return node.isUp && !node.lacksKeys && node.partitions().every(({ damage, claim }) => damage.length === 0 && claim === undefined);
 }

@@ -8,6 +8,8 @@ export interface ObservedSnapshotsOptions {
   readonly node: NodeId;
   readonly checker: SnapshotChecker;
   readonly coverage: Coverage;
+  /** The offset up to which the key index is durable, or `undefined` if that cannot be observed. */
+  readonly indexedThrough: () => number | undefined;
 }
 
 export class ObservedSnapshots implements SnapshotStore {
@@ -70,9 +72,9 @@ export class ObservedSnapshots implements SnapshotStore {
   }
 
   #finished(info: SnapshotInfo, how: string): SnapshotInfo {
-    const { node, checker, coverage } = this.#options;
+    const { node, checker, coverage, indexedThrough } = this.#options;
     coverage.hit(info.isThin ? 'snapshot: thin one taken' : `snapshot: ${how}`);
-    checker.finished(node, info);
+    checker.finished(node, info, indexedThrough());
     return info;
   }
 }

@@ -17,6 +17,7 @@ import type {
   SnapshotInfo,
   TermRun,
 } from '../../consensus/vocabulary/types.ts';
+import type { ArchiveChecker } from './archive-checker.ts';
 import type { PartitionChecker } from './checkers.ts';
 import type { Coverage } from './coverage.ts';
 import type { SnapshotChecker } from './snapshot-checker.ts';
@@ -32,9 +33,11 @@ export interface ObservedStorageOptions {
   /** The number of times that the nemesis has corrupted this disk. */
   readonly damages: () => number;
   readonly snapshotChecker: SnapshotChecker;
+  /** Only if this process has an archive. */
+  readonly archiveChecker: ArchiveChecker | undefined;
   /** Whether the corruption may exceed the fault model. */
   readonly beyond: boolean;
-  /** The valid snapshots of this partition, newest first. */
+  /** The valid snapshots of this partition, of both kinds, newest first. */
   readonly snapshots: () => readonly SnapshotInfo[];
   /** Whether the node joined after bootstrap. */
   readonly hasJoined: boolean;
@@ -141,7 +144,7 @@ export class ObservedStorage implements PartitionStorage {
   }
 
   async compact(throughIndex: number): Promise<void> {
-    const { node, checker, snapshotChecker, snapshots, coverage } = this.#options;
+    const { node, checker, snapshotChecker, archiveChecker, snapshots, coverage } = this.#options;
     const kept = snapshots();
     const before = this.#inner.base.index;
     const damage = [...this.#inner.damage];
@@ -149,7 +152,8 @@ export class ObservedStorage implements PartitionStorage {
     const { base } = this.#inner;
     if (base.index === before) return;
     coverage.hit('log: compacted');
-    snapshotChecker.compacted(node, { base, snapshots: kept, damage });
+    snapshotChecker.compacted(node, { base, snapshots: kept, damage, hasArchive: archiveChecker !== undefined });
+    archiveChecker?.compacted(node, { baseIndex: base.index, complete: kept.filter(({ isThin }) => !isThin) });
     checker.compacted(node, base);
   }
 

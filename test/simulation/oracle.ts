@@ -133,10 +133,12 @@ export class Oracle {
   }
 
   /** A response must carry the logged outcome. Only a duplicate whose entry was compacted may lack it. */
-  #checkOutcome(node: NodeId, { offset, outcome }: CommittedTransaction, answer: { result: Committed; firstOffset: number }): void {
+  #checkOutcome(node: NodeId, { index, offset, outcome }: CommittedTransaction, answer: { result: Committed; firstOffset: number }): void {
     const { accountOutcome, duplicate } = answer.result;
     if (outcome === undefined && accountOutcome === undefined) return;
-    const isDropped = accountOutcome === undefined && duplicate && offset < answer.firstOffset;
+    // An archived entry precedes the local log but not `firstOffset`, and the archive may be unavailable.
+    const isCompacted = offset < answer.firstOffset || index <= this.#checker.baseIndex(node);
+    const isDropped = accountOutcome === undefined && duplicate && isCompacted;
     if (duplicate) this.#coverage.hit(isDropped ? 'accounts: repeat after retention' : 'accounts: repeat');
     const isSame = outcome !== undefined && accountOutcome !== undefined && Buffer.compare(outcome.bytes, accountOutcome) === 0;
     if (!isSame && !isDropped) this.#report('answer', `${node} does not respond with the account outcome of offset ${offset}`);

@@ -13,6 +13,8 @@ export interface Asked {
   readonly handler: PeerRequestHandler;
   /** Whether it accepts requests from this node. */
   readonly hears: (node: NodeId) => boolean;
+  /** Called when it returns no bytes of a snapshot, because it has only a thin one. */
+  readonly onThinRequested: (partition: number, index: number) => void;
 }
 
 type Answer<T> = { readonly value: T } | { readonly failure: string };
@@ -64,6 +66,13 @@ export function simPeerRequests(options: {
     damagedCopy: (node, request) => ask(node, (handler) => handler.damagedCopy(request)),
     committedOffset: (node, partition) => ask(node, (handler) => handler.committedOffset(partition)),
     snapshots: (node, partition, kind) => ask(node, (handler) => handler.snapshots(partition, kind)),
-    snapshotBytes: (node, request) => ask(node, (handler) => handler.snapshotBytes(request)),
+    snapshotBytes: (node, request) =>
+      ask(node, (handler) => {
+        const bytes = handler.snapshotBytes(request);
+        const count = ({ length }: Uint8Array) => length === 0 && asked(node)?.onThinRequested(request.partition, request.index);
+        // The caller handles a rejection.
+        bytes.then(count, () => undefined);
+        return bytes;
+      }),
   };
 }

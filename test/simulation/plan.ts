@@ -87,6 +87,18 @@ export interface Plan {
   readonly hasAccounts?: true;
   /** Uses the real key index (sorted runs) on the simulated disk, instead of a model of LevelDB. */
   readonly hasKeyRuns?: true;
+  /** If absent, the nodes have no archive. */
+  readonly archive?: ArchivePlan;
+}
+
+export interface ArchivePlan {
+  /** The mean latency of a request to the store. */
+  readonly delayMs: number;
+  readonly hasOutages: boolean;
+  /** Whether nodes lose their key indexes on a schedule of its own, in addition to `wiped-store`. */
+  readonly losesKeys: boolean;
+  /** When the nodes are restarted with the archive. If absent, they have it from the start. */
+  readonly startsAtMs?: number;
 }
 
 export interface MembershipPlan {
@@ -102,9 +114,53 @@ export interface MembershipPlan {
 export const FIRST_ACCOUNTS_SEED = 1_000_000;
 /** Seeds from this one on also use the real key index. */
 export const FIRST_KEY_RUNS_SEED = 2_000_000;
+/** Seeds from this one on have an archive. Only some of them have accounts or the real key index. */
+export const FIRST_ARCHIVE_SEED = 3_000_000;
+
+/** The plan of a seed. Each range of seeds draws its additions from a generator of its own. */
+export function planOf(seed: number, random: Random): Plan {
+  const usual = makePlan(random.fork('plan'));
+  const archive = seed >= FIRST_ARCHIVE_SEED ? random.fork('archive') : undefined;
+  const hasKeyRuns = archive?.chance(0.3) ?? seed >= FIRST_KEY_RUNS_SEED;
+  const hasAccounts = archive?.chance(0.15) ?? seed >= FIRST_ACCOUNTS_SEED;
+  const indexed: Plan = { ...usual, ...(hasKeyRuns && { hasKeyRuns }) };
+  const plan = hasAccounts ? withAccounts(indexed, random.fork('accounts')) : indexed;
+  return archive === undefined ? plan : withArchive(plan, archive);
+}
+
+/** Many named keys and frequent snapshots make the snapshots thin within seconds. */
+function withArchive(plan: Plan, random: Random): Plan {
+  const retention = random.pick<StorageOptions['retention']>([
+    { keep: 'snapshot' },
+    { keep: 'snapshot' },
+    { keep: 'bytes', bytes: 16 * KiB },
+    { keep: 'age', ms: 2000 },
+  ]);
+  // The first chunk waits for minutes for a member that does not respond, so the members must not change.
+  const startsLate = random.chance(0.25) && plan.membership === undefined;
+  return {
+    ...plan,
+    storage: { ...plan.storage, retention, snapshotIntervalBytes: random.pick([1, 2, 4]) * KiB },
+    firstSegmentBytes: 8 * KiB,
+    segmentBytes: 8 * KiB,
+    namedShare: random.pick([0.6, 1]),
+    dataBytesMax: Math.min(plan.dataBytesMax, 600),
+    faults: new Set<FaultKind>([...plan.faults, ...(random.chance(0.6) ? (['outage'] as const) : [])]),
+    // With more frequent faults, too few transactions commit to fill several segments.
+    faultEveryMs: Math.max(plan.faultEveryMs, random.pick([400, 1000, 1000])),
+    thinkMs: Math.min(plan.thinkMs, 60),
+    blindShare: 0.8,
+    archive: {
+      delayMs: random.pick([2, 20, 150]),
+      hasOutages: random.chance(0.5),
+      losesKeys: random.chance(0.6),
+      ...(startsLate && { startsAtMs: random.integer(2000, 10_000) }),
+    },
+  };
+}
 
 /** Account workloads have more restarts, clock errors and concurrent clients. Half of them compact their logs often. */
-export function withAccounts(plan: Plan, random: Random): Plan {
+function withAccounts(plan: Plan, random: Random): Plan {
   const compacts = random.chance(0.5);
   const storage: StorageOptions = { ...plan.storage, retention: { keep: 'snapshot' }, snapshotIntervalBytes: random.pick([2, 8]) * KiB };
   const added = (['kill', 'partition', 'transfer', 'clocks'] as const).filter(() => random.chance(0.4));

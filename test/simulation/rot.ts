@@ -51,6 +51,8 @@ export interface RotOptions {
   readonly coverage: Coverage;
   /** Whether uncommitted entries without another valid copy may also be corrupted. */
   readonly maySpoil: boolean;
+  /** With an archive, a thin snapshot suffices as the fallback for a corrupt one. */
+  readonly hasArchive: () => boolean;
 }
 
 /** The location of a corrupt entry. */
@@ -249,7 +251,8 @@ export class Rot {
       .filter(([name]) => directory.entries.has(name))
       .sort(([left], [right]) => (left < right ? 1 : -1));
     const newest = valid[0]?.[1];
-    if (newest === undefined || (base > 0 && !valid.slice(1).some(([name]) => name.endsWith('.snapshot')))) return false;
+    const hasFallback = valid.slice(1).some(([name]) => name.endsWith('.snapshot') || this.#options.hasArchive());
+    if (newest === undefined || (base > 0 && !hasFallback)) return false;
     this.#damagedSnapshots.add(newest);
     if (random.chance(0.3)) newest.cutTo(random.integer(0, newest.size - 1));
     else this.#flip(newest, 0, newest.size);

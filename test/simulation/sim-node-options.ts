@@ -4,6 +4,7 @@ import type { Random } from '../../cmd/shared/random.ts';
 import type { TraceRecord } from '../../consensus/core/trace.ts';
 import type { ChainDigest } from '../../consensus/ports/partition-storage.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
+import type { ArchiveStore } from './archive-store.ts';
 import type { PartitionChecker } from './checkers.ts';
 import type { Coverage } from './coverage.ts';
 import type { SimNetwork } from './network.ts';
@@ -37,6 +38,8 @@ export interface SimNodeOptions {
   /** By partition. */
   readonly checkers: ReadonlyMap<number, PartitionChecker>;
   readonly snapshotCheckers: ReadonlyMap<number, SnapshotChecker>;
+  /** Only in a history with an archive. */
+  readonly archive: ArchiveStore | undefined;
   /** The corruption may exceed the fault model, so a node may refuse to start, with an explanatory error. */
   readonly beyond: boolean;
   /** In runs with rolled-back disks, this callback checks why a node exited. */

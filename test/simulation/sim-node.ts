@@ -5,20 +5,19 @@ import { deltasOf } from '@ledgerline/client/internal';
 import type { NodeEvent } from '../../consensus/node/background/events.ts';
 import { Node } from '../../consensus/node/node.ts';
 import type { StorageStatus } from '../../consensus/ports/service.ts';
-import type { SnapshotStore } from '../../consensus/ports/snapshot-store.ts';
 import type { PeerMessage } from '../../consensus/vocabulary/messages.ts';
-import type { DamagedRange, Entry, Genesis, NodeId } from '../../consensus/vocabulary/types.ts';
+import type { DamagedRange, Genesis, NodeId } from '../../consensus/vocabulary/types.ts';
 import { openDataDirectory } from '../../log/data-directory.ts';
 import type { DirectoryImage, LossKind } from '../support/disk-image.ts';
-import { differenceOf } from './account-tables.ts';
+import { watchApplied } from './applied-watch.ts';
 import { Belonging } from './belonging.ts';
 import type { Door } from './client-link.ts';
 import { SimDisk } from './disk.ts';
 import { isFailedSync, saysWhatIsLost } from './failures.ts';
 import { keyIndexImage, openKeyRuns, SimKeyIndex } from './key-index.ts';
 import { type Judging, SaidOfLogs } from './log-ends.ts';
-import { ObservedSnapshots } from './observed-snapshots.ts';
-import { ObservedStorage } from './observed-storage.ts';
+import { NodeArchive } from './node-archive.ts';
+import { ObservedFiles } from './observed-files.ts';
 import { type Asked, simPeerRequests } from './peer-requests.ts';
 import { SimProcess } from './process.ts';
 import type { SimNodeOptions } from './sim-node-options.ts';
@@ -50,6 +49,11 @@ export class SimNode {
   readonly #state: ReturnType<typeof stateImage>;
   #process: SimProcess | undefined;
   #node: Node | undefined;
+  #files: ObservedFiles | undefined;
+  #archive: NodeArchive | undefined;
+  #hasLostKeys = false;
+  /** The snapshots that a peer has requested while the node had them only as thin ones, as `partition index`. */
+  readonly #requested = new Set<string>();
   #shuttingDown: SimProcess | undefined;
   /** Free bytes on the disk. */
   freeBytes = Number.MAX_SAFE_INTEGER;
@@ -123,6 +127,7 @@ export class SimNode {
     this.#disks++;
     this.#disk = this.#newDisk();
     this.#keys.wipe();
+    this.#hasLostKeys = false;
     this.#state.wipe();
     this.belonging.forget();
     this.#setStanding('lost');
@@ -152,10 +157,20 @@ export class SimNode {
     return this.#node;
   }
 
+  get files(): ObservedFiles | undefined {
+    return this.#files;
+  }
+
+  /** Whether it has lost its key index and has not rebuilt it yet. With an archive, it may need a peer's snapshot. */
+  get lacksKeys(): boolean {
+    return this.#hasLostKeys && [...this.#options.checkers.keys()].some((partition) => this.#node?.replica(partition) === undefined);
+  }
+
   /** The handler of peer requests. */
   get asked(): Asked | undefined {
     if (this.#node === undefined || this.#process === undefined) return undefined;
-    return { process: this.#process, handler: this.#node, hears: (node) => this.belonging.hears(node) };
+    const onThinRequested = (partition: number, index: number) => this.#requested.add(`${partition} ${index}`);
+    return { process: this.#process, handler: this.#node, hears: (node) => this.belonging.hears(node), onThinRequested };
   }
 
   get incarnation(): string {
@@ -175,6 +190,7 @@ export class SimNode {
   }
 
   #wipeKeys(): void {
+    this.#hasLostKeys = this.#options.archive?.isConfigured === true;
     this.#keys.wipe();
     this.#keyRunsPath = `/key-runs-${this.#options.scheduler.now}`;
   }
@@ -239,6 +255,7 @@ export class SimNode {
     };
     const close = async () => {
       await node.transferAllLeadership();
+      if (this.#archive !== undefined) await this.#archive.close();
       await node.close();
     };
     process.deliver(() => void close().then(exit, (error: unknown) => this.#fail('node-failed', error)));
@@ -276,13 +293,23 @@ export class SimNode {
   }
 
   async #run(process: SimProcess): Promise<void> {
-    const { id, random, checkers, clock, chainDigest, coverage, network, onStep } = this.#options;
+    const { id, random, plan, clock, chainDigest, network, onStep } = this.#options;
     const directory = await this.#openDirectory(process);
     const genesis = await this.belonging.begin({ process, directory, incarnation: this.incarnation });
     const runs = { disk: this.disk.mount(process), path: this.#keyRunsPath, timers: new SimTimers(process, clock), seed: this.crashes };
     const onFailure = (error: Error) => this.#fail('node-failed', error);
-    const keyIndex = this.#options.plan.hasKeyRuns ? await openKeyRuns({ ...runs, onFailure }) : new SimKeyIndex(this.#keys, process);
-    const stores = new Map<number, SnapshotStore>();
+    const keyIndex = plan.hasKeyRuns ? await openKeyRuns({ ...runs, onFailure }) : new SimKeyIndex(this.#keys, process);
+    const peerRequests = simPeerRequests({
+      id,
+      process,
+      network,
+      asked: (node) => this.#options.other(node)?.asked,
+      knows: (node) => this.belonging.knows(node),
+    });
+    const store = this.#options.archive?.isConfigured === true ? this.#options.archive : undefined;
+    const archive = store && new NodeArchive({ ...this.#options, ...runs, store, process, genesis, peerRequests, path: DATA });
+    const indexedThrough = (partition: number) => (store && !plan.hasKeyRuns ? this.#keys.partition(partition).appliedOffset : undefined);
+    const files = new ObservedFiles({ ...this.#options, directory, disk: this.disk, hasArchive: store !== undefined, indexedThrough });
     /** Damaged ranges that the driver knows of. */
     const known = new Set<DamagedRange>();
     const node = await Node.open({
@@ -292,43 +319,15 @@ export class SimNode {
       onMembersChanged: () => undefined,
       onLogsOpen: (opening) => this.saidOfLogs.open(process, opening, this.incarnation),
       genesis,
-      openPartition: async (partition) => {
-        const checker = checkers.get(partition);
-        const snapshotChecker = this.#options.snapshotCheckers.get(partition);
-        if (checker === undefined || snapshotChecker === undefined) throw new Error(`no partition ${partition}`);
-        return ObservedStorage.open(await directory.openPartition(partition), {
-          node: id,
-          checker,
-          coverage,
-          snapshotChecker,
-          beyond: this.#options.beyond,
-          checkDurable: (entries) => this.#checkDurable(entries),
-          damages: () => this.disk.damages,
-          snapshots: () => stores.get(partition)?.list() ?? [],
-          hasJoined: directory.joined !== undefined,
-        });
-      },
-      openSnapshots: async (partition) => {
-        const checker = this.#options.snapshotCheckers.get(partition);
-        if (checker === undefined) throw new Error(`no partition ${partition}`);
-        const opened = await directory.openSnapshots(partition);
-        const observe = (inner: SnapshotStore) => new ObservedSnapshots(inner, { node: id, checker, coverage });
-        const store = Object.assign(observe(opened), { thin: observe(opened.thin) });
-        stores.set(partition, store);
-        return store;
-      },
+      openPartition: files.openPartition,
+      openSnapshots: files.openSnapshots,
+      archiveOf: archive?.archiveOf,
       keyIndex,
       stateStore: new SimStateStore(this.#state, process),
-      peerRequests: simPeerRequests({
-        id,
-        process,
-        network,
-        asked: (node) => this.#options.other(node)?.asked,
-        knows: (node) => this.belonging.knows(node),
-      }),
+      peerRequests,
       deltasOf,
       freeBytes: () => Promise.resolve(this.freeBytes),
-      storage: { ...this.#options.plan.storage, scrubRoundMs: 0 },
+      storage: { ...plan.storage, scrubRoundMs: 0 },
       timers: new SimTimers(process, clock),
       transport: { send: (to, message) => this.#send(process, to, message) },
       isConnected: (node) => this.#options.other(node)?.isUp === true,
@@ -340,7 +339,10 @@ export class SimNode {
       fatal: (error) => this.#fail('node-failed', error),
     });
     this.#node = node;
-    this.#watchApplied(node);
+    this.#files = files;
+    this.#archive = archive;
+    watchApplied(node, this.#options);
+    archive?.start(node);
     this.#leave();
   }
 
@@ -366,6 +368,7 @@ export class SimNode {
       }
       return;
     }
+    if (this.#options.archive !== undefined) this.#countArchiveEvent(event);
     if (event.kind === 'damage-found') known.add(event.range);
     if (event.kind === 'waiting-for-repair') this.complaints.push(`${event.from}..${event.to}: ${event.why}`);
     // A snapshot may fail only because an fsync failed, or because the same one is already being received from a peer.
@@ -373,39 +376,30 @@ export class SimNode {
       this.#options.report('state', `${id} cannot write the snapshot of entry ${event.index}: ${event.why}`);
     }
     // A peer can supply a snapshot, but neither a crash nor corruption within the fault model may make that necessary.
-    // The exception: a lost segment and seal can hide the terms of the entries at which the node's snapshots were
-    // taken.
+    // The exceptions: a lost segment and seal can hide the terms of the entries at which the node's snapshots were
+    // taken, and thin snapshots are useless without the key index.
     const isDamaged = event.kind === 'waiting-for-snapshot' && this.partitions().some(({ damage }) => damage.length > 0);
-    if (event.kind === 'waiting-for-snapshot' && !this.#options.beyond && !isDamaged)
+    if (event.kind === 'waiting-for-snapshot' && !this.#options.beyond && !isDamaged && !this.lacksKeys)
       this.#options.report('start-failed', `${id}: ${event.why}`);
     if (event.kind === 'diverged') this.#options.report('state', `${id} finds that ${event.node} differs at ${event.index}: ${event.what}`);
     trace.add(scheduler.now, id, event.kind, 'partition' in event ? event.partition : 0);
   }
 
-  /** Reports every applied entry to the checkers from now on. */
-  #watchApplied(node: Node): void {
-    const { id, checkers, trace, scheduler, plan } = this.#options;
-    for (const [partition, checker] of checkers) {
-      const service = node.partition(partition);
-      if (service === undefined) throw new Error(`no partition ${partition}`);
-      const applied = () => {
-        const status = service.status();
-        trace.add(scheduler.now, id, 'applied', partition, status.appliedIndex);
-        checker.applied(id, status);
-        if (plan.hasAccounts) this.#checkAccounts(node, partition);
-      };
-      service.onApplied(applied);
-      applied();
-    }
+  #countArchiveEvent(event: NodeEvent): void {
+    const { coverage, other } = this.#options;
+    if (event.kind === 'waiting-for-snapshot' && this.lacksKeys) coverage.hit('archive: a node needs the keys of a peer');
+    if (event.kind === 'snapshot-completed' && this.#requested.delete(`${event.partition} ${event.index}`))
+      coverage.hit('archive: completed on request of a peer');
+    if (event.kind !== 'installed') return;
+    const leader = other(this.#node?.partition(event.partition)?.status().leader ?? this.id);
+    if (leader !== undefined && leader !== this && leader.#holdsLog(event.partition))
+      coverage.hit('archive: installed while the leader holds its log');
   }
 
-  #checkAccounts(node: Node, partition: number): void {
-    const replica = node.replica(partition);
-    const committed = this.#options.checkers.get(partition)?.committed;
-    if (replica === undefined || committed === undefined || replica.restorer.isActive) return;
-    const { accounts, appliedOffset } = replica.ledger;
-    const difference = differenceOf(accounts, committed.accounts.model.booksAt(appliedOffset));
-    if (difference !== undefined) this.#options.report('accounts', `at offset ${appliedOffset} ${this.id} has ${difference}`);
+  /** Whether it keeps a segment that its retention policy, its snapshots and the archive would let it delete. */
+  #holdsLog(partition: number): boolean {
+    const excess = this.#files?.excessThrough(partition);
+    return excess !== undefined && this.#archive?.allowsCompaction(partition, excess) === true;
   }
 
   /** Shuts down permanently if the node was removed. A node that is still opening does so afterwards. */
@@ -444,15 +438,6 @@ export class SimNode {
     this.#node?.receive(from, message);
   }
 
-  /** Entries that the log reports as durable must survive a worst-case power loss. */
-  #checkDurable(entries: readonly Entry[]): void {
-    for (const { index, payload, previousDigest } of entries) {
-      const needle = payload.length > 0 ? payload : previousDigest;
-      if (!this.disk.durablyContains(needle))
-        this.#options.report('durability', `${this.id} reports entry ${index} as durable, but a power loss would lose it`);
-    }
-  }
-
   #fail(kind: 'node-failed' | 'start-failed', error: unknown): void {
     const { report, trace, scheduler, beyond, onEnded } = this.#options;
     this.crashes++;
@@ -480,6 +465,10 @@ export class SimNode {
     if (this.#node !== undefined && [...this.#options.checkers.values()].some((checker) => checker.isJoint(this.id))) {
       this.#options.coverage.hit('members: a node ends in a joint configuration');
     }
+    this.#hasLostKeys = this.lacksKeys;
+    this.#requested.clear();
+    this.#files = undefined;
+    this.#archive = undefined;
     this.#process?.die();
     this.#process = undefined;
     this.belonging.end();

@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import { availableParallelism } from 'node:os';
 import { test } from 'node:test';
 import { runsOf } from '../support/property-runs.ts';
-import { addCounts, MESSAGE_KINDS, MUST_HAPPEN_TO_ACCOUNTS, missingOf } from './coverage.ts';
+import { addCounts, MESSAGE_KINDS, MUST_HAPPEN_TO_ACCOUNTS, MUST_HAPPEN_TO_THIN_LOGS, missingOf } from './coverage.ts';
 import { describeResult } from './describe.ts';
-import { FIRST_ACCOUNTS_SEED, FIRST_KEY_RUNS_SEED } from './plan.ts';
+import { FIRST_ACCOUNTS_SEED, FIRST_ARCHIVE_SEED, FIRST_KEY_RUNS_SEED } from './plan.ts';
 import { runSeeds } from './seeds.ts';
 import type { SimulationResult } from './simulation.ts';
 
@@ -21,6 +21,13 @@ const ACCOUNTS_FIRST = FIRST_ACCOUNTS_SEED + 12;
 const ACCOUNT_SEEDS = runsOf(8);
 const ACCOUNTS_MISSING_MAX = 3;
 const KEY_RUNS_SEEDS = runsOf(4);
+/**
+ * The first few seeds happen to reach all required events. A change to the node alters their histories, so further
+ * seeds are run while an event is missing.
+ */
+const ARCHIVE_FIRST = FIRST_ARCHIVE_SEED + 6;
+const ARCHIVE_SEEDS = runsOf(4);
+const ARCHIVE_ROUNDS_MAX = 20;
 const SEEDS_BEYOND = 8;
 /** The number of seeds that are rerun in fresh processes: one with the usual limits, and one with small limits. */
 const SEEDS_AGAIN = 2;
@@ -71,6 +78,22 @@ test(`${ACCOUNT_SEEDS} random histories with accounts agree with the model at ev
   const missing = missingOf(counts, MUST_HAPPEN_TO_ACCOUNTS);
   context.diagnostic(`did not happen: ${missing.join('; ') || 'nothing'}`);
   assert.ok(missing.length <= ACCOUNTS_MISSING_MAX, missing.join('; '));
+});
+
+test('random histories with an archive keep every entry and key, and the logs return to their bound', async (context) => {
+  const failed: SimulationResult[] = [];
+  const counts = new Map<string, { hits: number; runs: number }>();
+  const missing = () => missingOf(counts, MUST_HAPPEN_TO_THIN_LOGS);
+  let rounds = 0;
+  for (; rounds < ARCHIVE_ROUNDS_MAX && missing().length > 0 && failed.length === 0; rounds++) {
+    await runSeeds({ first: ARCHIVE_FIRST + rounds * ARCHIVE_SEEDS, count: ARCHIVE_SEEDS, jobs: availableParallelism() }, (result) => {
+      addCounts(counts, result.counts);
+      if (result.violation !== undefined) failed.push(result);
+    });
+  }
+  context.diagnostic(`${rounds * ARCHIVE_SEEDS} seeds from ${ARCHIVE_FIRST} on`);
+  assert.equal(failed.map(describeResult).join('\n\n'), '');
+  assert.deepEqual(missing(), [], 'events that never occurred');
 });
 
 test('beyond the fault model, the cluster stops or waits, reports why, and serves no wrong data', async () => {

@@ -8,11 +8,12 @@ import { SPACE_CHECK_MS } from '../../consensus/vocabulary/limits.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
 import { awaitExpiries } from './account-expiries.ts';
 import { type Action, type PlannedAction, planActions } from './actions.ts';
+import { checkArchive } from './archive-recovery.ts';
 import { agrees, compareAll, hasConverged } from './comparison.ts';
 import { halvesOf } from './configurations.ts';
 import { Nemesis } from './nemesis.ts';
 import { Operator, setText } from './operator.ts';
-import { FIRST_ACCOUNTS_SEED, FIRST_KEY_RUNS_SEED, makePlan, type Plan, withAccounts } from './plan.ts';
+import { type Plan, planOf } from './plan.ts';
 import { Rot } from './rot.ts';
 import type { Script } from './script.ts';
 import type { SimNode } from './sim-node.ts';
@@ -29,6 +30,8 @@ const CLOCKS_MS = 2_000;
 const QUORUM_MS = 10_000;
 /** The time within which a node with a full disk gives up leadership, and clients find the new leader. */
 const SPACE_MS = 5_000;
+/** The time within which a node serves its whole history, most of it from a slow archive. */
+const ARCHIVE_READING_MS = 120_000;
 /** The fraction of histories with a full-disk phase. */
 const FULL_DISK_SHARE = 0.5;
 
@@ -79,8 +82,7 @@ export interface SimulationOptions {
 /** Runs the history of this seed. */
 export function simulate(seed: number, { beyond = false, ...options }: SimulationOptions = {}): Promise<SimulationResult> {
   const random = new Random(seed);
-  const usual: Plan = { ...makePlan(random.fork('plan')), ...(seed >= FIRST_KEY_RUNS_SEED && { hasKeyRuns: true }) };
-  const made = seed >= FIRST_ACCOUNTS_SEED ? withAccounts(usual, random.fork('accounts')) : usual;
+  const made = planOf(seed, random);
   // Members do not change in a run beyond the fault model, or with an external checker. Both know only the initial
   // members.
   const plan = beyond || options.isUnjudged === true ? { ...made, membership: undefined } : made;
@@ -124,9 +126,10 @@ class Simulation {
       trace,
       coverage,
       maySpoil,
+      hasArchive: () => cluster.archive?.isConfigured === true,
     });
     const halves = () => [...checkers.values()].flatMap((checker) => checker.configurations().flatMap(halvesOf));
-    const mustKeepAll = () => rot.hasOpenDamage();
+    const mustKeepAll = () => rot.hasOpenDamage() || cluster.nodes.some((node) => node.lacksKeys);
     const operator = () =>
       new Operator({
         cluster,
@@ -173,8 +176,10 @@ class Simulation {
     else await this.#checkRecovery();
     if (world.violation === undefined && !beyond && !this.#isGivenUp) await this.#checkProgressWithFullDisk();
     if (world.violation === undefined && !beyond && !this.#isGivenUp) world.checkTimes();
+    if (world.violation === undefined && !beyond && !this.#isGivenUp) this.#isGivenUp = !(await checkArchive(world, this.#members()));
     if (world.violation === undefined && !beyond) world.checkSnapshots();
-    if (world.violation === undefined && !beyond && !this.#isGivenUp) await compareAll(world, this.#members(), HEALING_MS);
+    const readingMs = plan.archive === undefined ? HEALING_MS : ARCHIVE_READING_MS;
+    if (world.violation === undefined && !beyond && !this.#isGivenUp) await compareAll(world, this.#members(), readingMs);
     const cpu = process.cpuUsage(cpuBefore);
     const last = world.partitions.map(({ checker }) => checker.committed.lastOffset);
     return {
@@ -328,8 +333,8 @@ class Simulation {
   }
 }
 
-/** Whether the node is not open yet, or has known corruption or a claim. */
+/** Whether the node is not open yet, lacks its keys, or has known corruption or a claim. */
 function isUnhealthy(node: SimNode): boolean {
   const partitions = node.partitions();
-  return partitions.length === 0 || partitions.some(({ damage, claim }) => damage.length > 0 || claim !== undefined);
+  return partitions.length === 0 || node.lacksKeys || partitions.some(({ damage, claim }) => damage.length > 0 || claim !== undefined);
 }

@@ -27,6 +27,7 @@ const SMALL: Readonly<Record<string, number>> = {
   SEGMENT_READ_BYTES: 1500,
   SEQUENTIAL_READERS_MAX: 5,
   READ_AHEADS_MAX: 2,
+  SNAPSHOT_GRACE_MS: 1500,
 };
 
 /** Throws if one of the constants is missing, because a renamed one would silently keep its normal value. */

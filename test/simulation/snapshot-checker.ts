@@ -19,8 +19,14 @@ export class SnapshotChecker {
     this.#report = options.report;
   }
 
-  /** Called when `node` has finished taking or receiving a snapshot. */
-  finished(node: NodeId, info: SnapshotInfo): void {
+  /**
+   * Called when `node` has finished taking or receiving a snapshot. `indexedThrough` is the offset up to which its key
+   * index is durable, if that is known.
+   */
+  finished(node: NodeId, info: SnapshotInfo, indexedThrough: number | undefined): void {
+    if (info.isThin && indexedThrough !== undefined && indexedThrough < info.nextOffset - 1) {
+      this.#report('durability', `${node} has a thin snapshot of offset ${info.nextOffset - 1}, but its keys end at ${indexedThrough}`);
+    }
     this.checkKnown();
     const name = `${info.index} ${info.isThin}`;
     const first = this.#seen.get(name);
@@ -48,22 +54,22 @@ export class SnapshotChecker {
 
   /**
    * Checks a compaction of the log of `node` up to `base`. `snapshots` has its valid snapshots at that time, newest
-   * first, and `damage` its damaged ranges. One snapshot suffices if corruption prevents replay from the older one.
+   * first, and `damage` its damaged ranges. Thin snapshots count only with an archive.
    */
   compacted(
     node: NodeId,
-    {
-      base,
-      snapshots,
-      damage,
-    }: { readonly base: LogBase; readonly snapshots: readonly SnapshotInfo[]; readonly damage: readonly DamagedRange[] },
+    found: {
+      readonly base: LogBase;
+      readonly snapshots: readonly SnapshotInfo[];
+      readonly damage: readonly DamagedRange[];
+      readonly hasArchive: boolean;
+    },
   ): void {
-    const [newest = 0, older = 0] = snapshots.map(({ index }) => index);
-    const isCutOff = damage.some(({ from, to }) => from > older && to <= newest);
-    if (base.index > (isCutOff ? newest : older)) {
-      const indexes = snapshots.map(({ index }) => index).join(', ');
-      this.#report('retention', `the log of ${node} is compacted up to entry ${base.index}, but its snapshots are at [${indexes}]`);
-    }
+    const { base, snapshots, damage, hasArchive } = found;
+    const complete = snapshots.filter(({ isThin }) => !isThin);
+    if (base.index <= Math.max(limitOf(complete, damage), hasArchive ? limitOf(snapshots, damage) : 0)) return;
+    const indexes = snapshots.map(({ index, isThin }) => (isThin ? `${index} (thin)` : index)).join(', ');
+    this.#report('retention', `the log of ${node} is compacted up to entry ${base.index}, but its snapshots are at [${indexes}]`);
   }
 
   #check(node: NodeId, info: SnapshotInfo): void {
@@ -84,4 +90,10 @@ export class SnapshotChecker {
       this.#report('state', `the snapshot of ${node} at entry ${info.index} has ${info.namedKeys} named keys, not ${namedKeys}`);
     }
   }
+}
+
+/** The second-newest snapshot, or the newest if corruption prevents replay from the older one. */
+function limitOf(snapshots: readonly SnapshotInfo[], damage: readonly DamagedRange[]): number {
+  const [newest = 0, older = 0] = new Set(snapshots.map(({ index }) => index));
+  return damage.some(({ from, to }) => from > older && to <= newest) ? newest : older;
 }

@@ -19,7 +19,7 @@ export type ViolationKind =
   | 'offsets'
   /** An entry's timestamp is far from real time, although a majority of the clocks is correct. */
   | 'time'
-  /** A key committed twice. */
+  /** A key committed twice, or a node has lost one. */
   | 'exactly-once'
   /** A transaction committed although another one had written one of its locks after its `seen`. */
   | 'serializability'
@@ -33,8 +33,10 @@ export type ViolationKind =
   | 'state'
   /** A configuration is an invalid successor, was appended too early, or differs from the one in the node's log. */
   | 'membership'
-  /** The log was compacted beyond what a valid snapshot covers. */
+  /** The log was compacted beyond what a valid snapshot or the archive covers, or stays above its retention bound. */
   | 'retention'
+  /** The archive differs from the committed log, or does not catch up with it. */
+  | 'archive'
   /** An outcome in the log, a node's accounts or a read of them differs from the model, or money is not conserved. */
   | 'accounts'
   /** A hold expired early, or did not expire on a healthy cluster. */

@@ -9,6 +9,8 @@ import { decodeFrame, encodeFrame } from '../../rpc/peers/peer-codec.ts';
 import { AccountChecker } from './account-checker.ts';
 import { AccountReader } from './account-reader.ts';
 import { AccountWorkload } from './account-workload.ts';
+import { ArchiveChecker } from './archive-checker.ts';
+import { ArchiveStore } from './archive-store.ts';
 import { PartitionChecker } from './checkers.ts';
 import { Client } from './client.ts';
 import { ClientLink, type LinkConditions } from './client-link.ts';
@@ -81,6 +83,7 @@ export class World {
     this.clientLinks = { delayMs: plan.delayMs, lossShare: 0 };
     const { scheduler, trace, coverage, checkers } = this;
     const snapshotCheckers = this.#snapshotCheckers;
+    const archiveCheckers = new Map<number, ArchiveChecker>();
     for (let partition = 1; partition <= plan.partitions; partition++) {
       const initial = genesisMembership({ members: firstMembers(ids) }, partition);
       const memberships = new CommittedMemberships({ partition, initial, report: this.report });
@@ -90,7 +93,16 @@ export class World {
       const committed = new CommittedLog(plan.limits, memberships, this.report, accounts, time);
       checkers.set(partition, new PartitionChecker({ nodes: [...ids, ...spares], committed, report: this.report }));
       snapshotCheckers.set(partition, new SnapshotChecker({ committed, report: this.report }));
+      archiveCheckers.set(partition, new ArchiveChecker({ committed, report: this.report, coverage }));
     }
+    const archive =
+      plan.archive &&
+      new ArchiveStore({
+        checkers: archiveCheckers,
+        random: random.fork('archive-store'),
+        delayMs: plan.archive.delayMs,
+        isConfigured: plan.archive.startsAtMs === undefined,
+      });
     const network = new SimNetwork({ scheduler, random: random.fork('network'), conditions: this.network, carry: carrier() });
     this.cluster = new Cluster({
       plan,
@@ -101,6 +113,7 @@ export class World {
       network,
       checkers,
       snapshotCheckers,
+      archive,
       beyond,
       trace,
       report: this.report,
@@ -232,6 +245,7 @@ export class World {
         report,
         thinkMs,
         readMs: READ_MS,
+        hasArchive: plan.archive !== undefined,
       });
     });
     return { number, checker, oracle, clients, links };

@@ -1,0 +1,115 @@
+// The final checks of a history with an archive, after all faults are healed: the archive catches up, every log returns
+// to its retention bound, and every node still knows every named key.
+import type { PartitionService } from '../../consensus/ports/service.ts';
+import type { ArchiveChecker } from './archive-checker.ts';
+import { type CommittedTransaction, printable } from './committed-log.ts';
+import { agrees } from './comparison.ts';
+import type { SimNode } from './sim-node.ts';
+import type { SimPartition, World } from './world.ts';
+
+/** The time for each check. A leader holds its log for 30 s after a follower last needed it. */
+const SETTLING_MS = 60_000;
+/** The size of the transactions that make the log grow to the next snapshot-point. */
+const FILLER_BYTES = 1000;
+/** The number of concurrent lookups on one node. */
+const LOOKUPS_MAX = 32;
+const RETRY_MS = 50;
+const NAMED = 'named:';
+
+/** Returns false if entries were lost before they were archived, so that an operator must start a new archive. */
+export async function checkArchive(world: World, members: readonly SimNode[]): Promise<boolean> {
+  let isWhole = true;
+  for (const partition of world.partitions) {
+    const archive = world.cluster.archive?.isConfigured === true ? world.cluster.archive.checkers.get(partition.number) : undefined;
+    if (archive === undefined) continue;
+    await writeUntilSnapshot(world, partition, members);
+    isWhole = (await checkRetention(world, { partition, archive, members })) && isWhole;
+    await checkKeys(world, partition, members);
+  }
+  return isWhole;
+}
+
+function wait(world: World, condition: () => boolean, report: (suffix: string) => void): Promise<void> {
+  return world.until(world.scheduler.now + SETTLING_MS, condition, () => report(`after ${SETTLING_MS} ms: ${world.describe()}`));
+}
+
+/** A node compacts only after a snapshot. It must be a periodic one, because a requested one is complete. */
+async function writeUntilSnapshot(world: World, { number, checker, clients }: SimPartition, members: readonly SimNode[]): Promise<void> {
+  const { lastIndex } = checker.committed;
+  const hasSnapshots = () => members.every((node) => (node.door(number)?.service.storageStatus().snapshotIndex ?? 0) > lastIndex);
+  let isDone = false;
+  const write = async () => {
+    for (let count = 1; !hasSnapshots(); count++) {
+      await clients[0]?.confirm(`filler-${count}`, FILLER_BYTES);
+      await world.sleep(RETRY_MS);
+    }
+    isDone = true;
+  };
+  void write();
+  await wait(
+    world,
+    () => isDone,
+    (suffix) => world.report('liveness', `a node has no snapshot after entry ${lastIndex} ${suffix}`),
+  );
+}
+
+async function checkRetention(
+  world: World,
+  {
+    partition,
+    archive,
+    members,
+  }: { readonly partition: SimPartition; readonly archive: ArchiveChecker; readonly members: readonly SimNode[] },
+): Promise<boolean> {
+  const { number, checker } = partition;
+  const storages = () => members.flatMap((node) => node.door(number)?.service.storageStatus() ?? []);
+  const isLost = (index: number) =>
+    storages().every(({ firstIndex, damage }) => index < firstIndex || damage.some(({ from, to }) => from <= index && index <= to));
+  const hasGap = () => archive.lastIndex > 0 && isLost(archive.lastIndex + 1);
+  const isArchived = () => archive.chunks.at(-1)?.last.nextOffset === checker.committed.lastOffset + 1;
+  await wait(
+    world,
+    () => agrees(world, partition, members) && (isArchived() || hasGap()),
+    (suffix) => world.report('archive', `the archive ends at entry ${archive.lastIndex} ${suffix}`),
+  );
+  if (hasGap()) {
+    world.coverage.hit('archive: unarchived entries are lost');
+    return false;
+  }
+  const exceeding = () => members.filter((node) => node.files?.excessThrough(number) !== undefined).map(({ id }) => id);
+  await wait(
+    world,
+    () => exceeding().length === 0,
+    (suffix) => world.report('retention', `the log of ${exceeding().join(', ')} exceeds its retention bound ${suffix}`),
+  );
+  world.coverage.hit('archive: logs are within their bound');
+  return true;
+}
+
+async function checkKeys(world: World, { number, checker }: SimPartition, members: readonly SimNode[]): Promise<void> {
+  const named = [...checker.committed.byKey.values()].filter(({ key }) => key.startsWith(NAMED));
+  let waiting = 0;
+  const lookUp = async (node: SimNode, service: PartitionService, queue: CommittedTransaction[]) => {
+    waiting++;
+    for (let next = queue.pop(); next !== undefined; next = queue.pop()) {
+      const result = await service.lookup({ kind: 'named', id: Buffer.from(next.key.slice(NAMED.length), 'latin1') });
+      if (result.kind === 'refused') {
+        await world.sleep(RETRY_MS);
+        queue.push(next);
+      } else if (result.kind === 'not-yet' || result.offset !== next.offset) {
+        world.report('exactly-once', `${node.id} has lost the key ${printable(next.key)} of offset ${next.offset}`);
+      }
+    }
+    waiting--;
+  };
+  for (const node of members) {
+    const service = node.door(number)?.service;
+    const queue = [...named];
+    for (let count = 0; count < LOOKUPS_MAX && service !== undefined; count++) void lookUp(node, service, queue);
+  }
+  await wait(
+    world,
+    () => waiting === 0,
+    (suffix) => world.report('liveness', `a node does not look up its named keys ${suffix}`),
+  );
+}
