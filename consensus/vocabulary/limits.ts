@@ -307,7 +307,7 @@ export const FORMING_INTRODUCE_MS = 1_000;
 export const FORMING_FRESH_TICKS = 5;
 /**
  * Ticks that bootstrap waits for the other pod identities, which may be unused, to report an existing cluster before it
- * creates a new one: four seconds.
+ * creates a new one: four seconds from when all initial members are ready.
  */
 export const FORMING_DISCOVERY_TICKS = 20;
 /** Maximum size of a serialized configuration or genesis. Seven members take about 2 KiB. */

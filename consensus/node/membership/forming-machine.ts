@@ -63,6 +63,8 @@ export class Forming implements FormingMachine {
   /** The `laterIdentities` that have not yet confirmed that they belong to no cluster. */
   readonly #laterIdentities: Set<string>;
   #tick = 0;
+  /** The last tick of the wait for `#laterIdentities`. Set when all initial members are first ready. */
+  #discoveryEndTick: number | undefined;
   #state: FormingState = 'unformed';
   #genesis: Genesis | undefined;
   #failed: FormingFailure | undefined;
@@ -275,8 +277,6 @@ export class Forming implements FormingMachine {
 
   #maybeCreateGenesis(ready: Ready): void {
     if (this.#genesisCreator !== this.#config.id) return;
-    // Most of these identities are unused and never respond, so the wait is bounded.
-    if (this.#laterIdentities.size > 0 && this.#tick <= FORMING_DISCOVERY_TICKS) return;
     const members: Genesis['members'][number][] = [];
     for (const member of this.#config.configuration.members) {
       const other = this.#others.get(member.id);
@@ -287,6 +287,10 @@ export class Forming implements FormingMachine {
       if (!this.#isReady(other) || other.answer === undefined) return;
       members.push({ ...member, incarnation: other.answer.hello.incarnation });
     }
+    // Most later identities are unused and never respond, so the wait is bounded. It starts only now, because whatever
+    // delayed the initial members, such as slow handshakes, may also delay a node that has an existing cluster.
+    this.#discoveryEndTick ??= this.#tick + FORMING_DISCOVERY_TICKS;
+    if (this.#laterIdentities.size > 0 && this.#tick <= this.#discoveryEndTick) return;
     const text = genesisTextOf({ ...this.#config.configuration, formatVersion: GENESIS_FORMAT_VERSION, members });
     const genesis = parseGenesis(text, this.#config.hash);
     ready.events.push({ kind: 'composed', clusterId: genesis.clusterId });

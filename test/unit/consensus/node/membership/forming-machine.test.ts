@@ -420,12 +420,15 @@ test('with stable identities, no genesis is composed before the other identities
   assert.notEqual(answered(node, helloOf('n5' as NodeId)).save, undefined);
 });
 
-test('with stable identities, the wait for an identity that does not respond is bounded', () => {
-  const node = formingOf(N1, { laterIdentities: ['n4'] });
-  for (let tick = 0; tick < FORMING_DISCOVERY_TICKS; tick++) node.step({ kind: 'tick' });
-  answered(node, helloOf(N2));
-  assert.equal(answered(node, helloOf(N3)).save, undefined);
-  assert.notEqual(node.step({ kind: 'tick' }).save, undefined);
+test('with stable identities, the wait for a silent identity is bounded, and starts when all initial members are ready', () => {
+  for (const unreachableTicks of [0, 2 * FORMING_DISCOVERY_TICKS]) {
+    const node = formingOf(N1, { laterIdentities: ['n4'] });
+    for (let tick = 0; tick < unreachableTicks; tick++) node.step({ kind: 'tick' });
+    for (let tick = 0; tick <= FORMING_DISCOVERY_TICKS; tick++) {
+      for (const id of [N2, N3]) assert.equal(answered(node, helloOf(id)).save, undefined);
+      assert.equal(node.step({ kind: 'tick' }).save !== undefined, tick === FORMING_DISCOVERY_TICKS);
+    }
+  }
 });
 
 test('with stable identities, the current node of an identity reports that the cluster exists and the data is lost', () => {
