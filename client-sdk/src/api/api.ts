@@ -379,7 +379,7 @@ export type ErrorCode =
    * @outcome `none` or `unknown`
    */
   | 'KEY_EXPIRED'
-  /** `commitBefore` has passed. The idempotency key is still unused. */
+  /** `commitBefore` has passed. Another call with a later limit, or none, can still commit under the same key. */
   | 'TOO_LATE'
   /** An account operation would break the rule in `reason`. No money moved, and the idempotency key is consumed. */
   | 'DECLINED'

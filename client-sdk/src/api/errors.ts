@@ -34,7 +34,7 @@ const MEANINGS: Readonly<Record<ErrorCode, Meaning>> = {
   },
   TOO_LATE: {
     retryable: false,
-    hint: 'the time limit has passed and the key is unused: decline the request, or submit it with a later limit',
+    hint: 'submit again with the same key and a later limit. Another process may commit under this key, so call `resolve(error.key)` before you decline the request',
   },
   DECLINED: {
     retryable: false,
@@ -46,7 +46,7 @@ const MEANINGS: Readonly<Record<ErrorCode, Meaning>> = {
   },
   ACCOUNTS_FULL: {
     retryable: false,
-    hint: 'raise `accounts.memory` in the configuration of every node, or capture or release open holds; the key is still unused',
+    hint: 'raise `accounts.memory` in the configuration of every node, or capture or release open holds, then retry with the same key: a new key could pay twice',
   },
   INVALID: { retryable: false, hint: 'correct the arguments' },
   TOO_LARGE: { retryable: false, hint: 'split the transaction, or keep large data elsewhere and submit its digest' },

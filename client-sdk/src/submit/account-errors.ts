@@ -1,4 +1,4 @@
-// The errors of transactions with account operations: declines, and rejections that leave the key unused.
+// The errors of transactions with account operations: declines, and rejections that write nothing.
 import type { AccountDecline, AccountDeclineReason } from '../api/api-account-effects.ts';
 import { type ErrorDetails, LedgerlineError } from '../api/errors.ts';
 import type { WireRefusal } from '../codec/messages.ts';
@@ -83,8 +83,8 @@ export function declinedKeyError(
 }
 
 /**
- * The error for a rejection that depends on the node, the role or the state, and that leaves the key unused. An earlier
- * attempt may have been accepted, so these do not resolve the key. Returns `undefined` for any other rejection.
+ * The error for a rejection that depends on the node, the role or the state, and that writes nothing. An earlier
+ * attempt or another process may commit, so these do not resolve the key. Returns `undefined` for any other rejection.
  */
 export function maybeAccountRefusal(
   call: Pick<LedgerlineError, 'outcome' | 'attempts' | 'key'>,
@@ -102,12 +102,12 @@ export function maybeAccountRefusal(
       return new LedgerlineError(code, detail ?? 'the memory for accounts and open holds is full', details);
     case 'FORBIDDEN': {
       const hint =
-        'use a certificate with O=ledgerline-admin or a gateway token with the role admin, or grant this permission to writers in the configuration; the key is still unused';
+        'use a certificate with O=ledgerline-admin or a gateway token with the role admin, or grant this permission to writers in the configuration, then retry with the same key';
       const message = 'the role of this client may not open an account that can go below zero, or change a limit or a status';
       return new LedgerlineError(code, detail ?? message, { ...details, hint });
     }
     case 'COMPACTED': {
-      const hint = 'post the opposite legs with `transfer`; the key is still unused';
+      const hint = 'post the opposite legs with `transfer`, under the same key: a new key could refund twice';
       return new LedgerlineError(code, detail ?? 'the transaction to reverse is no longer retained', { ...details, hint });
     }
     case 'TOO_LARGE':

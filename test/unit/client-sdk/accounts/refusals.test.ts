@@ -43,6 +43,32 @@ describe('account writes', () => {
     }
   });
 
+  test('the hint of a refusal keeps the key, because another process may commit under it', async () => {
+    for (const code of ['TOO_LATE', 'ACCOUNTS_FULL', 'FORBIDDEN', 'COMPACTED'] as const) {
+      cluster.node('n1').submitScript = () => refused(code);
+      const error = await failureOf(
+        code === 'TOO_LATE'
+          ? ledger.submit({ key: code, type: 'bid', data: '', commitBefore: 1 })
+          : ledger.accounts().reverse({ key: code, of: 'x' }),
+      );
+      assert.deepEqual([error.code, error.outcome], [code, 'none']);
+      assert.match(error.hint, /the same key/);
+      assert.doesNotMatch(error.hint, /unused/);
+    }
+  });
+
+  test('a transfer behind several blocked reversals is resent once, without them', async () => {
+    const node = cluster.node('n1');
+    node.submitScript = () => {
+      if (node.submits > 4) return { kind: 'committed', offset: node.submits - 4, duplicate: false };
+      return refused('OVERLOADED', { blockedBy: node.submits === 1 ? 'read' : 'order' });
+    };
+    const accounts = ledger.accounts();
+    const reversals = ['a', 'b', 'c'].map((of) => accounts.reverse({ key: `undo-${of}`, of }));
+    const [transfer] = await Promise.all([accounts.transfer({ key: 'unrelated', ...PAY }), ...reversals]);
+    assert.deepEqual([node.submitMessages.slice(0, 2), transfer.offset, node.submits], [[4, 1], 1, 8]);
+  });
+
   test('the refusal of an earlier release is NOT_FINALIZED, and names the command', async () => {
     cluster.node('n1').submitScript = () => refused('INVALID', { detail: 'field 10 is unknown, repeated or out of order' });
     const { code, message, hint } = await failureOf(ledger.accounts().open(OPEN));
