@@ -1,6 +1,6 @@
 // The schemas of the ledger's responses. They document the API and are checked by tests, but not at run time: a failed
 // check could only turn a committed write into an error. Each `id` names a component of /openapi.json.
-import type { AccountDeclineReason } from '@ledgerline/client';
+import { DECLINE_REASONS } from '@ledgerline/client/internal';
 import { z } from 'zod';
 
 export const integer = z.int().meta({ format: 'int64' });
@@ -24,28 +24,9 @@ export const LockMode = z.enum(['write', 'read', 'append']).meta({
   description: 'A `read` lock is checked for writes after `seen`, an `append` lock counts as a write, and a `write` lock does both.',
 });
 
-const DECLINE_REASONS = [
-  'ACCOUNT_EXISTS',
-  'HOLD_EXISTS',
-  'UNKNOWN_HOLD',
-  'HOLD_CAPTURED',
-  'HOLD_RELEASED',
-  'HOLD_EXPIRED',
-  'EXCEEDS_HOLD',
-  'UNKNOWN_TRANSFER',
-  'ALREADY_REVERSED',
-  'UNKNOWN_ACCOUNT',
-  'ASSET_MISMATCH',
-  'ACCOUNT_CLOSED',
-  'ACCOUNT_FROZEN',
-  'OVERFLOW',
-  'INSUFFICIENT_FUNDS',
-  'LIMIT_EXCEEDED',
-] as const satisfies readonly AccountDeclineReason[];
-
 const Decline = z
   .object({
-    reason: z.enum(DECLINE_REASONS),
+    reason: z.enum(DECLINE_REASONS.filter((reason) => reason !== undefined)),
     leg: integer.describe('The position of the failing leg, from 0.'),
     account: z.string().optional().describe('The account that caused the decline.'),
   })

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { after, test } from 'node:test';
+import { DECLINE_REASONS } from '@ledgerline/client/internal';
 import { createConfig, lintFromString } from '@redocly/openapi-core';
 import { memoryLedger } from '../../../../cmd/testkit/index.ts';
 import { ROUTES } from '../../../../rpc/http/api.ts';
@@ -67,6 +68,10 @@ test('the OpenAPI document passes the recommended rules of Redocly, which detect
   const source = JSON.stringify(document);
   assert.deepEqual(await lint(source), []);
   assert.notDeepEqual(await lint(source.replace('schemas/Receipt"', 'schemas/Missing"')), []);
+});
+
+test("the OpenAPI document lists the SDK's decline reasons", () => {
+  assert.deepEqual(document.components.schemas.Decline.properties.reason.enum, DECLINE_REASONS.slice(1));
 });
 
 test('the OpenAPI document describes a transfer with named components and typed parameters', () => {
