@@ -24,14 +24,16 @@ const BY_CODE: Partial<Record<ErrorCode, string>> = {
 /** In the other hints, these references to the SDK are replaced. */
 const PHRASES: readonly (readonly [RegExp, string])[] = [
   [/`update\(\{ status: 'open' \}\)`/g, '`PATCH /v1/accounts/{id}` and {"status": "open"}'],
-  [/; the key is still unused/g, ''],
   [/^correct the arguments$/g, CORRECT_REQUEST],
   [/`update`/g, '`PATCH /v1/accounts/{id}`'],
   [/`(?:ledger\.)?accounts\(\{ partition[^`]*`/g, '`partition`'],
+  [/`get\((\d+)\)`/g, '`GET /v1/transactions/$1`'],
+  [/`get\((\d+), \{ partition: (\d+) \}\)`/g, '`GET /v1/transactions/$1?partition=$2`'],
+  [/`state\(\{ partition: (\d+) \}\)[^`]*`/g, '`GET /v1/state?partition=$1`'],
   [/`state\([^`]*`/g, '`GET /v1/state`'],
-  [/`status\(\)`/g, '`GET /v1/status`'],
+  [/`status\(\)`|`ledgerline status -o json`/g, '`GET /v1/status`'],
   [/`transfer`/g, '`POST /v1/transfers`'],
-  [/`reverse`/g, 'reverse'],
+  [/`reverse` the capture/g, 'reverse the capture with `POST /v1/reversals`,'],
   [/the `hold` call/g, 'the request that placed it'],
   [/`transact`/g, 'other transaction'],
 ];

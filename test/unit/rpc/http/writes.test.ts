@@ -56,6 +56,28 @@ test('a transfer returns its receipt, a retry is a duplicate, and another paymen
   assertProblem(await api.post('/v1/transfers', 'large', PAYMENT), [409, 'KEY_REUSED']);
 });
 
+test('the hint of KEY_REUSED names the route that returns the committed transaction', async () => {
+  for (const query of ['', '?partition=2']) {
+    const { offset } = (await api.post(`/v1/transfers${query}`, 'reused', PAYMENT)).json;
+    const { hint } = (await api.post(`/v1/transfers${query}`, 'reused', { ...PAYMENT, amount: '6' })).json;
+    const [, path = ''] = /`GET (.*?)`/.exec(hint) ?? [];
+    assert.equal(path, `/v1/transactions/${offset}${query}`, hint);
+    assert.deepEqual((await api.get(path)).json.legs, [PAYMENT]);
+  }
+});
+
+test('the hints of a refused refund and of an invalid digest name routes', async () => {
+  await api.post('/v1/holds', 'taken', PAYMENT);
+  const { place } = (await api.post('/v1/captures', 'take', { hold: 'taken' })).json;
+  assertProblem(await api.post('/v1/releases', 'give-back', { hold: 'taken' }), [422, 'DECLINED'], /POST \/v1\/reversals/);
+  assertProblem(await api.get(`/v1/receipts/${place}?upTo=abc`), INVALID, /GET \/v1\/status/);
+});
+
+test('the hint of COMPACTED keeps the partition of the state that it names', () => {
+  const error = new LedgerlineError('COMPACTED', '', { hint: 'start from the state, `state({ partition: 2 }).range()`' });
+  assert.equal(problemResponse(error, { isWrite: false }).document.hint, 'start from the state, `GET /v1/state?partition=2`');
+});
+
 test('a hold is captured, reversed and released', async () => {
   const held = await api.post('/v1/holds', 'h1', { ...PAYMENT, amount: 100, expiresInMs: 3_600_000 });
   assert.deepEqual([held.json.holds[0].id, held.json.holds[0].amount], ['h1', '100']);
