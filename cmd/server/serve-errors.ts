@@ -90,7 +90,7 @@ export function serveError(error: unknown): unknown {
     return new CommandError(error.message, { exit: EXIT.damage, code: 'LOST_ENTRIES', hint, cause: error });
   }
   if (error instanceof MissingSnapshotError) {
-    const hint = `keep this directory. Put a snapshot of this node back into it, or ${HOW_TO_REPLACE}: the new node gets a snapshot from the others`;
+    const hint = `keep this directory. Put a snapshot of this node back into it, or ${HOW_TO_REPLACE}: the new node gets a snapshot from the others. If no node can start and the cluster has an archive, see "Recover with the archive" in docs/operating/lost-majority.md`;
     return new CommandError(error.message, { exit: EXIT.damage, code: 'MISSING_SNAPSHOT', hint, cause: error });
   }
   return error;

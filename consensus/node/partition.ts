@@ -61,6 +61,7 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
     this.#missingSnapshot = new SnapshotRecovery(context, cover);
     this.comparison = new StateComparison(context);
     this.peerResponder = new PeerResponder(context, this.repairer, this.memberships, {
+      isMissing: () => this.#missing !== undefined,
       complete: (index) => this.replica?.completer.request(index) ?? false,
       handleRead: () => this.compactor.outdated.handleUse(),
     });

@@ -13,8 +13,10 @@ const ENTRIES_MAX = 4096;
 /** How many times a read is attempted if it hits corruption or a concurrent compaction. */
 const ATTEMPTS = 3;
 
-/** The effects of reading a snapshot. */
+/** The parts of the partition that requests for snapshots need. */
 export interface SnapshotSupply {
+  /** Whether this node waits for a snapshot itself. It then cannot complete its thin ones. */
+  isMissing(): boolean;
   /** See `SnapshotCompleter.request`. */
   complete(index: number): boolean;
   /** Called for each read of a complete snapshot. */
@@ -126,7 +128,8 @@ export class PeerResponder {
 
   snapshots(kind?: 'thin'): readonly SnapshotInfo[] {
     const { snapshots } = this.#context;
-    return (kind === 'thin' ? snapshots.thin : snapshots).list();
+    if (kind === undefined) return snapshots.list();
+    return this.#supply.isMissing() ? [] : snapshots.thin.list();
   }
 
   /** See `PeerRequests.snapshotBytes`. */

@@ -29,7 +29,7 @@ export async function restoreAtStart(context: PartitionContext, log: StartingLog
   const applied = { indexedThrough: await keyIndex.appliedOffset(partition), state: await stateStore.progress(partition) };
   checkNothingLost({ partition, last: { index: lastIndex, offset: lastOffset }, claim: log.claim, ...applied });
   const committed = { index: await appliedIndex(storage, applied), termMax: log.claim?.term ?? storage.hardState.term };
-  await dropThinSnapshotsWithoutKeys(context, applied.indexedThrough);
+  await dropThinSnapshotsWithoutKeys(context, log, applied.indexedThrough);
   const restored = await restoreNewest(context, log);
   const snapshot = restored?.snapshot;
   if (snapshot === undefined && base.index > 0) throw missingSnapshot(context);
@@ -44,10 +44,21 @@ export async function restoreAtStart(context: PartitionContext, log: StartingLog
   return { log, snapshot, committed, progress, indexedThrough, membership, laterMemberships, last };
 }
 
-/** If the key index was deleted, thin snapshots can be used neither for startup nor to skip damaged entries. */
-async function dropThinSnapshotsWithoutKeys({ snapshots }: PartitionContext, indexedThrough: number): Promise<void> {
-  const lacksKeys = snapshots.thin.list().some((info) => progressOf(info).offset > indexedThrough);
-  if (lacksKeys) await snapshots.thin.removeBelow(Number.POSITIVE_INFINITY);
+/**
+ * If the key index was deleted, thin snapshots can be used neither for startup nor to skip damaged entries. They are
+ * kept while the index cannot be rebuilt, because the operator may still put it back.
+ */
+async function dropThinSnapshotsWithoutKeys(context: PartitionContext, log: StartingLog, indexedThrough: number): Promise<void> {
+  const { partition, storage, snapshots } = context;
+  if (snapshots.thin.list().every((info) => progressOf(info).offset <= indexedThrough)) return;
+  const isLogCut = log.base.index > storage.base.index;
+  if (!isLogCut && log.base.index > 0 && !snapshots.list().some((info) => isSnapshotInLog(log, info))) {
+    throw new MissingSnapshotError(
+      `partition ${partition}: the key index lacks the keys of the thin snapshots, and cannot be rebuilt from this node: ` +
+        `the log begins after entry ${log.base.index}, and there is no complete snapshot at or after that entry`,
+    );
+  }
+  await snapshots.thin.removeBelow(Number.POSITIVE_INFINITY);
 }
 
 /** The index of the last entry reflected in the state store or the key index, whichever is later. */

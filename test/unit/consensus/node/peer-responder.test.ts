@@ -41,7 +41,7 @@ function answersOf(options: {
     partitionContext({ storage: storage as PartitionStorage, replica: () => (lastIndex === undefined ? undefined : replica) }),
     repairer as Repairer,
     memberships as PartitionMemberships,
-    { complete: () => false, handleRead: () => undefined },
+    { isMissing: () => false, complete: () => false, handleRead: () => undefined },
   );
 }
 

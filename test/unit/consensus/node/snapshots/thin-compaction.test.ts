@@ -1,6 +1,7 @@
 // With an archive, nodes compact their logs up to thin snapshots, and complete one only when something needs it.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { MissingSnapshotError } from '../../../../../consensus/node/background/events.ts';
 import { SNAPSHOT_GRACE_MS, SNAPSHOT_RELEASE_CHECK_MS } from '../../../../../consensus/vocabulary/limits.ts';
 import { type Host, TestCluster } from '../../../../support/node-cluster.ts';
 import { RecordedArchive } from '../../../../support/recorded-archive.ts';
@@ -175,6 +176,31 @@ test('the key index can be deleted on one node after another', async (t) => {
     await site.assertKnowsKeys(host);
   }
 });
+
+for (const nodes of [1, 3]) {
+  test(`a cluster of ${nodes} without any key index refuses to start, and keeps its thin snapshots`, async (t) => {
+    const site = await started(t, nodes);
+    const { cluster } = site;
+    await site.commitUntilOnlyThin();
+    for (const host of cluster.hosts) await cluster.stop(host);
+    const before = cluster.hosts.map((host) => host.snapshots.thin.list());
+    for (const host of cluster.hosts) host.keyIndex.clear();
+    for (const host of cluster.hosts) {
+      await cluster.start(host).catch((error: unknown) => {
+        host.failure = error;
+      });
+    }
+    await cluster.time.until(() => cluster.hosts.some(({ failure }) => failure !== undefined));
+    const { failure } = cluster.hosts.find((host) => host.failure !== undefined) ?? {};
+    assert.ok(failure instanceof MissingSnapshotError);
+    assert.match(failure.message, /key index/);
+    assert.deepEqual(
+      cluster.hosts.map((host) => host.snapshots.thin.list()),
+      before,
+    );
+    for (const host of cluster.hosts) host.failure = undefined;
+  });
+}
 
 test('a node without its key index waits for a peer that cannot complete a snapshot yet', async (t) => {
   const site = await started(t, 3);
