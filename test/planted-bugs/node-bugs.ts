@@ -291,8 +291,8 @@ export const NODE_BUGS = {
   'thin-snapshot-without-keys': {
     story: 'A node whose key index was deleted starts from a thin snapshot, which has no named keys.',
     file: 'consensus/node/start.js',
-    find: 'if (lacksKeys)',
-    replace: 'if (false)',
+    find: 'progressOf(info).offset <= indexedThrough',
+    replace: 'true',
     unit: 'unit/consensus/node/snapshots/thin-snapshots: the key index can be deleted on one node after another, in a cluster of 1 that keeps its log',
   },
   'thin-snapshot-offered': {
