@@ -9,18 +9,29 @@ import type { ReadSource } from './read-handler.ts';
 
 const NOTHING = new Uint8Array(0);
 
-/** Streams the bytes of one snapshot, starting at the requested position. */
+/** Streams the bytes of a complete snapshot from the requested position, or requests the completion of a thin one. */
 export function openSnapshot(node: NodeService, request: Buffer): ReadSource {
   const { hello, partition: number, index, position } = client.decodeFetchSnapshotRequest(request);
   const serverHello = negotiateProtocol(node, hello);
   const partition = partitionOf(node, number);
   const snapshot = partition.snapshots().find((info) => info.index === index);
   if (snapshot === undefined) {
-    const known = partition.snapshots().map((info) => info.index);
-    throw new CallFailure(
-      'UNKNOWN_SNAPSHOT',
-      `${node.id} has no snapshot at index ${index}; it has ${known.length === 0 ? 'none' : known.join(', ')}`,
-    );
+    const unknown = (): CallFailure => {
+      const known = partition.snapshots().map((info) => info.index);
+      const has = known.length === 0 ? 'none' : known.join(', ');
+      return new CallFailure('UNKNOWN_SNAPSHOT', `${node.id} has no snapshot at index ${index}; it has ${has}`);
+    };
+    if (index === 0 || index > partition.storageStatus().snapshotIndex) throw unknown();
+    const empty = (hello?: typeof serverHello) => client.encodeSnapshotChunk({ hello, snapshot: undefined, position, data: NOTHING });
+    return {
+      greeting: empty(serverHello),
+      async next() {
+        // Reading a thin snapshot starts its completion. The read rejects if there is none, or it cannot be completed.
+        await partition.readSnapshot({ index, position: 0, length: 1 }).catch(() => Promise.reject(unknown()));
+        throw new CallFailure('OVERLOADED', `the snapshot at index ${index} is not complete yet: ${node.id} is completing a snapshot`);
+      },
+      heartbeat: () => empty(),
+    };
   }
   if (position > snapshot.bytes)
     throw new CallFailure('INVALID', `position ${position} is after the end of the snapshot, ${snapshot.bytes}`);

@@ -3,6 +3,7 @@ import type { CallOptions } from '../api/api.ts';
 import type { LogEntry, NodeSnapshots, NodeVerdicts, Snapshot } from '../api/api-storage.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { type CallScope, type ClientContext, withScope } from '../cluster/call-scope.ts';
+import { transportError } from '../cluster/connection.ts';
 import { callLeader, callNode } from '../cluster/leader-call.ts';
 import { NodeChoice } from '../cluster/node-choice.ts';
 import {
@@ -23,6 +24,7 @@ import { type ResumableRead, readAll } from './resumable-read.ts';
 
 /** How long `list` waits for an unresponsive node. */
 const NODE_MS = 2_000;
+const COMPLETING_HINT = 'fetch a snapshot once `snapshots().list()` shows it';
 
 /** The options of `snapshots().fetch()`. */
 export interface FetchOptions extends CallOptions {
@@ -116,6 +118,9 @@ export class PartitionSnapshots {
   /**
    * Downloads the snapshot file at a Raft index. The bytes are not verified: the trailer contains their SHA-256 (see
    * log/FORMAT.md). `deadlineMs` limits the time without progress.
+   *
+   * If the node has only a thin snapshot at that index, it starts to complete it, and the download fails with
+   * `OVERLOADED`. Poll `list` for the result.
    */
   fetch(index: number, options: FetchOptions = {}): AsyncIterable<Uint8Array> {
     checkOffset(index, { min: 1, what: 'index' });
@@ -129,11 +134,14 @@ export class PartitionSnapshots {
     const { partition } = this;
     let position = from;
     let snapshot: Snapshot | undefined;
+    /** The node of this attempt has responded, and has no complete snapshot at the index. */
+    let isIncomplete = false;
     return {
       method: 'fetchSnapshot',
       request: () => encodeFetchSnapshotRequest({ hello: cluster.hello(), partition, index, position }),
       take(bytes) {
         const chunk = decodeSnapshotChunk(bytes);
+        if (chunk.hello !== undefined) isIncomplete = chunk.snapshot === undefined;
         if (chunk.snapshot !== undefined) {
           if (snapshot !== undefined && Buffer.compare(snapshot.fileDigest, chunk.snapshot.fileDigest) !== 0)
             throw new LedgerlineError('PROTOCOL', `${chunk.hello?.node} has a different snapshot at index ${index} than the previous node`);
@@ -145,6 +153,13 @@ export class PartitionSnapshots {
         return { hello: chunk.hello, item: chunk.data };
       },
       isComplete: () => snapshot !== undefined && position === snapshot.bytes,
+      maybeHandleRefusal(cause) {
+        const { code, message } = transportError('node', cause);
+        // A completion can take minutes, and a retry on another node would start a second one.
+        if (isIncomplete && code === 'OVERLOADED') throw new LedgerlineError(code, message, { cause, hint: COMPLETING_HINT });
+        isIncomplete = false;
+        return false;
+      },
     };
   }
 

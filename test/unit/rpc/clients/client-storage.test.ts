@@ -285,3 +285,23 @@ test('a node describes its archive, with a whole lag and a bounded message, and 
   const expected = { ...archive, lagMs: 13, failure: { code: 'STORE', message: 'x'.repeat(1_000) } };
   assert.deepEqual(described.partitions[0]?.storage.archive, expected);
 });
+
+test('fetching a thin snapshot requests its completion, and ends without data', async (t) => {
+  const world = await worldOf(t);
+  world.partition.storage = { ...world.partition.storage, snapshotIndex: 7 };
+  const requested: number[] = [];
+  world.partition.readSnapshot = async ({ index }) => {
+    requested.push(index);
+    if (index !== 7) throw new Error('no such snapshot');
+    return new Uint8Array(0);
+  };
+  const fetch = async (index: number) => {
+    const request = sdk.encodeFetchSnapshotRequest({ ...BASE, index, position: 0 });
+    const stream = openReading(world, 'fetchSnapshot', { request, decode: sdk.decodeSnapshotChunk });
+    const code = (await stream.ended)?.code;
+    assert.ok(stream.messages.every(({ snapshot, data }) => snapshot === undefined && data.length === 0));
+    return code;
+  };
+  assert.deepEqual([await fetch(6), await fetch(7), await fetch(8)], ['UNKNOWN_SNAPSHOT', 'OVERLOADED', 'UNKNOWN_SNAPSHOT']);
+  assert.deepEqual(requested, [6, 7]);
+});
