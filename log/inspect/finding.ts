@@ -21,6 +21,7 @@ export type FindingCode =
   | 'PADDING'
   | 'SEAL'
   | 'SNAPSHOT'
+  | 'KEY_INDEX'
   | 'UNREADABLE'
   | 'FOREIGN_FILE'
   | 'UNFINISHED';

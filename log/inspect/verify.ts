@@ -1,6 +1,6 @@
 // Verifies a whole data directory without modifying it: the node's files, and each partition's hard state, segments,
-// digest chain, base and snapshots. It is independent of the recovery code. It does not open the key index or the state
-// store, which the node checks itself.
+// digest chain, base and snapshots. It is independent of the recovery code. It reads the key index only if a
+// compacted log depends on it. It does not open the state store, which the node checks itself.
 import type { Disk } from '../../consensus/ports/disk.ts';
 import type { SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import { equalBytes } from '../format/bytes.ts';
@@ -9,6 +9,7 @@ import { verifySnapshotFile } from '../snapshots/snapshot-reader.ts';
 import { ChainCheck, type ChainEnd } from './chain-check.ts';
 import { type Finding, findingOf, NEXT } from './finding.ts';
 import { takeInventory } from './inventory.ts';
+import { checkKeyIndex } from './key-index-check.ts';
 import type { PartitionInventory, SnapshotFileInventory } from './partition-inventory.ts';
 import { verifySegment } from './segment-verify.ts';
 
@@ -46,7 +47,7 @@ export async function* verifyDirectory(
   const verified: VerifiedPartition[] = [];
   for (const partition of inventory.partitions) {
     if (options.partition !== undefined && options.partition !== partition.partition) continue;
-    verified.push(yield* verifyPartition(disk, partition, options));
+    verified.push(yield* verifyPartition(disk, partition, { ...options, path }));
   }
   return verified;
 }
@@ -54,7 +55,7 @@ export async function* verifyDirectory(
 async function* verifyPartition(
   disk: Disk,
   inventory: PartitionInventory,
-  { progress }: VerifyOptions,
+  { progress, path }: VerifyOptions & { readonly path: string },
 ): AsyncGenerator<Finding, VerifiedPartition, undefined> {
   const { partition, base, incarnation } = inventory;
   yield* inventory.findings;
@@ -79,6 +80,8 @@ async function* verifyPartition(
   }
   yield* chain.finish();
   yield* checkSnapshots(inventory, snapshots, chain);
+  const offset = keyOffsetNeeded(base.index, snapshots);
+  if (offset > 0) yield* checkKeyIndex(disk, { path, partition, offset });
   const { entries, transactions } = chain.mark;
   return {
     partition,
@@ -89,6 +92,16 @@ async function* verifyPartition(
     liveSegments: live.length,
     snapshots: snapshots.map(({ index }) => index),
   };
+}
+
+/**
+ * The offset up to which the key index is the only copy of the named keys, or 0 if the node can rebuild the index. It
+ * is that of the newest thin snapshot, because startup deletes all of them if the index lacks the keys of one.
+ */
+function keyOffsetNeeded(baseIndex: number, snapshots: readonly SnapshotInfo[]): number {
+  const covering = snapshots.filter(({ index }) => index >= baseIndex);
+  if (baseIndex === 0 || covering.some(({ isThin }) => !isThin)) return 0;
+  return Math.max(0, ...covering.map(({ nextOffset }) => nextOffset - 1));
 }
 
 /** Checks that the newest segment on disk is the one recorded in the hard state, and reports any pending claim. */

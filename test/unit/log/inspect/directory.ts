@@ -57,11 +57,20 @@ export async function fullDirectory(end: 'ends' | 'is-killed' = 'ends'): Promise
 }
 
 /** Writes a snapshot of the log up to and including this entry. */
-export async function snapshotAt(disk: MemoryDisk, entry: Entry | undefined): Promise<void> {
+export async function snapshotAt(disk: MemoryDisk, entry: Entry | undefined, kind?: 'thin'): Promise<void> {
   if (entry === undefined) throw new RangeError('no such entry');
-  const store = await openSnapshotStore({ disk, directory: PARTITION, partition: 1 });
+  const stores = await openSnapshotStore({ disk, directory: PARTITION, partition: 1 });
+  const store = kind === 'thin' ? stores.thin : stores;
   const { index, term, digest, timestamp } = entry;
-  const writer = await store.create({ partition: 1, index, term, digest, timestamp, nextOffset: entry.firstOffset + entry.count });
+  const writer = await store.create({
+    partition: 1,
+    index,
+    term,
+    digest,
+    timestamp,
+    nextOffset: entry.firstOffset + entry.count,
+    ...(kind === 'thin' ? { isThin: true } : {}),
+  });
   await writer.write(
     'tables',
     Uint8Array.from({ length: 300 }, (_, at) => at & 255),
