@@ -26,6 +26,7 @@ import {
   writeManifest,
 } from './manifest.ts';
 import { backupDamaged } from './reading.ts';
+import { type SnapshotSource, type WaitingForSnapshot, withStartingSnapshot } from './starting-snapshot.ts';
 
 /** The node id in the data directory of a backup. */
 export const BACKUP_NODE = 'backup' as NodeId;
@@ -50,7 +51,7 @@ export interface SaveGoal {
 }
 
 /** A running cluster, or the data directories of a stopped one. Calls reject if no node responds in time. */
-export interface ClusterSource {
+export interface ClusterSource extends SnapshotSource {
   readonly cluster: string;
   readonly limits: ClusterLimits;
   readonly partitions: number;
@@ -62,8 +63,6 @@ export interface ClusterSource {
   localFirstIndex?(partition: number): Promise<number>;
   /** The cluster format, 1 by default. Queried after the entries are read, in case an upgrade was finalized. */
   format?(): Promise<ClusterFormat>;
-  /** The snapshots on all nodes, newest first. */
-  snapshots(partition: number): Promise<readonly { readonly node: string; readonly info: SnapshotInfo }[]>;
   fetch(partition: number, wanted: { readonly node: string; readonly index: number; readonly position: number }): AsyncIterable<Uint8Array>;
   /** Only for a source that never grows: the partition's exact end, and how much of it is known to be committed. */
   finalState?(partition: number): Promise<{ readonly last: LogBase; readonly fromData: FromData }>;
@@ -77,6 +76,7 @@ export type SaveEvent =
   | { readonly kind: 'added'; readonly partition: number; readonly transactions: number }
   /** The cluster has compacted the start of the log, so the backup starts with this snapshot. */
   | { readonly kind: 'begins-with-snapshot'; readonly partition: number; readonly index: number; readonly offset: number }
+  | WaitingForSnapshot
   /** The cluster has compacted the log up to `offset`, so a new archive starts after it. */
   | { readonly kind: 'begins-later'; readonly partition: number; readonly offset: number }
   /** The cluster has compacted entries that the backup lacks. Generation `kept` is closed and a new one starts. */
@@ -326,24 +326,11 @@ async function copyEntries({ source, path, onEvent }: SaveOptions, { partition, 
   await appender.flush();
 }
 
-/** Starts an empty backup from the cluster's newest snapshot, because the start of the log has been compacted. */
+/** Starts an empty backup from a snapshot of the cluster, because the start of the log has been compacted. */
 async function beginWithSnapshot(options: SaveOptions, { partition, storage, snapshots }: PartitionSave): Promise<void> {
   const { source, onEvent } = options;
-  let begin: SnapshotInfo | undefined = snapshots.list()[0];
-  let failure: unknown;
-  if (begin === undefined) {
-    const found = await source.snapshots(partition);
-    for (const { node, info } of found) {
-      if (info.index !== found[0]?.info.index || begin !== undefined) break;
-      try {
-        begin = await fetchSnapshot(source, { node, info, snapshots });
-      } catch (error) {
-        failure = error;
-      }
-    }
-    if (begin === undefined)
-      throw failure ?? new Error(`partition ${partition}: the beginning of the log was compacted, and no reachable node has a snapshot`);
-  }
+  const begin =
+    snapshots.list()[0] ?? (await withStartingSnapshot(options, partition, (copy) => fetchSnapshot(source, { ...copy, snapshots })));
   const { index, term, nextOffset, digest } = begin;
   if (storage.hardState.term < term) await storage.saveHardState({ term, votedFor: undefined });
   await storage.reset({ index, term, nextOffset, digest });
@@ -369,7 +356,7 @@ async function fetchSnapshot(
   }
 }
 
-/** The state digest of the cluster's newest snapshot whose last entry is in the backup. */
+/** The state digest of the cluster's newest complete snapshot whose last entry is in the backup, if there is one. */
 async function stateMark(
   { source, onEvent }: SaveOptions,
   { partition, storage }: { readonly partition: number; readonly storage: PartitionStorage },

@@ -184,6 +184,9 @@ class SaveReporter {
           `partition ${event.partition}: the log has been compacted before offset ${event.offset + 1}: the backup begins with a snapshot there`,
         );
         break;
+      case 'waiting-for-snapshot':
+        render.note(`partition ${event.partition}: waiting for ${event.node} to write a complete snapshot, which can take minutes`);
+        break;
       case 'begins-later':
         this.#advance(event.offset);
         render.note(

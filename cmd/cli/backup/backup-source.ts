@@ -1,7 +1,8 @@
 // Adapts a running cluster as the source of a backup. It uses the SDK, so any available node can serve the requests.
 import { setTimeout as delay } from 'node:timers/promises';
-import { type ClusterStatus, LedgerlineError, type LogEntry } from '@ledgerline/client';
+import { type ClusterStatus, LedgerlineError, type LogEntry, type NodeStatus } from '@ledgerline/client';
 import { type ClusterSource, CompactedError, type SaveGoal } from '../../../log/backup/saving.ts';
+import type { LocalLogs, NewestSnapshot } from '../../../log/backup/starting-snapshot.ts';
 import { CommandError, EXIT } from '../../shared/exit.ts';
 import type { ClientContext } from '../common/context.ts';
 
@@ -24,10 +25,11 @@ export function clusterSource(client: ClientContext, options: { readonly takeSna
     async localFirstIndex(partition) {
       // One status serves all partitions, because each request waits for unreachable nodes.
       status ??= ledger.status({ signal });
-      const nodes = (await status).partitions.find((found) => found.partition === partition)?.nodes ?? [];
-      // An empty log, such as that of a joining node, starts at index 1 without holding that entry.
-      const indexes = nodes.flatMap(({ storage, last }) => (storage === undefined || last === 0 ? [] : [storage.firstIndex]));
-      return indexes.length === 0 ? 1 : Math.min(...indexes);
+      return localLogsOf(nodesOf(await status, partition)).firstIndex;
+    },
+    completion: {
+      localLogs: async (partition) => localLogsOf(nodesOf(await ledger.status({ signal }), partition)),
+      request: (partition, wanted) => requestCompletion(client, partition, wanted),
     },
     format: () => ledger.clusterFormat({ signal }),
     entries: (partition, from) => entriesOf(ledger.entries({ partition, from, signal, deadlineMs: settings.timeoutMs })),
@@ -41,6 +43,34 @@ export function clusterSource(client: ClientContext, options: { readonly takeSna
     },
     fetch: (partition, { node, index, position }) => ledger.snapshots({ partition }).fetch(index, { node, position, signal }),
   };
+}
+
+function nodesOf(status: ClusterStatus, partition: number): readonly NodeStatus[] {
+  return status.partitions.find((found) => found.partition === partition)?.nodes ?? [];
+}
+
+/** Prefers followers for a completion, because it competes with the leader's commits for CPU time and disk writes. */
+export function localLogsOf(nodes: readonly Pick<NodeStatus, 'id' | 'role' | 'last' | 'storage'>[]): LocalLogs {
+  // An empty log, such as that of a joining node, starts at index 1 without holding that entry.
+  const logs = nodes.flatMap(({ storage, ...node }) => (storage === undefined || node.last === 0 ? [] : [{ ...node, storage }]));
+  logs.sort((left, right) => right.last - left.last);
+  let firstIndex = logs[0]?.storage.firstIndex ?? 1;
+  // The log of a node that was down may end before the other logs start.
+  for (const { last, storage } of logs) if (last + 1 >= firstIndex) firstIndex = Math.min(firstIndex, storage.firstIndex);
+  const newest = logs
+    .filter(({ storage }) => !storage.isFull)
+    .sort((left, right) => Number(left.role === 'leader') - Number(right.role === 'leader'))
+    .map(({ id, storage }) => ({ node: id, index: storage.snapshotIndex }));
+  return { firstIndex, newest };
+}
+
+/** Fetching a thin snapshot starts its completion: see `FetchSnapshot` in client.proto. */
+async function requestCompletion({ ledger, signal }: ClientContext, partition: number, { node, index }: NewestSnapshot): Promise<void> {
+  try {
+    for await (const _bytes of ledger.snapshots({ partition }).fetch(index, { node, signal })) return;
+  } catch (error) {
+    if (!LedgerlineError.is(error) || error.code !== 'OVERLOADED') throw error;
+  }
 }
 
 async function* entriesOf(pieces: AsyncIterable<readonly LogEntry[]>): AsyncGenerator<readonly LogEntry[], void, undefined> {

@@ -47,6 +47,8 @@ export function verdictLines(verdicts: readonly Verdict[], digest: string): stri
   const lines = verdicts.map(({ partition, history, state }) => {
     return `partition ${partition}: history ${history}, state at a snapshot of the cluster ${state.cluster}, state of a restored node ${state.restored}`;
   });
+  if (verdicts.some(({ state }) => state.cluster === 'not compared'))
+    lines.push('the state of the cluster is compared only at a complete snapshot: backup save --snapshot takes one');
   return [...lines, isSound(verdicts) ? `sound: ${digest}` : 'NOT SOUND: the restored data differs from the data that was backed up'];
 }
 

@@ -12,6 +12,7 @@ import { tableText } from '../common/table.ts';
 const DIGEST_DIGITS = 16;
 /** The polling interval for a requested snapshot. */
 const POLL_MS = 200;
+const NOT_COMPARED_NOTE = 'no states were compared: thin snapshots are not listed, and ledgerline snapshot now writes a complete one';
 
 export interface SnapshotArguments extends ClientFlags {
   readonly partition: string;
@@ -47,13 +48,13 @@ interface NodeSnapshot {
 
 async function waitFor(client: ClientContext, what: { readonly partition: number; readonly index: number }): Promise<NodeSnapshot[]> {
   const end = performance.now() + client.settings.timeoutMs;
+  // A node with an archive may delete the snapshot before the slowest node has finished it.
+  const seen = new Map<string, Snapshot>();
   for (;;) {
     const all = await client.ledger.snapshots(what).list({ signal: client.signal });
-    const found = all.map(({ node, snapshots }) => ({
-      node,
-      snapshot: snapshots?.find(({ index }) => index === what.index),
-      isUnreachable: snapshots === undefined,
-    }));
+    for (const { node, snapshots } of all)
+      for (const snapshot of snapshots ?? []) if (snapshot.index === what.index) seen.set(node, snapshot);
+    const found = all.map(({ node, snapshots }) => ({ node, snapshot: seen.get(node), isUnreachable: snapshots === undefined }));
     const isComplete = found.every(({ snapshot, isUnreachable }) => isUnreachable || snapshot !== undefined);
     if (isComplete || performance.now() > end) return found;
     await delay(POLL_MS, undefined, { signal: client.signal });
@@ -72,6 +73,7 @@ export async function runList(args: SnapshotArguments, context: Context): Promis
     );
     if (differing.length === 0) {
       if (sharedIndexes(nodes).length > 0) render.note(`all nodes agree at index ${sharedIndexes(nodes).join(', ')}`);
+      else if (nodes.some(({ snapshots }) => snapshots?.length === 0)) render.note(NOT_COMPARED_NOTE);
       return EXIT.ok;
     }
     throw new CommandError(differing.join('; '), {

@@ -3,6 +3,7 @@
 import { BACKUP_IDLE_ROUNDS_MAX, ENTRY_OVERHEAD_BYTES } from '../../../consensus/vocabulary/limits.ts';
 import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
 import { type ClusterSource, CompactedError, type SaveEvent, type SaveGoal } from '../../backup/saving.ts';
+import { withStartingSnapshot } from '../../backup/starting-snapshot.ts';
 import { equalBytes } from '../../format/bytes.ts';
 import { emptyBase } from '../../format/log-end.ts';
 import { type Archive, type ArchivedPartition, ArchiveError } from '../archive-types.ts';
@@ -23,7 +24,7 @@ export interface SavedPartition {
   readonly partition: number;
   /** The end of the archive, which was compared with the cluster's log. */
   readonly last: LogBase;
-  /** The index of the cluster's newest snapshot, which is in the archive. */
+  /** The index of the cluster's newest complete snapshot, which is in the archive. `undefined` if it has none. */
   readonly snapshotIndex: number | undefined;
 }
 
@@ -39,7 +40,12 @@ export async function saveArchive(archive: Archive, options: ArchiveSaveOptions)
   const gaps: string[] = [];
   for (const [at, goal] of goals.entries()) {
     const save = new PartitionSave(archive.partition(at + 1), options);
-    const result = await save.run(goal);
+    let result = await save.run(goal);
+    if (result !== 'gap' && source.completion !== undefined && (await restoreProblem(archive, result)) !== undefined) {
+      // The nodes may have only thin snapshots. The second run uploads the newest complete one.
+      await withStartingSnapshot(options, at + 1, async () => undefined);
+      result = await save.run(goal);
+    }
     if (result === 'gap') gaps.push(`offset ${save.last.nextOffset - 1} of partition ${at + 1}`);
     else saved.push(result);
   }
@@ -53,27 +59,30 @@ export async function saveArchive(archive: Archive, options: ArchiveSaveOptions)
   });
 }
 
-/** Checks that the chunks are unbroken from the newest snapshot, or from entry 1. It reads only listings and heads. */
-async function checkRestorable(archive: Archive, { partition, last }: SavedPartition): Promise<void> {
+async function checkRestorable(archive: Archive, saved: SavedPartition): Promise<void> {
+  const problem = await restoreProblem(archive, saved);
+  if (problem === undefined) return;
+  throw new ArchiveError('DAMAGED', {
+    what: `the end of partition ${saved.partition} cannot be restored from ${archive.url}: ${problem}`,
+    next: 'Save again with --snapshot. If the nodes have different states, see ledgerline snapshot list.',
+  });
+}
+
+/** `undefined` if the chunks are unbroken from the newest snapshot, or from entry 1. Reads only listings and heads. */
+async function restoreProblem(archive: Archive, { partition, last }: SavedPartition): Promise<string | undefined> {
   const archived = archive.partition(partition);
   let baseIndex = 0;
   for await (const index of archived.snapshotIndexes()) {
     baseIndex = index;
     break;
   }
-  if (baseIndex >= last.index) return;
+  if (baseIndex >= last.index) return undefined;
   const walk = await ChunkWalk.open(archive, partition);
   const { before } = await walk.search((head) => head.base.index <= baseIndex);
   const missing = await archived.missingChunks(before?.number ?? 1, walk.lastNumber);
-  if (before !== undefined && missing.length === 0) return;
-  const problem =
-    missing[0] === undefined
-      ? 'no snapshot covers the entries before its first readable chunk'
-      : walk.unusable(missing[0], 'is missing').message;
-  throw new ArchiveError('DAMAGED', {
-    what: `the end of partition ${partition} cannot be restored from ${archive.url}: ${problem}`,
-    next: 'Save again with --snapshot. If the nodes have different states, see ledgerline snapshot list.',
-  });
+  if (before !== undefined && missing.length === 0) return undefined;
+  if (missing[0] === undefined) return 'no snapshot covers the entries before its first readable chunk';
+  return walk.unusable(missing[0], 'is missing').message;
 }
 
 class PartitionSave {
@@ -93,8 +102,9 @@ class PartitionSave {
   async run(goal: SaveGoal): Promise<SavedPartition | 'gap'> {
     const { partition } = this.#archived;
     const { source, onEvent } = this.#options;
+    const reported = this.last.nextOffset;
     this.last = (await this.#writer.findEnd())?.last ?? this.last;
-    onEvent({ kind: 'found', partition, transactions: this.last.nextOffset - 1 });
+    onEvent({ kind: 'found', partition, transactions: this.last.nextOffset - reported });
     for (let attempt = 1; ; attempt++) {
       const snapshots = await source.snapshots(partition);
       const copies = snapshots.filter(({ info }) => info.index === snapshots[0]?.info.index);

@@ -84,6 +84,10 @@ export class FakeCluster implements ClusterSource {
     return info;
   }
 
+  deleteSnapshots(): void {
+    for (const snapshots of this.#snapshots) snapshots.length = 0;
+  }
+
   /** Makes this node report a different state for the newest snapshot. */
   lie(node: string): void {
     const newest = defined(this.#snapshots[0]?.[0], 'a snapshot');

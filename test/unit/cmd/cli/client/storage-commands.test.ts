@@ -134,3 +134,10 @@ test('status describes problems in text, and includes all details in JSON', asyn
   const { damage, claim, isFull } = json.partitions[0]?.nodes[0]?.storage ?? {};
   assert.deepEqual([(damage as unknown[]).length, claim, isFull], [3, { index: 9, term: 2 }, true]);
 });
+
+test('snapshot list reports that it compared no states if a node lists no snapshot', async (t) => {
+  const { world, run } = await hostOf(t);
+  assert.match((await run(runList, { partition: '1' })).err, /no states were compared: thin snapshots are not listed/);
+  await world.partition.takeSnapshot();
+  assert.equal((await run(runList, { partition: '1' })).err, '');
+});

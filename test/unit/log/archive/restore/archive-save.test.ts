@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { checkPartition } from '../../../../../log/archive/restore/archive-check.ts';
 import { commit } from '../../backup/fake-cluster.ts';
+import { ThinNodes } from '../../backup/thin-cluster.ts';
 import { chunkName, emptyArchive, regularArchive, type SavedArchive } from './saved-archive.ts';
 
 async function contents({ archive }: SavedArchive, partition = 1) {
@@ -85,4 +86,16 @@ test('a save fails if a chunk after the newest snapshot is missing, until a snap
   await assert.rejects(saved.save(), { code: 'DAMAGED', message: new RegExp(`${chunkName(3)} is missing`) });
   await saved.cluster.snapshot();
   assert.equal((await saved.save())[0]?.snapshotIndex, 4);
+});
+
+test('a cluster with only thin snapshots completes one only if the archive needs it', async (context) => {
+  for (const firstIndex of [1, 2]) {
+    const saved = await emptyArchive(context);
+    for (const second of [1, 2]) commit(saved.cluster, { count: 2, second });
+    saved.cluster.first[0] = firstIndex;
+    const nodes = new ThinNodes(saved.cluster);
+    const [partition] = await saved.save();
+    const found = [partition?.snapshotIndex, (await contents(saved)).snapshots, nodes.requests.length > 0];
+    assert.deepEqual(found, firstIndex === 1 ? [undefined, 0, false] : [2, 1, true]);
+  }
 });
