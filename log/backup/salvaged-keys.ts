@@ -9,9 +9,10 @@ import type { Disk } from '../../consensus/ports/disk.ts';
 import type { KeyRows } from '../../consensus/vocabulary/key-rows.ts';
 import { listIfExists } from '../data-directory.ts';
 import { corrupt, LogError } from '../format/errors.ts';
+import { runFiles } from '../inspect/run-files.ts';
 import { mergeRows } from '../keys/row-order.ts';
 import { Run } from '../keys/run.ts';
-import { manifestName, type RunFiles } from '../keys/run-directory.ts';
+import { manifestName } from '../keys/run-directory.ts';
 import { type Manifest, readManifest } from '../keys/run-manifest.ts';
 import { KEY_INDEX_DIRECTORY, KEY_RUNS_DIRECTORY } from '../level/directories.ts';
 import { openLevelKeyIndex } from '../level/level-key-index.ts';
@@ -67,16 +68,6 @@ function checkReaches(appliedOffset: number, throughOffset: number): void {
 function checkLevelOffset({ levelOffset }: Manifest, { found, path }: { readonly found: number; readonly path: string }): void {
   if (found === levelOffset) return;
   throw corrupt(`the key index is damaged: LevelDB must hold the keys up to offset ${levelOffset}, but ends at ${found}`, { file: path });
-}
-
-function runFiles(disk: Disk, path: string): RunFiles {
-  return {
-    disk,
-    path,
-    // A reader is cancelled by ending its iteration.
-    checkOpen: () => undefined,
-    damaged: (name, why, position = 0) => corrupt(`the key index is damaged: ${why} (${name})`, { file: `${path}/${name}`, position }),
-  };
 }
 
 async function* runKeys(...[location, info]: Parameters<typeof Run.open>): AsyncGenerator<KeyRows, void, undefined> {

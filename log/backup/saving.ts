@@ -26,7 +26,7 @@ import {
   writeManifest,
 } from './manifest.ts';
 import { backupDamaged } from './reading.ts';
-import { type SnapshotSource, type WaitingForSnapshot, withStartingSnapshot } from './starting-snapshot.ts';
+import { type SnapshotCopy, type SnapshotSource, type WaitingForSnapshot, withStartingSnapshot } from './starting-snapshot.ts';
 
 /** The node id in the data directory of a backup. */
 export const BACKUP_NODE = 'backup' as NodeId;
@@ -329,18 +329,26 @@ async function copyEntries({ source, path, onEvent }: SaveOptions, { partition, 
 /** Starts an empty backup from a snapshot of the cluster, because the start of the log has been compacted. */
 async function beginWithSnapshot(options: SaveOptions, { partition, storage, snapshots }: PartitionSave): Promise<void> {
   const { source, onEvent } = options;
-  const begin =
-    snapshots.list()[0] ?? (await withStartingSnapshot(options, partition, (copy) => fetchSnapshot(source, { ...copy, snapshots })));
+  const download = async (copy: SnapshotCopy): Promise<SnapshotInfo> => {
+    const info = await fetchSnapshot(source, { ...copy, snapshots });
+    if (source.completion === undefined) return info;
+    try {
+      // The cluster may have compacted the next entry meanwhile, and its archive may be down.
+      for await (const _entries of source.entries(partition, info.index + 1)) break;
+    } catch (error) {
+      await snapshots.removeBelow(info.index + 1);
+      throw error;
+    }
+    return info;
+  };
+  const begin = snapshots.list()[0] ?? (await withStartingSnapshot(options, partition, download));
   const { index, term, nextOffset, digest } = begin;
   if (storage.hardState.term < term) await storage.saveHardState({ term, votedFor: undefined });
   await storage.reset({ index, term, nextOffset, digest });
   onEvent({ kind: 'begins-with-snapshot', partition, index, offset: nextOffset - 1 });
 }
 
-async function fetchSnapshot(
-  source: ClusterSource,
-  wanted: { readonly node: string; readonly info: SnapshotInfo; readonly snapshots: SnapshotStore },
-): Promise<SnapshotInfo> {
+async function fetchSnapshot(source: ClusterSource, wanted: SnapshotCopy & { readonly snapshots: SnapshotStore }): Promise<SnapshotInfo> {
   const { node, info, snapshots } = wanted;
   const receiver = await snapshots.receive(info);
   try {

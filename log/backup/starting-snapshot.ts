@@ -91,7 +91,7 @@ class SnapshotSearch {
   #lastDownloadFailure: unknown;
   /** The node that was asked last. It is asked again while it is available, so that only one node does the work. */
   #asked: string | undefined;
-  /** The index of the first request that a node accepted. */
+  /** Snapshots from this index on were requested by this search, and have not failed. Unset before the first request. */
   #requestedIndex: number | undefined;
 
   constructor(options: SnapshotSearchOptions, completion: SnapshotCompletion, partition: number) {
@@ -105,8 +105,8 @@ class SnapshotSearch {
     for (;;) {
       const copies = await source.snapshots(this.#partition);
       const { firstIndex, newest } = await this.#completion.localLogs(this.#partition);
-      // Under load, every completion may take so long that the logs are compacted past it. Nodes compact only entries
-      // that they have archived, so the store is then available and serves those entries.
+      // Under load, every completion may take so long that the logs are compacted past it. Requiring a local log would
+      // then never end, so a requested snapshot is tried anyway: the archive has the entries after it.
       const indexMin = Math.min(firstIndex - 1, this.#requestedIndex ?? Number.POSITIVE_INFINITY);
       const copy = copies.find(({ node, info }) => info.index >= indexMin && this.#canDownloadFrom(node));
       if (copy === undefined) await this.#request(newest.filter(({ index }) => index >= Math.max(1, firstIndex - 1)));
@@ -116,6 +116,7 @@ class SnapshotSearch {
         } catch (error) {
           this.#lastDownloadFailure = error;
           increment(this.#downloadFailures, copy.node);
+          if (this.#requestedIndex !== undefined) this.#requestedIndex = Math.max(this.#requestedIndex, copy.info.index + 1);
         }
       }
       for (let count = 0; count < POLL_PAUSES; count++) await pause();

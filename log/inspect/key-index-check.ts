@@ -1,13 +1,14 @@
 // Verifies the sorted runs of one partition's key index without modifying them or taking the lock. If a compacted log
 // has only thin snapshots, these files are the node's only copy of the named keys.
 import type { Disk } from '../../consensus/ports/disk.ts';
-import { hasCode } from '../format/errors.ts';
+import { listIfExists } from '../data-directory.ts';
 import { Run } from '../keys/run.ts';
-import { manifestName, RunDirectory, runName } from '../keys/run-directory.ts';
+import { manifestName, type RunFiles, runName } from '../keys/run-directory.ts';
 import type { RunLocation } from '../keys/run-file.ts';
 import { type Manifest, type RunInfo, readManifest } from '../keys/run-manifest.ts';
 import { KEY_INDEX_DIRECTORY, KEY_RUNS_DIRECTORY } from '../level/directories.ts';
 import { type Finding, findingOf } from './finding.ts';
+import { runFiles } from './run-files.ts';
 
 const NEXT_KEY_INDEX = `Keep a copy of the data directory. If another node is healthy, remove ${KEY_INDEX_DIRECTORY} and start the node: it fetches a snapshot. Otherwise recover the keys from the archive: ledgerline backup save NEW --from-data DIR --from-data ARCHIVE_URL.`;
 
@@ -21,7 +22,7 @@ export interface KeyIndexNeed {
 
 /** Yields a finding if the index ends before `offset`, and one for each corrupt or missing file. */
 export async function* checkKeyIndex(disk: Disk, { path, partition, offset }: KeyIndexNeed): AsyncGenerator<Finding> {
-  const directory = readOnlyRunDirectory(disk, `${path}/${KEY_INDEX_DIRECTORY}/${KEY_RUNS_DIRECTORY}`);
+  const directory = runFiles(disk, `${path}/${KEY_INDEX_DIRECTORY}/${KEY_RUNS_DIRECTORY}`);
   const about = { code: 'KEY_INDEX' as const, partition, file: `${directory.path}/${manifestName(partition)}`, next: NEXT_KEY_INDEX };
   let manifest: Manifest | undefined;
   try {
@@ -48,29 +49,20 @@ export async function* checkKeyIndex(disk: Disk, { path, partition, offset }: Ke
   }
 }
 
-async function manifestOf(directory: RunDirectory, partition: number): Promise<Manifest | undefined> {
-  const names = await directory.disk.list(directory.path).catch((error: unknown): string[] => {
-    if (hasCode(error, 'ENOENT')) return [];
-    throw error;
-  });
-  return names.includes(manifestName(partition)) ? readManifest(directory, partition) : undefined;
+async function manifestOf(directory: RunFiles, partition: number): Promise<Manifest | undefined> {
+  const names = await listIfExists(directory.disk, directory.path);
+  return names?.includes(manifestName(partition)) ? readManifest(directory, partition) : undefined;
 }
 
 async function verifyRun(location: RunLocation, info: RunInfo): Promise<void> {
   const run = await Run.open(location, info);
   try {
-    // Reading verifies the checksums.
-    for await (const _rows of run.file.chunks());
-    for await (const _piece of run.file.summaryPieces(info.summaryCrc));
+    for (const pieces of [run.file.chunks(), run.file.summaryPieces(info.summaryCrc)]) {
+      for await (const _ of pieces) {
+        // Reading verifies the checksums.
+      }
+    }
   } finally {
     await run.release();
   }
-}
-
-/** Reading needs no timers, free space or background work. */
-function readOnlyRunDirectory(disk: Disk, path: string): RunDirectory {
-  const unused = (): never => {
-    throw new RangeError('the key index is only read');
-  };
-  return new RunDirectory({ disk, path, timers: { after: unused }, freeBytes: unused, onFailure: unused });
 }

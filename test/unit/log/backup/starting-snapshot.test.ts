@@ -112,3 +112,13 @@ test('no state is recorded for comparison if the cluster lists no snapshot that 
   cluster.commit([10]);
   assert.equal((await save(disk, cluster)).partitions[0]?.state, undefined);
 });
+
+test('a snapshot is discarded if the entries after it are compacted meanwhile and cannot be read', async () => {
+  const { cluster, nodes } = await thinCluster();
+  nodes.onCompleted = () => {
+    nodes.onCompleted = () => undefined;
+    cluster.commit([10, 10]);
+    cluster.first[0] = nodes.firstIndex = 6;
+  };
+  assert.deepEqual([await savedRange(cluster), cluster.fetchedFrom.length], [[5, 5], 2]);
+});

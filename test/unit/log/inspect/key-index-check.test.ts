@@ -64,11 +64,11 @@ test('a corrupt manifest, block or filter is damage, and so is a missing run', a
     damage(disk, part === 'manifest' ? `${RUNS}/0001.manifest` : await runOf(disk), (bytes) =>
       bytes.with(position, (bytes[position] ?? 0) ^ 1),
     );
-    assert.equal(await problems(disk), `damage KEY_INDEX: the key index is damaged: a ${part} does not match its checksum`);
+    assert.match(await problems(disk), new RegExp(`^damage KEY_INDEX: .* a ${part} does not match its checksum .*$`));
   }
   const disk = await withKeys(await thinDirectory(), NEEDED);
   await disk.remove(await runOf(disk));
-  assert.equal(await problems(disk), 'damage KEY_INDEX: the key index is damaged: a run is missing');
+  assert.match(await problems(disk), /^damage KEY_INDEX: .* a run is missing .*$/);
 });
 
 test('a run that a running node replaces during the check is not damage', async () => {
