@@ -91,7 +91,7 @@ class SnapshotSearch {
   #lastDownloadFailure: unknown;
   /** The node that was asked last. It is asked again while it is available, so that only one node does the work. */
   #asked: string | undefined;
-  /** Snapshots from this index on were requested by this search, and have not failed. Unset before the first request. */
+  /** Snapshots from this index on were requested by this search, and have not failed. Initially unset. */
   #requestedIndex: number | undefined;
 
   constructor(options: SnapshotSearchOptions, completion: SnapshotCompletion, partition: number) {
