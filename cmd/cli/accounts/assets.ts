@@ -44,7 +44,7 @@ export class Assets {
     throw new CommandError(`partition ${this.#accounts.partition} has no account ${names}, so the decimals of the amount are unknown`, {
       exit: EXIT.usage,
       code: 'UNKNOWN_ACCOUNT',
-      hint: 'nothing was sent, and the key is unused: check the id and --partition, or run `ledgerline accounts open`',
+      hint: 'nothing was sent: check the id and --partition, or run `ledgerline accounts open`',
     });
   }
 }
