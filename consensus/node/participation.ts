@@ -4,6 +4,7 @@ import type { Ready } from '../core/interface.ts';
 import type { Membership } from '../ports/membership.ts';
 import type { PartitionService } from '../ports/service.ts';
 import { defined } from '../vocabulary/assert.ts';
+import { SNAPSHOT_CHECK_MS } from '../vocabulary/limits.ts';
 import type { SnapshotInfo } from '../vocabulary/types.ts';
 import { AccountReads } from './accounts/account-reads.ts';
 import { AppliedReads } from './applied-reads.ts';
@@ -20,6 +21,7 @@ import type { UsableLog } from './repair/usable-log.ts';
 import { Replica } from './replica.ts';
 import type { Compactor } from './snapshots/compactor.ts';
 import { SnapshotInstaller } from './snapshots/snapshot-installer.ts';
+import { reliesOnArchive } from './snapshots/snapshot-kinds.ts';
 import { scrubSnapshots } from './snapshots/snapshot-scrubber.ts';
 import type { StateComparison } from './state/state-comparison.ts';
 import { StateReads } from './state/state-reads.ts';
@@ -78,8 +80,8 @@ export class Participation implements ReplicaHost {
     if (storage.damage.length > 0) {
       this.replica.input({ kind: 'hold-back', isHeldBack: true });
       void repairer.repair();
-      compactor.runInBackground();
     }
+    if (storage.damage.length > 0 || reliesOnArchive(this.#context)) compactor.runInBackground();
     // If the replica's log ends before a corrupt range, querying peers cannot resolve its claim, because the later
     // entries are still on disk. A leader sends those entries, or their replacements, through normal replication.
     if (this.hasFullLog) background(() => this.#claims.run());
@@ -88,6 +90,14 @@ export class Participation implements ReplicaHost {
     usable.checkRestart();
     this.#partition.completeIfDue();
     background(() => scrubSnapshots(this.#context, () => this.#partition.completeIfDue()));
+    if (reliesOnArchive(this.#context)) background(() => this.#watchArchive());
+  }
+
+  /** An archive may need a snapshot although the node takes none, such as a new archive of an idle cluster. */
+  async #watchArchive(): Promise<void> {
+    const { closableTimers } = this.#context;
+    for (await closableTimers.wait(SNAPSHOT_CHECK_MS); !closableTimers.isClosed; await closableTimers.wait(SNAPSHOT_CHECK_MS))
+      this.#partition.completeIfDue();
   }
 
   /** Resolves when all components have stopped. */

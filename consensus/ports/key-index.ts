@@ -9,6 +9,8 @@ import type { NamedKeyRecord } from '../vocabulary/types.ts';
  */
 export interface NamedKeysView extends AsyncIterable<KeyRows> {
   readonly appliedOffset: number;
+  /** The number of keys, not counting those in LevelDB. */
+  readonly count?: number;
   close(): Promise<void>;
 }
 

@@ -436,8 +436,10 @@ export const SNAPSHOT_COMPLETION_RETRY_MS = 5_000;
  * leader keeps its log for a lagging follower that has stopped responding. It covers the restart of a reader.
  */
 export const SNAPSHOT_GRACE_MS = 30_000;
-/** The interval at which the node checks whether it can release either of these. */
-export const SNAPSHOT_RELEASE_CHECK_MS = 1_000;
+/** The interval at which the node checks whether it can release either of these, or the archive needs a snapshot. */
+export const SNAPSHOT_CHECK_MS = 1_000;
+/** How long a follower gives the leader to make the archive restorable before it completes a snapshot itself. */
+export const SNAPSHOT_TAKEOVER_MS = 60_000;
 /**
  * Rate limit for writing state and named keys to a snapshot. It takes a twelfth of a core (measured: 36 ms of CPU per
  * MiB, nearly all in LevelDB), and adds a few writes per second to those of the log.

@@ -108,6 +108,7 @@ export class NodeKeyIndex implements VersionedKeyIndex {
       const views = inRuns.levelOffset > 0 ? [inLevel, inRuns] : [inRuns];
       return {
         appliedOffset: inRuns.appliedOffset,
+        count: inRuns.count,
         async *[Symbol.asyncIterator]() {
           for await (const rows of mergeRows(views)) yield rows.slice();
         },

@@ -41,6 +41,7 @@ interface Change {
 }
 
 export interface RunsView extends NamedKeysView {
+  readonly count: number;
   /** See `Manifest`. */
   readonly levelOffset: number;
 }
@@ -162,6 +163,7 @@ export class PartitionRuns {
     return {
       appliedOffset: this.#appliedOffset,
       levelOffset: this.#levelOffset,
+      count: runs.reduce((count, { file }) => count + file.keys, 0),
       async *[Symbol.asyncIterator]() {
         for await (const rows of mergeRows(runs.map(({ file }) => file.chunks()))) yield rows.slice();
       },

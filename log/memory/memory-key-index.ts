@@ -45,6 +45,7 @@ export class PartitionKeys {
     const rows = inOrder(this.rows).map(([, row]) => row);
     return {
       appliedOffset: this.appliedOffset,
+      count: rows.length,
       close: async () => undefined,
       async *[Symbol.asyncIterator]() {
         for (let at = 0; at < rows.length; at += CHUNK_ROWS) yield new Uint8Array(Buffer.concat(rows.slice(at, at + CHUNK_ROWS)));

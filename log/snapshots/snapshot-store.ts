@@ -2,12 +2,13 @@
 // driver decides when to take a snapshot and what it contains. See FORMAT.md ("Snapshot").
 
 import type { Disk, DiskFile } from '../../consensus/ports/disk.ts';
-import type {
-  SnapshotReceiver,
-  SnapshotRecord,
-  SnapshotStore,
-  SnapshotStores,
-  SnapshotWriter,
+import {
+  allSnapshots,
+  type SnapshotReceiver,
+  type SnapshotRecord,
+  type SnapshotStore,
+  type SnapshotStores,
+  type SnapshotWriter,
 } from '../../consensus/ports/snapshot-store.ts';
 import { assert, checkInteger } from '../../consensus/vocabulary/assert.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
@@ -50,8 +51,9 @@ export async function openSnapshotStore(options: SnapshotStoreOptions): Promise<
     const store = new DirectorySnapshotStore(options, {});
     const thin = new DirectorySnapshotStore(options, { isThin: true });
     for (const { index, kind, isThin } of found) if (kind === 'whole') await (isThin ? thin : store).admit(index);
-    await store.removeReceivedUpTo(store.list()[0]?.index ?? 0);
-    return Object.assign(store, { thin });
+    const stores = Object.assign(store, { thin });
+    await store.removeReceivedUpTo(allSnapshots(stores)[0]?.index ?? 0);
+    return stores;
   } catch (error) {
     throw asLogError('cannot open the snapshots', options.directory, error);
   }

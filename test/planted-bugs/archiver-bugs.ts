@@ -1,11 +1,26 @@
-// Planted bugs of the archiver. Each corrupts the archive, breaks the 10 s bound, or lets retention drop an entry that
-// is not archived.
+// Planted bugs of the archiver, and of the retention that relies on it. Each corrupts the archive, breaks the 10 s
+// bound, or lets retention drop an entry that is still needed.
 import type { Bug } from './bug.ts';
 
 const SIMULATION = 'unit/log/archive/write/archiver-simulation: racing archivers keep the invariants and the 10 s bound';
 const SCENARIO = 'unit/log/archive/write/partition-archiver';
+const THIN = 'unit/consensus/node/snapshots/thin-compaction';
 
 export const ARCHIVER_BUGS = {
+  'thin-compaction-without-second-copy': {
+    story: 'The log is compacted up to a thin snapshot although the archive cannot rebuild the named keys.',
+    file: 'consensus/node/snapshots/compactor.js',
+    find: 'progress?.isRestorable !== true',
+    replace: 'progress === undefined',
+    unit: `${THIN}: the log is not compacted up to a thin snapshot until the archive can rebuild the keys`,
+  },
+  'log-dropped-during-installation': {
+    story: 'The leader drops the log after the snapshot that a follower is installing, so the follower never catches up.',
+    file: 'consensus/node/snapshots/follower-hold.js',
+    find: 'follower.matchIndex >= through',
+    replace: 'true',
+    unit: `${THIN}: the leader keeps the log after a snapshot until a slow follower has installed it`,
+  },
   'lost-race-taken-as-won': {
     story: 'A writer that loses the race for a chunk continues after its own entries, not after those in the archive.',
     file: 'log/archive/write/chunk-writer.js',

@@ -39,7 +39,12 @@ export class FreeSpace {
 
   /** Whether free space is below the reserve. */
   get isFull(): boolean {
-    return this.#free !== undefined && this.#free - this.#written < this.#reserveBytes;
+    return !this.hasRoomFor(0);
+  }
+
+  /** Whether this many more bytes would leave the reserve free. */
+  hasRoomFor(bytes: number): boolean {
+    return this.#free === undefined || this.#free - this.#written - bytes >= this.#reserveBytes;
   }
 
   /** Records bytes that were submitted to the disk. */

@@ -3,7 +3,7 @@ import { DamagedEntriesError } from '../../ports/errors.ts';
 import type { MembershipAt } from '../../ports/members-view.ts';
 import { decodeMembership, type Membership } from '../../ports/membership.ts';
 import type { PartitionStorage } from '../../ports/partition-storage.ts';
-import type { SnapshotStore } from '../../ports/snapshot-store.ts';
+import { allSnapshots, type SnapshotStore, storeOf } from '../../ports/snapshot-store.ts';
 import type { PartitionContext } from '../background/context.ts';
 import { membershipsAmong } from './membership-log.ts';
 
@@ -56,9 +56,10 @@ export async function readableMemberships(context: Stored): Promise<MembershipAt
 }
 
 async function newestSnapshotMembership({ snapshots, genesis, initialMembership }: Stored): Promise<MembershipAt | undefined> {
-  for (const { index } of snapshots.list()) {
+  for (const info of allSnapshots(snapshots)) {
+    const { index } = info;
     try {
-      return { index, membership: (await membershipOfSnapshot(snapshots, index, genesis.clusterId)) ?? initialMembership };
+      return { index, membership: (await membershipOfSnapshot(storeOf(snapshots, info), index, genesis.clusterId)) ?? initialMembership };
     } catch {
       // The store has quarantined the unreadable snapshot, and startup reports it.
     }

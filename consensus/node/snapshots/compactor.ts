@@ -2,7 +2,7 @@
 // prefix that retention no longer requires, but never an entry that awaits archiving. retention.ts computes the prefix.
 
 import { allSnapshots, hasSnapshot, storeOf } from '../../ports/snapshot-store.ts';
-import { SNAPSHOT_RELEASE_CHECK_MS, SNAPSHOTS_KEPT } from '../../vocabulary/limits.ts';
+import { SNAPSHOT_CHECK_MS, SNAPSHOTS_KEPT } from '../../vocabulary/limits.ts';
 import { messageOf } from '../../vocabulary/message-of.ts';
 import type { DamagedRange, SnapshotInfo } from '../../vocabulary/types.ts';
 import type { KnownDamage, PartitionContext } from '../background/context.ts';
@@ -102,7 +102,7 @@ export class Compactor {
     this.#isWatchingReleases = true;
     try {
       while (this.hold.isHeld || this.#isWaitingForRestorable || this.outdated.exist) {
-        await closableTimers.wait(SNAPSHOT_RELEASE_CHECK_MS);
+        await closableTimers.wait(SNAPSHOT_CHECK_MS);
         if (closableTimers.isClosed) return;
         const isReleased = this.hold.isHeld && !this.hold.check();
         const isNowRestorable = this.#isWaitingForRestorable && archive?.progress?.isRestorable === true;
@@ -118,6 +118,8 @@ export class Compactor {
   async #removeSnapshots(): Promise<void> {
     const { partition, snapshots, observe } = this.#context;
     const usable = this.usable();
+    // Any others precede the log, so `OutdatedSnapshots` deletes them once they are unused.
+    if (reliesOnArchive(this.#context) && usable.length < SNAPSHOTS_KEPT) return;
     // If too few snapshots are usable, also keep those that may prove usable after a repair.
     const oldest =
       usable[SNAPSHOTS_KEPT - 1] ?? snapshots.list().findLast((info) => usable.includes(info) || this.#isDamagedAt(info.index));

@@ -1,6 +1,7 @@
 // Completes a thin snapshot: copies it and adds the named keys from the key index. The result has the same bytes as a
 // complete snapshot taken at that point. It runs concurrently with the snapshot taker, so periodic snapshots continue.
-import { ENTRY_OVERHEAD_BYTES, SNAPSHOT_COMPLETION_RETRY_MS } from '../../vocabulary/limits.ts';
+import { KEY_ROW_BYTES } from '../../vocabulary/key-rows.ts';
+import { ENTRY_OVERHEAD_BYTES, SNAPSHOT_COMPLETION_RETRY_MS, SNAPSHOT_TAKEOVER_MS } from '../../vocabulary/limits.ts';
 import type { InstallSnapshot } from '../../vocabulary/messages.ts';
 import type { Entry, SnapshotInfo } from '../../vocabulary/types.ts';
 import { ClosedError } from '../background/closable-timers.ts';
@@ -21,6 +22,8 @@ export class SnapshotCompleter {
   #appliedSince = { index: 0, bytes: 0 };
   /** Totals since the replica started. */
   readonly #applied = { bytes: 0, transactions: 0 };
+  /** The monotonic time since which the archive is known to be unrestorable. */
+  #unrestorableSince: number | undefined;
 
   constructor(context: PartitionContext, host: ReplicaHost) {
     this.#context = context;
@@ -43,6 +46,7 @@ export class SnapshotCompleter {
    */
   completeIfDue(isHeld: boolean): void {
     const { snapshots, storage } = this.#context;
+    const isOverdue = this.#checkOverdue();
     const [complete] = this.#inLog(snapshots.list());
     const completeIndex = complete?.index ?? 0;
     if (this.#appliedSince.index !== completeIndex) this.#appliedSince = { index: completeIndex, bytes: 0 };
@@ -51,7 +55,7 @@ export class SnapshotCompleter {
     const isOnlyCover = storage.damage.some((range) => completeIndex < range.to && range.to <= thin.index);
     const { bytes, transactions } = this.#applied;
     const transactionBytes = transactions === 0 ? 0 : bytes / transactions;
-    const state = { thin, complete, appliedBytes: this.#appliedSince.bytes, transactionBytes, isHeld };
+    const state = { thin, complete, appliedBytes: this.#appliedSince.bytes, transactionBytes, isHeld, isOverdue };
     if (isOnlyCover || isCompletionDue(this.#context, state)) this.#start(thin);
   }
 
@@ -90,6 +94,14 @@ export class SnapshotCompleter {
     await this.#running;
   }
 
+  #checkOverdue(): boolean {
+    const { archive, timers } = this.#context;
+    const now = timers.monotonic();
+    const isUnrestorable = archive?.progress?.newestSnapshot === 'none' && !archive.progress.isRestorable;
+    this.#unrestorableSince = isUnrestorable ? (this.#unrestorableSince ?? now) : undefined;
+    return now - (this.#unrestorableSince ?? now) >= SNAPSHOT_TAKEOVER_MS;
+  }
+
   /** Filters for snapshots taken at applied entries of this log. */
   #inLog(snapshots: readonly SnapshotInfo[]): SnapshotInfo[] {
     const { storage, replica } = this.#context;
@@ -115,6 +127,7 @@ export class SnapshotCompleter {
     const { partition, timers, closableTimers, observe } = this.#context;
     let info: SnapshotInfo;
     try {
+      await this.#checkSpace(thin);
       info = await this.#write(thin);
     } catch (error) {
       reportFailure(this.#context, thin.index, error);
@@ -126,6 +139,17 @@ export class SnapshotCompleter {
     }
     observe({ kind: 'snapshot-completed', partition, index: info.index, bytes: info.bytes });
     await this.#host.handleSnapshotTaken(info);
+  }
+
+  /** Otherwise each attempt would fill the disk, which stops commits. */
+  async #checkSpace(thin: SnapshotInfo): Promise<void> {
+    const { partition, keyIndex, space } = this.#context;
+    const keys = await keyIndex.all(partition);
+    await keys.close();
+    const bytes = thin.bytes + (keys.count ?? 0) * KEY_ROW_BYTES;
+    if (space.hasRoomFor(bytes)) return;
+    const cause = new Error(`not enough free disk space for a complete snapshot of about ${bytes} bytes`);
+    throw new SnapshotWriteError('the snapshot cannot be written', { cause });
   }
 
   async #write({ partition, index, term, nextOffset, digest, timestamp }: SnapshotInfo): Promise<SnapshotInfo> {

@@ -44,6 +44,8 @@ export interface CompletionState {
   readonly transactionBytes: number;
   /** See `FollowerHold`. */
   readonly isHeld: boolean;
+  /** Whether the archive has been unrestorable for so long that followers must help. */
+  readonly isOverdue: boolean;
 }
 
 /**
@@ -55,7 +57,8 @@ export interface CompletionState {
 export function isCompletionDue(context: PartitionContext, state: CompletionState): boolean {
   const { storage, storageOptions, archive, replica } = context;
   const isUploader = archive?.progress !== undefined && replica()?.status().role === 'leader';
-  if (reliesOnArchive(context)) return isUploader && (isUploadDue(context, state) || (state.isHeld && isHoldTooLarge(context, state)));
+  if (reliesOnArchive(context))
+    return ((isUploader || state.isOverdue) && isUploadDue(context, state)) || (state.isHeld && isHoldTooLarge(context, state));
   const isPeriodic = isUploader || storageOptions.retention.keep !== 'everything';
   if (state.complete === undefined) return isPeriodic || storage.base.index > 0;
   return isPeriodic && logBytesAfterComplete(context, state) >= state.complete.bytes;
@@ -65,8 +68,9 @@ export function isCompletionDue(context: PartitionContext, state: CompletionStat
 function isUploadDue({ archive, snapshots }: PartitionContext, { thin, complete, transactionBytes }: CompletionState): boolean {
   const archived = archive?.progress?.newestSnapshot;
   if (archived === undefined) return false;
-  // If the archive has no snapshot, its chunks may start after a local one that precedes the log.
-  const previous = archived === 'none' ? complete : (snapshots.list().find(({ index }) => index > archived.index) ?? archived);
+  // The chunks of an unrestorable archive may start after a local snapshot that precedes the log.
+  const local = archive?.progress?.isRestorable === true ? snapshots.list()[0] : complete;
+  const previous = archived === 'none' || (local?.index ?? 0) > archived.index ? local : archived;
   return previous === undefined || (thin.nextOffset - previous.nextOffset) * transactionBytes >= previous.bytes;
 }
 

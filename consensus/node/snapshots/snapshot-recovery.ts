@@ -30,7 +30,9 @@ export class SnapshotRecovery {
       closableTimers.check();
       const inLog = await this.#cover.findInLog();
       if (typeof inLog !== 'string') return;
-      const ahead = inLog === 'unavailable' ? await this.#cover.findAhead() : inLog;
+      // Do not wait for a peer that is down, because this node may be needed for a quorum.
+      const found = await this.#cover.findAhead();
+      const ahead = found === 'unavailable' ? inLog : found;
       closableTimers.check();
       if (typeof ahead !== 'string') {
         await this.#resetLogTo(ahead);

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { nodeDisk } from '../../../../log/disk/node-disk.ts';
-import { snapshotName } from '../../../../log/snapshots/snapshot-format.ts';
+import { RECEIVING_SUFFIX, snapshotName } from '../../../../log/snapshots/snapshot-format.ts';
 import { openSnapshotStore } from '../../../../log/snapshots/snapshot-store.ts';
 import { PARTITION } from '../../../support/log-fixture.ts';
 import type { MemoryDisk } from '../../../support/memory-disk.ts';
@@ -36,6 +36,13 @@ test('thin and complete snapshots of one entry are listed and removed separately
   await store.thin.removeBelow(6);
   const reopened = await open(disk);
   assert.deepEqual([reopened.list().length, reopened.thin.list().length], [1, 0]);
+});
+
+test('a partial download is removed at the start if a thin snapshot is as new', async () => {
+  const disk = await withBoth();
+  await disk.rename(COMPLETE, COMPLETE + RECEIVING_SUFFIX);
+  await open(disk);
+  assert.ok(!(await disk.list(PARTITION)).some((name) => name.endsWith(RECEIVING_SUFFIX)));
 });
 
 test('an unfinished thin snapshot is removed at the start', async () => {

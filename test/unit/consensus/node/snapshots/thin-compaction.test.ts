@@ -1,88 +1,10 @@
 // With an archive, nodes compact their logs up to thin snapshots, and complete one only when something needs it.
 import assert from 'node:assert/strict';
-import { type TestContext, test } from 'node:test';
-import { MissingSnapshotError } from '../../../../../consensus/node/background/events.ts';
-import { SNAPSHOT_GRACE_MS, SNAPSHOT_RELEASE_CHECK_MS } from '../../../../../consensus/vocabulary/limits.ts';
-import { type Host, TestCluster } from '../../../../support/node-cluster.ts';
+import { test } from 'node:test';
+import { KEY_ROW_BYTES } from '../../../../../consensus/vocabulary/key-rows.ts';
+import { SNAPSHOT_CHECK_MS, SNAPSHOT_COMPLETION_RETRY_MS, SNAPSHOT_GRACE_MS } from '../../../../../consensus/vocabulary/limits.ts';
 import { RecordedArchive } from '../../../../support/recorded-archive.ts';
-
-/** Two snapshot intervals and a segment. */
-const LOG_ENTRIES_MAX = 40;
-const AFTER_GRACE_MS = SNAPSHOT_GRACE_MS + 2 * SNAPSHOT_RELEASE_CHECK_MS;
-
-class ArchivingCluster {
-  readonly cluster: TestCluster;
-  readonly archive: RecordedArchive;
-  /** Whether the archive receives the leader's complete snapshots. */
-  uploadsSnapshots = true;
-  lastOffset = 0;
-
-  constructor(nodes: number) {
-    this.cluster = new TestCluster(nodes, { snapshotIntervalBytes: 600, retention: { keep: 'snapshot' } });
-    this.archive = new RecordedArchive(() => this.cluster.host(1).log, this.cluster.time);
-    this.cluster.archiveOf = () => ({ history: this.archive, progress: this.archive });
-  }
-
-  /** Commits and archives transactions with named keys. The nth key gets offset n. */
-  async commit(count: number): Promise<void> {
-    for (let done = 0; done < count; done++) {
-      this.lastOffset = await this.cluster.commit([], { named: true });
-      const leader = await this.cluster.leading();
-      if (this.uploadsSnapshots) this.archive.newestSnapshot = leader.snapshots.list()[0] ?? this.archive.newestSnapshot;
-      this.archive.advanceTo(leader.log.lastIndex);
-      await this.cluster.time.pass(5);
-    }
-    await this.cluster.time.pass(300);
-  }
-
-  /** Continues until no running node has a complete snapshot. */
-  async commitUntilOnlyThin(): Promise<void> {
-    await this.commit(300);
-    for (let round = 0; this.cluster.hosts.some((host) => host.node !== undefined && host.snapshots.list().length > 0); round++) {
-      assert.ok(round < 10, 'complete snapshots remain');
-      await this.commit(LOG_ENTRIES_MAX);
-      await this.cluster.time.pass(AFTER_GRACE_MS);
-    }
-  }
-
-  async assertKnowsKeys(host: Host): Promise<void> {
-    await this.cluster.time.until(() => this.cluster.partition(host).status().appliedOffset === this.lastOffset);
-    await this.cluster.caughtUp([host]);
-    for (let offset = 1; offset <= this.lastOffset; offset++) {
-      const id = new Uint8Array(16);
-      new DataView(id.buffer).setUint32(12, offset);
-      const found = await this.cluster.resolved(this.cluster.partition(host).lookup({ kind: 'named', id }));
-      assert.deepEqual(found, { kind: 'committed', offset, isVoid: false });
-    }
-  }
-
-  completions(host: Host): number {
-    return this.cluster.said(host, 'snapshot-completed').length;
-  }
-
-  /** Stops a follower until the others have compacted past it, and restarts it with its snapshot download blocked. */
-  async withBlockedInstallation(): Promise<{ readonly leader: Host; readonly follower: Host }> {
-    const [leader, follower] = [await this.cluster.leading(), await this.cluster.follower()];
-    await this.cluster.stop(follower);
-    await this.commitUntilOnlyThin();
-    for (const { id } of this.cluster.hosts) this.cluster.liars.set(id, { snapshotBytes: () => Promise.reject(new Error('timed out')) });
-    await this.cluster.start(follower);
-    await this.cluster.time.until(() => leader.snapshots.list().length > 0);
-    return { leader, follower };
-  }
-}
-
-async function started(t: TestContext, nodes: number): Promise<ArchivingCluster> {
-  const site = new ArchivingCluster(nodes);
-  t.after(() => site.cluster.close());
-  for (const host of site.cluster.hosts) await site.cluster.start(host);
-  await site.cluster.leading();
-  return site;
-}
-
-function entriesOf({ log }: Host): number {
-  return log.lastIndex - log.base.index;
-}
+import { AFTER_GRACE_MS, entriesOf, LOG_ENTRIES_MAX, started } from './archiving-cluster.ts';
 
 test('the log stays short as the keys grow, and only the leader completes snapshots, less and less often', async (t) => {
   const site = await started(t, 3);
@@ -166,60 +88,6 @@ test('reading a thin snapshot completes it', async (t) => {
   assert.equal((await partition.readSnapshot({ index, position: 0, length: 1 })).length, 1);
 });
 
-test('the key index can be deleted on one node after another', async (t) => {
-  const site = await started(t, 3);
-  for (const host of site.cluster.hosts) {
-    await site.commitUntilOnlyThin();
-    await site.cluster.stop(host);
-    host.keyIndex.clear();
-    await site.cluster.start(host);
-    await site.assertKnowsKeys(host);
-  }
-});
-
-for (const nodes of [1, 3]) {
-  test(`a cluster of ${nodes} without any key index refuses to start, and keeps its thin snapshots`, async (t) => {
-    const site = await started(t, nodes);
-    const { cluster } = site;
-    await site.commitUntilOnlyThin();
-    for (const host of cluster.hosts) await cluster.stop(host);
-    const before = cluster.hosts.map((host) => host.snapshots.thin.list());
-    for (const host of cluster.hosts) host.keyIndex.clear();
-    for (const host of cluster.hosts) {
-      await cluster.start(host).catch((error: unknown) => {
-        host.failure = error;
-      });
-    }
-    await cluster.time.until(() => cluster.hosts.some(({ failure }) => failure !== undefined));
-    const { failure } = cluster.hosts.find((host) => host.failure !== undefined) ?? {};
-    assert.ok(failure instanceof MissingSnapshotError);
-    assert.match(failure.message, /key index/);
-    assert.deepEqual(
-      cluster.hosts.map((host) => host.snapshots.thin.list()),
-      before,
-    );
-    for (const host of cluster.hosts) host.failure = undefined;
-  });
-}
-
-test('a node without its key index waits for a peer that cannot complete a snapshot yet', async (t) => {
-  const site = await started(t, 3);
-  const { cluster } = site;
-  await site.commitUntilOnlyThin();
-  const host = await cluster.follower();
-  const peers = cluster.hosts.filter((other) => other !== host);
-  const { freeBytes } = host;
-  await cluster.stop(host);
-  for (const peer of peers) peer.freeBytes = 0;
-  await cluster.time.pass(1_000);
-  host.keyIndex.clear();
-  await cluster.start(host);
-  await cluster.time.pass(5_000);
-  assert.equal(host.failure, undefined);
-  for (const peer of peers) peer.freeBytes = freeBytes;
-  await site.assertKnowsKeys(host);
-});
-
 test('a stopped follower neither holds the log nor causes completions', async (t) => {
   const site = await started(t, 3);
   const { leader, follower } = await site.withBlockedInstallation();
@@ -242,7 +110,7 @@ test('the leader keeps the log after a snapshot until a slow follower has instal
   assert.ok(leader.log.base.index <= offered);
   site.cluster.liars.clear();
   await site.assertKnowsKeys(follower);
-  await site.cluster.time.pass(2 * SNAPSHOT_RELEASE_CHECK_MS);
+  await site.cluster.time.pass(2 * SNAPSHOT_CHECK_MS);
   assert.ok(entriesOf(leader) <= LOG_ENTRIES_MAX);
 });
 
@@ -264,4 +132,103 @@ test('a full disk ends the hold of a slow follower', async (t) => {
   for (const host of site.cluster.hosts) host.freeBytes = 0;
   await site.cluster.time.pass(2_000);
   assert.ok(entriesOf(leader) <= LOG_ENTRIES_MAX);
+});
+
+test('a new archive gets a snapshot without waiting for a snapshot-point', async (t) => {
+  const site = await started(t, 3);
+  const { cluster, archive } = site;
+  await site.commitUntilOnlyThin();
+  for (const host of cluster.hosts) await cluster.stop(host);
+  archive.isRestorable = false;
+  archive.newestSnapshot = undefined;
+  for (const host of cluster.hosts) await cluster.start(host);
+  await cluster.leading();
+  archive.newestSnapshot = 'none';
+  archive.advanceTo(archive.archivedIndex);
+  await cluster.time.pass(5_000);
+  assert.ok(cluster.hosts.some((host) => host.snapshots.list().length > 0));
+});
+
+test('completions stay rare while the first snapshot upload fails', async (t) => {
+  const counts: number[] = [];
+  for (const uploads of [true, false]) {
+    const site = await started(t, 1);
+    site.uploadsSnapshots = uploads;
+    await site.commit(600);
+    counts.push(site.completions(site.cluster.host(1)));
+  }
+  assert.ok((counts[1] ?? 0) <= 2 * (counts[0] ?? 0), `${counts}`);
+});
+
+test('an outdated snapshot that is being read survives one newer completion', async (t) => {
+  const site = await started(t, 1);
+  const { cluster } = site;
+  const host = cluster.host(1);
+  await site.commitUntilOnlyThin();
+  const partition = cluster.partition(host);
+  const read = (index: number) => partition.readSnapshot({ index, position: 0, length: 1 });
+  const index = partition.storageStatus().snapshotIndex;
+  await read(index);
+  await site.commit(LOG_ENTRIES_MAX);
+  assert.equal((await read(index)).length, 1);
+  await read(partition.storageStatus().snapshotIndex);
+  await cluster.time.pass(500);
+  assert.equal((await read(index)).length, 1);
+});
+
+test('an outdated snapshot is freed after a restart', async (t) => {
+  const site = await started(t, 1);
+  const { cluster } = site;
+  const host = cluster.host(1);
+  await site.commitUntilOnlyThin();
+  const partition = cluster.partition(host);
+  await partition.readSnapshot({ index: partition.storageStatus().snapshotIndex, position: 0, length: 1 });
+  await site.commit(LOG_ENTRIES_MAX);
+  await cluster.stop(host);
+  await cluster.start(host);
+  await cluster.time.pass(3 * AFTER_GRACE_MS);
+  assert.equal(host.snapshots.list().length, 0);
+});
+
+test('followers make the archive restorable if the leader cannot reach the store', async (t) => {
+  const site = await started(t, 3);
+  const { cluster, archive } = site;
+  await site.commitUntilOnlyThin();
+  const leader = await cluster.leading();
+  // The leader keeps the shared archive; the followers restart with their own view.
+  const seen = new RecordedArchive(() => leader.log, cluster.time);
+  seen.isRestorable = false;
+  cluster.archiveOf = () => ({ history: seen, progress: seen });
+  const followers = cluster.hosts.filter((host) => host !== leader);
+  for (const host of followers) {
+    await cluster.stop(host);
+    await cluster.start(host);
+    await cluster.caughtUp();
+  }
+  archive.newestSnapshot = undefined;
+  archive.isRestorable = false;
+  site.uploadsSnapshots = false;
+  await cluster.time.pass(70_000);
+  assert.equal(await cluster.leading(), leader);
+  assert.ok(
+    cluster.hosts.some((host) => host.snapshots.list().length > 0),
+    'no node completed a snapshot',
+  );
+});
+
+test('a completion that would fill the disk does not start until there is space', async (t) => {
+  const site = await started(t, 1);
+  const { cluster } = site;
+  const host = cluster.host(1);
+  await site.commitUntilOnlyThin();
+  const { freeBytes } = host;
+  host.freeBytes = cluster.storage.spaceReserveBytes + site.lastOffset * KEY_ROW_BYTES;
+  await cluster.time.pass(1_000);
+  site.archive.newestSnapshot = 'none';
+  await cluster.time.pass(2 * SNAPSHOT_CHECK_MS);
+  assert.match(cluster.said(host, 'snapshot-failed')[0]?.why ?? '', /space for a complete snapshot of about \d+ bytes/);
+  assert.deepEqual(cluster.said(host, 'space-low'), []);
+  host.freeBytes = freeBytes;
+  await cluster.time.pass(2 * SNAPSHOT_COMPLETION_RETRY_MS);
+  assert.equal(host.snapshots.list().length, 1);
 });

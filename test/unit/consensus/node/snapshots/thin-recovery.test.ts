@@ -1,0 +1,128 @@
+// Recovery of nodes that have only thin snapshots, after the loss of a key index or corruption of the log.
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { MissingSnapshotError } from '../../../../../consensus/node/background/events.ts';
+import type { NodeId } from '../../../../../consensus/vocabulary/types.ts';
+import type { Host } from '../../../../support/node-cluster.ts';
+import { type ArchivingCluster, LOG_ENTRIES_MAX, started } from './archiving-cluster.ts';
+
+/** A cluster that has grown from one node to three, so that its genesis does not name the current members. */
+async function grown(t: TestContext): Promise<ArchivingCluster> {
+  const site = await started(t, 1);
+  const { cluster } = site;
+  for (const name of ['n2', 'n3']) {
+    const id = name as NodeId;
+    const change = async (wanted: Parameters<NonNullable<Host['node']>['changeMembers']>[0]) =>
+      cluster.resolved((await cluster.leading()).node?.changeMembers(wanted) ?? assert.fail());
+    cluster.prepare(name, name.slice(1).repeat(32));
+    await change({ kind: 'add', id, peerAddress: `${name}:1`, clientAddress: `${name}:2` });
+    const host = await cluster.join(name);
+    await cluster.caughtUp();
+    await change({ kind: 'promote', id });
+    await cluster.time.until(() => cluster.partition(host).status().membership.voters.includes(id));
+    await cluster.time.pass(500);
+  }
+  await site.commitUntilOnlyThin();
+  return site;
+}
+
+test('the key index can be deleted on one node after another', async (t) => {
+  const site = await started(t, 3);
+  for (const host of site.cluster.hosts) {
+    await site.commitUntilOnlyThin();
+    await site.cluster.stop(host);
+    host.keyIndex.clear();
+    await site.cluster.start(host);
+    await site.assertKnowsKeys(host);
+  }
+});
+
+for (const nodes of [1, 3]) {
+  test(`a cluster of ${nodes} without any key index refuses to start, and keeps its thin snapshots`, async (t) => {
+    const site = await started(t, nodes);
+    const { cluster } = site;
+    await site.commitUntilOnlyThin();
+    for (const host of cluster.hosts) await cluster.stop(host);
+    const before = cluster.hosts.map((host) => host.snapshots.thin.list());
+    for (const host of cluster.hosts) host.keyIndex.clear();
+    for (const host of cluster.hosts) {
+      await cluster.start(host).catch((error: unknown) => {
+        host.failure = error;
+      });
+    }
+    await cluster.time.until(() => cluster.hosts.some(({ failure }) => failure !== undefined));
+    const { failure } = cluster.hosts.find((host) => host.failure !== undefined) ?? {};
+    assert.ok(failure instanceof MissingSnapshotError);
+    assert.match(failure.message, /key index/);
+    assert.deepEqual(
+      cluster.hosts.map((host) => host.snapshots.thin.list()),
+      before,
+    );
+    for (const host of cluster.hosts) host.failure = undefined;
+  });
+}
+
+test('a node without its key index waits for a peer that cannot complete a snapshot yet', async (t) => {
+  const site = await started(t, 3);
+  const { cluster } = site;
+  await site.commitUntilOnlyThin();
+  const host = await cluster.follower();
+  const peers = cluster.hosts.filter((other) => other !== host);
+  const { freeBytes } = host;
+  await cluster.stop(host);
+  for (const peer of peers) peer.freeBytes = 0;
+  await cluster.time.pass(1_000);
+  host.keyIndex.clear();
+  await cluster.start(host);
+  await cluster.time.pass(5_000);
+  assert.equal(host.failure, undefined);
+  for (const peer of peers) peer.freeBytes = freeBytes;
+  await site.assertKnowsKeys(host);
+});
+
+test('the founder of a grown cluster recovers its key index', async (t) => {
+  const site = await grown(t);
+  const host = site.cluster.host(1);
+  await site.cluster.stop(host);
+  host.keyIndex.clear();
+  await site.cluster.start(host);
+  await site.assertKnowsKeys(host);
+});
+
+test('a node with a corrupt entry knows the current members', async (t) => {
+  const site = await grown(t);
+  const { cluster } = site;
+  const host = cluster.host(1);
+  while (host.log.lastIndex < (host.snapshots.thin.list()[0]?.index ?? 0) + 3) await site.commit(1);
+  await cluster.stop(host);
+  host.log.spoil(host.log.lastIndex - 1, host.log.lastIndex - 1, { noticed: true });
+  await cluster.start(host);
+  assert.deepEqual(host.node?.memberIds(), ['n1', 'n2', 'n3']);
+});
+
+test('a node starts again when its key index is put back', async (t) => {
+  const site = await started(t, 1);
+  const host = site.cluster.host(1);
+  await site.commitUntilOnlyThin();
+  await site.cluster.stop(host);
+  const keys = host.keyIndex.clone();
+  host.keyIndex.clear();
+  await assert.rejects(site.cluster.start(host));
+  host.keyIndex.restore(keys);
+  await site.cluster.start(host);
+  await site.assertKnowsKeys(host);
+});
+
+test('a node without its key index recovers while another peer is down', async (t) => {
+  const site = await started(t, 5);
+  const { cluster } = site;
+  await site.commitUntilOnlyThin();
+  const host = await cluster.follower();
+  await cluster.stop(host);
+  await cluster.stop(await cluster.follower());
+  await site.commit(2 * LOG_ENTRIES_MAX);
+  await site.commitUntilOnlyThin();
+  host.keyIndex.clear();
+  await cluster.start(host);
+  await site.assertKnowsKeys(host);
+});
