@@ -108,6 +108,11 @@ export class ChosenHistory {
     return (await endOfParts(this.#parts, index)).nextOffset - 1;
   }
 
+  /** Whether the history is known to have a different entry at this position. */
+  async conflictsWith({ index, digest }: LogBase): Promise<boolean> {
+    return lastKnownIn(this.#parts, index) === index && !equalBytes(await digestOf(this.#parts, index), digest);
+  }
+
   /** Whether the history contains every committed entry that this log has or once had. */
   holdsAllOf(log: SalvagedLog): boolean {
     // A log that was truncated during the selection is a different object, so the original does not match here.

@@ -32,6 +32,8 @@ export interface SalvagedHistory extends FromData {
   readonly membership: Membership | undefined;
   /** The incoming and outgoing voters whose entire log is covered by the history. */
   readonly whole: readonly NodeId[];
+  /** The members of `whole` that lack a committed entry, if they are a majority. No current majority can lack one. */
+  readonly stale: readonly NodeId[];
   /** Directories that cannot be used for this partition, each with the reason. */
   readonly unusable: readonly { readonly path: string; readonly why: string }[];
   /** Thin snapshots that are damaged, or that were needed and could not be completed, each with the reason. */
@@ -115,12 +117,14 @@ async function survey(
   const whole = membership === undefined ? [] : coveredVoters(membership, history, { directories: options.directories, copies });
   const committed = committedIndexes(options, copies);
   const isLost = committed.some((entry) => isMissing(entry, history));
-  const isFullyCovered = membership !== undefined && hasMajorities(membership, whole) && !options.directories.some(isAcknowledgedEarly);
-  const missing: Missing = isLost ? 'certainly' : isFullyCovered ? 'nothing' : 'perhaps';
   const provenIndex = Math.max(...committed.map(({ owner, index }) => Math.min(index, history.sharedWith(owner))));
+  const behind = whole.filter((id) => !copies.some((copy) => isOfNode(copy, id) && mayHaveHeld(copy, history, provenIndex)));
+  const stale = membership !== undefined && hasMajorities(membership, behind) ? behind : [];
+  const isFullyCovered = membership !== undefined && hasMajorities(membership, whole) && !options.directories.some(isAcknowledgedEarly);
+  const missing: Missing = isLost ? 'certainly' : isFullyCovered && stale.length === 0 ? 'nothing' : 'perhaps';
   const provenOffset = await history.offsetAt(Math.max(provenIndex, history.firstIndex - 1));
   const unusableSnapshots = unusableSnapshotsIn(copies);
-  return { result: { partition, history, membership, whole, unusable, unusableSnapshots, provenOffset, missing }, copies };
+  return { result: { partition, history, membership, whole, stale, unusable, unusableSnapshots, provenOffset, missing }, copies };
 }
 
 /** An index that a directory proves to be committed. */
@@ -264,6 +268,16 @@ function coveredVoters(
 function holdsAllOf(history: ChosenHistory, { log, storage, snapshots }: PartitionCopy): boolean {
   const isCovered = pendingClaim(storage.claim, endOf(history.end)) === undefined;
   return isCovered && snapshots.all.every((info) => compareLogs(info, history.end) <= 0) && history.holdsAllOf(log);
+}
+
+function isOfNode({ directory: { origin } }: PartitionCopy, id: NodeId): boolean {
+  return origin.kind === 'node' && origin.identity.nodeId === id;
+}
+
+/** Whether a node may have acknowledged the committed entry at `index`. A claim stands for entries that it has lost. */
+function mayHaveHeld({ directory, log, storage, snapshots }: PartitionCopy, history: ChosenHistory, index: number): boolean {
+  const covered = [log.base, ...snapshots.all].map((position) => position.index);
+  return Math.max(history.sharedWith(directory.path), storage.claim?.index ?? 0, ...covered) >= index;
 }
 
 function hasMajorities({ voters, outgoing }: Membership, whole: readonly NodeId[]): boolean {

@@ -88,7 +88,7 @@ async function saveFrom(
     if (damage !== undefined)
       render.note(`partition ${partition}: the download of the archive ends with offset ${last.nextOffset - 1}: ${damage}`);
   const found = await survey(archive === undefined ? directories : [...directories, archive.directory], saveContext);
-  if (archive !== undefined) checkReachesArchive(archive, found);
+  if (archive !== undefined) await checkReachesArchive(archive, found);
   for (const line of found.histories.flatMap((history) => historyLines(history, found))) render.note(line);
   const { source } = found;
   const finalState: typeof source.finalState = async (partition) => {
@@ -164,7 +164,7 @@ function historyLines(kept: SalvagedHistory, { isAcknowledgedEarly }: Survey): s
   return lines.map((line) => `partition ${partition}: ${line}`);
 }
 
-function missingLine({ provenOffset, missing, membership, whole }: SalvagedHistory, isAcknowledgedEarly: boolean): string {
+function missingLine({ provenOffset, missing, membership, whole, stale }: SalvagedHistory, isAcknowledgedEarly: boolean): string {
   if (missing === 'certainly')
     return `ACKNOWLEDGED TRANSACTIONS AFTER OFFSET ${provenOffset} ARE MISSING: more was committed than these directories contain`;
   const voters = membership === undefined ? [] : electorsOf(membership);
@@ -172,6 +172,8 @@ function missingLine({ provenOffset, missing, membership, whole }: SalvagedHisto
   const here = `${whole.length === 0 ? 'none' : whole.join(', ')} ${of} ${voters.join(', ')}`;
   if (missing === 'nothing') return `nothing that was acknowledged is missing: a majority is here, ${here}`;
   const noMajority = membership === undefined ? 'there is no directory of a voter' : `no majority is here, only ${here}`;
-  const why = isAcknowledgedEarly ? 'this cluster acknowledged them before they were on a disk' : noMajority;
+  const staleCopies = `the directories of ${stale.join(', ')} lack committed entries, so at least one is a stale copy or has lost data`;
+  const whyIncomplete = stale.length > 0 ? staleCopies : noMajority;
+  const why = isAcknowledgedEarly ? 'this cluster acknowledged them before they were on a disk' : whyIncomplete;
   return `ACKNOWLEDGED TRANSACTIONS AFTER OFFSET ${provenOffset} MAY BE MISSING: ${why}`;
 }

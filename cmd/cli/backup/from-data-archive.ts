@@ -142,21 +142,24 @@ async function download(archive: Archive, path: string, context: SaveContext): P
 }
 
 /** Throws if the history lacks entries that the archive proves to be committed, because they may be recoverable. */
-export function checkReachesArchive({ directory, partitions, link }: SalvagedArchive, { histories }: Survey): void {
+export async function checkReachesArchive({ directory, partitions, link }: SalvagedArchive, { histories }: Survey): Promise<void> {
   const [earlier] = link.earlier;
-  for (const { partition, committedIndex, damage } of partitions) {
-    const { end } = defined(histories[partition - 1], 'a partition').history;
-    if (damage !== undefined && end.index < committedIndex) {
-      throw new CommandError(
-        `${damage}. Without it, partition ${partition} ends with offset ${end.nextOffset - 1}, but more was committed`,
-        {
-          exit: EXIT.damage,
-          code: 'CORRUPT',
-          hint:
-            'nothing was saved; recover the object from a copy or an earlier version, or add a directory or a backup that has its ' +
-            'entries. To accept the loss, restore from the archive with --to, or omit the archive',
-        },
-      );
+  for (const { partition, committedIndex, lastReadable, damage } of partitions) {
+    const { history } = defined(histories[partition - 1], 'a partition');
+    const { end } = history;
+    // The log of a deposed leader can be long enough, and still consist of entries that were never committed.
+    if (damage !== undefined && (end.index < committedIndex || (await history.conflictsWith(lastReadable)))) {
+      const result =
+        end.index < committedIndex
+          ? `ends with offset ${end.nextOffset - 1}, but more was committed`
+          : `has a different entry ${lastReadable.index} than the archive, so it lacks committed entries`;
+      throw new CommandError(`${damage}. Without it, partition ${partition} ${result}`, {
+        exit: EXIT.damage,
+        code: 'CORRUPT',
+        hint:
+          'nothing was saved; recover the object from a copy or an earlier version, or add a directory or a backup that has its ' +
+          'entries. To accept the loss, restore from the archive with --to, or omit the archive',
+      });
     }
     const restored = earlier?.restoredOffsets[partition - 1] ?? 0;
     if (end.nextOffset > restored) continue;

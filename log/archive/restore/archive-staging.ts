@@ -31,6 +31,8 @@ export interface StagingOptions {
 export interface StagedPartition extends PartitionRange {
   /** The archive proves that the log is committed up to this index. It exceeds `last.index` only if there is damage. */
   readonly committedIndex: number;
+  /** The last position that can be read from the archive, including the chunks beyond any damage. */
+  readonly lastReadable: LogBase;
   /** Why the entries after `last` could not be downloaded. It names the object. */
   readonly damage: string | undefined;
 }
@@ -77,9 +79,11 @@ async function stagePartition(archive: Archive, staging: PartitionStaging): Prom
   const problem = await stageEntries(walk, { storage, onProgress, url: archive.url });
   const last = await lastOf(storage);
   const range = { partition, base: storage.base, last };
-  if (problem === undefined && newestIndex <= last.index) return { ...range, committedIndex: last.index, damage: undefined };
+  if (problem === undefined && newestIndex <= last.index)
+    return { ...range, committedIndex: last.index, lastReadable: last, damage: undefined };
   const damage = problem ?? walk.unusable(walk.lastNumber + 1, 'is missing: the archive has a later snapshot').message;
-  return { ...range, committedIndex: Math.max(newestIndex, await indexBeyond(walk, last)), damage };
+  const { committedIndex, lastReadable } = await endBeyond(walk, last);
+  return { ...range, committedIndex: Math.max(newestIndex, committedIndex), lastReadable, damage };
 }
 
 /** Damage inside a snapshot shows only during its download. An older snapshot is then used. */
@@ -132,11 +136,12 @@ async function stageEntries(
   return problem;
 }
 
-/** The highest index that is known to be archived, given that the chunks after `last` are not all usable. */
-async function indexBeyond(walk: ChunkWalk, last: LogBase): Promise<number> {
+/** What is known about the end of the archive, given that the chunks after `last` are not all usable. */
+async function endBeyond(walk: ChunkWalk, last: LogBase): Promise<Pick<StagedPartition, 'committedIndex' | 'lastReadable'>> {
   const { before: newest } = await walk.search(() => true);
-  if (newest === undefined) return last.index + 1;
+  if (newest === undefined) return { committedIndex: last.index + 1, lastReadable: last };
   const end = await unlessUnusable(walk.chunk(newest.number));
   // Every chunk has at least one entry, including the unreadable ones at the end.
-  return (end?.last.index ?? newest.base.index + 1) + walk.lastNumber - newest.number;
+  const committedIndex = (end?.last.index ?? newest.base.index + 1) + walk.lastNumber - newest.number;
+  return { committedIndex, lastReadable: end?.last ?? newest.base };
 }

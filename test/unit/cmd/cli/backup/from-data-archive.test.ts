@@ -126,6 +126,16 @@ test('an archive that ends before the log of the node is saved, and the loss is 
   assert.match(err, /no good copy of entries 7 to 7 is left.*AFTER OFFSET 12 ARE MISSING/s);
 });
 
+test('a majority that lacks archived entries is a stale copy, so later transactions may be missing', async (context) => {
+  const saved = await archiveOf(context);
+  await leaveNode(saved, { base: 3, last: 5 });
+  const { ends, err } = await save(saved);
+  assert.deepEqual(ends, [[2, 6, 'perhaps']], err);
+  assert.match(err, /AFTER OFFSET 12 MAY BE MISSING: the directories of n1 lack committed entries/);
+  await leaveNode(saved, { base: 3, last: 6 });
+  assert.deepEqual((await save(saved)).ends, [[2, 6, 'nothing']]);
+});
+
 test('an archive alone is saved, also by its path, but may lack the last transactions', async (context) => {
   const saved = await archiveOf(context, { snapshots: [] });
   assert.deepEqual((await save(saved, { from: [join(saved.directory, 'archive'), `${saved.archive.url}/`] })).ends, [[0, 6, 'perhaps']]);
@@ -151,6 +161,17 @@ test('an unusable chunk is tolerated only if the node has its entries and all la
   }
 });
 
+test('an unusable chunk is not replaced by uncommitted entries that conflict with later chunks', async (context) => {
+  const saved = await archiveOf(context);
+  await saved.remove(chunkName(4));
+  // The node is a deposed leader, whose entries after entry 3 were never committed.
+  saved.cluster.log().length = 3;
+  for (let second = 4; second <= 8; second++) commit(saved.cluster, { count: 1, second });
+  await leaveNode(saved, { base: 2 });
+  const { code, err } = await save(saved);
+  assert.deepEqual([code, /has a different entry 6 than the archive.*recover the object/s.test(err)], [6, true], err);
+});
+
 test('a damaged snapshot is skipped for an older one', async (context) => {
   const saved = await archiveOf(context, { snapshots: [1, 2, 3] });
   await saved.flip(snapshotName(3), 20);
@@ -169,7 +190,7 @@ test('an archive that starts later and has no snapshot supplies entries after th
   await saved.save();
   await saved.remove(snapshotName(2));
   await leaveNode(saved, { base: 2, last: 3, snapshot: 2 });
-  assert.deepEqual((await save(saved)).ends, [[2, 6, 'nothing']]);
+  assert.deepEqual((await save(saved)).ends, [[2, 6, 'perhaps']]);
   assert.match((await save(saved, { from: [saved.archive.url] })).err, /no remaining log begins with entry 1/);
 });
 
