@@ -2,11 +2,12 @@
 // and hard-linked to its name: unlike a rename, a link fails if the name exists.
 import { randomUUID } from 'node:crypto';
 import type { Stats } from 'node:fs';
-import { type FileHandle, link, mkdir, open, readdir, stat, unlink } from 'node:fs/promises';
+import { type FileHandle, link, lstat, mkdir, open, readdir, stat, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { hasCode } from '../../format/errors.ts';
 import { FileCalls } from './file-calls.ts';
+import { type FileType, FileTypeCache } from './file-type-cache.ts';
 import { type Listing, type ObjectStore, StoreError, type StreamedContent } from './object-store.ts';
 import { checkName, listingOf, piecesOf } from './objects.ts';
 
@@ -43,6 +44,14 @@ function unless<T>(code: string, call: Promise<T>): Promise<T | undefined> {
   return call.catch((error: unknown) => (hasCode(error, code) ? undefined : Promise.reject(error)));
 }
 
+/** Resolves to `undefined` for a missing or special file. */
+async function typeOf(call: Promise<Stats>): Promise<FileType | 'link' | undefined> {
+  const found = await unless('ENOENT', call);
+  if (found?.isSymbolicLink()) return 'link';
+  if (found?.isDirectory()) return 'directory';
+  return found?.isFile() ? 'file' : undefined;
+}
+
 async function syncDirectory(path: string): Promise<void> {
   const directory = await open(path, 'r');
   await directory.sync().finally(() => directory.close());
@@ -53,6 +62,7 @@ export class FileStore implements ObjectStore {
   readonly #root: string;
   readonly #isReadOnly: boolean;
   readonly #calls: FileCalls;
+  readonly #fileTypes = new FileTypeCache();
   #rootSeen: Stats | undefined;
   #sweptAt = Number.NEGATIVE_INFINITY;
   #isClosed = false;
@@ -133,14 +143,21 @@ export class FileStore implements ObjectStore {
     if (directory !== '') checkName(directory);
     const action = `list ${this.url}/${directory}`;
     const path = join(this.#root, directory);
-    const entries = (await this.#call(action, () => unless('ENOENT', readdir(path, { withFileTypes: true })))) ?? [];
+    // If a volume reports no file types, `withFileTypes` starts an lstat for every name at once, outside `FileCalls`.
+    const names = (await this.#call(action, () => unless('ENOENT', readdir(path)))) ?? [];
+    const known = this.#fileTypes.get(directory);
+    const types = new Map<string, FileType>();
     const objects: string[] = [];
     const directories: string[] = [];
-    for (const entry of entries.filter(({ name }) => name !== 'lost+found')) {
-      const found = entry.isSymbolicLink() ? await this.#call(action, () => unless('ENOENT', stat(join(path, entry.name)))) : entry;
-      if (found?.isDirectory()) directories.push(entry.name);
-      if (found?.isFile()) objects.push(entry.name);
+    for (const name of names.filter((one) => one !== 'lost+found')) {
+      let type = known?.get(name) ?? (await this.#call(action, () => typeOf(lstat(join(path, name)))));
+      // The target of a link is not cached, because it can disappear while the link remains.
+      if (type === 'link') type = await this.#call(action, () => typeOf(stat(join(path, name))));
+      else if (type !== undefined) types.set(name, type);
+      if (type === 'directory') directories.push(name);
+      if (type === 'file') objects.push(name);
     }
+    this.#fileTypes.set(directory, types);
     await this.#checkRoot(action);
     return listingOf({ objects, directories });
   }

@@ -1,13 +1,15 @@
 // The file system calls of file stores: their limit for the process, their number in a listing, and their errors.
 import assert from 'node:assert/strict';
-import { mkdir, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { asArchiveError } from '../../../../log/archive/archive-errors.ts';
 import { ArchiveError } from '../../../../log/archive/archive-types.ts';
 import { FileCalls } from '../../../../log/archive/stores/file-calls.ts';
 import { fileFailure } from '../../../../log/archive/stores/file-store.ts';
+import { FileTypeCache } from '../../../../log/archive/stores/file-type-cache.ts';
 import { StoreError } from '../../../../log/archive/stores/object-store.ts';
 import { openStore } from '../../../../log/archive/stores/open-store.ts';
 import { temporaryDirectory } from '../../../support/processes.ts';
@@ -59,17 +61,67 @@ test('a hung read-only store leaves a thread for uploads', async (t) => {
   await Promise.all(aborted);
 });
 
-test('a listing makes no call for each file, and follows symbolic links', async (t) => {
+/** A read-only store with the files `a`, `b` and `c`, and the directory `d`. */
+async function smallStore(t: TestContext) {
   const root = await temporaryDirectory(t);
   const store = await openStore({ url: pathToFileURL(root).href }, { env: {}, isReadOnly: true });
   t.after(() => store.close());
   for (const name of ['a', 'b', 'c']) await writeFile(join(root, name), '');
   await mkdir(join(root, 'd'));
-  const run = t.mock.method(FileCalls.prototype, 'run');
+  return { root, store };
+}
+
+test('a listing occupies one thread, even if the volume reports no file types', async (t) => {
+  const { store } = await smallStore(t);
+  // Few file systems report DT_UNKNOWN, so it is injected below `node:fs`, whose fallback is the subject of the test.
+  type Binding = Record<'readdir' | 'lstat', (...args: unknown[]) => Promise<unknown[]>>;
+  const binding = (process as unknown as { binding(name: 'fs'): Binding }).binding('fs');
+  const { readdir, lstat } = binding;
+  t.mock.method(binding, 'readdir', async (...args: unknown[]) => {
+    const result = await readdir(...args);
+    const [names, types] = result;
+    return Array.isArray(types) ? [names, types.map(() => 0)] : result;
+  });
+  const calls = { waiting: 0, waitingMax: 0 };
+  t.mock.method(binding, 'lstat', async (...args: unknown[]) => {
+    calls.waitingMax = Math.max(calls.waitingMax, ++calls.waiting);
+    await setImmediate();
+    calls.waiting--;
+    return lstat(...args);
+  });
+  const listing = await store.list('').finally(() => t.mock.restoreAll());
+  assert.deepEqual([listing, calls.waitingMax], [{ objects: ['a', 'b', 'c'], directories: ['d'] }, 1]);
+});
+
+test('a listing makes a call only for each name that the previous listing lacked', async (t) => {
+  const { root, store } = await smallStore(t);
   await store.list('');
-  assert.equal(run.mock.callCount(), 2);
+  await rm(join(root, 'a'));
+  const run = t.mock.method(FileCalls.prototype, 'run');
+  assert.deepEqual([await store.list(''), run.mock.callCount()], [{ objects: ['b', 'c'], directories: ['d'] }, 2]);
+  await mkdir(join(root, 'a'));
+  assert.deepEqual([await store.list(''), run.mock.callCount()], [{ objects: ['b', 'c'], directories: ['a', 'd'] }, 2 + 3]);
+});
+
+test('every listing follows symbolic links', async (t) => {
+  const { root, store } = await smallStore(t);
   for (const target of ['a', 'd', 'missing']) await symlink(target, join(root, `to-${target}`));
   assert.deepEqual(await store.list(''), { objects: ['a', 'b', 'c', 'to-a'], directories: ['d', 'to-d'] });
+  await rm(join(root, 'a'));
+  assert.deepEqual(await store.list(''), { objects: ['b', 'c'], directories: ['d', 'to-d'] });
+});
+
+test('the cache of file types evicts the directories that were listed longest ago', () => {
+  const cache = new FileTypeCache(4);
+  const types = new Map([
+    ['a', 'file'],
+    ['b', 'directory'],
+  ] as const);
+  for (const directory of ['one', 'two', 'one', 'three']) cache.set(directory, types);
+  assert.deepEqual(
+    ['one', 'two', 'three'].map((directory) => cache.get(directory)),
+    [types, undefined, types],
+  );
 });
 
 test('a failure of a store has exactly one next step', () => {
