@@ -10,6 +10,8 @@ import { SETTLE_MS, timeoutSignal } from '../../support/processes.ts';
 export const ACCOUNTS = ['bank', 'alice', 'bob', 'carol', 'shop', 'fees', 'tax'];
 /** The text in the data of every payment, which an encrypted archive must not reveal. */
 export const SECRET = 'card 4111-1111;';
+/** A repeat reads a chunk of the archive, so only a sample of the payments is repeated. */
+const REPEATED_PARTS = 12;
 
 export interface Payment {
   readonly partition: number;
@@ -25,6 +27,7 @@ export interface Payment {
 export class Payments {
   /** In order of acknowledgement. */
   readonly acknowledged: Payment[];
+  readonly #keyPrefix = randomUUID().slice(0, 8);
   #count = 0;
 
   constructor(acknowledged: readonly Payment[] = []) {
@@ -38,11 +41,11 @@ export class Payments {
     return new Payments();
   }
 
-  /** Commits one payment. The client retries it across failovers, so its outcome is never unknown. */
+  /** Commits one payment with a named key. The client retries it across failovers, so its outcome is never unknown. */
   async pay(ledger: Ledgerline, { partition = 1, dataBytes = SECRET.length } = {}): Promise<Payment> {
     const number = ++this.#count;
     const [from = '', to = ''] = [number, number + 1 + (number % 5)].map((at) => ACCOUNTS[at % ACCOUNTS.length]);
-    const input = { partition, key: randomUUID(), from, to, amount: BigInt(number), dataBytes };
+    const input = { partition, key: `${this.#keyPrefix}-${number}`, from, to, amount: BigInt(number), dataBytes };
     const { offset, place = '' } = await transfer(ledger, input);
     const payment = { ...input, offset, place };
     this.acknowledged.push(payment);
@@ -60,9 +63,10 @@ export class Payments {
     for (const partition of partitionsOf(ledger)) {
       const end = await ledger.committedOffset({ partition });
       const found = await ledger.accounts({ partition }).get(ACCOUNTS);
+      const kept = this.of(partition, end);
       assert.deepEqual(
         found.map((account) => account?.balance),
-        ACCOUNTS.map((id) => balanceOf(id, this.of(partition, end))),
+        ACCOUNTS.map((id) => balanceOf(id, kept)),
         `the balances of partition ${partition} at offset ${end}`,
       );
       missing.push(this.of(partition).filter(({ offset }) => offset > end));
@@ -82,6 +86,18 @@ export class Payments {
         read,
         this.of(partition).map((one) => [one.offset, one.from, one.to, one.amount]),
       );
+    }
+  }
+
+  /** Repeats payments from all parts of the history under their keys. Each must be a duplicate of the original. */
+  async checkDuplicates(ledger: Ledgerline): Promise<void> {
+    for (const partition of partitionsOf(ledger)) {
+      const all = this.of(partition);
+      for (let part = 0; part <= REPEATED_PARTS; part++) {
+        const payment = all[Math.round((part / REPEATED_PARTS) * (all.length - 1))] ?? assert.fail();
+        const { duplicate, offset } = await transfer(ledger, payment);
+        assert.deepEqual([duplicate, offset], [true, payment.offset], `the repeat of offset ${payment.offset} is a duplicate`);
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 // Drives a cluster's archive and retention forward, and waits for them. Every wait is for a condition, so a slow
 // machine only makes it longer.
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ledgerline, StorageStatus } from '@ledgerline/client';
 import { SETTLE_MS, until } from '../../support/processes.ts';
 import { type Payments, partitionsOf } from './payments.ts';
@@ -8,6 +9,11 @@ export const MiB = 1024 * 1024;
 /** Large payments fill the log with few named keys, which keeps the snapshots small. */
 const DATA_BYTES = 32 * 1024;
 const STEP_PAYMENTS = 8;
+const STEP_SMALL_PAYMENTS = 1500;
+const TRICKLE_PAYMENTS = 40;
+const TRICKLE_MS = 200;
+/** The smallest limit that leaves a segment of slack: two are retained, one is being written, and each has 1 MiB. */
+export const PACED_LIMIT_BYTES = 4 * MiB;
 /** How long an idle cluster gets to compact its log before a snapshot is requested. */
 const SNAPSHOT_AFTER_MS = 8_000;
 
@@ -72,13 +78,42 @@ export async function fill(ledger: Ledgerline, payments: Payments, bytes: number
     const step = (partition: number) =>
       Array.from({ length: STEP_PAYMENTS }, () => payments.pay(ledger, { partition, dataBytes: DATA_BYTES }));
     await Promise.all(filled.flatMap(step));
-    await until('the followers have caught up', async () => {
-      const { partitions } = await ledger.status();
-      return partitions.every(
-        ({ nodes }) => new Set(nodes.filter(({ role }) => role !== 'unreachable').map(({ applied }) => applied)).size === 1,
-      );
-    });
+    await untilCaughtUp(ledger);
   }
+}
+
+/** Waits until all reachable nodes have applied the same entries, and returns the size of their largest log. */
+async function untilCaughtUp(ledger: Ledgerline): Promise<number> {
+  let logBytes = 0;
+  await until('the followers have caught up', async () => {
+    const { partitions } = await ledger.status();
+    logBytes = Math.max(...partitions.flatMap(({ nodes }) => nodes.map(({ storage }) => storage?.logBytes ?? 0)));
+    return partitions.every(
+      ({ nodes }) => new Set(nodes.filter(({ role }) => role !== 'unreachable').map(({ applied }) => applied)).size === 1,
+    );
+  });
+  return logBytes;
+}
+
+/**
+ * Adds about 256 KiB to a partition with a limit of `PACED_LIMIT_BYTES`, or only a trickle while a log is in the last
+ * segment that the limit allows. The nodes then have at least 20 s to compact, so a slow machine stays within the
+ * limit, but a node that does not compact exceeds it. Unlike `untilCompacted`, this never requests a snapshot.
+ */
+export async function payPaced(
+  ledger: Ledgerline,
+  payments: Payments,
+  { partition = 1, size }: { readonly partition?: number; readonly size: 'small' | 'large' },
+): Promise<void> {
+  if ((await untilCaughtUp(ledger)) > PACED_LIMIT_BYTES - MiB) return trickle(ledger, payments, partition);
+  const [length, options] = size === 'small' ? [STEP_SMALL_PAYMENTS, { partition }] : [STEP_PAYMENTS, { partition, dataBytes: DATA_BYTES }];
+  await Promise.all(Array.from({ length }, () => payments.pay(ledger, options)));
+}
+
+/** Adds a few KiB, and takes at least 200 ms. */
+export async function trickle(ledger: Ledgerline, payments: Payments, partition = 1): Promise<void> {
+  await Promise.all(Array.from({ length: TRICKLE_PAYMENTS }, () => payments.pay(ledger, { partition })));
+  await sleep(TRICKLE_MS);
 }
 
 /**

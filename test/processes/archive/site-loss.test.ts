@@ -1,31 +1,38 @@
 // The life of an archived cluster, with TLS, two partitions and encryption: it writes many times its retention limit,
-// reads its whole history, loses all nodes, and is restored from the archive alone. The tests run in order.
+// with a named key on every payment, until the keys alone exceed that limit. It then reads its whole history, loses all
+// nodes, and is restored from the archive alone. The tests run in order.
 // LEDGERLINE_ARCHIVE_SECONDS selects the long form (`make archive-test`), which is unpaced and uses the wall clock.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { readdir, rm, stat, writeFile } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Ledgerline, verifyReceipt } from '@ledgerline/client';
 import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { KEY_ROW_BYTES } from '../../../consensus/vocabulary/key-rows.ts';
 import { ArchiveLag } from '../../support/archive-lag.ts';
-import { Cleanups, temporaryDirectory } from '../../support/processes.ts';
+import { Cleanups, SETTLE_MS, temporaryDirectory } from '../../support/processes.ts';
 import { NO_S3 } from '../../support/s3.ts';
+import { diskUseOf, sizesText, sizeText, staleSnapshots, withinLimit } from './disk-use.ts';
 import { type Payment, Payments, SECRET, transfer } from './payments.ts';
-import { fill, indexOf, MiB, untilArchived, untilCompacted } from './progress.ts';
+import { indexOf, MiB, PACED_LIMIT_BYTES, payPaced, untilArchived } from './progress.ts';
 import { Site } from './site.ts';
 
 const LONG_SECONDS = Number(process.env.LEDGERLINE_ARCHIVE_SECONDS ?? 0);
 const IS_LONG = LONG_SECONDS > 0;
 const PARTITIONS = [1, 2];
 /** `storage.retention.bytes`, which applies to each partition. */
-const LIMIT_BYTES = (IS_LONG ? 128 : 6) * MiB;
+const LIMIT_BYTES = IS_LONG ? 32 * MiB : PACED_LIMIT_BYTES;
 /** Partition 1 receives at least this many times its limit. */
 const LIMITS_WRITTEN = 5;
-/** Compaction leaves half of the limit free. A burst fits into that half, including its partly filled segments. */
-const BURST_BYTES = 2 * MiB;
-const UNPACED = { inFlight: 64, dataBytes: 8 * 1024 };
+/** The named keys of partition 1, and so a complete snapshot, grow well beyond the limit. */
+const KEYS_MIN = Math.ceil(((IS_LONG ? 2 : 1.5) * LIMIT_BYTES) / KEY_ROW_BYTES);
+/** Partition 1 has many small payments. Partition 2 has few large ones, so it keeps taking complete snapshots. */
+const UNPACED = [
+  { partition: 1, payers: 1024, dataBytes: SECRET.length, paymentsMin: KEYS_MIN },
+  { partition: 2, payers: 2, dataBytes: 32 * 1024, paymentsMin: (2 * LIMIT_BYTES) / (32 * 1024) },
+];
 const LOSS_MS_MAX = 10_000;
 const TICK_MS = 100;
 
@@ -38,71 +45,38 @@ let keyFile: string;
 let cluster: DevCluster;
 let ledger: Ledgerline;
 let payments: Payments;
-let lostMs: number;
+let lostMs = 0;
 
-/** The size of the files below a directory whose names end with `suffix`. Files may be deleted meanwhile. */
-async function bytesIn(directory: string, suffix = ''): Promise<number> {
-  const names = (await readdir(directory, { recursive: true })).filter((name) => name.endsWith(suffix));
-  const sizes = await Promise.all(names.map((name) => stat(join(directory, name)).catch(() => undefined)));
-  return sizes.reduce((sum, found) => sum + (found?.isFile() === true ? found.size : 0), 0);
+async function writePaced(signal: AbortSignal): Promise<void> {
+  while (payments.acknowledged.length < KEYS_MIN && !signal.aborted) await payPaced(ledger, payments, { size: 'small' });
+  // Partition 2 receives only enough to be compacted, which saves time.
+  const writtenBytes = (): number => payments.of(2).reduce((sum, { dataBytes }) => sum + dataBytes, 0);
+  while (writtenBytes() <= LIMIT_BYTES && !signal.aborted) await payPaced(ledger, payments, { partition: 2, size: 'large' });
 }
 
-/**
- * Samples the files of all nodes while `load` runs. Returns the largest log of a partition, and the largest directory.
- */
-async function peaksDuring(load: () => Promise<void>): Promise<{ readonly log: number; readonly directory: number }> {
-  const peaks = { log: 0, directory: 0 };
-  let isRunning = true;
-  const sample = async (): Promise<void> => {
-    for (; isRunning; await sleep(TICK_MS))
-      for (const data of cluster.ids().map((id) => cluster.dataDirectory(id))) {
-        for (const partition of PARTITIONS)
-          peaks.log = Math.max(peaks.log, await bytesIn(join(data, `partition-000${partition}`), '.segment'));
-        if (IS_LONG) peaks.directory = Math.max(peaks.directory, await bytesIn(data));
-      }
-  };
-  const loaded = load().finally(() => {
-    isRunning = false;
-  });
-  await Promise.all([loaded, sample()]);
-  return peaks;
-}
-
-function writtenBytes(partition = 1): number {
-  return payments.of(partition).reduce((sum, { dataBytes }) => sum + dataBytes, 0);
-}
-
-async function writePaced(): Promise<void> {
-  while (writtenBytes() < LIMITS_WRITTEN * LIMIT_BYTES) {
-    // Partition 2 receives only enough to be compacted, which saves time.
-    await fill(ledger, payments, BURST_BYTES, writtenBytes(2) < LIMIT_BYTES ? PARTITIONS : [1]);
-    await untilCompacted(ledger, ({ logBytes }) => logBytes <= LIMIT_BYTES / 2);
-  }
-}
-
-/** Pays as fast as the cluster allows, and returns once every payment is acknowledged. */
-async function writeUnpaced(seconds: number): Promise<void> {
+/** Pays as fast as the cluster allows, for at least this long, and returns once every payment is acknowledged. */
+async function writeUnpaced(seconds: number, signal?: AbortSignal): Promise<void> {
   const endMs = performance.now() + seconds * 1000;
-  // A slow machine continues past the end, until every payer has written its share.
-  const paymentsMin = (LIMITS_WRITTEN * LIMIT_BYTES * PARTITIONS.length) / UNPACED.dataBytes / UNPACED.inFlight;
-  const payer = async (_: unknown, at: number): Promise<void> => {
-    const options = { partition: 1 + (at % PARTITIONS.length), dataBytes: UNPACED.dataBytes };
-    for (let paid = 0; paid < paymentsMin || performance.now() < endMs; paid++)
-      acknowledgedMs.set(await payments.pay(ledger, options), performance.now());
+  const write = async ({ payers, paymentsMin, ...options }: (typeof UNPACED)[number]): Promise<void> => {
+    let paid = payments.of(options.partition).length;
+    const payer = async (): Promise<void> => {
+      while ((paid++ < paymentsMin || performance.now() < endMs) && signal?.aborted !== true)
+        acknowledgedMs.set(await payments.pay(ledger, options), performance.now());
+    };
+    await Promise.all(Array.from({ length: payers }, payer));
   };
-  await Promise.all(Array.from({ length: UNPACED.inFlight }, payer));
+  await Promise.all(UNPACED.map(write));
   lostMs = performance.now();
 }
 
 /**
- * Pays on a clock that stops while the machine is stalled. A tick takes at least 100 ms, a commit in each partition and
- * a write to the store, so an upload that needs 100 ticks was delayed by the node and not by the machine.
+ * Pays for one tick of a clock that stops while the machine is stalled. A tick takes at least 100 ms, a commit in each
+ * partition and a write to the store, so an upload that needs 100 ticks was delayed by the node and not by the machine.
  */
-async function writeInTicks(ms: number): Promise<void> {
-  for (lostMs = 0; lostMs < ms; lostMs += TICK_MS) {
-    const paid = PARTITIONS.map(async (partition) => acknowledgedMs.set(await payments.pay(ledger, { partition }), lostMs));
-    await Promise.all([...paid, tick()]);
-  }
+async function writeForTick(): Promise<void> {
+  const paid = PARTITIONS.map(async (partition) => acknowledgedMs.set(await payments.pay(ledger, { partition }), lostMs));
+  await Promise.all([...paid, tick()]);
+  lostMs += TICK_MS;
 }
 
 async function tick(): Promise<void> {
@@ -149,14 +123,17 @@ describe('a cluster with an archive', { skip: NO_S3 }, () => {
 
   test('keeps every log within the retention limit, while it writes many times as much', async (context) => {
     const lag = IS_LONG ? new ArchiveLag(ledger) : undefined;
-    const peaks = await peaksDuring(IS_LONG ? () => writeUnpaced(LONG_SECONDS) : writePaced);
+    const peaks = await withinLimit(cluster, LIMIT_BYTES, (signal) => (IS_LONG ? writeUnpaced(LONG_SECONDS, signal) : writePaced(signal)));
     await untilArchived(ledger);
     const lagMs = await lag?.stop();
-    const size = (bytes: number): string => `${(bytes / MiB).toFixed(1)} MiB`;
-    context.diagnostic(`partition 1: ${size(writtenBytes())} written, limit ${size(LIMIT_BYTES)}, largest log ${size(peaks.log)}`);
-    if (lagMs !== undefined) context.diagnostic(`largest data directory ${size(peaks.directory)}, largest lag ${Math.round(lagMs)} ms`);
-    assert.ok(writtenBytes() >= LIMITS_WRITTEN * LIMIT_BYTES, 'the run is long enough');
-    assert.ok(peaks.log > 0 && peaks.log <= LIMIT_BYTES, `the largest log had ${size(peaks.log)}`);
+    const chunks = (await site.s3.list(url)).filter(({ name }) => name.startsWith('partition-0001/log/'));
+    const writtenBytes = chunks.reduce((sum, { bytes }) => sum + bytes, 0);
+    context.diagnostic(
+      `partition 1: ${payments.of(1).length} named keys, ${sizeText(writtenBytes)} of log, limit ${sizeText(LIMIT_BYTES)}`,
+    );
+    context.diagnostic(`peaks on a node: ${peaks}`);
+    if (lagMs !== undefined) context.diagnostic(`largest lag ${Math.round(lagMs)} ms`);
+    assert.ok(writtenBytes >= LIMITS_WRITTEN * LIMIT_BYTES, 'the run is long enough');
     assert.ok((lagMs ?? 0) <= LOSS_MS_MAX, `the largest lag was ${lagMs} ms`);
   });
 
@@ -164,6 +141,7 @@ describe('a cluster with an archive', { skip: NO_S3 }, () => {
 
   test('serves statements, past balances, receipts, duplicates and reversals of archived payments', async () => {
     await checkOldPayments(ledger, payments);
+    await payments.checkDuplicates(ledger);
     for (const partition of PARTITIONS) await payments.reverse(ledger, payments.of(partition)[0] ?? assert.fail());
     assert.deepEqual(await payments.checkBalances(ledger), []);
   });
@@ -176,8 +154,28 @@ describe('a cluster with an archive', { skip: NO_S3 }, () => {
     }
   });
 
+  test('keeps only the log, the key index, the state and two snapshots of each partition', async (context) => {
+    // Complete snapshots linger for 30 s. The short form uses that time for the payments that precede the loss.
+    for (const id of cluster.ids()) {
+      const endMs = performance.now() + SETTLE_MS;
+      for (; ; await (IS_LONG ? tick() : writeForTick())) {
+        const { partitions } = await diskUseOf(cluster, id);
+        if (partitions.every((use) => use.complete.length <= 2 && use.thin.length <= 2 && staleSnapshots(use).length === 0)) break;
+        assert.ok(performance.now() < endMs, `${id} keeps superfluous snapshots: ${JSON.stringify(partitions)}`);
+      }
+      const { bytes } = await diskUseOf(cluster, id);
+      context.diagnostic(`${id}: ${sizesText(bytes)}`);
+      // A merge of the key index writes its output before it deletes its inputs.
+      const keyBytes = payments.acknowledged.length * KEY_ROW_BYTES;
+      assert.ok(bytes.keyIndex > LIMIT_BYTES && bytes.keyIndex < 2.5 * keyBytes, 'the key index holds the keys, at most twice');
+      assert.ok(bytes.thin + bytes.other < MiB, 'thin snapshots and other files are small');
+      assert.ok(bytes.state < LIMIT_BYTES, 'the state does not grow with the log');
+    }
+  });
+
   test('is restored from the archive alone, with every balance right and at most 10 s missing', async (context) => {
-    await (IS_LONG ? writeUnpaced((2 * LOSS_MS_MAX) / 1000) : writeInTicks(LOSS_MS_MAX + 1000));
+    if (IS_LONG) await writeUnpaced((2 * LOSS_MS_MAX) / 1000);
+    else for (const endMs = Math.max(lostMs, LOSS_MS_MAX) + 1000; lostMs < endMs; ) await writeForTick();
     await cluster.stop('SIGKILL');
     await ledger.close();
     for (const id of cluster.ids()) await rm(cluster.dataDirectory(id), { recursive: true });
@@ -190,6 +188,7 @@ describe('a cluster with an archive', { skip: NO_S3 }, () => {
 
     const ends = await Promise.all(PARTITIONS.map((partition) => restored.committedOffset({ partition })));
     const kept = new Payments(PARTITIONS.flatMap((partition, at) => payments.of(partition, ends[at])));
+    await kept.checkDuplicates(restored);
     await context.test(
       'the new cluster reads the earlier history without an archive section, and leaves the source unchanged',
       async () => {
