@@ -135,8 +135,10 @@ console-million: build
 
 # Archives to SeaweedFS under full load, deletes all nodes and restores them. Reports the peak disk use and the largest
 # lag, and fails if the lag exceeds 10 s: make archive-test SECONDS=120
+# It then checks that the short form of the test detects its planted bugs.
 archive-test: build
 	@LEDGERLINE_ARCHIVE_SECONDS=$(or $(SECONDS),120) $(NODE) --test build/test/processes/archive/site-loss.test.js
+	@$(NODE) build/test/planted-bugs/site-loss-main.js
 
 # Simulates power loss and failing system calls on real file systems (ext4 and xfs on loop devices). Needs root:
 # make power-cuts N=200 SEED=1

@@ -12,8 +12,9 @@ import { LOG_BUGS } from './log-bugs.ts';
 import { NODE_BUGS } from './node-bugs.ts';
 import { RAFT_BUGS } from './raft-bugs.ts';
 import { SDK_BUGS } from './sdk-bugs.ts';
+import { SITE_LOSS_BUGS } from './site-loss-bugs.ts';
 
-export type Catcher = 'simulator' | 'unit' | 'crashStates' | 'exhaustive' | 'model' | 'plays' | 'chaos';
+export type Catcher = 'simulator' | 'unit' | 'crashStates' | 'exhaustive' | 'model' | 'plays' | 'chaos' | 'siteLoss';
 
 export type PlantedBug<By extends Catcher = never> = Bug & Required<Pick<Bug, By>> & { readonly name: string };
 
@@ -27,6 +28,7 @@ export const BANK: readonly PlantedBug[] = [
   SDK_BUGS,
   GATEWAY_BUGS,
   ARCHIVER_BUGS,
+  SITE_LOSS_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 
 /** Whether each suite plants all of its bugs, instead of the sample of `make test`. */

@@ -38,6 +38,8 @@ export interface Bug extends Change {
   };
   /** The golden membership scenarios break this rule of the model. */
   readonly plays?: Rule;
+  /** The test of site-loss.test.ts whose name starts with `test` fails with this message. */
+  readonly siteLoss?: { readonly test: string; readonly message: string };
   /** `ledgerline chaos run` fails with one of these anomalies. */
   readonly chaos?: {
     /** `recovery` is only for a bug that keeps a running node from catching up. */

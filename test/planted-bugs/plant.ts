@@ -72,7 +72,7 @@ export async function withBug<T>(bug: PlantedBug, planting: Planting, run: (root
  * Calls `run` with the path of a `ledgerline` command that contains the bug, as do its SDK and the nodes that it
  * starts. It is bundled like the real one (deploy/bundle.mjs), so that nodes restart as quickly.
  */
-export function withBuggyCommand<T>(bug: PlantedBug<'chaos'>, run: (program: string) => Promise<T>): Promise<T> {
+export function withBuggyCommand<T>(bug: PlantedBug, run: (program: string) => Promise<T>): Promise<T> {
   return withDirectory(bug, async (root) => {
     const unused = new Map([...commandFilesWith(bug)].map(([file, text]) => [resolve(BUILD, file), text]));
     const names = new RegExp([...unused.keys()].map((path) => basename(path)).join('|'));
@@ -106,9 +106,9 @@ export function withBuggyCommand<T>(bug: PlantedBug<'chaos'>, run: (program: str
   });
 }
 
-/** Like `filesWith`, for the command of a chaos run. */
-export function commandFilesWith(bug: PlantedBug<'chaos'>): ReadonlyMap<string, string> {
-  const disabled = bug.chaos.hasAssertions === false ? [NO_ASSERTIONS, NO_KEY_ORDER_CHECK] : [];
+/** Like `filesWith`, without the checks that a chaos run disables. */
+export function commandFilesWith(bug: PlantedBug): ReadonlyMap<string, string> {
+  const disabled = bug.chaos?.hasAssertions === false ? [NO_ASSERTIONS, NO_KEY_ORDER_CHECK] : [];
   return filesWith({ ...bug, also: [...(bug.also ?? []), ...disabled] });
 }
 

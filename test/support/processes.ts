@@ -117,6 +117,8 @@ export interface CommandOptions {
   readonly input?: string;
   /** Makes stderr appear to be a terminal. */
   readonly isTerminal?: boolean;
+  /** The script to run, if not that of this build. */
+  readonly program?: string;
 }
 
 const PASS_FOR_TERMINAL = ['--import', 'data:text/javascript,process.stderr.isTTY=true'];
@@ -126,7 +128,7 @@ const PASS_FOR_TERMINAL = ['--import', 'data:text/javascript,process.stderr.isTT
  * test would keep its file from exiting.
  */
 export function startCommand(args: readonly string[], options: CommandOptions = {}): ChildProcess {
-  const child = spawn(process.execPath, [...(options.isTerminal ? PASS_FOR_TERMINAL : []), MAIN, ...args], {
+  const child = spawn(process.execPath, [...(options.isTerminal ? PASS_FOR_TERMINAL : []), options.program ?? MAIN, ...args], {
     env: cleanEnvironment(options),
     stdio: ['pipe', 'pipe', 'pipe'],
   });

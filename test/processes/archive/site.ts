@@ -6,9 +6,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Ledgerline } from '@ledgerline/client';
 import { DevCluster, type DevClusterOptions } from '../../../cmd/testkit/dev-cluster.ts';
-import { type CleanupScope, type CommandResult, commandInProcess, READY_MS, ready } from '../../support/processes.ts';
+import { type CleanupScope, type CommandResult, command, commandInProcess, MAIN, READY_MS, ready } from '../../support/processes.ts';
 import { TestS3 } from '../../support/s3.ts';
 import type { S3Proxy } from '../../support/s3-proxy.ts';
+
+/** A `ledgerline` command with a planted bug (planted-bugs/site-loss-main.ts), which replaces that of the build. */
+const PLANTED = process.env.PLANTED_COMMAND;
 
 type Options = Partial<DevClusterOptions>;
 
@@ -37,7 +40,15 @@ export class Site {
    */
   async prepare(scope: CleanupScope, options: Options = {}): Promise<DevCluster> {
     const directory = await mkdtemp(join(tmpdir(), 'ledgerline-test-'));
-    const cluster = await DevCluster.prepare({ nodes: 1, partitions: 1, basePort: 0, env: this.s3.env, ...options, directory });
+    const cluster = await DevCluster.prepare({
+      nodes: 1,
+      partitions: 1,
+      basePort: 0,
+      env: this.s3.env,
+      program: () => PLANTED ?? MAIN,
+      ...options,
+      directory,
+    });
     scope.after(async () => {
       await cluster.stop('SIGKILL');
       await rm(directory, { recursive: true, force: true });
@@ -59,7 +70,8 @@ export class Site {
 
   /** Runs a command with credentials that cannot write. */
   run(...words: string[]): Promise<CommandResult> {
-    return commandInProcess(words, { env: this.s3.readOnlyEnv });
+    const env = this.s3.readOnlyEnv;
+    return PLANTED === undefined ? commandInProcess(words, { env }) : command(words, { env, program: PLANTED });
   }
 
   async succeeds(...words: string[]): Promise<void> {
