@@ -1,6 +1,8 @@
 // The final checks of a history with an archive, after all faults are healed: the archive catches up, every log returns
-// to its retention bound, and every node still knows every named key.
+// to its retention bound, a node recovers from the loss of its key index, and every node knows every named key.
+import type { Random } from '../../cmd/shared/random.ts';
 import type { PartitionService } from '../../consensus/ports/service.ts';
+import { defined } from '../../consensus/vocabulary/assert.ts';
 import type { ArchiveChecker } from './archive-checker.ts';
 import { type CommittedTransaction, printable } from './committed-log.ts';
 import { agrees } from './comparison.ts';
@@ -13,19 +15,23 @@ const SETTLING_MS = 60_000;
 const FILLER_BYTES = 1000;
 /** The number of concurrent lookups on one node. */
 const LOOKUPS_MAX = 32;
+/** The number of snapshots that a stopped node misses, so that the others keep none within its log. */
+const MISSED_SNAPSHOTS = 4;
 const RETRY_MS = 50;
 const NAMED = 'named:';
 
 /** Returns false if entries were lost before they were archived, so that an operator must start a new archive. */
-export async function checkArchive(world: World, members: readonly SimNode[]): Promise<boolean> {
+export async function checkArchive(world: World, members: readonly SimNode[], random: Random): Promise<boolean> {
+  const store = world.cluster.archive;
+  if (store?.isConfigured !== true) return true;
   let isWhole = true;
   for (const partition of world.partitions) {
-    const archive = world.cluster.archive?.isConfigured === true ? world.cluster.archive.checkers.get(partition.number) : undefined;
-    if (archive === undefined) continue;
+    const archive = defined(store.checkers.get(partition.number), 'the archive of a partition');
     await writeUntilSnapshot(world, partition, members);
     isWhole = (await checkRetention(world, { partition, archive, members })) && isWhole;
-    await checkKeys(world, partition, members);
   }
+  if (isWhole && world.plan.archive?.losesKeys === true) await checkRebuild(world, members, random);
+  for (const partition of world.partitions) await checkKeys(world, partition, members);
   return isWhole;
 }
 
@@ -40,7 +46,7 @@ async function writeUntilSnapshot(world: World, { number, checker, clients }: Si
   let isDone = false;
   const write = async () => {
     for (let count = 1; !hasSnapshots(); count++) {
-      await clients[0]?.confirm(`filler-${count}`, FILLER_BYTES);
+      await clients[0]?.confirm(`filler-${lastIndex}-${count}`, FILLER_BYTES);
       await world.sleep(RETRY_MS);
     }
     isDone = true;
@@ -84,6 +90,38 @@ async function checkRetention(
   );
   world.coverage.hit('archive: logs are within their bound');
   return true;
+}
+
+/**
+ * Deletes the key index of one node. The cluster is idle when the node restarts, so no periodic snapshot replaces one
+ * that a peer must complete on request. Often the leader, which has the most complete snapshots, is down meanwhile. In
+ * half of these histories, the node has also missed so much that all snapshots are beyond its log.
+ */
+async function checkRebuild(world: World, members: readonly SimNode[], random: Random): Promise<void> {
+  const [victim, ...others] = random.shuffle(members);
+  if (victim === undefined || others.length === 0 || world.violation !== undefined) return;
+  const areVoters = world.partitions.every(({ checker }) => checker.committed.memberships.newest.voters.length === members.length);
+  const hasAbsent = random.chance(0.7) && areVoters && others.length > 1;
+  victim.kill();
+  victim.wipe('key-index');
+  for (let round = hasAbsent && random.chance(0.5) ? MISSED_SNAPSHOTS : 0; round > 0; round--) {
+    for (const partition of world.partitions) await writeUntilSnapshot(world, partition, others);
+  }
+  const absent = hasAbsent ? (others.find((node) => node.leads(1)) ?? others[0]) : undefined;
+  absent?.kill();
+  victim.start();
+  await wait(
+    world,
+    () => !victim.lacksKeys,
+    (suffix) => world.report('liveness', `${victim.id} has not rebuilt its key index ${suffix}`),
+  );
+  absent?.start();
+  await wait(
+    world,
+    () => world.partitions.every((partition) => agrees(world, partition, members)),
+    (suffix) => world.report('liveness', `the nodes do not agree although ${victim.id} has rebuilt its key index, ${suffix}`),
+  );
+  world.coverage.hit(absent === undefined ? 'archive: keys rebuilt' : 'archive: keys rebuilt while a peer is down');
 }
 
 async function checkKeys(world: World, { number, checker }: SimPartition, members: readonly SimNode[]): Promise<void> {

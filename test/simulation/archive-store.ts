@@ -10,6 +10,7 @@ import { verifiedSnapshotFile } from '../../log/archive/snapshot-object.ts';
 import type { StreamedContent } from '../../log/archive/stores/object-store.ts';
 import { baseOf, logEndAfter } from '../../log/format/log-end.ts';
 import type { ArchiveChecker } from './archive-checker.ts';
+import type { ArchivePlan } from './plan.ts';
 import type { SimProcess } from './process.ts';
 
 export const ARCHIVE_URL = 'file:///archive';
@@ -27,7 +28,7 @@ export interface StoreOutage {
 const SLOW_MS = 1500;
 
 /** Runs `act` in the store, after a delay. The result arrives after another one. */
-type Request = <T>(act: () => T) => Promise<T>;
+type Request = <T>(act: () => T, body?: 'snapshot') => Promise<T>;
 
 export class ArchiveStore {
   /** Whether a node that starts now has the archive in its configuration. */
@@ -36,23 +37,18 @@ export class ArchiveStore {
   /** By partition. Each holds the objects of its partition. */
   readonly checkers: ReadonlyMap<number, ArchiveChecker>;
   readonly #random: Random;
-  readonly #delayMs: number;
+  readonly #plan: ArchivePlan;
 
-  constructor(options: {
-    readonly checkers: ReadonlyMap<number, ArchiveChecker>;
-    readonly random: Random;
-    readonly delayMs: number;
-    readonly isConfigured: boolean;
-  }) {
+  constructor(options: { readonly checkers: ReadonlyMap<number, ArchiveChecker>; readonly random: Random; readonly plan: ArchivePlan }) {
     this.checkers = options.checkers;
-    this.isConfigured = options.isConfigured;
+    this.isConfigured = options.plan.startsAtMs === undefined;
     this.#random = options.random;
-    this.#delayMs = options.delayMs;
+    this.#plan = options.plan;
   }
 
   /** Opens the archive for one process. A request that was sent takes effect even if the process dies. */
   async open(node: NodeId, process: SimProcess, { clusterId, partitions, limits }: Genesis): Promise<Archive> {
-    const request: Request = (act) => this.#request(node, process, act);
+    const request: Request = (act, body) => this.#request({ node, process, body }, act);
     const checkIdentity = () => request(() => undefined);
     await checkIdentity();
     return {
@@ -64,11 +60,12 @@ export class ArchiveStore {
     };
   }
 
-  #request<T>(node: NodeId, process: SimProcess, act: () => T): Promise<T> {
+  #request<T>({ node, process, body }: { node: NodeId; process: SimProcess; body: 'snapshot' | undefined }, act: () => T): Promise<T> {
+    const uploadMs = body === undefined ? 0 : this.#random.exponential(this.#plan.snapshotUploadMs);
     const kind = [...this.outages].find((outage) => (outage.node ?? node) === node)?.kind;
-    const delay = () => this.#random.exponential((kind === 'slow' ? SLOW_MS : this.#delayMs) / 2);
+    const delay = () => this.#random.exponential((kind === 'slow' ? SLOW_MS : this.#plan.delayMs) / 2);
     return new Promise((resolve, reject) => {
-      process.scheduler.after(delay(), () => {
+      process.scheduler.after(uploadMs + delay(), () => {
         const result = kind === 'refused' ? undefined : { value: act() };
         process.after(delay(), () => {
           if (result !== undefined && kind !== 'unanswered') resolve(result.value);
@@ -134,7 +131,7 @@ class SimArchivedPartition implements ArchivedPartition {
       const isCreated = !this.#stored.snapshots.has(info.index);
       if (isCreated) this.#stored.addSnapshot({ info, pieces });
       return { isCreated };
-    });
+    }, 'snapshot');
   }
 
   snapshotInfo(index: number): Promise<SnapshotInfo | undefined> {

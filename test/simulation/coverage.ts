@@ -255,6 +255,8 @@ export const MUST_HAPPEN_TO_THIN_LOGS: readonly string[] = [
 export const MUST_HAPPEN_TO_ARCHIVES: readonly string[] = [
   ...MUST_HAPPEN_TO_THIN_LOGS,
   ...[...SUDDEN_FAULTS, 'archive-start', 'lost-disk', 'lost-keys', 'store-outage'].map((fault) => `fault: ${fault}`),
+  'archive: keys rebuilt',
+  'archive: keys rebuilt while a peer is down',
   'archive: starts after entry 1',
   'archiver: failed, STORE',
   'members: a new node begins with a snapshot',

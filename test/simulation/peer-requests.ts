@@ -27,9 +27,11 @@ export function simPeerRequests(options: {
   readonly asked: (node: NodeId) => Asked | undefined;
   /** Whether this node has an address of that one. */
   readonly knows: (node: NodeId) => boolean;
+  /** The additional delay of a response with snapshot data. */
+  readonly snapshotFetchMs: number;
 }): PeerRequests {
-  const { id, process, network, asked, knows } = options;
-  const ask = <T>(to: NodeId, question: (handler: PeerRequestHandler) => Promise<T>): Promise<T> =>
+  const { id, process, network, asked, knows, snapshotFetchMs } = options;
+  const ask = <T>(to: NodeId, question: (handler: PeerRequestHandler) => Promise<T>, delayMs = (_: T) => 0): Promise<T> =>
     new Promise((resolve, reject) => {
       if (!knows(to)) {
         reject(new Error(`the address of ${to} is unknown`));
@@ -56,6 +58,7 @@ export function simPeerRequests(options: {
           process.deliver(() => {
             if (answer === undefined) reject(new Error(`${to} does not respond`));
             else if ('failure' in answer) reject(new Error(answer.failure));
+            else if (delayMs(answer.value) > 0) process.after(delayMs(answer.value), () => resolve(answer.value));
             else resolve(answer.value);
           }),
       });
@@ -67,12 +70,16 @@ export function simPeerRequests(options: {
     committedOffset: (node, partition) => ask(node, (handler) => handler.committedOffset(partition)),
     snapshots: (node, partition, kind) => ask(node, (handler) => handler.snapshots(partition, kind)),
     snapshotBytes: (node, request) =>
-      ask(node, (handler) => {
-        const bytes = handler.snapshotBytes(request);
-        const count = ({ length }: Uint8Array) => length === 0 && asked(node)?.onThinRequested(request.partition, request.index);
-        // The caller handles a rejection.
-        bytes.then(count, () => undefined);
-        return bytes;
-      }),
+      ask(
+        node,
+        (handler) => {
+          const bytes = handler.snapshotBytes(request);
+          const count = ({ length }: Uint8Array) => length === 0 && asked(node)?.onThinRequested(request.partition, request.index);
+          // The caller handles a rejection.
+          bytes.then(count, () => undefined);
+          return bytes;
+        },
+        ({ length }) => (length > 1 ? snapshotFetchMs : 0),
+      ),
   };
 }

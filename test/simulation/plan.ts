@@ -94,6 +94,10 @@ export interface Plan {
 export interface ArchivePlan {
   /** The mean latency of a request to the store. */
   readonly delayMs: number;
+  /** The mean additional time to upload a snapshot. */
+  readonly snapshotUploadMs: number;
+  /** The additional time to fetch a snapshot from a peer, as if it were large. The leader holds its log meanwhile. */
+  readonly snapshotFetchMs: number;
   readonly hasOutages: boolean;
   /** Whether nodes lose their key indexes on a schedule of its own, in addition to `wiped-store`. */
   readonly losesKeys: boolean;
@@ -137,7 +141,7 @@ function withArchive(plan: Plan, random: Random): Plan {
     { keep: 'age', ms: 2000 },
   ]);
   // The first chunk waits for minutes for a member that does not respond, so the members must not change.
-  const startsLate = random.chance(0.25) && plan.membership === undefined;
+  const startsLate = random.chance(0.35) && plan.membership === undefined;
   return {
     ...plan,
     storage: { ...plan.storage, retention, snapshotIntervalBytes: random.pick([1, 2, 4]) * KiB },
@@ -152,9 +156,11 @@ function withArchive(plan: Plan, random: Random): Plan {
     blindShare: 0.8,
     archive: {
       delayMs: random.pick([2, 20, 150]),
+      snapshotUploadMs: random.pick([0, 500, 4000]),
       hasOutages: random.chance(0.5),
       losesKeys: random.chance(0.6),
-      ...(startsLate && { startsAtMs: random.integer(2000, 10_000) }),
+      ...(startsLate && { startsAtMs: random.integer(5000, 16_000) }),
+      snapshotFetchMs: random.pick([0, 800, 1500]),
     },
   };
 }

@@ -305,6 +305,7 @@ export class SimNode {
       network,
       asked: (node) => this.#options.other(node)?.asked,
       knows: (node) => this.belonging.knows(node),
+      snapshotFetchMs: plan.archive?.snapshotFetchMs ?? 0,
     });
     const store = this.#options.archive?.isConfigured === true ? this.#options.archive : undefined;
     const archive = store && new NodeArchive({ ...this.#options, ...runs, store, process, genesis, peerRequests, path: DATA });

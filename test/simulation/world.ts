@@ -100,8 +100,7 @@ export class World {
       new ArchiveStore({
         checkers: archiveCheckers,
         random: random.fork('archive-store'),
-        delayMs: plan.archive.delayMs,
-        isConfigured: plan.archive.startsAtMs === undefined,
+        plan: plan.archive,
       });
     const network = new SimNetwork({ scheduler, random: random.fork('network'), conditions: this.network, carry: carrier() });
     this.cluster = new Cluster({
