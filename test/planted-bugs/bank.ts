@@ -1,11 +1,12 @@
 // The bug bank: every planted bug, with the checkers that must detect it. Each suite selects its bugs from this list,
 // so a bug's entry also shows which checkers do not cover it.
 
-import { FIRST_ACCOUNTS_SEED } from '../simulation/plan.ts';
+import { FIRST_ACCOUNTS_SEED, FIRST_ARCHIVE_SEED } from '../simulation/plan.ts';
 import { ACCOUNT_BUGS } from './account-bugs.ts';
 import { ARCHIVER_BUGS } from './archiver-bugs.ts';
 import type { Bug } from './bug.ts';
 import { CLUSTER_BUGS } from './cluster-bugs.ts';
+import { COMPACTION_BUGS } from './compaction-bugs.ts';
 import { GATEWAY_BUGS } from './gateway-bugs.ts';
 import { KEY_INDEX_BUGS } from './key-index-bugs.ts';
 import { LOG_BUGS } from './log-bugs.ts';
@@ -29,6 +30,7 @@ export const BANK: readonly PlantedBug[] = [
   GATEWAY_BUGS,
   ARCHIVER_BUGS,
   SITE_LOSS_BUGS,
+  COMPACTION_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 
 /** Whether each suite plants all of its bugs, instead of the sample of `make test`. */
@@ -36,6 +38,7 @@ export const isWholeBank = process.env.BANK === 'all';
 
 /** The seed from which the simulator searches for this bug. */
 export function firstSeedOf({ name }: PlantedBug): number {
+  if (name in COMPACTION_BUGS) return FIRST_ARCHIVE_SEED;
   return name in ACCOUNT_BUGS ? FIRST_ACCOUNTS_SEED : 1;
 }
 
