@@ -98,7 +98,8 @@ export class SalvagedDirectory {
       onRead(bytes);
     }
     const keys = { disk: this.#disk, path: this.dataPath, partition };
-    return { log: SalvagedLog.ofStorage(this.path, storage), storage, snapshots: new SalvagedSnapshots(snapshots, keys) };
+    const log = SalvagedLog.ofStorage(this.path, storage);
+    return { log, storage, snapshots: new SalvagedSnapshots(snapshots, log, keys) };
   }
 
   close(): Promise<void> {

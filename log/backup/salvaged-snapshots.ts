@@ -8,10 +8,12 @@ import { defined } from '../../consensus/vocabulary/assert.ts';
 import type { KeyRows } from '../../consensus/vocabulary/key-rows.ts';
 import { SEGMENT_READ_BYTES } from '../../consensus/vocabulary/limits.ts';
 import type { SnapshotInfo } from '../../consensus/vocabulary/types.ts';
-import { hasCode, LogError } from '../format/errors.ts';
+import { corrupt, hasCode, LogError } from '../format/errors.ts';
 import { SnapshotEncoder } from '../snapshots/snapshot-encoder.ts';
 import { infoOf } from '../snapshots/snapshot-format.ts';
 import { KeysMissingError, salvagedKeys, type WantedKeys } from './salvaged-keys.ts';
+import type { SalvagedLog } from './salvaged-log.ts';
+import { containsKey, sampleKeyOf } from './sample-key.ts';
 
 /** A thin snapshot from which no backup can start. */
 export interface UnusableSnapshot {
@@ -23,6 +25,7 @@ export class SalvagedSnapshots {
   /** The snapshots of both kinds, newest first. Each proves that its entry is committed, even if it is unusable. */
   readonly all: readonly SnapshotInfo[];
   readonly #stores: SnapshotStores;
+  readonly #log: SalvagedLog;
   readonly #keys: Omit<WantedKeys, 'throughOffset'>;
   /** The results of `complete`, keyed by index. */
   readonly #completed = new Map<number, SnapshotInfo>();
@@ -31,9 +34,10 @@ export class SalvagedSnapshots {
   #keyIndexDamage: LogError | undefined;
 
   /** The complete snapshots in `stores` must have been verified. Thin ones are verified when they are completed. */
-  constructor(stores: SnapshotStores, keys: Omit<WantedKeys, 'throughOffset'>) {
+  constructor(stores: SnapshotStores, log: SalvagedLog, keys: Omit<WantedKeys, 'throughOffset'>) {
     this.all = allSnapshots(stores);
     this.#stores = stores;
+    this.#log = log;
     this.#keys = keys;
     for (const { index } of stores.thin.damaged()) this.#unusable.set(index, 'its header or trailer is damaged');
   }
@@ -100,7 +104,7 @@ export class SalvagedSnapshots {
     const encoder = new SnapshotEncoder(header);
     yield encoder.headerBytes;
     const throughOffset = nextOffset - 1;
-    const keys = namedKeyRecords(this.#keyRows(throughOffset, onRead), { throughOffset });
+    const keys = namedKeyRecords(this.#keyRows(thin, onRead), { throughOffset });
     for await (const { section, bytes } of withNamedKeys(storeOf(this.#stores, thin).read(index), keys)) {
       if (section !== 'named-keys') onRead(bytes.length);
       yield encoder.add(section, bytes);
@@ -111,13 +115,17 @@ export class SalvagedSnapshots {
     return infoOf(header, trailer);
   }
 
-  async *#keyRows(throughOffset: number, onRead: (bytes: number) => void): AsyncGenerator<KeyRows, void, undefined> {
+  async *#keyRows(thin: SnapshotInfo, onRead: (bytes: number) => void): AsyncGenerator<KeyRows, void, undefined> {
     if (this.#keyIndexDamage !== undefined) throw this.#keyIndexDamage;
+    let unseen = await sampleKeyOf(this.#log, thin);
     try {
-      for await (const rows of salvagedKeys({ ...this.#keys, throughOffset })) {
+      for await (const rows of salvagedKeys({ ...this.#keys, throughOffset: thin.nextOffset - 1 })) {
         onRead(rows.length);
+        if (unseen !== undefined && containsKey(rows, unseen)) unseen = undefined;
         yield rows;
       }
+      if (unseen === undefined) return;
+      throw corrupt(`the key index belongs to another history: it lacks the key of offset ${unseen.offset}`, { file: this.#keys.path });
     } catch (error) {
       if (error instanceof LogError && error.code === 'CORRUPT') this.#keyIndexDamage = error;
       throw error;

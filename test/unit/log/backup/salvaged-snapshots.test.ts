@@ -23,6 +23,7 @@ import {
   NEWER,
   OLDER,
   offsetAt,
+  writeForeignKeyIndex,
   writeKeyIndex,
   writeSurvivor,
 } from './thin-survivor.ts';
@@ -153,6 +154,13 @@ describe('no thin snapshot of a directory is used, and another directory supplie
     'a run is from another version of the index': [
       /a filter does not match its checksum/,
       async (path) => cp(join(await survivor({ flushes: [9, 24] }), RUN), join(path, RUN)),
+    ],
+    'its key index belongs to another history': [
+      /the key index belongs to another history: it lacks the key of offset 29/,
+      async (path) => {
+        await rm(join(path, 'key-index'), { recursive: true });
+        await writeForeignKeyIndex(path, 10);
+      },
     ],
     'LevelDB is missing during a migration': [
       /LevelDB must hold the keys up to offset/,

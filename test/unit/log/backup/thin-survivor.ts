@@ -9,6 +9,7 @@ import { stateRecords } from '../../../../consensus/ports/snapshot-records.ts';
 import type { SnapshotStores } from '../../../../consensus/ports/snapshot-store.ts';
 import type { StatePair } from '../../../../consensus/ports/state-store.ts';
 import { defined } from '../../../../consensus/vocabulary/assert.ts';
+import { encodeBatch } from '../../../../consensus/vocabulary/batch.ts';
 import type { Entry, NodeId } from '../../../../consensus/vocabulary/types.ts';
 import { openDataDirectory } from '../../../../log/data-directory.ts';
 import { nodeDisk } from '../../../../log/disk/node-disk.ts';
@@ -18,8 +19,9 @@ import { snapshotName } from '../../../../log/snapshots/snapshot-format.ts';
 import { openSnapshotStore } from '../../../../log/snapshots/snapshot-store.ts';
 import { packKeys } from '../../../support/key-rows.ts';
 import { hashedKeys, runOptions } from '../../../support/key-runs.ts';
-import { baseAt, SIZES } from '../../../support/log-fixture.ts';
+import { baseAt, entryAfter, SIZES } from '../../../support/log-fixture.ts';
 import { partitionContext } from '../../../support/partition-context.ts';
+import { idOf, submission } from '../../../support/submissions.ts';
 import { VirtualTime } from '../../../support/virtual-time.ts';
 import { GENESIS, type Id, incarnationOf, SmallRaft } from './lost-cluster.ts';
 
@@ -28,10 +30,15 @@ export const [OLDER, NEWER, LAST] = [20, 30, 40];
 /** Enough for several records of keys, and several blocks in each run. */
 const KEYS_PER_OFFSET = 300;
 
+/** After the leader's no-op, each entry has 3,000 bytes and one transaction, with the last key of its offset. */
 export const LOG: readonly Entry[] = (() => {
-  const raft = new SmallRaft();
-  raft.append(LAST - 1, 3000);
-  return raft.nodes.n1.log;
+  const { log } = new SmallRaft().nodes.n1;
+  for (let offset = 1; offset < LAST; offset++) {
+    const { id } = defined(hashedKeys(offset * KEYS_PER_OFFSET, offset * KEYS_PER_OFFSET)[0], 'a key');
+    const payload = encodeBatch([submission({ key: { kind: 'named', id }, bytes: Buffer.alloc(2956, offset) })]);
+    log.push(entryAfter(log.at(-1), { term: 1, payload }));
+  }
+  return log;
 })();
 
 function entryAt(index: number): Entry {
@@ -67,6 +74,18 @@ export async function writeKeyIndex(
   if (flushes.length === 0) return;
   const index = await openKeyIndex(data);
   for (const [at, through] of flushes.entries()) await putKeys(index, { after: flushes[at - 1] ?? inLevel, through });
+  await index.close();
+}
+
+/** Writes the key index of a history that has other keys after entry `sharedThrough`. */
+export async function writeForeignKeyIndex(data: string, sharedThrough: number): Promise<void> {
+  await writeKeyIndex(data, { flushes: [sharedThrough] });
+  const index = await openKeyIndex(data);
+  await index.put(
+    1,
+    packKeys([{ id: idOf(1), record: { offset: offsetAt(sharedThrough + 1), content: idOf(0), isVoid: false } }]),
+    offsetAt(LAST),
+  );
   await index.close();
 }
 
