@@ -15,6 +15,7 @@ import { overlayDisk } from '../inspect/overlay-disk.ts';
 import { findBackup } from './generations.ts';
 import type { BackupManifest } from './manifest.ts';
 import type { BackupSource } from './reading.ts';
+import { indexedOffset } from './salvaged-keys.ts';
 import { SalvagedLog } from './salvaged-log.ts';
 import { SalvagedSnapshots } from './salvaged-snapshots.ts';
 import { BACKUP_NODE } from './saving.ts';
@@ -24,6 +25,8 @@ export interface SalvagedPartition {
   readonly log: SalvagedLog;
   readonly storage: PartitionStorage;
   readonly snapshots: SalvagedSnapshots;
+  /** See `indexedOffset`. */
+  readonly indexedOffset: number;
 }
 
 /** The owner of the directory. */
@@ -99,7 +102,7 @@ export class SalvagedDirectory {
     }
     const keys = { disk: this.#disk, path: this.dataPath, partition };
     const log = SalvagedLog.ofStorage(this.path, storage);
-    return { log, storage, snapshots: new SalvagedSnapshots(snapshots, log, keys) };
+    return { log, storage, snapshots: new SalvagedSnapshots(snapshots, log, keys), indexedOffset: await indexedOffset(keys) };
   }
 
   close(): Promise<void> {

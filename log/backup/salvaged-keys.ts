@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { Disk } from '../../consensus/ports/disk.ts';
 import type { KeyRows } from '../../consensus/vocabulary/key-rows.ts';
 import { listIfExists } from '../data-directory.ts';
-import { corrupt, LogError } from '../format/errors.ts';
+import { corrupt, hasCode, LogError } from '../format/errors.ts';
 import { runFiles } from '../inspect/run-files.ts';
 import { mergeRows } from '../keys/row-order.ts';
 import { Run } from '../keys/run.ts';
@@ -58,6 +58,16 @@ export async function* salvagedKeys(wanted: WantedKeys): AsyncGenerator<KeyRows,
   const sources = manifest.runs.map((info) => runKeys({ directory, partition, number: info.number, seed: manifest.seed }, info));
   if (manifest.levelOffset > 0) sources.push(levelKeys(path, partition, (found) => checkLevelOffset(manifest, { found, path })));
   yield* mergeAsTree(sources);
+}
+
+/** The offset up to which the runs hold the keys, which proves it to be committed. 0 if the manifest is unreadable. */
+export async function indexedOffset({ disk, path, partition }: Omit<WantedKeys, 'throughOffset'>): Promise<number> {
+  try {
+    return (await readManifest(runFiles(disk, `${path}/${KEY_INDEX_DIRECTORY}/${KEY_RUNS_DIRECTORY}`), partition)).appliedOffset;
+  } catch (error) {
+    if (error instanceof LogError || hasCode(error, 'ENOENT') || hasCode(error, 'EIO')) return 0;
+    throw error;
+  }
 }
 
 function checkReaches(appliedOffset: number, throughOffset: number): void {

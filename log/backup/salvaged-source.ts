@@ -116,7 +116,8 @@ async function survey(
   const membership = await membershipAtEnd(partition, history, copies);
   const whole = membership === undefined ? [] : coveredVoters(membership, history, { directories: options.directories, copies });
   const committed = committedIndexes(options, copies);
-  const isLost = committed.some((entry) => isMissing(entry, history));
+  const isLost =
+    committed.some((entry) => isMissing(entry, history)) || copies.some((copy) => copy.indexedOffset >= history.end.nextOffset);
   const provenIndex = Math.max(...committed.map(({ owner, index }) => Math.min(index, history.sharedWith(owner))));
   const behind = whole.filter((id) => !copies.some((copy) => isOfNode(copy, id) && mayHaveHeld(copy, history, provenIndex)));
   const stale = membership !== undefined && hasMajorities(membership, behind) ? behind : [];

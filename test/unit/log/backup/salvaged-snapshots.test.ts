@@ -214,7 +214,15 @@ test('a thin snapshot beyond the end of every log proves that entries are missin
   assert.deepEqual([history.end.index, missing], [4, 'certainly']);
 });
 
-describe('the key index is not read', () => {
+test('a key index beyond the end of every log proves that entries are missing', async (context) => {
+  const path = join(root, 'truncated');
+  await writeSurvivor(path, { lastIndex: NEWER });
+  await writeKeyIndex(path, { flushes: [NEWER + 1] });
+  const { history, missing } = await survey(context, [path, join(root, 'n3')]);
+  assert.deepEqual([history.end.index, missing], [NEWER, 'certainly']);
+});
+
+describe('no thin snapshot is completed', () => {
   test('if a log starts at entry 1', async (context) => {
     const path = join(root, 'whole');
     await writeSurvivor(path, { id: 'n3', lastIndex: OLDER, thin: [], compactTo: 0 });
