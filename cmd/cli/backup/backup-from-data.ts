@@ -24,7 +24,14 @@ import { withTemporaryDirectory } from '../common/temporary-directory.ts';
 import { checkFree } from '../log/log-open.ts';
 import { locationToSave } from './archive-access.ts';
 import { type BackupSaveArguments, type SaveContext, saveAndReport } from './backup-save.ts';
-import { checkReachesArchive, linkedSource, type SalvagedArchive, sourcesOf, withSalvagedArchive } from './from-data-archive.ts';
+import {
+  checkReachesArchive,
+  linkedSource,
+  type SalvagedArchive,
+  sourcesOf,
+  withInheritedArchive,
+  withSalvagedArchive,
+} from './from-data-archive.ts';
 
 const HINT_IN_USE =
   'nothing was saved; stop the node first. If this system cannot detect a running node, use a copy of the directory without the file key-index/LOCK';
@@ -97,11 +104,8 @@ async function saveFrom(
     return source.finalState(partition);
   };
   const cluster = { ...source, finalState };
-  return saveAndReport(
-    path,
-    { cluster: archive === undefined ? cluster : linkedSource(cluster, archive, saveContext), verb: 'saved' },
-    saveContext,
-  );
+  const linked = archive === undefined ? withInheritedArchive(cluster, directories) : linkedSource(cluster, archive, saveContext);
+  return saveAndReport(path, { cluster: linked, verb: 'saved' }, saveContext);
 }
 
 async function survey(directories: readonly SalvagedDirectory[], saveContext: SaveContext): Promise<Survey> {

@@ -174,6 +174,18 @@ export async function checkReachesArchive({ directory, partitions, link }: Salva
   }
 }
 
+/** Keeps the archive that a backup among the sources records, if the new backup does not start later than that one. */
+export function withInheritedArchive(source: ClusterSource, directories: readonly SalvagedDirectory[]): ClusterSource {
+  const linked = directories.flatMap(({ origin }) => (origin.kind === 'backup' && origin.manifest.archive ? [origin.manifest] : []));
+  return {
+    ...source,
+    archiveBefore: (partitions) =>
+      linked.find((manifest) =>
+        partitions.every(({ base }, at) => base.index <= defined(manifest.partitions[at], 'a partition').base.index),
+      )?.archive,
+  };
+}
+
 /**
  * Makes the backup start within the archive if it can, although a directory may have a later snapshot. Only then do
  * the archive and the backup together hold the whole history.

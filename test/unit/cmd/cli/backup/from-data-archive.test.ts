@@ -1,7 +1,7 @@
 // `backup save --from-data` combines an archive with the data directory of a one-node cluster that has no usable
 // snapshot. Entry N has the offsets 2N - 1 and 2N, and is alone in chunk N.
 import assert from 'node:assert/strict';
-import { mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { stringify } from 'yaml';
@@ -204,6 +204,20 @@ test('the backup starts within the archive if it can, and otherwise is not linke
   await leaveNode(saved, { base: 7, snapshot: 8 });
   const { ends, json, err } = await save(saved);
   assert.deepEqual([ends, json.archive, /cannot read the archived history/.test(err)], [[[8, 9, 'nothing']], undefined, true]);
+});
+
+test('a backup that is a source passes on its archive, unless the new one starts later', async (context) => {
+  const saved = await archiveOf(context);
+  await leaveNode(saved, { base: 5 });
+  await save(saved);
+  const from = [join(saved.directory, 'first'), join(saved.directory, NODE)];
+  await rename(join(saved.directory, 'left'), join(saved.directory, 'first'));
+  assert.equal((await save(saved, { from })).json.archive, saved.archive.url);
+  await saved.cluster.snapshot();
+  commit(saved.cluster, { count: 2, second: 9 });
+  await leaveNode(saved, { base: 8, snapshot: 8 });
+  const { ends, json } = await save(saved, { from });
+  assert.deepEqual([ends, json.archive], [[[8, 9, 'nothing']], undefined]);
 });
 
 test('an encrypted archive needs its key, and the restored node records both and the earlier archives', async (context) => {
