@@ -63,8 +63,8 @@ export class Forming implements FormingMachine {
   /** The `laterIdentities` that have not yet confirmed that they belong to no cluster. */
   readonly #laterIdentities: Set<string>;
   #tick = 0;
-  /** The last tick of the wait for `#laterIdentities`. Set when all initial members are first ready. */
-  #discoveryEndTick: number | undefined;
+  /** How long this node has waited for `#laterIdentities`: the ticks at which all initial members were ready. */
+  #discoveryTicks = 0;
   #state: FormingState = 'unformed';
   #genesis: Genesis | undefined;
   #failed: FormingFailure | undefined;
@@ -152,6 +152,7 @@ export class Forming implements FormingMachine {
         other.reason = 'no longer responds';
       }
     }
+    if ([...this.#others.values()].every((other) => this.#isReady(other))) this.#discoveryTicks++;
     ready.introduceTo.push(...this.#others.keys(), ...this.#laterIdentities);
   }
 
@@ -287,10 +288,9 @@ export class Forming implements FormingMachine {
       if (!this.#isReady(other) || other.answer === undefined) return;
       members.push({ ...member, incarnation: other.answer.hello.incarnation });
     }
-    // Most later identities are unused and never respond, so the wait is bounded. It starts only now, because whatever
-    // delayed the initial members, such as slow handshakes, may also delay a node that has an existing cluster.
-    this.#discoveryEndTick ??= this.#tick + FORMING_DISCOVERY_TICKS;
-    if (this.#laterIdentities.size > 0 && this.#tick <= this.#discoveryEndTick) return;
+    // Most later identities are unused and never respond, so the wait is bounded. It pauses while an initial member
+    // is not ready, because the cause, such as slow handshakes, may also delay a node that has an existing cluster.
+    if (this.#laterIdentities.size > 0 && this.#discoveryTicks <= FORMING_DISCOVERY_TICKS) return;
     const text = genesisTextOf({ ...this.#config.configuration, formatVersion: GENESIS_FORMAT_VERSION, members });
     const genesis = parseGenesis(text, this.#config.hash);
     ready.events.push({ kind: 'composed', clusterId: genesis.clusterId });

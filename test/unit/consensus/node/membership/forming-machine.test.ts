@@ -444,3 +444,10 @@ test('with stable identities, the current node of an identity reports that the c
   assert.equal(lost('n4', ['n4']), 'OTHER_INCARNATION', 'also if all first nodes lost theirs');
   assert.equal(lost(N2), undefined, 'elsewhere, an address is wrong');
 });
+
+test('with stable identities, the wait for a silent identity does not elapse while the initial members are unreachable', () => {
+  const node = formingOf(N1, { laterIdentities: ['n4'] });
+  for (const id of [N2, N3]) answered(node, helloOf(id));
+  for (let tick = 0; tick < 2 * FORMING_DISCOVERY_TICKS; tick++) node.step({ kind: 'tick' });
+  for (const id of [N2, N3]) assert.equal(answered(node, helloOf(id)).save, undefined);
+});
