@@ -98,6 +98,9 @@ async function simulate(t: TestContext, seed: number): Promise<void> {
       await observer.check();
       for (const node of world.nodes) if (random.chance(0.2)) node.firstIndex = Math.max(node.firstIndex, node.archivedIndex + 1);
       if (phase === 'outage') storeUpAt = world.time.now;
+      // Until a leader is elected, no node can upload an entry that only the crashed leader knew to be committed.
+      const known = Math.max(...world.nodes.map(({ archiver, appliedIndex }) => (archiver === undefined ? 0 : appliedIndex)));
+      if (world.leader === undefined) committedAt.fill(world.time.now, known + 1);
       const oldestAt = committedAt.slice(observer.index + 1).find((at) => at !== undefined) ?? world.time.now;
       assert.ok(world.time.now - Math.max(oldestAt, storeUpAt) <= LAG_MS_MAX, `seed ${seed}, ${phase}: the archive is 10 s behind`);
     }
