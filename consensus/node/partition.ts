@@ -7,7 +7,7 @@ import type { PeerMessage } from '../vocabulary/messages.ts';
 import type { NodeId } from '../vocabulary/types.ts';
 import { ClosableTimers, ClosedError } from './background/closable-timers.ts';
 import type { PartitionContext, PartitionOptions } from './background/context.ts';
-import { MissingSnapshotError } from './background/events.ts';
+import { MissingKeysError, MissingSnapshotError } from './background/events.ts';
 import { StorageLock } from './background/storage-lock.ts';
 import { ClientRequests, type ServedPartition } from './client-requests.ts';
 import { KnownPeers } from './membership/known-peers.ts';
@@ -172,9 +172,9 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
       return true;
     } catch (error) {
       if (error instanceof DamagedEntriesError) return false;
-      // The covering snapshot is also corrupt. The next attempt may find another one.
-      if (error instanceof MissingSnapshotError && log.base.index > storage.base.index) return false;
       if (!(error instanceof MissingSnapshotError)) throw error;
+      // The covering snapshot is also corrupt. The next attempt may find another one.
+      if (!(error instanceof MissingKeysError) && log.base.index > storage.base.index) return false;
       await this.memberships.find();
       if (peers.all().length === 0) throw error;
       this.#missing = error;

@@ -7,8 +7,9 @@ import type { Membership } from '../ports/membership.ts';
 import type { PartitionStorage } from '../ports/partition-storage.ts';
 import { allSnapshots, storeOf } from '../ports/snapshot-store.ts';
 import type { StateProgress } from '../ports/state-store.ts';
+import { messageOf } from '../vocabulary/message-of.ts';
 import type { PartitionContext } from './background/context.ts';
-import { MissingSnapshotError } from './background/events.ts';
+import { MissingKeysError, MissingSnapshotError } from './background/events.ts';
 import { checkNothingLost } from './log/log-checks.ts';
 import { isSnapshotInLog, type StartingLog } from './log/starting-log.ts';
 import type { StartingPoint } from './log/starting-point.ts';
@@ -29,7 +30,7 @@ export async function restoreAtStart(context: PartitionContext, log: StartingLog
   const applied = { indexedThrough: await keyIndex.appliedOffset(partition), state: await stateStore.progress(partition) };
   checkNothingLost({ partition, last: { index: lastIndex, offset: lastOffset }, claim: log.claim, ...applied });
   const committed = { index: await appliedIndex(storage, applied), termMax: log.claim?.term ?? storage.hardState.term };
-  await dropThinSnapshotsWithoutKeys(context, log, applied.indexedThrough);
+  await dropThinSnapshotsWithoutKeys(context, applied.indexedThrough);
   const restored = await restoreNewest(context, log);
   const snapshot = restored?.snapshot;
   if (snapshot === undefined && base.index > 0) throw missingSnapshot(context);
@@ -48,17 +49,28 @@ export async function restoreAtStart(context: PartitionContext, log: StartingLog
  * If the key index was deleted, thin snapshots can be used neither for startup nor to skip damaged entries. They are
  * kept while the index cannot be rebuilt, because the operator may still put it back.
  */
-async function dropThinSnapshotsWithoutKeys(context: PartitionContext, log: StartingLog, indexedThrough: number): Promise<void> {
+async function dropThinSnapshotsWithoutKeys(context: PartitionContext, indexedThrough: number): Promise<void> {
   const { partition, storage, snapshots } = context;
   if (snapshots.thin.list().every((info) => progressOf(info).offset <= indexedThrough)) return;
-  const isLogCut = log.base.index > storage.base.index;
-  if (!isLogCut && log.base.index > 0 && !snapshots.list().some((info) => isSnapshotInLog(log, info))) {
-    throw new MissingSnapshotError(
+  if (storage.base.index > 0 && !(await hasValidCompleteSnapshot(context))) {
+    throw new MissingKeysError(
       `partition ${partition}: the key index lacks the keys of the thin snapshots, and cannot be rebuilt from this node: ` +
-        `the log begins after entry ${log.base.index}, and there is no complete snapshot at or after that entry`,
+        `the log begins after entry ${storage.base.index}, and there is no complete snapshot at or after that entry`,
     );
   }
   await snapshots.thin.removeBelow(Number.POSITIVE_INFINITY);
+}
+
+async function hasValidCompleteSnapshot({ partition, storage, snapshots, observe }: PartitionContext): Promise<boolean> {
+  for (const { index } of snapshots.list().filter((info) => isSnapshotInLog(storage, info))) {
+    try {
+      await snapshots.verify(index);
+      return true;
+    } catch (error) {
+      observe({ kind: 'snapshot-damaged', partition, index, why: messageOf(error) });
+    }
+  }
+  return false;
 }
 
 /** The index of the last entry reflected in the state store or the key index, whichever is later. */

@@ -128,3 +128,6 @@ export class LostEntriesError extends Error {
 export class MissingSnapshotError extends Error {
   override readonly name = 'MissingSnapshotError';
 }
+
+/** The key index lacks the keys of the thin snapshots, and no local snapshot can rebuild it. */
+export class MissingKeysError extends MissingSnapshotError {}

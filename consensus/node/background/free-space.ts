@@ -17,6 +17,8 @@ export class FreeSpace {
   /** The result of the last poll. `undefined` before the first poll, and the disk then counts as not full. */
   #free: number | undefined;
   #written = 0;
+  /** The total size of the files that `setAside` has admitted, and that are still being written. */
+  #setAside = 0;
   #reportedFull = false;
 
   constructor(options: {
@@ -39,11 +41,20 @@ export class FreeSpace {
 
   /** Whether free space is below the reserve. */
   get isFull(): boolean {
-    return !this.hasRoomFor(0);
+    return !this.#hasRoomFor(0);
+  }
+
+  /** Admits a large file if it fits beside the others. Returns the function to call when its writing has ended. */
+  setAside(bytes: number): (() => void) | undefined {
+    if (!this.#hasRoomFor(this.#setAside + bytes)) return undefined;
+    this.#setAside += bytes;
+    return () => {
+      this.#setAside -= bytes;
+    };
   }
 
   /** Whether this many more bytes would leave the reserve free. */
-  hasRoomFor(bytes: number): boolean {
+  #hasRoomFor(bytes: number): boolean {
     return this.#free === undefined || this.#free - this.#written - bytes >= this.#reserveBytes;
   }
 

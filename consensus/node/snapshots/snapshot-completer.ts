@@ -127,8 +127,8 @@ export class SnapshotCompleter {
     const { partition, timers, closableTimers, observe } = this.#context;
     let info: SnapshotInfo;
     try {
-      await this.#checkSpace(thin);
-      info = await this.#write(thin);
+      const release = await this.#checkSpace(thin);
+      info = await this.#write(thin).finally(release);
     } catch (error) {
       reportFailure(this.#context, thin.index, error);
       if (this.#isCancelled || closableTimers.isClosed) return;
@@ -142,12 +142,13 @@ export class SnapshotCompleter {
   }
 
   /** Otherwise each attempt would fill the disk, which stops commits. */
-  async #checkSpace(thin: SnapshotInfo): Promise<void> {
+  async #checkSpace(thin: SnapshotInfo): Promise<() => void> {
     const { partition, keyIndex, space } = this.#context;
     const keys = await keyIndex.all(partition);
     await keys.close();
     const bytes = thin.bytes + (keys.count ?? 0) * KEY_ROW_BYTES;
-    if (space.hasRoomFor(bytes)) return;
+    const release = space.setAside(bytes);
+    if (release !== undefined) return release;
     const cause = new Error(`not enough free disk space for a complete snapshot of about ${bytes} bytes`);
     throw new SnapshotWriteError('the snapshot cannot be written', { cause });
   }

@@ -6,16 +6,19 @@ import { REPAIR_RETRY_MS } from '../../vocabulary/limits.ts';
 import type { SnapshotInfo } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
 import type { MissingSnapshotError } from '../background/events.ts';
+import { ArchiveFetches } from '../log/archive-fetches.ts';
 import type { CoveringSnapshot } from './covering-snapshot.ts';
 
 export class SnapshotRecovery {
   readonly #context: PartitionContext;
   readonly #cover: CoveringSnapshot;
+  readonly #fetches: ArchiveFetches;
   #hasReported = false;
 
   constructor(context: PartitionContext, cover: CoveringSnapshot) {
     this.#context = context;
     this.#cover = cover;
+    this.#fetches = new ArchiveFetches(context);
   }
 
   /**
@@ -30,8 +33,8 @@ export class SnapshotRecovery {
       closableTimers.check();
       const inLog = await this.#cover.findInLog();
       if (typeof inLog !== 'string') return;
-      // Do not wait for a peer that is down, because this node may be needed for a quorum.
-      const found = await this.#cover.findAhead();
+      // This node may be needed for a quorum, so it waits for a silent peer only if its own log is irreplaceable.
+      const found = inLog === 'unavailable' || (await this.#isLogArchived()) ? await this.#cover.findAhead() : inLog;
       const ahead = found === 'unavailable' ? inLog : found;
       closableTimers.check();
       if (typeof ahead !== 'string') {
@@ -43,6 +46,18 @@ export class SnapshotRecovery {
       if (ahead === 'later') void peers.discover();
       await closableTimers.wait(REPAIR_RETRY_MS);
     }
+  }
+
+  /** Whether the archive has reached the end of this log. */
+  async #isLogArchived(): Promise<boolean> {
+    const { archive, storage } = this.#context;
+    if (archive?.progress === undefined) return false;
+    const { lastIndex } = storage;
+    const read = () => archive.history.read({ from: lastIndex, to: lastIndex, bytesMax: 1 });
+    return this.#fetches.run(`${lastIndex}`, read, { ms: REPAIR_RETRY_MS }).then(
+      () => true,
+      () => false,
+    );
   }
 
   /**

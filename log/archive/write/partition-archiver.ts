@@ -191,10 +191,11 @@ export class PartitionArchiver implements ArchiveProgress {
     this.#backlog.add({ at: this.#appliedAt ?? this.#now, appliedOffset, snapshotIndex: local?.index ?? 0, logBytes });
     this.#appliedAt = undefined;
     const isLeader = role === 'leader';
+    const chunksIndex = this.#parts?.chunks.verified?.last.index ?? 0;
     const isBusy = [
       this.#driveChunks(service, { isLeader, appliedIndex }),
       this.#driveCoverage(),
-      this.#driveSnapshots({ isLeader, local, pointIndex: snapshotIndex, chunksIndex: this.#parts?.chunks.verified?.last.index ?? 0 }),
+      this.#driveSnapshots({ isLeader, local, pointIndex: snapshotIndex, chunksIndex, isRestorable: this.isRestorable }),
     ].includes(true);
     if (isBusy) this.#scheduleTick();
     if (this.#flush !== undefined && (this.#backlog.oldestAt ?? Number.POSITIVE_INFINITY) > this.#flush.at) this.#flush.finish();

@@ -40,6 +40,8 @@ export interface SnapshotView {
   readonly pointIndex: number;
   /** The verified end of the chunks. */
   readonly chunksIndex: number;
+  /** See `ArchiveProgress.isRestorable`. Until it is true, the archive is listed repeatedly. */
+  readonly isRestorable: boolean;
 }
 
 export class SnapshotUploader {
@@ -70,7 +72,7 @@ export class SnapshotUploader {
   }
 
   /** Whether `step` has work now or, `later`, once time has passed or the chunks have advanced. */
-  work({ isLeader, local, pointIndex, chunksIndex }: SnapshotView): 'now' | 'later' | 'none' {
+  work({ isLeader, local, pointIndex, chunksIndex, isRestorable }: SnapshotView): 'now' | 'later' | 'none' {
     if (this.#held !== undefined) return !(isLeader || this.#isOverdue) || this.#held.info.index <= chunksIndex ? 'now' : 'later';
     if (this.#listedFor === undefined) return 'now';
     const now = this.#options.timers.monotonic();
@@ -78,7 +80,10 @@ export class SnapshotUploader {
       this.#behindSince ??= now;
       if (isLeader || this.#isOverdue) return 'now';
     } else this.#behindSince = undefined;
-    if (pointIndex === this.#listedFor || pointIndex <= (this.archived?.index ?? 0)) return 'none';
+    if ((isRestorable && pointIndex === this.#listedFor) || pointIndex <= (this.archived?.index ?? 0)) {
+      this.#refreshAt = undefined;
+      return 'none';
+    }
     this.#refreshAt ??= now + REFRESH_MS;
     return now >= this.#refreshAt ? 'now' : 'later';
   }
@@ -179,7 +184,10 @@ export class SnapshotUploader {
   /** Whether the chunks start at or before this snapshot. That holds for every snapshot after a usable one. */
   async #isContinued(index: number): Promise<boolean> {
     if (this.archived !== undefined && index >= this.archived.index) return true;
-    return index >= ((await this.#options.archive.chunkHead(1).catch(ignoreDamage))?.base.index ?? 0);
+    const { archive } = this.#options;
+    const head = await archive.chunkHead(1).catch(ignoreDamage);
+    // A first chunk that is yet to be written may start after the snapshot.
+    return head === undefined ? (await archive.lastChunkNumber()) > 0 : index >= head.base.index;
   }
 }
 

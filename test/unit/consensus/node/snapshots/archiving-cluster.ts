@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { SNAPSHOT_CHECK_MS, SNAPSHOT_GRACE_MS } from '../../../../../consensus/vocabulary/limits.ts';
+import { MemoryLog } from '../../../../support/memory-log.ts';
 import { type Host, TestCluster } from '../../../../support/node-cluster.ts';
 import { RecordedArchive } from '../../../../support/recorded-archive.ts';
 
@@ -15,10 +16,11 @@ export class ArchivingCluster {
   /** Whether the archive receives the leader's complete snapshots. */
   uploadsSnapshots = true;
   lastOffset = 0;
+  readonly #archived = new MemoryLog();
 
   constructor(nodes: number) {
     this.cluster = new TestCluster(nodes, { snapshotIntervalBytes: 600, retention: { keep: 'snapshot' } });
-    this.archive = new RecordedArchive(() => this.cluster.host(1).log, this.cluster.time);
+    this.archive = new RecordedArchive(() => this.#archived, this.cluster.time);
     this.cluster.archiveOf = () => ({ history: this.archive, progress: this.archive });
   }
 
@@ -28,6 +30,7 @@ export class ArchivingCluster {
       this.lastOffset = await this.cluster.commit([], { named: true });
       const leader = await this.cluster.leading();
       if (this.uploadsSnapshots) this.archive.newestSnapshot = leader.snapshots.list()[0] ?? this.archive.newestSnapshot;
+      this.#archived.entries.push(...leader.log.entries.filter(({ index }) => index > this.#archived.lastIndex));
       this.archive.advanceTo(leader.log.lastIndex);
       await this.cluster.time.pass(5);
     }
