@@ -372,8 +372,9 @@ export class SimNode {
     if (this.#options.archive !== undefined) this.#countArchiveEvent(event);
     if (event.kind === 'damage-found') known.add(event.range);
     if (event.kind === 'waiting-for-repair') this.complaints.push(`${event.from}..${event.to}: ${event.why}`);
-    // A snapshot may fail only because an fsync failed, or because the same one is already being received from a peer.
-    if (event.kind === 'snapshot-failed' && !event.why.includes('EIO') && !event.why.includes('BUSY')) {
+    // A snapshot may fail only because an fsync failed, the disk filled up during its completion, or the same one is
+    // already being received from a peer.
+    if (event.kind === 'snapshot-failed' && !/EIO|BUSY|not enough free disk space/.test(event.why)) {
       this.#options.report('state', `${id} cannot write the snapshot of entry ${event.index}: ${event.why}`);
     }
     // A peer can supply a snapshot, but neither a crash nor corruption within the fault model may make that necessary.
