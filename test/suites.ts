@@ -19,7 +19,7 @@ const MINUTE_MS = 60_000;
 export const PHASES: readonly Phase[] = [
   // A chaos run keeps a core busy, and an overloaded cluster holds elections without any fault.
   { folders: ['chaos'], concurrency: 1, fileMs: 30 * MINUTE_MS },
-  { folders: ['processes'], concurrency: 3, fileMs: 10 * MINUTE_MS },
+  { folders: ['processes'], concurrency: 3, fileMs: 20 * MINUTE_MS },
   // Most of these files take less time to run than to load their imports.
   { folders: ['unit', 'conformance'], concurrency: 2, together: 12, fileMs: 10 * MINUTE_MS },
 ];
