@@ -201,10 +201,12 @@ describe('a cluster with an archive', { skip: NO_S3 }, () => {
   });
 
   test('fails the check if a restore omits an older payment, or changes a balance', async (context) => {
-    const { offset } = [...acknowledgedMs.keys()].find(({ partition }) => partition === 1) ?? assert.fail();
-    const { ledger: early } = await site.restore(context, [url, '--key-file', keyFile, '--to', `1:${offset - 1}`], { partitions: 2 });
+    const omitted = [...acknowledgedMs.keys()].find(({ partition }) => partition === 1) ?? assert.fail();
+    const { ledger: early } = await site.restore(context, [url, '--key-file', keyFile, '--to', `1:${omitted.offset - 1}`], {
+      partitions: 2,
+    });
     await assert.rejects(checkRestored(early), /a missing payment was acknowledged/);
-    await new Payments().pay(early);
+    await transfer(early, { ...omitted, key: 'unrecorded', amount: 10n ** 9n });
     await assert.rejects(checkRestored(early), /the balances of partition 1/);
   });
 });
