@@ -52,8 +52,16 @@ export function listNumbers(
   const from = Math.max(range.from, 1);
   const to = Math.min(range.to, numberMax);
   async function* below(directory: string, prefix: string, level: number): AsyncGenerator<number, void, undefined> {
-    const listing = await objects.list(directory);
     const length = levels[level];
+    // A range within one subdirectory needs no listing of its parent.
+    const [first, last] = [from, to].map((number) =>
+      String(number)
+        .padStart(digits, '0')
+        .slice(0, prefix.length + (length ?? 0)),
+    );
+    if (length !== undefined && first !== undefined && first === last)
+      return yield* below(`${directory}/${first.slice(prefix.length)}`, first, level + 1);
+    const listing = await objects.list(directory);
     if (length === undefined) {
       for (const name of [...listing.objects].reverse()) {
         const text = name.slice(0, digits);

@@ -25,6 +25,12 @@ const RANK_DELAY_MS = 500;
 const RANK_MAX = 3;
 /** The minimum interval between two checks of the listings, unless the log grows by a segment. */
 const COVERAGE_MS = 2_000;
+/**
+ * The same on a follower whose log has grown by a full chunk. It only repeats the leader's checks, for its retention.
+ */
+const BUSY_FOLLOWER_COVERAGE_MS = 15_000;
+/** With this backlog, the leader should have uploaded several chunks, so a follower first reads only a head. */
+const GLANCE_BYTES = 2 * CHUNK_TARGET_BYTES;
 /** Low, so that the archive catches up soon after an outage. */
 const BACKOFF_MS_MAX = 2_000;
 /** A failed snapshot upload is expensive to repeat. */
@@ -84,6 +90,7 @@ export class PartitionArchiver implements ArchiveProgress {
   #polledBytes = 0;
   #checked = { at: Number.NEGATIVE_INFINITY, bytes: 0 };
   #flush: { readonly at: number; readonly finish: () => void } | undefined;
+  #hasGlanced = false;
   #hasStarted = false;
   #failedAt: number | undefined;
   #failures = 0;
@@ -194,7 +201,7 @@ export class PartitionArchiver implements ArchiveProgress {
     const chunksIndex = this.#parts?.chunks.verified?.last.index ?? 0;
     const isBusy = [
       this.#driveChunks(service, { isLeader, appliedIndex }),
-      this.#driveCoverage(),
+      this.#driveCoverage(isLeader),
       this.#driveSnapshots({ isLeader, local, pointIndex: snapshotIndex, chunksIndex, isRestorable: this.isRestorable }),
     ].includes(true);
     if (isBusy) this.#scheduleTick();
@@ -229,13 +236,20 @@ export class PartitionArchiver implements ArchiveProgress {
       // Applying an entry schedules a tick.
       if (appliedIndex < chunks.ahead.last.index) return false;
       run(() => chunks.verifyAhead());
-    } else if (chunks.isEndUnknown || lane.failure !== undefined || this.#isUploadDue())
-      run(() => chunks.step({ yields: !isLeader && this.#flush === undefined, to: appliedIndex }));
-    else if (!isLeader && this.#backlog.grownBytes - this.#polledBytes >= this.#options.segmentBytes) run(() => chunks.glance());
+    } else {
+      const yields = !isLeader && this.#flush === undefined;
+      const [isDue, unpolledBytes] = [this.#isUploadDue(), this.#backlog.grownBytes - this.#polledBytes];
+      const isGlanceFirst = yields && unpolledBytes >= GLANCE_BYTES && !this.#hasGlanced;
+      const isStep = chunks.isEndUnknown || lane.failure !== undefined || (isDue && !isGlanceFirst);
+      // A glance that leaves an upload due is followed by a step.
+      this.#hasGlanced = isDue && !isStep;
+      if (isStep) run(() => chunks.step({ yields, to: appliedIndex }));
+      else if (isDue || (!isLeader && unpolledBytes >= this.#options.segmentBytes)) run(() => chunks.glance());
+    }
     return lane.isRunning || this.#backlog.oldestAt !== undefined;
   }
 
-  #driveCoverage(): boolean {
+  #driveCoverage(isLeader: boolean): boolean {
     const lane = this.#lanes.coverage;
     if (this.#parts === undefined) return false;
     const { chunks, coverage } = this.#parts;
@@ -244,7 +258,9 @@ export class PartitionArchiver implements ArchiveProgress {
     if ((this.#lanes.chunks.failure?.code ?? 'STORE') !== 'STORE') return false;
     if (end === undefined || (coverage.index === end.last.index && lane.failure === undefined)) return false;
     const { grownBytes } = this.#backlog;
-    const isDue = this.#now - this.#checked.at >= COVERAGE_MS || grownBytes - this.#checked.bytes >= this.#options.segmentBytes;
+    const isBusyFollower = !isLeader && lane.failure === undefined && grownBytes - this.#checked.bytes >= CHUNK_TARGET_BYTES;
+    const intervalMs = isBusyFollower ? BUSY_FOLLOWER_COVERAGE_MS : COVERAGE_MS;
+    const isDue = this.#now - this.#checked.at >= intervalMs || grownBytes - this.#checked.bytes >= this.#options.segmentBytes;
     if (!lane.isReady || !isDue) return true;
     this.#checked = { at: this.#now, bytes: grownBytes };
     lane.run(async () => {

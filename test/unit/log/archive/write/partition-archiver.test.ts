@@ -50,6 +50,25 @@ test('a fast log is uploaded by size, and a follower keeps up without downloadin
   assert.ok(follower.archivedIndex >= world.log.length - 6, `${follower.archivedIndex}`);
 });
 
+test('a follower of a busy leader reads only the heads of chunks, and still takes over within 10 s', async (t) => {
+  const world = await World.open(t);
+  const [leader, follower] = world.nodes;
+  const batchBytes = 2 * 1024 * 1024;
+  world.start(leader, follower);
+  await world.load(6_000, batchBytes);
+  world.requests.length = 0;
+  await world.load(12_000, batchBytes);
+  const requests = world.requests.filter(({ node }) => node === follower);
+  assert.deepEqual(requests.filter(isChunk('get')), []);
+  assert.ok(requests.filter(({ name }) => name === 'archive.json').length <= 1, 'it checks the listings rarely');
+  assert.ok(follower.archivedIndex > 0 && follower.status.lagMs <= 5_000);
+  world.fault = ({ node }) => (node === leader ? 'refused' : undefined);
+  const { index } = world.commit(batchBytes);
+  await world.load(10_000, batchBytes);
+  const archive = await world.archived();
+  assert.ok(((await archive.chunk(await archive.lastChunkNumber()))?.last.index ?? 0) >= index);
+});
+
 test('a single node repeats a hung upload', async (t) => {
   const world = await World.open(t);
   world.fault = (request) => (isChunk('create')(request) && world.requests.filter(isChunk('create')).length === 1 ? 'hung' : undefined);
