@@ -161,8 +161,9 @@ bench-transfers: build
 	@$(NODE) build/test/bench/transfers/main.js $(if $(SHORT),--short) $(if $(ONLY),--only '$(ONLY)') $(if $(JSON),--json '$(JSON)')
 
 # Compares transfers with and without an archive on SeaweedFS, and measures the archive lag. SHORT=1 is a smoke test.
+# FILE=1 archives to a directory instead.
 bench-archive: build
-	@$(NODE) build/test/bench/archive.js $(if $(SHORT),--short) $(if $(JSON),--json '$(JSON)')
+	@$(NODE) build/test/bench/archive.js $(if $(FILE),--file) $(if $(SHORT),--short) $(if $(JSON),--json '$(JSON)')
 
 # Compares a large ledger with one of a million transfers: make bench-growth TRANSFERS=100000000 NODES=1 RETENTION=1GiB
 # SHORT=1 is a smoke test. DIR=PATH keeps the large ledger. STEP=fill only fills it, and can be interrupted and resumed.

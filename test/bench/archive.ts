@@ -1,9 +1,10 @@
 // `make bench-archive`: runs the same transfers on a cluster without an archive and on one that archives to SeaweedFS
-// with encryption, in alternating rounds. A wrong balance or a failed call makes it exit with 1. A missed goal does
-// not, because machines differ.
+// (with `--file`, a directory) with encryption, in alternating rounds. A wrong balance or a failed call makes it exit
+// with 1. A missed goal does not, because machines differ.
 import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { Ledgerline } from '@ledgerline/client';
 import { ArchiveLag } from '../support/archive-lag.ts';
@@ -17,7 +18,9 @@ import type { Timing } from './steady-state.ts';
 import { Driver, type Load, type Round } from './transfers/driver.ts';
 import { withAccounts } from './transfers/ledgerline.ts';
 
-const { values } = parseArgs({ options: { short: { type: 'boolean', default: false }, json: { type: 'string' } } });
+const { values } = parseArgs({
+  options: { short: { type: 'boolean', default: false }, json: { type: 'string' }, file: { type: 'boolean', default: false } },
+});
 const ROUNDS = values.short ? 1 : 5;
 /** A round is long enough for many uploads, and for a growing lag to show. */
 const TIMING = values.short ? { leadInSeconds: 0.1, seconds: 0.5 } : { leadInSeconds: 1, seconds: 12 };
@@ -48,8 +51,8 @@ async function startSystem(name: string, options: ClusterOptions): Promise<Syste
 }
 
 /** Both clusters are polled for their lag, so that the polling does not change the ratio. */
-async function runRound({ ledger, driver }: System, s3: TestS3, timing: Timing, seed: number): Promise<ArchiveRound> {
-  const [offset, storeBefore] = [await ledger.committedOffset(), cpuMicroseconds([s3.pid])];
+async function runRound({ ledger, driver }: System, storePids: readonly number[], timing: Timing, seed: number): Promise<ArchiveRound> {
+  const [offset, storeBefore] = [await ledger.committedOffset(), cpuMicroseconds(storePids)];
   const lag = new ArchiveLag(ledger);
   const round = await driver.round(LOAD, timing, seed);
   // A backlog must not slow down the other cluster's round.
@@ -58,7 +61,7 @@ async function runRound({ ledger, driver }: System, s3: TestS3, timing: Timing, 
     return nodes.every(({ storage }) => storage?.archive === undefined || storage.archive.offset === committed);
   });
   const lagMs = await lag.stop();
-  const storeMicroseconds = (cpuMicroseconds([s3.pid]) - storeBefore) / ((await ledger.committedOffset()) - offset);
+  const storeMicroseconds = (cpuMicroseconds(storePids) - storeBefore) / ((await ledger.committedOffset()) - offset);
   return { ...round, lagMs, storeMicroseconds };
 }
 
@@ -95,16 +98,17 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => 
 const cleanups = new Cleanups();
 try {
   console.log(`${machineText()}; medians of ${ROUNDS} rounds of ${TIMING.seconds} s`);
-  const s3 = await TestS3.start(cleanups);
+  const s3 = values.file ? undefined : await TestS3.start(cleanups);
   const keyFile = join(await temporaryDirectory(cleanups), 'archive.key');
   await writeFile(keyFile, randomBytes(32).toString('hex'));
+  const url = s3?.newUrl() ?? pathToFileURL(await temporaryDirectory(cleanups)).href;
   const plain = await startSystem('no archive', {});
-  const archived = await startSystem('archive', { archive: { url: s3.newUrl(), keyFile }, env: s3.env });
+  const archived = await startSystem('archive', { archive: { url, keyFile }, env: s3?.env ?? {} });
   let failed = 0;
   for (let round = 0; round <= ROUNDS; round++) {
     console.error(round === 0 ? 'warming up' : `round ${round} of ${ROUNDS}`);
     for (const system of round % 2 === 0 ? [plain, archived] : [archived, plain]) {
-      const result = await runRound(system, s3, round === 0 ? WARM_UP : TIMING, round);
+      const result = await runRound(system, s3 === undefined ? [] : [s3.pid], round === 0 ? WARM_UP : TIMING, round);
       if (round > 0) system.rounds.push(result);
       failed += result.failed;
     }
