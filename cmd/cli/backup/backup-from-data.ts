@@ -104,7 +104,8 @@ async function saveFrom(
     return source.finalState(partition);
   };
   const cluster = { ...source, finalState };
-  const linked = archive === undefined ? withInheritedArchive(cluster, directories) : linkedSource(cluster, archive, saveContext);
+  const linked =
+    archive === undefined ? withInheritedArchive(cluster, directories, saveContext) : linkedSource(cluster, archive, saveContext);
   return saveAndReport(path, { cluster: linked, verb: 'saved' }, saveContext);
 }
 

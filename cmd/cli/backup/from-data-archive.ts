@@ -175,14 +175,24 @@ export async function checkReachesArchive({ directory, partitions, link }: Salva
 }
 
 /** Keeps the archive that a backup among the sources records, if the new backup does not start later than that one. */
-export function withInheritedArchive(source: ClusterSource, directories: readonly SalvagedDirectory[]): ClusterSource {
+export function withInheritedArchive(
+  source: ClusterSource,
+  directories: readonly SalvagedDirectory[],
+  { render }: SaveContext,
+): ClusterSource {
   const linked = directories.flatMap(({ origin }) => (origin.kind === 'backup' && origin.manifest.archive ? [origin.manifest] : []));
   return {
     ...source,
-    archiveBefore: (partitions) =>
-      linked.find((manifest) =>
+    archiveBefore(partitions) {
+      const found = linked.find((manifest) =>
         partitions.every(({ base }, at) => base.index <= defined(manifest.partitions[at], 'a partition').base.index),
-      )?.archive,
+      );
+      if (found === undefined && linked.length > 0)
+        render.note(
+          'WARNING: the new backup begins later than the given one, so the restored cluster cannot read the archived history. To keep it, add the URL of the archive with --from-data',
+        );
+      return found?.archive;
+    },
   };
 }
 

@@ -216,8 +216,9 @@ test('a backup that is a source passes on its archive, unless the new one starts
   await saved.cluster.snapshot();
   commit(saved.cluster, { count: 2, second: 9 });
   await leaveNode(saved, { base: 8, snapshot: 8 });
-  const { ends, json } = await save(saved, { from });
+  const { ends, json, err } = await save(saved, { from });
   assert.deepEqual([ends, json.archive], [[[8, 9, 'nothing']], undefined]);
+  assert.match(err, /cannot read the archived history/);
 });
 
 test('an encrypted archive needs its key, and the restored node records both and the earlier archives', async (context) => {
