@@ -30,7 +30,7 @@ export async function restoreAtStart(context: PartitionContext, log: StartingLog
   const applied = { indexedThrough: await keyIndex.appliedOffset(partition), state: await stateStore.progress(partition) };
   checkNothingLost({ partition, last: { index: lastIndex, offset: lastOffset }, claim: log.claim, ...applied });
   const committed = { index: await appliedIndex(storage, applied), termMax: log.claim?.term ?? storage.hardState.term };
-  await dropThinSnapshotsWithoutKeys(context, applied.indexedThrough);
+  await dropThinSnapshotsWithoutKeys(context, log, applied.indexedThrough);
   const restored = await restoreNewest(context, log);
   const snapshot = restored?.snapshot;
   if (snapshot === undefined && base.index > 0) throw missingSnapshot(context);
@@ -49,20 +49,20 @@ export async function restoreAtStart(context: PartitionContext, log: StartingLog
  * If the key index was deleted, thin snapshots can be used neither for startup nor to skip damaged entries. They are
  * kept while the index cannot be rebuilt, because the operator may still put it back.
  */
-async function dropThinSnapshotsWithoutKeys(context: PartitionContext, indexedThrough: number): Promise<void> {
-  const { partition, storage, snapshots } = context;
+async function dropThinSnapshotsWithoutKeys(context: PartitionContext, log: StartingLog, indexedThrough: number): Promise<void> {
+  const { partition, snapshots } = context;
   if (snapshots.thin.list().every((info) => progressOf(info).offset <= indexedThrough)) return;
-  if (storage.base.index > 0 && !(await hasValidCompleteSnapshot(context))) {
+  if (log.base.index > 0 && !(await hasValidCompleteSnapshot(context, log))) {
     throw new MissingKeysError(
       `partition ${partition}: the key index lacks the keys of the thin snapshots, and cannot be rebuilt from this node: ` +
-        `the log begins after entry ${storage.base.index}, and there is no complete snapshot at or after that entry`,
+        `the usable log begins after entry ${log.base.index}, and there is no complete snapshot at or after that entry`,
     );
   }
   await snapshots.thin.removeBelow(Number.POSITIVE_INFINITY);
 }
 
-async function hasValidCompleteSnapshot({ partition, storage, snapshots, observe }: PartitionContext): Promise<boolean> {
-  for (const { index } of snapshots.list().filter((info) => isSnapshotInLog(storage, info))) {
+async function hasValidCompleteSnapshot({ partition, snapshots, observe }: PartitionContext, log: StartingLog): Promise<boolean> {
+  for (const { index } of snapshots.list().filter((info) => isSnapshotInLog(log, info))) {
     try {
       await snapshots.verify(index);
       return true;

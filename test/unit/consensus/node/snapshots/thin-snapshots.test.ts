@@ -237,3 +237,21 @@ test('nodes compare their thin snapshots', async () => {
   assert.deepEqual(cluster.partition(host).storageStatus().diverged, [other.id]);
   await cluster.close();
 });
+
+test('a start without the key index keeps a thin snapshot that is the only cover of a corrupt entry', async () => {
+  const cluster = await started(1);
+  const host = cluster.host(1);
+  const last = await commitNamed(cluster, 60);
+  await cluster.stop(host);
+  const { index } = newestThin(host);
+  host.log.spoil(index - 2, index - 2, { noticed: true });
+  const keys = host.keyIndex.clone();
+  host.keyIndex.clear();
+  await cluster.start(host).catch(() => undefined);
+  await cluster.time.pass(5_000);
+  await cluster.stop(host);
+  host.keyIndex.restore(keys);
+  await cluster.start(host);
+  await assertKnowsKeys(cluster, host, last);
+  await cluster.close();
+});
