@@ -12,6 +12,7 @@ import type { PartitionStorage } from '../../../../../consensus/ports/partition-
 import type { SnapshotRecord, SnapshotStores } from '../../../../../consensus/ports/snapshot-store.ts';
 import type { DamagedRange, SnapshotInfo } from '../../../../../consensus/vocabulary/types.ts';
 import { entry } from '../../../../support/entries.ts';
+import { MemorySnapshots } from '../../../../support/memory-stores.ts';
 import { CLUSTER, partitionContext } from '../../../../support/partition-context.ts';
 import { membership } from './memberships.ts';
 
@@ -42,6 +43,7 @@ function filesOf(options: {
     },
   };
   const store: Partial<SnapshotStores> = {
+    thin: new MemorySnapshots().thin,
     list: () => snapshots.map(([index]) => ({ index }) as SnapshotInfo),
     async *read(index): AsyncGenerator<SnapshotRecord, void, undefined> {
       const found = snapshots.find(([of]) => of === index)?.[1];
