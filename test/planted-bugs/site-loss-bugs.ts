@@ -13,8 +13,8 @@ export const SITE_LOSS_BUGS = {
   'outdated-snapshots-kept': {
     story: 'Complete snapshots that precede the log are never deleted.',
     file: 'consensus/node/snapshots/outdated-snapshots.js',
-    find: 'await snapshots.removeBelow(index);',
-    replace: '',
+    find: 'snapshots.removeBelow(index)',
+    replace: 'Promise.resolve()',
     siteLoss: { test: 'keeps only', message: 'keeps superfluous snapshots' },
   },
   'restore-drops-last-chunks': {

@@ -11,6 +11,7 @@ import { FollowerHold } from './follower-hold.ts';
 import { OutdatedSnapshots } from './outdated-snapshots.ts';
 import { compactThrough, isFallbackLost } from './retention.ts';
 import { reliesOnArchive } from './snapshot-kinds.ts';
+import { removeOlderSnapshots } from './snapshot-removal.ts';
 
 export class Compactor {
   readonly hold: FollowerHold;
@@ -114,9 +115,8 @@ export class Compactor {
     }
   }
 
-  /** A failure is reported, and the deletion is retried after the next snapshot. */
   async #removeSnapshots(): Promise<void> {
-    const { partition, snapshots, observe } = this.#context;
+    const { snapshots } = this.#context;
     const usable = this.usable();
     // Any others precede the log, so `OutdatedSnapshots` deletes them once they are unused.
     if (reliesOnArchive(this.#context) && usable.length < SNAPSHOTS_KEPT) return;
@@ -124,23 +124,17 @@ export class Compactor {
     const oldest =
       usable[SNAPSHOTS_KEPT - 1] ?? snapshots.list().findLast((info) => usable.includes(info) || this.#isDamagedAt(info.index));
     if (usable.length === 0 || oldest === undefined) return;
-    try {
-      await snapshots.keepNewest(snapshots.list().findIndex(({ index }) => index === oldest.index) + 1);
-    } catch (error) {
-      observe({ kind: 'snapshot-failed', partition, index: oldest.index, why: `older snapshots cannot be deleted: ${messageOf(error)}` });
-    }
+    await removeOlderSnapshots(this.#context, oldest.index, () =>
+      snapshots.keepNewest(snapshots.list().findIndex(({ index }) => index === oldest.index) + 1),
+    );
   }
 
   /** Keeps the thin snapshots of the two newest snapshot-points. */
   async #removeThinSnapshots(): Promise<void> {
-    const { partition, snapshots, observe } = this.#context;
+    const { snapshots } = this.#context;
     const index = this.#points()[SNAPSHOTS_KEPT - 1]?.index;
     if (index === undefined) return;
-    try {
-      await snapshots.thin.removeBelow(index);
-    } catch (error) {
-      observe({ kind: 'snapshot-failed', partition, index, why: `older snapshots cannot be deleted: ${messageOf(error)}` });
-    }
+    await removeOlderSnapshots(this.#context, index, () => snapshots.thin.removeBelow(index));
   }
 
   /** The term of a corrupt entry may be a guess, so a snapshot at that index may or may not match the log. */

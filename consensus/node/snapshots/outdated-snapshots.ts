@@ -2,9 +2,9 @@
 // start from them, but the archiver, a peer or a backup may still be about to read one.
 
 import { SNAPSHOT_GRACE_MS, SNAPSHOTS_KEPT } from '../../vocabulary/limits.ts';
-import { messageOf } from '../../vocabulary/message-of.ts';
 import type { PartitionContext } from '../background/context.ts';
 import { reliesOnArchive } from './snapshot-kinds.ts';
+import { removeOlderSnapshots } from './snapshot-removal.ts';
 
 export class OutdatedSnapshots {
   readonly #context: PartitionContext;
@@ -25,16 +25,11 @@ export class OutdatedSnapshots {
     this.#usedAt = this.#context.timers.monotonic();
   }
 
-  /** A failure is reported, and the deletion is retried after the next snapshot. */
   async removeUnused(): Promise<void> {
-    const { partition, snapshots, storage, observe } = this.#context;
+    const { snapshots, storage } = this.#context;
     if (!reliesOnArchive(this.#context)) return;
     const index = Math.min(storage.base.index, this.#oldestNeeded() ?? Number.POSITIVE_INFINITY);
-    try {
-      await snapshots.removeBelow(index);
-    } catch (error) {
-      observe({ kind: 'snapshot-failed', partition, index, why: `older snapshots cannot be deleted: ${messageOf(error)}` });
-    }
+    await removeOlderSnapshots(this.#context, index, () => snapshots.removeBelow(index));
   }
 
   #oldestNeeded(): number | undefined {
