@@ -9,8 +9,8 @@ export interface Sample {
   /** When the first of the newly applied entries was applied. */
   readonly at: number;
   readonly appliedOffset: number;
-  /** The newest complete snapshot, which the chunks must reach before it can be uploaded or allow compaction. */
-  readonly snapshotIndex: number;
+  /** The entry that the chunks must reach even without transactions: the newest complete snapshot, or entry 1. */
+  readonly requiredIndex: number;
   /** The size of the log on disk. */
   readonly logBytes: number;
 }
@@ -34,13 +34,13 @@ export class Backlog {
   #logBytes: number | undefined;
   #archived: LogBase | undefined;
 
-  add({ at, appliedOffset, snapshotIndex, logBytes }: Sample): void {
+  add({ at, appliedOffset, requiredIndex, logBytes }: Sample): void {
     const bytesBefore = this.grownBytes;
     this.grownBytes += Math.max(0, logBytes - (this.#logBytes ?? logBytes));
     this.#logBytes = logBytes;
-    if (appliedOffset <= this.#offset && snapshotIndex <= this.#index) return;
+    if (appliedOffset <= this.#offset && requiredIndex <= this.#index) return;
     this.#offset = Math.max(this.#offset, appliedOffset);
-    this.#index = Math.max(this.#index, snapshotIndex);
+    this.#index = Math.max(this.#index, requiredIndex);
     const mark = { at, offset: this.#offset, index: this.#index, bytesBefore };
     if (!this.#isArchived(mark)) this.#marks.push(mark);
     if (this.#marks.length > MARKS_MAX) this.#merge();

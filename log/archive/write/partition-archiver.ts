@@ -23,6 +23,8 @@ const LEADER_DELAY_MS = 2_000;
 const FOLLOWER_DELAY_MS = 4_000;
 const RANK_DELAY_MS = 500;
 const RANK_MAX = 3;
+/** A partition without chunks looks lost, so after this time its first entry is archived even without transactions. */
+const FIRST_CHUNK_MS = 60_000;
 /** The minimum interval between two checks of the listings, unless the log grows by a segment. */
 const COVERAGE_MS = 2_000;
 /**
@@ -90,6 +92,7 @@ export class PartitionArchiver implements ArchiveProgress {
   #polledBytes = 0;
   #checked = { at: Number.NEGATIVE_INFINITY, bytes: 0 };
   #flush: { readonly at: number; readonly finish: () => void } | undefined;
+  #firstChunkDueAt = Number.POSITIVE_INFINITY;
   #hasGlanced = false;
   #hasStarted = false;
   #failedAt: number | undefined;
@@ -136,6 +139,7 @@ export class PartitionArchiver implements ArchiveProgress {
 
   start(service: ArchivedService): void {
     this.#service = service;
+    this.#firstChunkDueAt = this.#now + FIRST_CHUNK_MS;
     this.#subscriptions = [service.onApplied(() => this.#handleApplied()), this.#options.timers.every(IDLE_TICK_MS, () => this.#tick())];
     this.#tick();
   }
@@ -195,7 +199,8 @@ export class PartitionArchiver implements ArchiveProgress {
     const { role, appliedIndex, appliedOffset } = service.status();
     const local = service.snapshots().find(({ index }) => index <= appliedIndex);
     const { logBytes, snapshotIndex } = service.storageStatus();
-    this.#backlog.add({ at: this.#appliedAt ?? this.#now, appliedOffset, snapshotIndex: local?.index ?? 0, logBytes });
+    const requiredIndex = local?.index ?? (this.#now >= this.#firstChunkDueAt ? Math.min(appliedIndex, 1) : 0);
+    this.#backlog.add({ at: this.#appliedAt ?? this.#now, appliedOffset, requiredIndex, logBytes });
     this.#appliedAt = undefined;
     const isLeader = role === 'leader';
     const chunksIndex = this.#parts?.chunks.verified?.last.index ?? 0;

@@ -116,6 +116,16 @@ test('a damaged snapshot is reported, and uploaded again once it is deleted', as
   assert.deepEqual([leader.status.snapshotOffset, leader.status.failure], [3, undefined]);
 });
 
+test('a partition without transactions gets a first chunk, so that verification does not report it as lost', async (t) => {
+  const world = await World.open(t);
+  world.start(...world.nodes);
+  for (let election = 0; election < 2; election++) {
+    world.commit(0);
+    await world.pass(70_000);
+    assert.equal(await (await world.archived()).lastChunkNumber(), 1);
+  }
+});
+
 test('an archive that starts at entry 1 is restorable without a snapshot', async (t) => {
   const world = await World.open(t);
   world.start(...world.nodes);
