@@ -110,7 +110,7 @@ export class Belonging {
   }
 
   /** Its current hello, or its last one if it is down. */
-  get said(): Sender | undefined {
+  get sender(): Sender | undefined {
     this.#lastHello = this.#acquaintance?.hello ?? this.#lastHello;
     return this.#lastHello;
   }
@@ -118,8 +118,8 @@ export class Belonging {
   /** Whether it accepts messages from that node, given that node's most recent hello. */
   hears(node: NodeId): boolean {
     if (this.#acquaintance === undefined) return this.#options.plan.membership === undefined;
-    const said = this.#options.other(node)?.said;
-    return said === undefined || this.#acquaintance.hears(said);
+    const sender = this.#options.other(node)?.sender;
+    return sender === undefined || this.#acquaintance.hears(sender);
   }
 
   /** Whether it has an address of that node. */

@@ -274,7 +274,7 @@ export class Faults {
    */
   #pickLoss(random: Random): LossKind {
     const loss = random.pick(this.#losses);
-    if (!this.#options.rot.hasSpoilt() || loss === 'none') return loss;
+    if (!this.#options.rot.hasCorrupted() || loss === 'none') return loss;
     return 'all';
   }
 

@@ -20,7 +20,7 @@ interface LogEndReport {
 /** `refuse`: peers reject and notify a rolled-back node. `accuse`: a detected rollback is a violation. */
 export type Judging = { readonly kind: 'refuse' | 'accuse'; readonly tell: (error: RolledBackError) => void } | { readonly kind: 'none' };
 
-export class SaidOfLogs {
+export class ReportedLogEnds {
   readonly #judging: Judging;
   #runs = 0;
   #report: LogEndReport | undefined;

@@ -145,9 +145,9 @@ class OldCopies {
     for (const node of random.shuffle(cluster.nodes)) this.#start(node);
     await this.#world.advance(SETTLING_MS);
     // As in rpc, each node dials all others, even if it has no message for them.
-    rolledBack.saidOfLogs.isHeardBy(leader.node);
+    rolledBack.reportedLogEnds.isHeardBy(leader.node);
     await this.#world.advance(ANSWER_MS);
-    const end = rolledBack.saidOfLogs.ends?.indexes[0] ?? 0;
+    const end = rolledBack.reportedLogEnds.ends?.indexes[0] ?? 0;
     if (end >= remembered || !leader.isUp) return;
     coverage.hit('old copies: detected after all nodes restarted');
     if (!this.#ended.has(rolledBack))

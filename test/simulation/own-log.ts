@@ -28,8 +28,12 @@ export class OwnLog {
   }
 
   /** Checks a response that placed this key at `offset`. Resolves to whether the node's log was readable there. */
-  async checkKey(node: NodeId, door: Door, said: { readonly key: string; readonly offset: number; readonly by: string }): Promise<boolean> {
-    const { key, offset, by } = said;
+  async checkKey(
+    node: NodeId,
+    door: Door,
+    reported: { readonly key: string; readonly offset: number; readonly by: string },
+  ): Promise<boolean> {
+    const { key, offset, by } = reported;
     const { service } = door;
     if (!(await this.#reaches(door, offset)) || offset < service.firstOffset()) return false;
     const [entry] = await service.readApplied({ fromOffset: offset, bytesMax: 1 });

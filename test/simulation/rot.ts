@@ -50,7 +50,7 @@ export interface RotOptions {
   readonly trace: Trace;
   readonly coverage: Coverage;
   /** Whether uncommitted entries without another valid copy may also be corrupted. */
-  readonly maySpoil: boolean;
+  readonly mayCorrupt: boolean;
   /** With an archive, a thin snapshot suffices as the fallback for a corrupt one. */
   readonly hasArchive: () => boolean;
 }
@@ -130,11 +130,11 @@ export class Rot {
    */
   damageEveryCopyApart(): boolean {
     const random = this.#random;
-    const { checkers, maySpoil, isEverybodyThere } = this.#options;
+    const { checkers, mayCorrupt, isEverybodyThere } = this.#options;
     const nodes = this.#options.nodes();
     const partition = this.#partition();
     const isHealthy = (node: SimNode) => node.partitions().length > 0 && node.partitions().every(({ claim }) => claim === undefined);
-    if (!maySpoil || !isEverybodyThere() || nodes.length < 2 || !nodes.every(isHealthy) || this.hasOpenDamage()) return false;
+    if (!mayCorrupt || !isEverybodyThere() || nodes.length < 2 || !nodes.every(isHealthy) || this.hasOpenDamage()) return false;
     const checker = checkers.get(partition);
     const logs = nodes.map((node) => this.#image(node, partition) ?? []);
     const found = everyCopy(logs, ({ index, term }) => checker?.committed.entries[index]?.term === term, random);
@@ -366,7 +366,7 @@ export class Rot {
    * at once, or have unclear last writes.
    */
   #mayDamageOnlyCopy(node: SimNode, partition: number, { segment, writes }: Range, { isTail }: { readonly isTail: boolean }): boolean {
-    const { checkers, maySpoil, isMinority } = this.#options;
+    const { checkers, mayCorrupt, isMinority } = this.#options;
     const nodes = this.#options.nodes();
     const checker = checkers.get(partition);
     if (checker === undefined) return false;
@@ -393,7 +393,7 @@ export class Rot {
       const bound = [...this.#unrepairable, ...this.#tails, ...unrepairable, ...tails].filter((place) => place.partition === partition);
       // A stopped node may restart with a claim.
       const mayClaim = nodes.filter((one) => one.partitions().length === 0 || one.partitions().some(({ claim }) => claim !== undefined));
-      if (!maySpoil || !isMinority(new Set([...bound.map((place) => place.node), ...mayClaim]), partition)) return false;
+      if (!mayCorrupt || !isMinority(new Set([...bound.map((place) => place.node), ...mayClaim]), partition)) return false;
     }
     if (unrepairable.length > 0) this.#options.coverage.hit('rot: the only copy');
     this.#unrepairable.push(...unrepairable);
@@ -403,7 +403,7 @@ export class Rot {
   }
 
   /** Whether there may be corrupt entries that no other node has. */
-  hasSpoilt(): boolean {
+  hasCorrupted(): boolean {
     return this.#unrepairable.length > 0;
   }
 

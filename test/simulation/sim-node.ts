@@ -15,7 +15,7 @@ import type { Door } from './client-link.ts';
 import { SimDisk } from './disk.ts';
 import { isFailedSync, saysWhatIsLost } from './failures.ts';
 import { keyIndexImage, openKeyRuns, SimKeyIndex } from './key-index.ts';
-import { type Judging, SaidOfLogs } from './log-ends.ts';
+import { type Judging, ReportedLogEnds } from './log-ends.ts';
 import { NodeArchive } from './node-archive.ts';
 import { ObservedFiles } from './observed-files.ts';
 import { type Asked, simPeerRequests } from './peer-requests.ts';
@@ -43,7 +43,7 @@ export class SimNode {
   #keyRunsPath = '/key-runs';
   #standing: Standing = 'unformed';
   readonly belonging: Belonging;
-  readonly saidOfLogs: SaidOfLogs;
+  readonly reportedLogEnds: ReportedLogEnds;
   readonly #options: SimNodeOptions;
   readonly #keys: ReturnType<typeof keyIndexImage>;
   readonly #state: ReturnType<typeof stateImage>;
@@ -69,7 +69,7 @@ export class SimNode {
     this.#disk = this.#newDisk();
     this.#keys = keyIndexImage(random.fork('key-index'), { readMs: plan.keyReadMs, writeMs: plan.keyWriteMs });
     this.#state = stateImage(random.fork('state'), { readMs: plan.keyReadMs, writeMs: plan.keyWriteMs });
-    this.saidOfLogs = new SaidOfLogs(this.#judging());
+    this.reportedLogEnds = new ReportedLogEnds(this.#judging());
     this.belonging = new Belonging({
       ...options,
       other: (node) => options.other(node)?.belonging,
@@ -318,7 +318,7 @@ export class SimNode {
       joined: directory.joined,
       introduce: (address) => this.belonging.joiner?.ask(address) ?? Promise.reject(new Error('no node is waiting to be added')),
       onMembersChanged: () => undefined,
-      onLogsOpen: (opening) => this.saidOfLogs.open(process, opening, this.incarnation),
+      onLogsOpen: (opening) => this.reportedLogEnds.open(process, opening, this.incarnation),
       genesis,
       openPartition: files.openPartition,
       openSnapshots: files.openSnapshots,
@@ -434,7 +434,7 @@ export class SimNode {
 
   #receive(message: PeerMessage): void {
     const { from } = message.message;
-    if (!this.belonging.hears(from) || this.#options.other(from)?.saidOfLogs.isHeardBy(this.#node) !== true) return;
+    if (!this.belonging.hears(from) || this.#options.other(from)?.reportedLogEnds.isHeardBy(this.#node) !== true) return;
     const role = this.#node?.partition(message.partition)?.status().role;
     if (role !== undefined) this.#options.coverage.received(message.message.kind, role);
     this.#node?.receive(from, message);

@@ -114,7 +114,7 @@ class Simulation {
     this.#world = world;
     const { cluster, scheduler, trace, coverage, checkers } = world;
     // A torn write that contains garbage also leaves an unclear last write, on any number of nodes.
-    const maySpoil = !plan.faults.has('garbage-tail');
+    const mayCorrupt = !plan.faults.has('garbage-tail');
     const { network, clientLinks, report } = world;
     const rot: Rot = new Rot({
       nodes: () => cluster.nodes,
@@ -125,7 +125,7 @@ class Simulation {
       scheduler,
       trace,
       coverage,
-      maySpoil,
+      mayCorrupt,
       hasArchive: () => cluster.archive?.isConfigured === true,
     });
     const halves = () => [...checkers.values()].flatMap((checker) => checker.configurations().flatMap(halvesOf));

@@ -43,7 +43,7 @@ export class Alerts {
   }
 
   /** Records a baseline, so that earlier events raise no alert in later checks. */
-  async look(): Promise<void> {
+  async recordBaseline(): Promise<void> {
     this.#counted = new Map((await this.#scrape()).map(({ series, value }) => [series, value]));
   }
 
@@ -62,7 +62,7 @@ export class Alerts {
       return mismatch === '';
     };
     await until(`alerts fire: ${alerts.join(', ')}`, matches).catch((error: unknown) => assert.fail(`${String(error)}\n${mismatch}`));
-    await this.look();
+    await this.recordBaseline();
   }
 
   async #scrape(): Promise<Sample[]> {

@@ -17,9 +17,9 @@ export class Authority {
     this.#directory = directory;
   }
 
-  static async make(ending: { after(run: () => Promise<void>): void }): Promise<Authority> {
+  static async make(scope: { after(run: () => Promise<void>): void }): Promise<Authority> {
     const directory = await mkdtemp(join(tmpdir(), 'ledgerline-ca-'));
-    ending.after(() => rm(directory, { recursive: true, force: true }));
+    scope.after(() => rm(directory, { recursive: true, force: true }));
     const [key, certificate] = [join(directory, 'ca.key'), join(directory, 'ca.crt')];
     await run('openssl', [
       'req',

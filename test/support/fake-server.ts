@@ -72,8 +72,8 @@ export class FakeNode {
   /** Simulates a paused process: no responses and no heartbeats. */
   isSilent = false;
   /** If set, the node rejects every client certificate with this message. */
-  forbids: string | undefined;
-  /** The number of calls rejected because of `forbids`. */
+  forbiddenReason: string | undefined;
+  /** The number of calls rejected because of `forbiddenReason`. */
   refusals = 0;
   /** Simulates a network partition: the node reports no leader. Set `appliedMax` to stop it from applying as well. */
   isCutOff = false;
@@ -95,10 +95,10 @@ export class FakeNode {
   /** A non-zero value simulates a diverged log: the same transactions with different chain digests. */
   history = 0;
   /** Omits the digests from tails and receipts, as the first release does. */
-  isFirstRelease = false;
+  omitsDigests = false;
   /** The first offset that is still in its log, and the index up to which it has no digests. */
   firstOffset = 1;
-  digestless = 0;
+  digestsCompactedTo = 0;
   /**
    * The number of batches in a tail message. More than one simulates a node that reads past the last requested offset.
    */
@@ -189,7 +189,7 @@ export class FakeNode {
         const { index } = decodeDigestAtRequest(request);
         return encodeDigestAtResponse({
           hello: this.hello,
-          digest: index <= this.applied() && index > this.digestless ? this.digestOf(index) : undefined,
+          digest: index <= this.applied() && index > this.digestsCompactedTo ? this.digestOf(index) : undefined,
         });
       }),
     });
@@ -231,9 +231,9 @@ export class FakeNode {
 
   #unary(answer: (request: Buffer) => Buffer) {
     return (call: ServerUnaryCall<Buffer, Buffer>, callback: sendUnaryData<Buffer>): void => {
-      if (this.forbids !== undefined) {
+      if (this.forbiddenReason !== undefined) {
         this.refusals++;
-        callback({ code: status.PERMISSION_DENIED, details: this.forbids, metadata: FORBIDDEN });
+        callback({ code: status.PERMISSION_DENIED, details: this.forbiddenReason, metadata: FORBIDDEN });
       } else if (!this.isSilent) callback(null, answer(call.request));
     };
   }
@@ -353,7 +353,7 @@ export class FakeNode {
   #admit(id: number, bytes: Uint8Array, log: FakeLog): WireResult | 'lost' {
     const commit = (): WireResult => log.append(bytes);
     const result = this.submitScript({ id, bytes, commit }) ?? this.#orNotLeader() ?? commit();
-    if (result === 'lost' || result.kind !== 'committed' || this.isFirstRelease) return result;
+    if (result === 'lost' || result.kind !== 'committed' || this.omitsDigests) return result;
     const index = Math.ceil(result.offset / 3);
     return { ...result, entry: { index, digest: this.digestOf(index) } };
   }

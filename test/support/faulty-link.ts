@@ -16,9 +16,9 @@ export class FaultyLink {
   readonly #proxy = new FaultProxy();
   readonly #rules = new Map<LinkEffect['kind'], LinkRule>();
 
-  static async to(ending: { after(run: () => void): void }, port: number): Promise<FaultyLink> {
+  static async to(scope: { after(run: () => void): void }, port: number): Promise<FaultyLink> {
     const link = new FaultyLink();
-    ending.after(() => link.#proxy.close());
+    scope.after(() => link.#proxy.close());
     link.port = await link.#proxy.listen({ to: 'server', port, identify: link.#identify });
     return link;
   }

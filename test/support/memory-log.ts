@@ -58,7 +58,7 @@ export class MemoryLog implements PartitionStorage {
   }
 
   /** Makes entries unreadable. `noticed` sets whether the log has already detected the corruption. */
-  spoil(from: number, to: number, options: { readonly noticed: boolean }): void {
+  corrupt(from: number, to: number, options: { readonly noticed: boolean }): void {
     const range: DamagedRange = {
       from,
       to,

@@ -101,7 +101,7 @@ class MemorySnapshotStore implements SnapshotStore {
   /** What `finish` throws next. */
   failure: Error | undefined;
   /** Indexes whose next read fails. */
-  readonly rotten = new Set<number>();
+  readonly unreadable = new Set<number>();
   readonly #received = new Map<number, Uint8Array>();
 
   list(): readonly SnapshotInfo[] {
@@ -191,7 +191,7 @@ class MemorySnapshotStore implements SnapshotStore {
   }
 
   #checkIntact(index: number): void {
-    if (!this.rotten.has(index)) return;
+    if (!this.unreadable.has(index)) return;
     this.kept = this.kept.filter(({ info }) => info.index !== index);
     this.broken.set(index, 'a flipped bit');
     throw new Error('a flipped bit');

@@ -61,9 +61,9 @@ export class TestCluster {
   /** Nodes that can neither send nor receive. */
   readonly isolated = new Set<NodeId>();
   /** Whether a message or request for a partition is delivered. By default all are. */
-  hears: (from: Host, to: Host, partition: number) => boolean = () => true;
+  delivers: (from: Host, to: Host, partition: number) => boolean = () => true;
   /** Overrides a peer's responses. */
-  readonly liars = new Map<NodeId, Partial<PeerRequestHandler>>();
+  readonly peerStubs = new Map<NodeId, Partial<PeerRequestHandler>>();
   /** The nodes that respond to introductions, by peer address. */
   readonly unformed = new Map<string, ProbedIdentity>();
   /** Selects messages to drop. */
@@ -143,7 +143,7 @@ export class TestCluster {
       joined: host.joined,
       introduce: async (peerAddress) => {
         const introduced = this.unformed.get(peerAddress);
-        if (introduced === undefined) throw new Error('nobody listens');
+        if (introduced === undefined) throw new Error('connection refused');
         return introduced;
       },
       onMembersChanged: (view) => {
@@ -300,7 +300,7 @@ export class TestCluster {
   }
 
   /** The events of one kind that a node has emitted. */
-  said<Kind extends NodeEvent['kind']>(host: Host, kind: Kind): Extract<NodeEvent, { readonly kind: Kind }>[] {
+  logged<Kind extends NodeEvent['kind']>(host: Host, kind: Kind): Extract<NodeEvent, { readonly kind: Kind }>[] {
     return host.events.filter((event): event is Extract<NodeEvent, { readonly kind: Kind }> => event.kind === kind);
   }
 
@@ -325,7 +325,7 @@ export class TestCluster {
     this.time.after(this.delayMs, () => {
       const host = this.hosts.find(({ id }) => id === to);
       const isDelivered =
-        host?.node !== undefined && this.#isReachable(from.id, to) && this.hears(from, host, message.partition) && !this.drops(message);
+        host?.node !== undefined && this.#isReachable(from.id, to) && this.delivers(from, host, message.partition) && !this.drops(message);
       if (isDelivered) host.node?.receive(from.id, message);
     });
   }
@@ -333,9 +333,9 @@ export class TestCluster {
   #requestsOf(from: Host): PeerRequests {
     const handlerOf = (to: NodeId, partition: number): PeerRequestHandler => {
       const host = this.hosts.find(({ id }) => id === to);
-      const isDelivered = host?.node !== undefined && this.#isReachable(from.id, to) && this.hears(from, host, partition);
-      if (!isDelivered || host.node === undefined) throw new Error(`${to} is away`);
-      return { ...handler(host.node), ...this.liars.get(to) };
+      const isDelivered = host?.node !== undefined && this.#isReachable(from.id, to) && this.delivers(from, host, partition);
+      if (!isDelivered || host.node === undefined) throw new Error(`${to} is unreachable`);
+      return { ...handler(host.node), ...this.peerStubs.get(to) };
     };
     return {
       logEnd: async (to, partition) => handlerOf(to, partition).logEnd(partition),

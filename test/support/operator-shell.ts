@@ -27,9 +27,9 @@ export interface StubCall {
 export interface ShellOptions {
   readonly url: string;
   /** Handles the calls of stub programs. By default, any call fails the test. */
-  readonly play?: (asked: StubCall) => Promise<void>;
+  readonly onStubCall?: (call: StubCall) => Promise<void>;
   /** Further stub programs that call back into the test. */
-  readonly asking?: readonly string[];
+  readonly stubbed?: readonly string[];
   /** Further programs, each implemented by one shell line. */
   readonly programs?: Readonly<Record<string, string>>;
   readonly env?: NodeJS.ProcessEnv;
@@ -92,7 +92,7 @@ export class OperatorShell {
       ssh: 'MACHINE=$1; shift; export MACHINE; exec sh -c "$*"',
       // Like sudo, it does not pass on the operator's certificates.
       sudo: 'if [ "$1" = -u ]; then shift 2; fi; unset LEDGERLINE_TLS_CA LEDGERLINE_TLS_CERTIFICATE LEDGERLINE_TLS_KEY; exec "$@"',
-      ...Object.fromEntries(['systemctl', ...(this.#options.asking ?? [])].map((name) => [name, ask(name)])),
+      ...Object.fromEntries(['systemctl', ...(this.#options.stubbed ?? [])].map((name) => [name, ask(name)])),
       ...this.#options.programs,
     };
     for (const [name, line] of Object.entries(programs)) {
@@ -144,7 +144,7 @@ export class OperatorShell {
     for (const name of (await readdir(this.#calls)).filter((one) => !one.startsWith('.'))) {
       const file = join(this.#calls, name);
       const [machine = '', program = '', ...words] = (await readFile(file, 'utf8')).trimEnd().split(' ');
-      await (this.#options.play ?? assert.fail(`${program} ${words.join(' ')}`))({ machine, program, words });
+      await (this.#options.onStubCall ?? assert.fail(`${program} ${words.join(' ')}`))({ machine, program, words });
       await rm(file);
     }
   }

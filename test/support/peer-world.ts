@@ -46,9 +46,9 @@ export interface Receiver {
   /** The nodes whose streams were accepted. */
   readonly accepted: NodeId[];
   /** The hellos of the accepted streams. */
-  readonly said: PeerHello[];
+  readonly hellos: PeerHello[];
   /** Unknown peers that connected (+) and disconnected (-). */
-  readonly strangers: string[];
+  readonly unknownPeers: string[];
   /** The log ends that nodes reported when they opened their streams. */
   readonly logEnds: LogEnds[];
   /** If set, the receiver reports this rollback for every connecting node. */
@@ -76,8 +76,8 @@ export async function receiverAt(
     events,
     view: { members: MEMBERS, appliedIndex: 10 },
     accepted: [],
-    said: [],
-    strangers: [],
+    hellos: [],
+    unknownPeers: [],
     logEnds: [],
     rollback: undefined,
   };
@@ -99,10 +99,10 @@ export function serve(receiver: Receiver): void {
     receive: (_, message) => receiver.received.push(message),
     onAccepted: (hello) => {
       receiver.accepted.push(hello.node);
-      receiver.said.push(hello);
+      receiver.hellos.push(hello);
     },
-    onUnknownPeer: ({ node, peerAddress }) => receiver.strangers.push(`+${node} ${peerAddress}`),
-    onUnknownPeerGone: ({ node }) => receiver.strangers.push(`-${node}`),
+    onUnknownPeer: ({ node, peerAddress }) => receiver.unknownPeers.push(`+${node} ${peerAddress}`),
+    onUnknownPeerGone: ({ node }) => receiver.unknownPeers.push(`-${node}`),
   });
 }
 

@@ -15,7 +15,7 @@ export interface TlsNode {
 
 /** Reloads its files every `reloadIntervalMs`; by default not during a test. */
 export async function tlsNode(
-  ending: { after(run: () => Promise<void>): void },
+  scope: { after(run: () => Promise<void>): void },
   files: NonNullable<ServerConfig['tls']>,
   { id = 'n1', reloadIntervalMs = 600_000 } = {},
 ): Promise<TlsNode> {
@@ -32,7 +32,7 @@ export async function tlsNode(
     clientCertificates,
   });
   server.serve(new FakeNode());
-  ending.after(async () => {
+  scope.after(async () => {
     tls.close();
     await server.close();
   });

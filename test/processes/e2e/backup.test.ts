@@ -96,15 +96,15 @@ test('a backup saved under load is verified and restored into a new cluster', { 
   await context.test('interrupted in the midst of it, it says that it goes on', async () => {
     const elsewhere = join(directory, 'interrupted');
     const child = startCommand(['backup', 'save', elsewhere], { url: cluster.url });
-    let said = '';
+    let stderr = '';
     child.stderr?.on('data', (chunk) => {
-      said += String(chunk);
+      stderr += String(chunk);
     });
     await untilThere(join(elsewhere, 'data-0001', 'partition-0001.created'));
     child.kill('SIGINT');
     const [code] = await exitOf(child);
-    assert.equal(code, 130, said);
-    assert.match(said, /run the same command again to resume/);
+    assert.equal(code, 130, stderr);
+    assert.match(stderr, /run the same command again to resume/);
     await rm(elsewhere, { recursive: true });
   });
 

@@ -143,7 +143,7 @@ async function printed(child: ChildProcess): Promise<string> {
   child.stdout?.setEncoding('utf8').on('data', (chunk: string) => {
     text += chunk;
   });
-  await until('dev has said everything', () => text.includes('Ctrl-C stops'));
+  await until('dev has printed everything', () => text.includes('Ctrl-C stops'));
   return text;
 }
 

@@ -65,8 +65,8 @@ before(async () => {
   shell = await OperatorShell.open(cleanups, {
     url: cluster.url,
     env: variablesFor(cluster),
-    play,
-    asking: ['timedatectl'],
+    onStubCall,
+    stubbed: ['timedatectl'],
     programs: {
       ledgerline: `exec '${await programInProcess(cleanups)}' "$@"`,
       journalctl: `exec cat '${cluster.logFile('n1').replace('/n1/', `/'"$MACHINE"'/`)}'`,
@@ -86,7 +86,7 @@ afterEach((context) => {
 });
 
 /** Simulates the machines: n2 moves to m5, and the new node on machine n3 is n3-b. */
-async function play(asked: StubCall): Promise<void> {
+async function onStubCall(asked: StubCall): Promise<void> {
   const { machine, program, words } = asked;
   if (machine === 'n3' && newNode !== undefined) return void (await newNode());
   if (program === 'timedatectl') {

@@ -220,7 +220,7 @@ async function installByPage(): Promise<void> {
       // The service user does not exist on the test machine.
       install: 'shift; exec /usr/bin/install "$@"',
     },
-    play: async ({ machine, words }) => {
+    onStubCall: async ({ machine, words }) => {
       if (words[0] === 'enable') await startUnit(machine);
     },
   });

@@ -61,9 +61,9 @@ test('point-in-time recovery excludes exactly the bad transactions', { timeout: 
   });
 
   await context.test('a node that ends elsewhere is named and keeps the cluster from forming', async () => {
-    const said = await restore('n1', lastGood);
-    assert.match(said, new RegExp(`partition 1 ends with offset ${lastGood}: offset ${lastGood + 1} \\(2`));
-    assert.match(said, new RegExp(`Restore n2, n3, too, .*--to 1:${lastGood}\n`));
+    const printed = await restore('n1', lastGood);
+    assert.match(printed, new RegExp(`partition 1 ends with offset ${lastGood}: offset ${lastGood + 1} \\(2`));
+    assert.match(printed, new RegExp(`Restore n2, n3, too, .*--to 1:${lastGood}\n`));
     await restore('n2', lastGood);
     await restore('n3', lastGood + 1);
     for (const id of next.ids()) next.startNode(id);

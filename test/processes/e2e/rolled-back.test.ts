@@ -107,16 +107,15 @@ test('a node with a divergent history at the same index and term exits with that
   const data = cluster.dataDirectory(VICTIM);
   await cluster.kill(VICTIM);
   await cp(data, `${data}-truth`, { recursive: true });
-  await alerts.look();
+  await alerts.recordBaseline();
   const from = await rewriteHistory(data);
 
   const { code, fatal, output } = await diesSaying();
   assert.equal(code, EXIT.damage);
   for (const text of [fatal, output]) {
-    const said = /differs from that of n[12] at index (\d+), term \d+: the chain digest is [0-9a-f]{64} here and [0-9a-f]{64} there/.exec(
-      text,
-    );
-    assert.ok(Number(said?.[1]) >= from, text);
+    const difference =
+      /differs from that of n[12] at index (\d+), term \d+: the chain digest is [0-9a-f]{64} here and [0-9a-f]{64} there/.exec(text);
+    assert.ok(Number(difference?.[1]) >= from, text);
     assert.match(text, /DIVERGENCE/);
     assert.match(text, /give it its most recent data directory, never an older copy, or replace this node .*members replace/);
   }

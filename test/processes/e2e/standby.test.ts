@@ -75,7 +75,7 @@ async function twoRegions(context: TestContext, settings = '') {
   const shell = await OperatorShell.open(context, {
     url: cluster.url,
     env: variablesFor(cluster),
-    play: (call) => emulateSystemctl(cluster, call),
+    onStubCall: (call) => emulateSystemctl(cluster, call),
     programs: { ledgerline: `exec '${await programInProcess(context)}' "$@"` },
   });
   /** Starts a joining node, and repeats the command until the node is up and has been added. */

@@ -263,7 +263,7 @@ describe('calls', () => {
   });
 
   test('status reports a node that rejects this client, and does not advise starting it', async () => {
-    cluster.node('n2').forbids = 'the certificate is not valid yet';
+    cluster.node('n2').forbiddenReason = 'the certificate is not valid yet';
     cluster.node('n3').stop();
     const nodes = (await ledger.status()).partitions[0]?.nodes.map(({ role, refusal }) => [role, refusal?.replace(/^\S+ /, '')]);
     assert.deepEqual(nodes?.slice(1), [

@@ -85,7 +85,7 @@ test('a submit that causes an internal error ends its stream, not the process', 
 });
 
 test('a request with non-ASCII headers is served, and writes nothing to standard error', async (t) => {
-  const said = t.mock.method(console, 'error', () => undefined);
+  const consoleError = t.mock.method(console, 'error', () => undefined);
   const { server } = await worldOf(t);
   const session = connect(`http://127.0.0.1:${server.port}`);
   t.after(() => session.close());
@@ -94,5 +94,5 @@ test('a request with non-ASCII headers is served, and writes nothing to standard
   request.end(Buffer.from([0, 0, 0, 0, 0]));
   const [answer] = await once(request, 'response');
   assert.equal(answer['grpc-status'], '3', 'there is no hello in it');
-  assert.equal(said.mock.callCount(), 0);
+  assert.equal(consoleError.mock.callCount(), 0);
 });

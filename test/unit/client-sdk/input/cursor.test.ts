@@ -106,7 +106,7 @@ describe('place', () => {
 
   test('nodes of the first release return no cursors, and a cursor is validated against them with a separate call', async () => {
     const place = await submit(4);
-    ofAll({ isFirstRelease: true });
+    ofAll({ omitsDigests: true });
     assert.equal(await submit(1), '');
     assert.equal((await ledger.get(4))?.place, undefined);
     assert.deepEqual(await offsets({ after: place, to: 5 }), [5]);
@@ -123,7 +123,7 @@ describe('place', () => {
     assert.deepEqual(await offsets({ after: elsewhere, to: 5 }), [4, 5]);
     ofAll({ history: 9 });
     assert.equal((await failureOf(offsets({ after: place, to: 5 }))).code, 'OTHER_HISTORY');
-    ofAll({ digestless: 1 });
+    ofAll({ digestsCompactedTo: 1 });
     assert.deepEqual(await offsets({ after: place, to: 5 }), [4, 5]);
     assert.equal((await failureOf(offsets({ after: elsewhere, to: 5 }))).code, 'OTHER_HISTORY');
     ofAll({ firstOffset: 5 });

@@ -69,7 +69,7 @@ describe('state', () => {
   // The node's clock is wrong, or it does not trust the new CA yet. Without failover, a third of all reads failed.
   test("a read at an offset fails over from a node that rejects the client's certificate", async () => {
     await write({ put: 'a', value: '1' });
-    cluster.node('n2').forbids = 'the certificate is not valid yet';
+    cluster.node('n2').forbiddenReason = 'the certificate is not valid yet';
     for (let count = 0; count < 6; count++) assert.equal((await ledger.state().get('a', { at: 1 })).offset, 1);
     const alone = await failureOf(ledger.state().get('a', { at: 1, node: 'n2', deadlineMs: 300 }));
     assert.deepEqual([alone.code, alone.retryable], ['FORBIDDEN', true]);
@@ -79,10 +79,10 @@ describe('state', () => {
   test('a rejection is reported as the cause even if the last attempt timed out', async () => {
     const n2 = cluster.node('n2');
     await ledger.state().get('a', { node: 'n2', at: 'local' });
-    n2.forbids = 'the certificate is not valid yet';
+    n2.forbiddenReason = 'the certificate is not valid yet';
     const failure = failureOf(ledger.state().get('a', { node: 'n2', at: 'local', deadlineMs: 900 }));
     await until(() => n2.refusals > 0);
-    n2.forbids = undefined;
+    n2.forbiddenReason = undefined;
     n2.isSilent = true;
     assert.equal((await failure).code, 'FORBIDDEN');
   });

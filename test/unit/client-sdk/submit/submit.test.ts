@@ -312,7 +312,7 @@ describe('submit', () => {
   test("a leader that rejects the client's certificate is not reported as unreachable", async () => {
     await ledger.close();
     ledger = await Ledgerline.connect(`ledgerline://${cluster.node('n2').address}`);
-    cluster.node('n1').forbids = 'the certificate is not valid yet';
+    cluster.node('n1').forbiddenReason = 'the certificate is not valid yet';
     const error = await failureOf(ledger.submit(PAYMENT, { deadlineMs: 300 }));
     assert.deepEqual([error.code, error.outcome], ['FORBIDDEN', 'none']);
     assert.match(error.message, /not valid yet/);

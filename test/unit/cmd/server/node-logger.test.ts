@@ -13,7 +13,7 @@ test('a rotated log is reopened, optionally with another level or destination', 
   const folder = await mkdtemp(join(tmpdir(), 'ledgerline-lines-'));
   context.after(() => rm(folder, { recursive: true, force: true }));
   const file = join(folder, 'node.log');
-  const said = async (name: string) => (await readFile(join(folder, name), 'utf8')).match(/(?<="msg":")[a-z]+/g)?.join();
+  const messagesIn = async (name: string) => (await readFile(join(folder, name), 'utf8')).match(/(?<="msg":")[a-z]+/g)?.join();
   const { log, reconfigure } = openLog({ node: { id: 'n1' }, log: { level: 'info', file } } as ServerConfig);
   log('serving', {}, 'one');
   await rename(file, join(folder, 'old'));
@@ -23,7 +23,7 @@ test('a rotated log is reopened, optionally with another level or destination', 
   log('removed', {}, 'four');
   assert.throws(() => reconfigure({ level: 'info', file: join(folder, 'none', 'node.log') }), { code: 'LOG_FILE' });
   log('removed', {}, 'five');
-  assert.deepEqual([await said('old'), await said('node.log')], ['one,two', 'four,five']);
+  assert.deepEqual([await messagesIn('old'), await messagesIn('node.log')], ['one,two', 'four,five']);
   reconfigure({ level: 'silent' });
 });
 

@@ -54,11 +54,11 @@ function changedOf(initialMembers: readonly InitialMember[], changes: Partial<Fo
 async function verdict(initialMembers: readonly InitialMember[], known: readonly InitialMember[] = THREE): Promise<string> {
   const changed = changedOf(initialMembers);
   if (changed === undefined) return 'as formed';
-  const said: string[] = [];
-  const log: Log = (_, fields) => void said.push(String(fields?.initialMembers));
+  const logged: string[] = [];
+  const log: Log = (_, fields) => void logged.push(String(fields?.initialMembers));
   try {
     await checkChangedMembers(changed, { everyMember: async () => known.map(memberOf) }, log);
-    return said.join();
+    return logged.join();
   } catch (error) {
     return error instanceof CommandError ? error.code : String(error);
   }

@@ -34,14 +34,14 @@ test('a node is unprotected if other machines can reach a port without a certifi
     [{ tls }, '0.0.0.0:1', []],
   ];
   for (const [changes, client, expected] of cases) {
-    const said: unknown[] = [];
+    const logged: unknown[] = [];
     const config = { node: { id: 'n1' }, listen: { client, peer: 'localhost:2' }, ...changes } as ServerConfig;
     const opened = await openTls(
       config,
-      (event, fields) => event === 'unprotected' && said.push(fields?.listen),
+      (event, fields) => event === 'unprotected' && logged.push(fields?.listen),
       () => undefined,
     );
     opened.close();
-    assert.deepEqual([opened.isProtected, said.flat()], [expected.length === 0, expected]);
+    assert.deepEqual([opened.isProtected, logged.flat()], [expected.length === 0, expected]);
   }
 });

@@ -16,14 +16,14 @@ async function certsIn(t: TestContext): Promise<{ readonly certs: Certs; readonl
   const directory = await temporaryDirectory(t);
   const at = (name: string): string => join(directory, name);
   const certs: Certs = async (line) => {
-    let said = '';
+    let printed = '';
     const say = (text: string): void => {
-      said += text;
+      printed += text;
     };
     const args = ['certs', ...line.split(' ').map((word) => (word.includes('/') ? at(word) : word))];
     const signal = new AbortController().signal;
     const exit = await runCommandLine(args, { env: {}, streams: { out: say, err: say }, signal, isTerminal: false });
-    return `${exit} ${said}`;
+    return `${exit} ${printed}`;
   };
   return { certs, at };
 }

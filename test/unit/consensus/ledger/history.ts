@@ -349,7 +349,7 @@ export class History {
       for (const lookup of [undefined, this.#endedLookup(key)]) {
         const answer = this.#ledger.lookup(key, lookup);
         const isApplied = (model.placeOf(key)?.offset ?? Number.POSITIVE_INFINITY) <= model.appliedOffset;
-        assert.ok(answer.kind !== 'not-yet' || !isApplied, `${keyText(key)} is applied and said not to be`);
+        assert.ok(answer.kind !== 'not-yet' || !isApplied, `${keyText(key)} is applied but reported as pending`);
         assert.deepEqual(answer, model.lookup(key, lookup));
       }
     }

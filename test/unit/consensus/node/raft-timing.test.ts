@@ -113,8 +113,8 @@ test('a slow election is not reported as an outage, but a lost quorum is', async
   cluster.isolated.add(follower.id);
   follower.node?.unreachable(id);
   await cluster.time.pass(15_000);
-  assert.deepEqual(cluster.said(follower, 'outage'), []);
-  await cluster.time.until(() => cluster.said(follower, 'outage').length > 0);
+  assert.deepEqual(cluster.logged(follower, 'outage'), []);
+  await cluster.time.until(() => cluster.logged(follower, 'outage').length > 0);
   await cluster.close();
 });
 

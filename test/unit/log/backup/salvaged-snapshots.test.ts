@@ -181,10 +181,10 @@ describe('no thin snapshot of a directory is used, and another directory supplie
       MIGRATING,
     ],
   };
-  for (const [name, [why, spoil, keys]] of Object.entries(cases)) {
+  for (const [name, [why, corrupt, keys]] of Object.entries(cases)) {
     test(name, async (context) => {
       const path = await survivor(keys);
-      await spoil(path);
+      await corrupt(path);
       const alone = await rejectsWith(survey(context, [path]), 'CORRUPT');
       assert.match(alone.what, new RegExp(`the thin snapshot of entry ${NEWER} in ${path} cannot be used: .*${why.source}`));
       const { source, unusableSnapshots, missing } = await survey(context, [path, join(root, 'n2')]);

@@ -52,21 +52,21 @@ test('verify and the storage report the same damaged entries and the same unclea
     const data = await openData(disk);
     const log = await data.openPartition(1);
     await readAllSealed(log);
-    const said = `seed ${seed}: ${JSON.stringify(findings)}`;
+    const context = `seed ${seed}: ${JSON.stringify(findings)}`;
     const ours = indexesOf(ranges(findings));
     const theirs = indexesOf(log.damage);
     const isUnclear = log.recovery.unclearAt !== undefined;
-    if (findings.some(({ severity, code }) => severity === 'unclear' && code === 'ENTRIES')) assert.ok(isUnclear, said);
+    if (findings.some(({ severity, code }) => severity === 'unclear' && code === 'ENTRIES')) assert.ok(isUnclear, context);
     // Damage directly before a damaged last write cannot be repaired, because its digest is unknown. The storage treats
     // both as unclear.
     if (isUnclear) {
-      assert.ok(findings.some(isDamage), said);
+      assert.ok(findings.some(isDamage), context);
       assert.deepEqual(
         theirs.filter((index) => !ours.includes(index)),
         [],
-        said,
+        context,
       );
-    } else assert.deepEqual(ours, theirs, said);
+    } else assert.deepEqual(ours, theirs, context);
     if (log.damage.length === 0 && ours.length === 0) assert.equal(partitions[0]?.end.lastIndex, log.lastIndex, `seed ${seed}`);
     else damaged++;
     await data.close();

@@ -32,17 +32,17 @@ test('an iteration has a byte budget, but admits one transaction of any size', a
 
 test('waiting streams are called in a later iteration, in FIFO order and before new arrivals', async () => {
   const share = new SubmitScheduler();
-  const said: string[] = [];
-  share.wait(one, () => said.push('first'));
+  const order: string[] = [];
+  share.wait(one, () => order.push('first'));
   share.wait(one, () => {
-    said.push('second');
-    share.wait(one, () => said.push('second again'));
+    order.push('second');
+    share.wait(one, () => order.push('second again'));
   });
-  assert.deepEqual(said, []);
+  assert.deepEqual(order, []);
   await nextTurn();
-  assert.deepEqual(said, ['first', 'second']);
+  assert.deepEqual(order, ['first', 'second']);
   await nextTurn();
-  assert.deepEqual(said, ['first', 'second', 'second again']);
+  assert.deepEqual(order, ['first', 'second', 'second again']);
 });
 
 test('waiting clients share an iteration equally, however many streams they have', async () => {
@@ -77,19 +77,19 @@ test('a client that exceeds its rate limit waits, and the others do not', async 
   const slow = new ClientUsage('slow', { ...DEFAULT_CLIENT_LIMITS, requestsPerSecond: 100 }, { now: () => now });
   const share = new SubmitScheduler();
   assert.equal(takeAll(share, slow), 26, 'what was saved up, and the one that is not paid for yet');
-  const said: string[] = [];
+  const order: string[] = [];
   const wait = () => {
-    if (share.take(slow, 1)) said.push('slow');
+    if (share.take(slow, 1)) order.push('slow');
     else share.wait(slow, wait);
   };
   share.wait(slow, wait);
-  share.wait(other, () => said.push('other'));
+  share.wait(other, () => order.push('other'));
   await nextTurn();
   await nextTurn();
-  assert.deepEqual(said, ['other']);
+  assert.deepEqual(order, ['other']);
   now = 10;
-  while (said.length < 2) await new Promise((resolve) => setTimeout(resolve, 1));
-  assert.deepEqual(said, ['other', 'slow']);
+  while (order.length < 2) await new Promise((resolve) => setTimeout(resolve, 1));
+  assert.deepEqual(order, ['other', 'slow']);
 });
 
 test('a client whose readers are throttled can still submit transactions', () => {

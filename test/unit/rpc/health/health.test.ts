@@ -123,9 +123,9 @@ test('a stalled watcher gets the current status once, not every intermediate one
   const { path, requestSerialize, responseDeserialize } = service.Watch ?? assert.fail();
   const stream = client.makeServerStreamRequest(path, requestSerialize, responseDeserialize, { service: 'readiness' });
   stream.on('error', () => undefined);
-  const said: unknown[] = [];
+  const received: unknown[] = [];
   const first = once(stream, 'data');
-  stream.on('data', (answer: unknown) => said.push(answer));
+  stream.on('data', (answer: unknown) => received.push(answer));
   await first;
   // All changes happen in one event-loop iteration, during which nothing is sent.
   const node = new FakeNode();
@@ -134,9 +134,9 @@ test('a stalled watcher gets the current status once, not every intermediate one
     else health.stopping();
   }
   // Sixteen buffered statuses, and then the newest, which differs from the sixteenth.
-  while (said.length < 18) await once(stream, 'data');
+  while (received.length < 18) await once(stream, 'data');
   await call(client, 'List', {});
-  assert.equal(said.length, 18);
-  assert.deepEqual(said.at(-1), { status: 'SERVING' });
+  assert.equal(received.length, 18);
+  assert.deepEqual(received.at(-1), { status: 'SERVING' });
   stream.cancel();
 });

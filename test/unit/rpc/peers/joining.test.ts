@@ -104,7 +104,7 @@ test('a new node is probed, joins once a membership names it, and is accepted by
   assert.deepEqual(comer.saved, [newest, TEXT], 'how it joined, and only then the genesis');
   assert.deepEqual(await founder.introducer.ask(comer.address), { ...asked, isFormed: true });
 
-  const strangers: NodeId[] = [];
+  const unknownPeers: NodeId[] = [];
   const logs = { partitions: 1, findRollback: () => undefined };
   const served = {
     clusterId: GENESIS.clusterId,
@@ -117,7 +117,7 @@ test('a new node is probed, joins once a membership names it, and is accepted by
   founder.server.serve({
     ...served,
     view: () => ({ members: [FOUNDER], appliedIndex: 6 }),
-    onUnknownPeer: ({ node }) => strangers.push(node),
+    onUnknownPeer: ({ node }) => unknownPeers.push(node),
   });
   const transport = new GrpcPeerTransport({
     clusterId: GENESIS.clusterId,
@@ -135,7 +135,7 @@ test('a new node is probed, joins once a membership names it, and is accepted by
   t.after(() => transport.close());
   transport.dial();
   await until(() => transport.connections().every(({ control, bulk }) => control && bulk), 'it is heard');
-  assert.deepEqual(strangers, [N4, N4]);
+  assert.deepEqual(unknownPeers, [N4, N4]);
 });
 
 test('a node that cannot save its join record saves no genesis', async (t) => {

@@ -33,8 +33,8 @@ test('a removed node learns of its removal from every peer that it dials, and wh
   const refused = member.events.filter(({ kind }) => kind === 'peer-refused-us');
   assert.equal(refused.length, 2, 'logged once a lane');
   receiver.view = { ...receiver.view, appliedIndex: 12 };
-  const said = member.removedBy.length;
-  await until(() => member.removedBy.length > said + 1, 'told again');
+  const notices = member.removedBy.length;
+  await until(() => member.removedBy.length > notices + 1, 'told again');
   assert.equal(member.events.filter(({ kind }) => kind === 'peer-refused-us').length, 2, 'another entry is no news');
 });
 
@@ -56,7 +56,7 @@ test('a wiped node is rejected whatever join index it reports, and streams end w
   };
   receiver.server.membersChanged();
   await until(() => joined.events.some((event) => event.kind === 'peer-refused-us' && event.refusal.code === 'OTHER_INCARNATION'), 'told');
-  assert.deepEqual(receiver.strangers, []);
+  assert.deepEqual(receiver.unknownPeers, []);
 });
 
 test('an unknown peer is accepted until its join entry is applied, and is remembered while it has an open stream', async (t) => {
@@ -69,12 +69,12 @@ test('an unknown peer is accepted until its join entry is applied, and is rememb
   receiver.server.membersChanged();
   await new Promise((resolve) => setTimeout(resolve, 50));
   assert.ok(isConnected(stranger), 'nothing of it changed');
-  assert.ok(!receiver.strangers.includes('-n4'));
+  assert.ok(!receiver.unknownPeers.includes('-n4'));
   receiver.view = { ...receiver.view, appliedIndex: 11 };
   receiver.server.membersChanged();
   await until(() => stranger.removedBy.length > 0, 'its entry is applied, and does not name it any more');
-  assert.equal(receiver.strangers.at(-1), '-n4');
-  assert.equal(receiver.strangers.filter((said) => said === '-n4').length, 1);
+  assert.equal(receiver.unknownPeers.at(-1), '-n4');
+  assert.equal(receiver.unknownPeers.filter((change) => change === '-n4').length, 1);
 });
 
 test('a moved member is dialed at its announced address until the member list catches up', () => {
@@ -104,7 +104,7 @@ test('a node that learns that it has moved announces that to the peers that it h
   assert.ok(isConnected(sender), 'nothing is new');
   own.memberSince = 9;
   sender.directory.setMembers(members);
-  await until(() => receiver.said.filter(({ memberSince }) => memberSince === 9).length === 2, 'said on both streams');
+  await until(() => receiver.hellos.filter(({ memberSince }) => memberSince === 9).length === 2, 'a hello on both streams');
 });
 
 test('new members are dialed, removed ones are disconnected, and a changed address or incarnation causes a redial', async (t) => {

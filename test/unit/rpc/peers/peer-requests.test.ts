@@ -228,8 +228,8 @@ test('invalid peers are rejected with a reason, as on streams, and each is logge
   await failsWith('REFUSED', /is incarnation 4{32}/, () => ask({ incarnation: '4'.repeat(32) }));
   await failsWith('REFUSED', /dialed n7 and reached n2/, () => ask({ to: 'n7' as NodeId }));
   await failsWith('UNREACHABLE', /n2 is not another node/, () => ask({ id: N2, incarnation: '2'.repeat(32) }));
-  const said = events.map((event) => (event.kind === 'peer-refused' ? event.refusal.code : event.kind));
-  assert.deepEqual(said, ['OTHER_CLUSTER', 'REMOVED', 'OTHER_INCARNATION', 'WRONG_NODE']);
+  const codes = events.map((event) => (event.kind === 'peer-refused' ? event.refusal.code : event.kind));
+  assert.deepEqual(codes, ['OTHER_CLUSTER', 'REMOVED', 'OTHER_INCARNATION', 'WRONG_NODE']);
 });
 
 test('before the bootstrap a node rejects requests with what it is waiting for, and does not log that', async (t) => {
@@ -323,15 +323,15 @@ test('the server rejects a garbage request, and the client rejects a garbage rep
   const decoded = decodeAskReply(reply ?? Buffer.alloc(0), { kind: 'log-end', partition: 1 });
   assert.equal(decoded.kind === 'refused' && decoded.refusal.code, 'MALFORMED');
 
-  const liar = new Server();
-  liar.addService(
+  const faultyServer = new Server();
+  faultyServer.addService(
     { ask: peerService.ask },
     { ask: (_: unknown, callback: (error: null, value: Buffer) => void) => callback(null, Buffer.from('garbage')) },
   );
   const port = await new Promise<number>((resolve) => {
-    liar.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (_, bound) => resolve(bound));
+    faultyServer.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (_, bound) => resolve(bound));
   });
-  t.after(() => liar.forceShutdown());
+  t.after(() => faultyServer.forceShutdown());
   await failsWith('MALFORMED', /sent a malformed reply/, () => asking(t, port).logEnd(N2, 1));
 });
 

@@ -126,13 +126,13 @@ test('a node detects problems in its own files for which peers would reject it',
 });
 
 /** Opens the TLS files of a node, and records its log events. */
-async function opened(t: TestContext, tls: TlsOptions): Promise<{ readonly said: string[]; readonly files: TlsOptions }> {
-  const said: string[] = [];
-  const log = (event: LogEvent, fields = {}) => void said.push([event, ...Object.values(fields)].join(' '));
+async function opened(t: TestContext, tls: TlsOptions): Promise<{ readonly logged: string[]; readonly files: TlsOptions }> {
+  const logged: string[] = [];
+  const log = (event: LogEvent, fields = {}) => void logged.push([event, ...Object.values(fields)].join(' '));
   const config = { tls, node: { id: 'n1' }, listen: { client: '127.0.0.1:1', peer: '127.0.0.1:2' } } as unknown as ServerConfig;
   const node = await openTls(config, log, () => undefined, { reloadIntervalMs: 5 });
   t.after(() => node.close());
-  return { said, files: tls };
+  return { logged, files: tls };
 }
 
 test('a certificate whose CA has expired is not itself reported as expired', () => {
@@ -143,25 +143,25 @@ test('a certificate whose CA has expired is not itself reported as expired', () 
 });
 
 test('a node does not load files that peers would reject, unless they already reject its current ones', async (t) => {
-  const { said, files } = await opened(t, await filesOf('/O=ledgerline-node/CN=n1'));
-  const isSaid = (lines: readonly string[], pattern: RegExp) => until(() => lines.some((line) => pattern.test(line)), String(pattern));
+  const { logged, files } = await opened(t, await filesOf('/O=ledgerline-node/CN=n1'));
+  const untilLogged = (lines: readonly string[], pattern: RegExp) => until(() => lines.some((line) => pattern.test(line)), String(pattern));
   const take = async ({ key, certificate }: TlsOptions, by: TlsOptions) => {
     await replace(key, by.key);
     await replace(certificate, by.certificate);
   };
   await take(files, await filesOf('/O=ledgerline-node/CN=n2'));
-  await isSaid(said, /^certificates-refused the certificate belongs to 'n2', and this is n1$/);
+  await untilLogged(logged, /^certificates-refused the certificate belongs to 'n2', and this is n1$/);
   const untrusted = await filesOf('/O=ledgerline-node/CN=n1', { from: other });
   await take(files, untrusted);
-  await isSaid(said, /^certificates-refused the certificate is from a CA that this node does not trust/);
-  assert.ok(!said.join().includes('certificates-renewed'));
+  await untilLogged(logged, /^certificates-refused the certificate is from a CA that this node does not trust/);
+  assert.ok(!logged.join().includes('certificates-renewed'));
   await appendFile(files.ca, await readFile(other.ca));
-  await isSaid(said, /^certificates-renewed/);
+  await untilLogged(logged, /^certificates-renewed/);
 
   const late = await opened(t, await filesOf('/O=ledgerline-node/CN=n1', { days: -1 }));
-  await isSaid(late.said, /^certificate-invalid the certificate expired at/);
+  await untilLogged(late.logged, /^certificate-invalid the certificate expired at/);
   await take(late.files, untrusted);
-  await isSaid(late.said, /^certificates-renewed/);
+  await untilLogged(late.logged, /^certificates-renewed/);
 });
 
 test('a node that starts while its files are being replaced waits for the second one', async (t) => {
@@ -170,7 +170,7 @@ test('a node that starts while its files are being replaced waits for the second
   await replace(files.key, next.key);
   const opening = opened(t, files);
   await replace(files.certificate, next.certificate);
-  assert.deepEqual((await opening).said, []);
+  assert.deepEqual((await opening).logged, []);
 });
 
 test('an expiry warning is logged when a fifth of the validity period and less than 30 days remain', async () => {
@@ -189,12 +189,12 @@ test('an expired certificate is logged immediately, and not on every check', asy
   const [good, ended] = await Promise.all([1, -1].map(async (days) => loadTls(await filesOf('/O=ledgerline-node/CN=n1', { days }))));
   assert.ok(good !== undefined && ended !== undefined);
   const identity = { options: good };
-  const said: string[] = [];
-  const look = certificateChecker(identity, (event) => void said.push(event));
+  const logged: string[] = [];
+  const look = certificateChecker(identity, (event) => void logged.push(event));
   for (const options of [good, good, ended, ended]) {
     identity.options = options;
     await look();
-    said.push('-');
+    logged.push('-');
   }
-  assert.deepEqual(said, ['-', '-', 'certificate-invalid', '-', '-']);
+  assert.deepEqual(logged, ['-', '-', 'certificate-invalid', '-', '-']);
 });

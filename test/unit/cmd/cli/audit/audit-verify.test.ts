@@ -51,26 +51,26 @@ function endOf(lines: readonly Buffer[]): LoggedEnd[] {
 
 type Verify = (
   parts: readonly AuditPart[],
-  said: readonly LoggedEnd[],
+  loggedEnds: readonly LoggedEnd[],
 ) => { readonly findings: readonly unknown[]; readonly notes: readonly string[] };
 
 /** Applies every single-byte and single-line corruption, and returns those that `verify` misses. */
 function missedBy(verify: Verify, lines: readonly Buffer[]): string[] {
   const random = new Random(SEED);
   const missed: string[] = [];
-  const said = endOf(lines);
-  const spoiled = (what: string, changed: readonly Buffer[]): void => {
-    const { findings, notes } = verify(partsOf(changed), said);
+  const loggedEnds = endOf(lines);
+  const assertDetected = (what: string, changed: readonly Buffer[]): void => {
+    const { findings, notes } = verify(partsOf(changed), loggedEnds);
     if (findings.length + notes.length === 0) missed.push(what);
   };
   for (const [at, line] of lines.entries()) {
-    spoiled(`line ${at} removed`, lines.toSpliced(at, 1));
-    spoiled(`line ${at} twice`, lines.toSpliced(at, 0, line));
-    if (at > 0) spoiled(`lines ${at - 1} and ${at} swapped`, lines.toSpliced(at - 1, 2, line, lines[at - 1] ?? line));
+    assertDetected(`line ${at} removed`, lines.toSpliced(at, 1));
+    assertDetected(`line ${at} twice`, lines.toSpliced(at, 0, line));
+    if (at > 0) assertDetected(`lines ${at - 1} and ${at} swapped`, lines.toSpliced(at - 1, 2, line, lines[at - 1] ?? line));
     for (let byte = 0; byte < line.length; byte++) {
       const changed = Buffer.from(line);
       changed[byte] = (changed[byte] ?? 0) ^ random.integer(1, 255);
-      spoiled(`byte ${byte} of line ${at}`, lines.toSpliced(at, 1, changed));
+      assertDetected(`byte ${byte} of line ${at}`, lines.toSpliced(at, 1, changed));
     }
   }
   return missed;
@@ -108,8 +108,8 @@ test('the corruption test fails for a verifier that checks only single lines, or
 
 test('each finding is reported once, with its location', () => {
   const lines = linesOf(8);
-  const found = (changed: readonly Buffer[], said = endOf(lines)) =>
-    verifyAudit([{ name: 'a', bytes: Buffer.concat(changed) }], said).findings.map(({ line, what }) => `${line}: ${what}`);
+  const found = (changed: readonly Buffer[], loggedEnds = endOf(lines)) =>
+    verifyAudit([{ name: 'a', bytes: Buffer.concat(changed) }], loggedEnds).findings.map(({ line, what }) => `${line}: ${what}`);
   const altered = Buffer.from((lines[5] ?? assert.fail()).toString().replace('"remove"', '"rename"'));
   assert.deepEqual(found(lines.toSpliced(5, 1, altered)), ['6: this line was changed']);
   assert.deepEqual(found(lines.toSpliced(5, 2)), ['6: 2 lines are missing before this one: number 7 follows 4']);
@@ -127,8 +127,8 @@ test('each finding is reported once, with its location', () => {
 
 test('the verifier reports what it cannot prove', () => {
   const lines = linesOf(8);
-  const notes = (changed: readonly Buffer[], said?: readonly LoggedEnd[]) =>
-    verifyAudit([{ name: 'a', bytes: Buffer.concat(changed) }], said).notes.join('\n');
+  const notes = (changed: readonly Buffer[], loggedEnds?: readonly LoggedEnd[]) =>
+    verifyAudit([{ name: 'a', bytes: Buffer.concat(changed) }], loggedEnds).notes.join('\n');
   assert.match(notes(lines), /^only the log of the node can confirm that line 8 was the last one/);
   assert.match(notes(lines.slice(4), endOf(lines)), /^the lines 1 to 3 are in none of these files/);
   assert.match(notes([...lines, ...linesOf(2)], endOf(lines)), /^a new log begins in a, line 10/);

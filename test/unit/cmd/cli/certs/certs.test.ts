@@ -10,21 +10,21 @@ import { runCommandLine } from '../../../../../cmd/cli/command-line.ts';
 test('init creates missing files, and replaces none', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'certs-'));
   t.after(() => rm(directory, { recursive: true }));
-  const init = async (...nodes: string[]): Promise<{ readonly code: number; readonly said: string }> => {
-    let said = '';
+  const init = async (...nodes: string[]): Promise<{ readonly code: number; readonly printed: string }> => {
+    let printed = '';
     const say = (text: string): void => {
-      said += text;
+      printed += text;
     };
     const context = { env: {}, streams: { out: say, err: say }, signal: new AbortController().signal, isTerminal: false };
-    return { code: await runCommandLine(['certs', 'init', ...nodes, '--dir', directory], context), said };
+    return { code: await runCommandLine(['certs', 'init', ...nodes, '--dir', directory], context), printed };
   };
   const read = (name: string): Promise<string> => readFile(join(directory, name), 'utf8');
 
-  assert.match((await init()).said, /ledgerline authority/);
-  const { code, said } = await init('n1', 'n2');
-  assert.equal(code, 0, said);
-  assert.match(said, /n1 +ledgerline-node +89/);
-  assert.match(said, /operator +ledgerline-admin +89/);
+  assert.match((await init()).printed, /ledgerline authority/);
+  const { code, printed } = await init('n1', 'n2');
+  assert.equal(code, 0, printed);
+  assert.match(printed, /n1 +ledgerline-node +89/);
+  assert.match(printed, /operator +ledgerline-admin +89/);
   assert.equal((await stat(join(directory, 'n1.key'))).mode & 0o777, 0o600);
 
   const before = await Promise.all(['ca.crt', 'ca.key', 'n1.crt', 'n1.key', 'operator.key'].map(read));
@@ -32,7 +32,7 @@ test('init creates missing files, and replaces none', async (t) => {
   assert.deepEqual(await Promise.all(['ca.crt', 'ca.key', 'n1.crt', 'n1.key', 'operator.key'].map(read)), before);
   assert.match(await read('n3.crt'), /BEGIN CERTIFICATE/);
 
-  assert.match((await init('n1', '--gateway', 'localhost', '--gateway', '127.0.0.1')).said, /gateway +ledgerline-admin +89/);
+  assert.match((await init('n1', '--gateway', 'localhost', '--gateway', '127.0.0.1')).printed, /gateway +ledgerline-admin +89/);
   const gateway = await read('gateway.crt');
   assert.equal(new X509Certificate(gateway).subjectAltName, 'DNS:localhost, IP Address:127.0.0.1');
   assert.equal((await init('n1', '--gateway', 'other')).code, 0);

@@ -66,11 +66,11 @@ test("the first line shows the version, or each node's version if they differ", 
 });
 
 test('nodes exposed to other machines are listed, and nodes that do not report exposure are omitted', () => {
-  const said = [false, undefined, true].map((isProtected, at) => ({
+  const reports = [false, undefined, true].map((isProtected, at) => ({
     ...nodeOf(`n${at + 1}`),
     ...(isProtected === undefined ? {} : { isProtected }),
   }));
-  const status = statusOf(said);
+  const status = statusOf(reports);
   assert.equal(statusText(status).split('\n')[1], 'UNPROTECTED: other machines need no certificate to read and write at n1');
   const { partitions } = statusJson(status) as { partitions: { nodes: { isProtected: boolean | null }[] }[] };
   assert.deepEqual(
@@ -78,7 +78,7 @@ test('nodes exposed to other machines are listed, and nodes that do not report e
     [false, null, true],
   );
   assert.deepEqual(warningsOf(status), []);
-  assert.equal(statusText(statusOf(said.slice(1))).split('\n')[1], '');
+  assert.equal(statusText(statusOf(reports.slice(1))).split('\n')[1], '');
 });
 
 test('a node is reported if its lag or its repairs exceed the maximum', () => {

@@ -13,21 +13,21 @@ import { until } from '../../../../support/until.ts';
 
 interface Opened {
   readonly file: AuditFile;
-  readonly said: string[];
+  readonly reported: string[];
 }
 
 function openAt(path: string, slowMs?: number): Opened {
-  const said: string[] = [];
+  const reported: string[] = [];
   const file = new AuditFile({
     path,
     node: 'n1',
-    failed: (why) => said.push(why),
-    recovered: () => said.push('recovered'),
+    failed: (why) => reported.push(why),
+    recovered: () => reported.push('recovered'),
     wrote: () => undefined,
     retryMs: 5,
     ...(slowMs === undefined ? {} : { slowMs }),
   });
-  return { file, said };
+  return { file, reported };
 }
 
 /** Writes these events, and closes the file. */
@@ -83,14 +83,14 @@ test('on a full disk, lines are queued and counted, and are written once space i
   if (!existsSync('/dev/full')) return t.skip('there is no /dev/full');
   const path = await pathIn(t);
   await symlink('/dev/full', path);
-  const { file, said } = openAt(path);
+  const { file, reported } = openAt(path);
   for (let count = 0; count < 1_005; count++) file.append({ event: 'start' });
-  await until(() => said.length > 0);
-  assert.match(said.join(), /^ENOSPC/);
+  await until(() => reported.length > 0);
+  assert.match(reported.join(), /^ENOSPC/);
   assert.deepEqual([file.waiting, file.missing], [1_000, 5]);
   await unlink(path);
   file.reopen();
-  await until(() => said.includes('recovered'));
+  await until(() => reported.includes('recovered'));
   await file.close();
   const events = await eventsIn(path);
   assert.deepEqual([events.length, events.indexOf('missing')], [1_001, 1_000]);
@@ -101,10 +101,10 @@ test('a hung disk blocks no caller', async (t) => {
   execFileSync('mkfifo', [path]);
   const reader = openSync(path, constants.O_RDWR | constants.O_NONBLOCK);
   t.after(() => closeSync(reader));
-  const { file, said } = openAt(path, 20);
+  const { file, reported } = openAt(path, 20);
   for (let count = 0; count < 500; count++) file.append({ event: 'start' });
-  await until(() => said.length > 0);
-  assert.deepEqual(said, ['nothing was written for 20 ms']);
+  await until(() => reported.length > 0);
+  assert.deepEqual(reported, ['nothing was written for 20 ms']);
   const chunk = Buffer.alloc(64 * 1024);
   await until(() => {
     try {
@@ -112,7 +112,7 @@ test('a hung disk blocks no caller', async (t) => {
     } catch {
       // Nothing has been written yet.
     }
-    return said.includes('recovered');
+    return reported.includes('recovered');
   });
   await file.close();
   assert.equal(file.waiting, 0);

@@ -12,8 +12,8 @@ const ACT = { who: 'operator', role: 'admin', remote: '10.0.0.8:1000', act: 'cha
 
 test('every change is written, and repeated denials are aggregated', async (t) => {
   const path = join(await temporaryDirectory({ after: (run) => t.after(run) }), 'audit.log');
-  const said: unknown[] = [];
-  const audit = new NodeAudit({ path, node: 'n1', log: (event, fields) => said.push([event, fields]) });
+  const logged: unknown[] = [];
+  const audit = new NodeAudit({ path, node: 'n1', log: (event, fields) => logged.push([event, fields]) });
   audit.handleEvent('starting', { version: '9.9.9', data: '/data' });
   audit.begin();
   for (let port = 1; port <= 100; port++) audit.handleEvent('client-refused', { ...REFUSED, remote: `10.0.0.9:${port}` });
@@ -31,7 +31,7 @@ test('every change is written, and repeated denials are aggregated', async (t) =
   const bytes = await readFile(path);
   const { findings, last } = verifyAudit([{ name: path, bytes }]);
   assert.deepEqual(findings, []);
-  assert.deepEqual(said, [['audit-end', { number: last?.number, digest: last?.digest }]]);
+  assert.deepEqual(logged, [['audit-end', { number: last?.number, digest: last?.digest }]]);
   const lines = bytes
     .toString()
     .trimEnd()

@@ -18,14 +18,14 @@ test('a follower answers every read with all that was acknowledged, and a node t
   // The follower can ask the leader for its offset, but receives no entries until the read has begun to wait.
   let isLagging = true;
   let recipient: Host | undefined;
-  cluster.hears = (_, to) => {
+  cluster.delivers = (_, to) => {
     recipient = to;
     return true;
   };
   cluster.drops = (message) => isLagging && recipient === follower && 'entries' in message;
   const offset = await pay('b');
   assert.ok(cluster.partition(follower).status().appliedOffset < offset);
-  cluster.liars.set(leader.id, {
+  cluster.peerStubs.set(leader.id, {
     committedOffset: async () => {
       isLagging = false;
       return cluster.partition(leader).status().appliedOffset;

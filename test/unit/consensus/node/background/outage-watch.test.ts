@@ -27,7 +27,7 @@ test('a lost quorum is reported after a few seconds, then every minute, and once
   await cluster.time.pass(4 * SECOND);
   assert.deepEqual(outages(left), []);
   await cluster.time.pass(4 * SECOND);
-  const [first] = cluster.said(left, 'outage');
+  const [first] = cluster.logged(left, 'outage');
   assert.ok(first !== undefined);
   const { since, ...outage } = first;
   const silent = others.map(({ id }) => id).sort();
@@ -35,16 +35,16 @@ test('a lost quorum is reported after a few seconds, then every minute, and once
   assert.ok(Math.abs(since - START_MS - lostAt) <= 2 * SECOND);
 
   await cluster.time.pass(2 * MINUTE);
-  assert.equal(cluster.said(left, 'outage').length, 3);
-  assert.ok(cluster.said(left, 'outage').every((each) => Math.abs(each.since - since) <= 1));
+  assert.equal(cluster.logged(left, 'outage').length, 3);
+  assert.ok(cluster.logged(left, 'outage').every((each) => Math.abs(each.since - since) <= 1));
   for (const host of others) await cluster.start(host);
   await cluster.leading();
   await cluster.time.pass(5 * SECOND);
-  const over = cluster.said(left, 'outage-over');
+  const over = cluster.logged(left, 'outage-over');
   assert.deepEqual(over.flatMap(({ partitions }) => partitions).sort(), [1, 2]);
   for (const { lastedMs } of over) assert.ok(lastedMs > 2 * MINUTE && lastedMs < 2 * MINUTE + 12 * SECOND, `${lastedMs}`);
   await cluster.time.pass(MINUTE);
-  assert.equal(cluster.said(left, 'outage').length, 3);
+  assert.equal(cluster.logged(left, 'outage').length, 3);
   await cluster.close();
 });
 
@@ -56,7 +56,7 @@ test('partitions are reported in numeric order, whichever stalled first', async 
   for (const host of cluster.hosts) if (host !== left) await cluster.stop(host);
   await cluster.time.pass(8 * SECOND);
   assert.deepEqual(
-    cluster.said(left, 'outage').map(({ partitions }) => partitions),
+    cluster.logged(left, 'outage').map(({ partitions }) => partitions),
     [[1, 2]],
   );
   await cluster.close();
@@ -78,13 +78,13 @@ test('an isolated node reports the outage itself, and does not name nodes that r
   await cluster.time.pass(10 * SECOND);
   const silent = cluster.hosts.filter((host) => host !== alone).map(({ id }) => id);
   assert.deepEqual(
-    cluster.said(alone, 'outage').map((outage) => outage.silent),
+    cluster.logged(alone, 'outage').map((outage) => outage.silent),
     [silent],
   );
   for (const host of cluster.hosts) if (host !== alone) assert.deepEqual(outages(host), []);
   cluster.isolated.clear();
   await cluster.time.pass(5 * SECOND);
-  assert.equal(cluster.said(alone, 'outage-over').length, 1);
+  assert.equal(cluster.logged(alone, 'outage-over').length, 1);
   await cluster.close();
 });
 
@@ -99,11 +99,11 @@ test('a leader whose followers respond but write nothing reports their disks', a
     .submit([cluster.submission()], () => undefined);
   await cluster.time.pass(10 * SECOND);
   assert.deepEqual(
-    cluster.said(leader, 'outage').map(({ why, silent }) => [why, silent]),
+    cluster.logged(leader, 'outage').map(({ why, silent }) => [why, silent]),
     [['not-acknowledged', followers]],
   );
   cluster.drops = () => false;
   await cluster.time.pass(5 * SECOND);
-  assert.equal(cluster.said(leader, 'outage-over').length, 1);
+  assert.equal(cluster.logged(leader, 'outage-over').length, 1);
   await cluster.close();
 });

@@ -13,21 +13,21 @@ const passed = (ticking: TickSubscription): number => ticking.takeElapsed();
 test('the timer fires once per heartbeat interval for all current subscribers, in order', async () => {
   const time = new VirtualTime();
   const ticker = new Ticker(time);
-  const said: string[] = [];
+  const calls: string[] = [];
   const ticksToDue = (): number => HEARTBEAT_TICKS;
-  const first = ticker.add({ tick: () => said.push('first'), ticksToDue });
-  ticker.add({ tick: () => said.push('second') });
+  const first = ticker.add({ tick: () => calls.push('first'), ticksToDue });
+  ticker.add({ tick: () => calls.push('second') });
   await time.pass(BEAT_MS);
-  assert.deepEqual(said.splice(0), ['first', 'second']);
+  assert.deepEqual(calls.splice(0), ['first', 'second']);
   first.unsubscribe();
   first.unsubscribe();
-  ticker.add({ tick: () => said.push('third'), ticksToDue });
+  ticker.add({ tick: () => calls.push('third'), ticksToDue });
   await time.pass(BEAT_MS);
-  assert.deepEqual(said.splice(0), ['second', 'third']);
+  assert.deepEqual(calls.splice(0), ['second', 'third']);
   ticker.close();
   ticker.close();
   await time.pass(BEAT_MS);
-  assert.deepEqual(said, []);
+  assert.deepEqual(calls, []);
   assert.equal(time.running, 0);
 });
 
@@ -131,15 +131,15 @@ test('a paused process handles received messages first, and counts only the tick
     endOfIteration: (callback) => time.endOfIteration(callback),
     monotonic: () => time.monotonic() + stoodMs,
   });
-  const said: string[] = [];
-  const ticking = ticker.add({ tick: () => said.push(`tick after ${passed(ticking)}`) });
+  const calls: string[] = [];
+  const ticking = ticker.add({ tick: () => calls.push(`tick after ${passed(ticking)}`) });
   // The timer is late. Messages that arrived in the meantime are handled in the iteration in which it fires.
   time.after(BEAT_MS, () => {
     stoodMs = 10 * BEAT_MS;
-    said.push(`message after ${passed(ticking)}`);
+    calls.push(`message after ${passed(ticking)}`);
   });
   await time.pass(BEAT_MS);
-  assert.deepEqual(said, [`message after ${HEARTBEAT_TICKS - 1}`, 'tick after 0']);
+  assert.deepEqual(calls, [`message after ${HEARTBEAT_TICKS - 1}`, 'tick after 0']);
   ticker.close();
 });
 
@@ -188,10 +188,10 @@ test('a follower replies to all leaders on a node together, whenever each was el
 test('an idle leader sends three heartbeats per election timeout, and each follower replies once', async () => {
   const cluster = await TestCluster.started(3);
   await cluster.time.pass(2_000);
-  const said = new Map<string, number>();
-  cluster.onSend = (_from, { message }) => said.set(message.kind, (said.get(message.kind) ?? 0) + 1);
+  const calls = new Map<string, number>();
+  cluster.onSend = (_from, { message }) => calls.set(message.kind, (calls.get(message.kind) ?? 0) + 1);
   const timeouts = 10;
   await cluster.time.pass(timeouts * ELECTION_TICKS * TICK_MS);
-  assert.deepEqual(Object.fromEntries(said), { heartbeat: timeouts * 2 * 3, 'heartbeat-reply': timeouts * 2 });
+  assert.deepEqual(Object.fromEntries(calls), { heartbeat: timeouts * 2 * 3, 'heartbeat-reply': timeouts * 2 });
   await cluster.close();
 });

@@ -49,7 +49,7 @@ test('the reading of a silent node is kept for an hour', async () => {
   heard(time.monotonic(), 5_000);
   await time.pass(HOUR);
   assert.equal(ahead(), 5_000);
-  assert.equal(clocks.reportedMajority(), undefined, 'what it said of the others is old');
+  assert.equal(clocks.reportedMajority(), undefined, 'its report about the other nodes is stale');
   await time.pass(1);
   assert.equal(ahead(), undefined);
   clocks.close();

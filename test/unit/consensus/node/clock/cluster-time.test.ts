@@ -63,7 +63,7 @@ test('a clock step on the leader does not affect its timestamps', async () => {
   assert.ok(isAbout(await aheadOfNow(cluster), 0));
   await cluster.time.pass(70_000);
   assert.ok(isAbout(await aheadOfNow(cluster), 0));
-  assert.deepEqual(cluster.said(leader, 'clock-jumped'), [{ kind: 'clock-jumped', byMs: 1_000 * DAY }]);
+  assert.deepEqual(cluster.logged(leader, 'clock-jumped'), [{ kind: 'clock-jumped', byMs: 1_000 * DAY }]);
   await cluster.close();
 });
 
@@ -77,7 +77,7 @@ test('a leader whose wrong clock is corrected stamps no entry with the wrong tim
   wrong.clockMs = 0;
   for (let times = 0; times < 5; times++) assert.ok(isAbout(await aheadOfNow(cluster), 0));
   await cluster.time.pass(5_000);
-  assert.ok(cluster.said(wrong, 'clock-differs').every(({ node }) => node === wrong.id));
+  assert.ok(cluster.logged(wrong, 'clock-differs').every(({ node }) => node === wrong.id));
   assert.deepEqual(wrong.node?.clocks().differences, []);
   await cluster.close();
 });
@@ -121,11 +121,11 @@ test('a follower with a wrong clock is reported once, until its clock is correct
   await cluster.time.pass(12_000);
   assert.deepEqual(named(), [follower.id]);
   await cluster.time.pass(30_000);
-  const [said, ...more] = cluster.said(leader, 'clock-differs');
-  assert.ok(said !== undefined && isAbout(said.aheadMs, -2_000));
-  assert.deepEqual([said.node, said.than, more.length], [follower.id, undefined, 0]);
+  const [warning, ...more] = cluster.logged(leader, 'clock-differs');
+  assert.ok(warning !== undefined && isAbout(warning.aheadMs, -2_000));
+  assert.deepEqual([warning.node, warning.than, more.length], [follower.id, undefined, 0]);
   assert.deepEqual(
-    cluster.said(follower, 'clock-differs').map(({ node, than }) => [node, than]),
+    cluster.logged(follower, 'clock-differs').map(({ node, than }) => [node, than]),
     [[follower.id, undefined]],
     'it says so itself, too',
   );
@@ -142,9 +142,9 @@ test('a leader with a wrong clock reports it, and transfers leadership to a node
   await lead(cluster, wrong);
   await cluster.time.pass(25_000);
   assert.notEqual(await cluster.leading(), wrong);
-  const [said] = cluster.said(wrong, 'clock-differs');
-  assert.ok(said !== undefined && isAbout(said.aheadMs, 5_000));
-  assert.equal(said.node, wrong.id);
+  const [warning] = cluster.logged(wrong, 'clock-differs');
+  assert.ok(warning !== undefined && isAbout(warning.aheadMs, 5_000));
+  assert.equal(warning.node, wrong.id);
   await cluster.close();
 });
 
@@ -153,7 +153,7 @@ test('a leader whose skew is small again keeps leading, although its warning has
   const cluster = await withClocks(1_500, 0, 0);
   const [host] = cluster.hosts;
   assert.ok(host !== undefined);
-  await cluster.time.until(() => cluster.said(host, 'clock-differs').length === 1);
+  await cluster.time.until(() => cluster.logged(host, 'clock-differs').length === 1);
   host.clockMs = 700;
   await lead(cluster, host);
   await cluster.time.pass(60_000);
@@ -181,7 +181,7 @@ test('timestamps do not advance while the log is ahead of real time, and the lea
     ahead?.map((time) => [time.partition, time.until]),
     [[1, until]],
   );
-  assert.equal(cluster.said(host, 'time-ahead').length, 1);
+  assert.equal(cluster.logged(host, 'time-ahead').length, 1);
   await cluster.time.pass(100_000);
   assert.deepEqual(host.node?.clocks().ahead, []);
   await cluster.commit();

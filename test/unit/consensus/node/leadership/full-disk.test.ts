@@ -49,7 +49,7 @@ test('a leader that cannot write at all still transfers leadership, and its succ
   leader.log.isFull = true;
   const answer = await cluster.submitTo(leader, []);
   assert.deepEqual([answer.kind === 'refused' && answer.code, leaderNow(cluster) === leader], ['LEADERSHIP_LOST', false]);
-  assert.ok(!cluster.said(leader, 'core').some(({ event }) => event.kind === 'stepped-down' && event.reason !== 'higher-term'));
+  assert.ok(!cluster.logged(leader, 'core').some(({ event }) => event.kind === 'stepped-down' && event.reason !== 'higher-term'));
   await cluster.commit();
   leader.log.isFull = false;
   leader.freeBytes = ROOM;

@@ -97,11 +97,11 @@ for (const [what, comesBack] of [
     leader.node?.unreachable(third.id);
     await cluster.time.pass(1);
     const { events } = leader;
-    events.push = (...said) => {
-      const hasLeft = said.some((event) => event.kind === 'core' && event.event.kind === 'stepped-down');
+    events.push = (...emitted) => {
+      const hasLeft = emitted.some((event) => event.kind === 'core' && event.event.kind === 'stepped-down');
       if (hasLeft) cluster.isolated.add(successor.id);
       if (hasLeft && comesBack) cluster.isolated.delete(third.id);
-      return Array.prototype.push.apply(events, said);
+      return Array.prototype.push.apply(events, emitted);
     };
     const left = leader.node?.transferAllLeadership() ?? assert.fail();
     const named = cluster.partition(leader).transferLeadership(successor.id);

@@ -176,7 +176,7 @@ test('configuration mismatches are reported once by node and key, and block the 
   const ready = answered(node, other);
   assert.equal(ready.save, undefined);
   assert.deepEqual(ready.events[0], { kind: 'configuration-differs', node: N3, key: 'partitions', ours: '1', theirs: '2' });
-  assert.deepEqual(answered(node, other).events, [], 'said once');
+  assert.deepEqual(answered(node, other).events, [], 'reported once');
   assert.ok(answered(node, helloOf(N3)).save, 'equal after a restart');
 });
 

@@ -178,7 +178,7 @@ test('a node that has joined restarts as a member, and a directory of another in
   assert.deepEqual(node.step({ kind: 'tick' }), NOTHING);
   const unknown = helloOf({ node: 'n9' as NodeId, state: 'unformed', genesis: undefined });
   assert.match(JSON.stringify(node.step({ kind: 'introduced', hello: unknown }).events), /n9.*members add n9/);
-  assert.deepEqual(node.step({ kind: 'introduced', hello: unknown }).events, [], 'said once');
+  assert.deepEqual(node.step({ kind: 'introduced', hello: unknown }).events, [], 'reported once');
   assert.throws(() => joiningOf({ genesis: TEXT, joined, incarnation: '6'.repeat(32) }), WrongIncarnationError);
   assert.throws(() => joiningOf({ genesis: TEXT }), WrongIncarnationError);
   assert.equal(joiningOf({ joined }).genesis, undefined, 'the genesis comes last: without it nothing has happened');

@@ -29,7 +29,7 @@ test('a node that lost the entry that added a voter queries that voter once it g
   const [victim, ...others] = cluster.hosts.filter((host) => host !== newest);
   assert.ok(victim !== undefined);
   await cluster.stop(victim);
-  victim.log.spoil(1, victim.log.lastIndex, { noticed: true });
+  victim.log.corrupt(1, victim.log.lastIndex, { noticed: true });
   for (const host of others) await cluster.stop(host);
   await cluster.start(victim);
   await cluster.time.until(() => victim.log.damage.length === 0);

@@ -130,7 +130,7 @@ async function votersAre(cluster: TestCluster, partition: number, voters: readon
 // 2 its majority.
 test('a node does not reject a peer as removed while a partition that it is behind on may still need that peer', async () => {
   const cluster = await TestCluster.started(3, {}, { partitions: 2 });
-  cluster.hears = (from, to) => ['member', 'stranger'].includes(verdictOn(from, to) ?? '');
+  cluster.delivers = (from, to) => ['member', 'stranger'].includes(verdictOn(from, to) ?? '');
   const old = await replace(cluster, 'n1', 'n4');
   for (const partition of [1, 2]) await votersAre(cluster, partition, ['n2', 'n3', 'n4']);
   await cluster.stop(cluster.host(1));
@@ -141,13 +141,13 @@ test('a node does not reject a peer as removed while a partition that it is behi
     await cluster.time.pass(50);
   }
   assert.equal(status().role, 'leader');
-  const judged = cluster.hears;
-  cluster.hears = (from, to, partition) => (to.id !== 'n5' || partition !== 2) && judged(from, to, partition);
+  const judged = cluster.delivers;
+  cluster.delivers = (from, to, partition) => (to.id !== 'n5' || partition !== 2) && judged(from, to, partition);
   const host = await replace(cluster, 'n4', 'n5');
   await votersAre(cluster, 1, ['n2', 'n3', 'n5']);
   await cluster.time.pass(1_000);
   assert.equal(verdictOn(old, host), 'member', 'as a learner of partition 1');
-  cluster.hears = judged;
+  cluster.delivers = judged;
   await votersAre(cluster, 2, ['n2', 'n3', 'n5']);
   await cluster.time.pass(1_000);
   for (const one of cluster.hosts.filter(({ node }) => node !== undefined && node !== old.node))
@@ -172,11 +172,11 @@ test('a leader whose partition 1 is behind transfers its other partitions, so th
     old = await leader();
   }
   const left = cluster.hosts.filter((host) => host !== old).map((host) => host.id);
-  cluster.hears = (_, to, partition) => to !== old || partition !== 1;
+  cluster.delivers = (_, to, partition) => to !== old || partition !== 1;
   await replace(cluster, old.id, 'n4');
   await votersAre(cluster, 1, [...left, 'n4']);
   assert.equal(await leader(), old);
-  cluster.hears = () => true;
+  cluster.delivers = () => true;
   await votersAre(cluster, 2, [...left, 'n4']);
   await cluster.close();
 });
@@ -190,7 +190,7 @@ test('no joint configuration is appended unless a majority of the incoming voter
   const leader = cluster.hosts.find((host) => host.node?.partition(2)?.status().role === 'leader');
   const [deaf, goes] = cluster.hosts.filter((host) => host !== leader);
   assert.ok(leader !== undefined && deaf !== undefined && goes !== undefined);
-  cluster.hears = (from, to, partition) => partition !== 2 || (from !== deaf && to !== deaf);
+  cluster.delivers = (from, to, partition) => partition !== 2 || (from !== deaf && to !== deaf);
   await cluster.time.pass(3_000);
   const node = (await cluster.leading()).node;
   assert.ok(node !== undefined);
@@ -199,7 +199,7 @@ test('no joint configuration is appended unless a majority of the incoming voter
   await votersAre(cluster, 1, [leader.id, deaf.id].sort());
   const point = await cluster.resolved(cluster.partition(leader, 2).takeSnapshot());
   assert.equal(point.kind, 'snapshot-point', JSON.stringify(point));
-  cluster.hears = () => true;
+  cluster.delivers = () => true;
   await votersAre(cluster, 2, [leader.id, deaf.id].sort());
   await cluster.close();
 });

@@ -149,8 +149,8 @@ test('a removed leader transfers leadership first, and the cluster continues', a
   const result = await change(cluster, { kind: 'remove', id: leader.id, force: false });
   assert.equal(result.kind, 'members-changed', JSON.stringify(result));
   await cluster.time.until(() => cluster.hosts.some((host) => host !== leader && cluster.partition(host).status().role === 'leader'));
-  assert.ok(cluster.said(leader, 'core').some(({ event }) => event.kind === 'transfer-began'));
-  assert.ok(!cluster.said(leader, 'core').some(({ event }) => event.kind === 'stepped-down' && event.reason === 'removed'));
+  assert.ok(cluster.logged(leader, 'core').some(({ event }) => event.kind === 'transfer-began'));
+  assert.ok(!cluster.logged(leader, 'core').some(({ event }) => event.kind === 'stepped-down' && event.reason === 'removed'));
   await converged(cluster);
   await cluster.stop(leader);
   await cluster.commit();
@@ -288,12 +288,12 @@ test('partition 1 keeps a node until no other partition needs it to learn the in
   await change(cluster, { kind: 'promote', id: id('n4') });
   await converged(cluster);
   // Partition 2 cannot make progress.
-  cluster.hears = (_from, _to, partition) => partition !== 2;
+  cluster.delivers = (_from, _to, partition) => partition !== 2;
   for (const name of ['n1', 'n2', 'n3']) await change(cluster, { kind: 'remove', id: id(name), force: true });
   await cluster.time.until(() => votersOf(cluster, n4).join() === 'n4');
   await cluster.time.pass(5_000);
   assert.deepEqual(cluster.partition(n4).status().membership.learners, ['n1', 'n2', 'n3']);
-  cluster.hears = () => true;
+  cluster.delivers = () => true;
   await cluster.time.until(() => {
     const [first, second] = [1, 2].map((number) => cluster.partition(n4, number).status());
     return [first, second].every(
@@ -316,7 +316,7 @@ test('a snapshot records the membership at its point, and a node that installs i
   assert.equal(new Set(digests).size, 1);
   const late = await cluster.join('n4');
   await cluster.caughtUp();
-  assert.equal(cluster.said(late, 'installed').length, 1);
+  assert.equal(cluster.logged(late, 'installed').length, 1);
   assert.deepEqual(late.log.memberships, [], 'nothing else says so');
   assert.deepEqual(cluster.partition(late).status().membership, cluster.partition(cluster.host(1)).status().membership);
   await cluster.stop(late);
@@ -384,7 +384,7 @@ test('damaged membership entries are repaired from nodes that only a later entry
   assert.ok(host !== undefined);
   for (const one of left.slice(1)) await cluster.start(one);
   const { log } = host.stores[0] ?? host;
-  for (const index of log.memberships) log.spoil(index, index, { noticed: true });
+  for (const index of log.memberships) log.corrupt(index, index, { noticed: true });
   assert.deepEqual(log.memberships, []);
   await cluster.start(host);
   await cluster.time.until(() => log.damage.length === 0);

@@ -176,7 +176,7 @@ test('an entry that replaced the last one sent is read again', async () => {
 
 test('an append stops before damage, and nothing is sent at damage', async () => {
   const sending = new Sending([10, 10, 10, 10]);
-  sending.log.spoil(3, 3, { noticed: true });
+  sending.log.corrupt(3, 3, { noticed: true });
   strictEqual(await sending.push(1, 4), 2);
   strictEqual(await sending.push(3, 4), undefined);
   strictEqual(await sending.push(3, 2), 2);

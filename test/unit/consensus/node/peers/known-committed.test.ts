@@ -55,7 +55,7 @@ test('a leader whose entry differs from a committed one is rejected, wherever it
   assert.equal(lacking(append(4, 2), 0), 4, 'what the core was told counts, too');
   assert.equal(lacking(append(5, 4), 0), 0);
   assert.equal(lacking(append(1, 1, [1, 1, 1, 2, 2, 3]), 7), 0, 'what is compacted cannot be compared, and the rest is the same');
-  assert.equal(lacking(append(9, 4, [4]), 7), 0, 'of what lies between nothing is said');
+  assert.equal(lacking(append(9, 4, [4]), 7), 0, 'the entries in between are unknown');
 });
 
 test('a leader that offers a snapshot of a conflicting entry is rejected, and one that offers a later entry is not', () => {

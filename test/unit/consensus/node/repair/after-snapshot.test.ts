@@ -19,25 +19,25 @@ test('a log is not reset to a leader’s snapshot until the peers were asked for
   for (const host of cluster.hosts) await cluster.stop(host);
   const end = damaged.log.lastIndex;
   const point = damaged.snapshots.list()[0]?.index ?? 0;
-  damaged.log.spoil(2, point + 2, { noticed: true });
+  damaged.log.corrupt(2, point + 2, { noticed: true });
   damaged.snapshots.kept.length = 0;
-  for (const { id } of others) cluster.liars.set(id, { entries: async () => [], snapshots: async () => [] });
+  for (const { id } of others) cluster.peerStubs.set(id, { entries: async () => [], snapshots: async () => [] });
   for (const host of cluster.hosts) await cluster.start(host);
-  await cluster.time.until(() => cluster.said(damaged, 'install-failed').length > 0);
+  await cluster.time.until(() => cluster.logged(damaged, 'install-failed').length > 0);
   assert.equal(cluster.partition(damaged).status().lastIndex, 1, 'it takes part with the beginning');
   for (const { id, log } of others) {
     const entries = async ({ from }: { readonly from: number }): Promise<EntryBody[]> => {
       await new Promise<void>((resume) => void cluster.time.after(1_500, resume));
       return from > log.base.index ? [log.at(from)] : [];
     };
-    cluster.liars.set(id, { entries });
+    cluster.peerStubs.set(id, { entries });
   }
-  await cluster.time.until(() => cluster.said(damaged, 'began-anew').at(-1)?.lastIndex === end || damaged.log.base.index > 0);
+  await cluster.time.until(() => cluster.logged(damaged, 'began-anew').at(-1)?.lastIndex === end || damaged.log.base.index > 0);
   assert.deepEqual(
     damaged.log.calls.filter((call) => call.startsWith('re')),
     [`repair ${point + 1}..${point + 2}`],
   );
-  cluster.liars.clear();
+  cluster.peerStubs.clear();
   await cluster.caughtUp();
   await cluster.time.pass(2_000);
   await cluster.close();

@@ -35,8 +35,8 @@ async function stoppedCluster() {
 }
 
 /** Silently corrupts the entries. The other nodes start and elect a leader before this one rejoins. */
-async function spoilAndRejoin(cluster: TestCluster, damaged: Host, from: number, to = from): Promise<void> {
-  damaged.log.spoil(from, to, { noticed: false });
+async function corruptAndRejoin(cluster: TestCluster, damaged: Host, from: number, to = from): Promise<void> {
+  damaged.log.corrupt(from, to, { noticed: false });
   // The leader of the newest term had the votes of other nodes, so that term cannot have a leader again.
   const term = Math.max(...cluster.hosts.map(({ log }) => log.hardState.term));
   for (const { log } of cluster.hosts) log.hardState = { term, votedFor: undefined };
@@ -54,9 +54,9 @@ test('an append after a damaged entry of another term is rejected, and the leade
   for (const { log } of others) await appendNoOps(log, { term: term + 1, count: 1 });
   await appendNoOps(damaged.log, { term: term + 2, count: 2 });
   // While a peer does not respond, the node cannot conclude that the damaged entry is unrecoverable.
-  for (const { id } of others) cluster.liars.set(id, { entries: () => Promise.reject(new Error('not now')) });
-  await spoilAndRejoin(cluster, damaged, from);
-  assert.equal(cluster.said(damaged, 'damage-found').length, 1, 'it was met');
+  for (const { id } of others) cluster.peerStubs.set(id, { entries: () => Promise.reject(new Error('not now')) });
+  await corruptAndRejoin(cluster, damaged, from);
+  assert.equal(cluster.logged(damaged, 'damage-found').length, 1, 'it was met');
   assert.deepEqual(damaged.log.damage, []);
   assert.deepEqual(damaged.log.lastDigest, others[0]?.log.lastDigest);
   await cluster.close();
@@ -66,7 +66,7 @@ test('an append after a damaged entry that matches the leader’s waits for the 
   const { cluster, damaged, others, term, from } = await stoppedCluster();
   for (const { log } of cluster.hosts) await appendNoOps(log, { term: term + 1, count: 1 });
   await appendNoOps(damaged.log, { term: term + 2, count: 1 });
-  await spoilAndRejoin(cluster, damaged, from);
+  await corruptAndRejoin(cluster, damaged, from);
   assert.deepEqual(damaged.log.calls, [`repair ${from}..${from}`]);
   assert.deepEqual(damaged.log.lastDigest, others[0]?.log.lastDigest);
   await cluster.close();
@@ -76,9 +76,9 @@ test('if damage starts at an entry of the leader and the rest is unrecoverable, 
   const { cluster, damaged, others, term, from } = await stoppedCluster();
   for (const { log } of cluster.hosts) await appendNoOps(log, { term: term + 1, count: 1 });
   await appendNoOps(damaged.log, { term: term + 2, count: 2 });
-  await spoilAndRejoin(cluster, damaged, from, from + 1);
+  await corruptAndRejoin(cluster, damaged, from, from + 1);
   assert.deepEqual(
-    cluster.said(damaged, 'began-anew').map(({ lastIndex }) => lastIndex),
+    cluster.logged(damaged, 'began-anew').map(({ lastIndex }) => lastIndex),
     [from - 1],
   );
   assert.ok(damaged.log.calls.includes(`raise claim ${from + 2}^${term + 2}`), 'what it held is claimed');
@@ -96,21 +96,21 @@ test('a partition that started with a shortened log restarts with the full log o
   assert.ok(helper !== undefined);
   await appendNoOps(helper.log, { term: term + 1, count: 1 });
   await appendNoOps(damaged.log, { term: term + 1, count: 3 });
-  damaged.log.spoil(from, from, { noticed: true });
+  damaged.log.corrupt(from, from, { noticed: true });
   for (const { id, log } of others) {
     // They have lost acknowledged entries, and vote for no candidate with a shorter log.
     log.hardState = { term: term + 1, votedFor: undefined };
     log.claim = { index: from + 2, term: term + 1 };
-    cluster.liars.set(id, { entries: async () => [], snapshots: async () => [], logEnd: () => Promise.reject(new Error('not now')) });
+    cluster.peerStubs.set(id, { entries: async () => [], snapshots: async () => [], logEnd: () => Promise.reject(new Error('not now')) });
   }
   for (const host of cluster.hosts) await cluster.start(host);
   await cluster.time.until(() => damaged.log.claim !== undefined);
   await cluster.time.pass(10_000);
   assert.equal(cluster.partition(damaged).status().lastIndex, from - 1, 'it takes part with the beginning');
-  cluster.liars.clear();
+  cluster.peerStubs.clear();
   assert.equal(await cluster.leading(), damaged);
   assert.deepEqual(
-    cluster.said(damaged, 'began-anew').map(({ lastIndex }) => lastIndex),
+    cluster.logged(damaged, 'began-anew').map(({ lastIndex }) => lastIndex),
     [from + 2],
   );
   await cluster.caughtUp();
@@ -119,15 +119,15 @@ test('a partition that started with a shortened log restarts with the full log o
 });
 
 /**
- * n1 has `count` entries after `from`. Those in `spoilt` are damaged, and it participates with the log before them. n2
- * has the first `helps` of the entries and serves them as far as `gives` allows. n3 has none. Both claim `from +
+ * n1 has `count` entries after `from`. Those in `corrupted` are damaged, and it participates with the log before them.
+ * n2 has the first `helps` of the entries and serves them as far as `gives` allows. n3 has none. Both claim `from +
  * claims`, so no leader can be elected without that entry. They do not report their log ends until `answers`.
  */
 async function shortened(options: {
   readonly count: number;
   readonly helps: number;
   readonly claims: number;
-  readonly spoilt: readonly number[];
+  readonly corrupted: readonly number[];
 }) {
   const scene = await stoppedCluster();
   const { cluster, damaged, others, term, from } = scene;
@@ -135,7 +135,7 @@ async function shortened(options: {
   assert.ok(helper !== undefined);
   await appendNoOps(helper.log, { term: term + 1, count: options.helps });
   await appendNoOps(damaged.log, { term: term + 1, count: options.count });
-  for (const at of options.spoilt) damaged.log.spoil(from + at, from + at, { noticed: true });
+  for (const at of options.corrupted) damaged.log.corrupt(from + at, from + at, { noticed: true });
   const given = { through: 0 };
   const bodies = async (request: { readonly from: number }): Promise<EntryBody[]> =>
     request.from <= given.through ? [helper.log.at(request.from)] : [];
@@ -143,10 +143,11 @@ async function shortened(options: {
     log.hardState = { term: term + 1, votedFor: undefined };
     log.claim = { index: from + options.claims, term: term + 1 };
     const entries = id === helper.id ? bodies : async () => [];
-    cluster.liars.set(id, { entries, snapshots: async () => [], logEnd: () => Promise.reject(new Error('not now')) });
+    cluster.peerStubs.set(id, { entries, snapshots: async () => [], logEnd: () => Promise.reject(new Error('not now')) });
   }
   const answers = () => {
-    for (const { id } of others) cluster.liars.set(id, { entries: id === helper.id ? bodies : async () => [], snapshots: async () => [] });
+    for (const { id } of others)
+      cluster.peerStubs.set(id, { entries: id === helper.id ? bodies : async () => [], snapshots: async () => [] });
   };
   for (const host of cluster.hosts) await cluster.start(host);
   await cluster.time.until(() => damaged.log.claim !== undefined);
@@ -157,7 +158,7 @@ async function shortened(options: {
 
 // Regression: a repair that completed while the partition was restarting went unnoticed.
 test('a repair that completes during a partition restart takes effect', async () => {
-  const { cluster, damaged, from, given } = await shortened({ count: 3, helps: 2, claims: 2, spoilt: [0, 1] });
+  const { cluster, damaged, from, given } = await shortened({ count: 3, helps: 2, claims: 2, corrupted: [0, 1] });
   const { keyIndex } = damaged.ports;
   const { appliedOffset } = keyIndex;
   let isFirst = true;
@@ -172,17 +173,17 @@ test('a repair that completes during a partition restart takes effect', async ()
   };
   given.through = from;
   await cluster.time.until(() => damaged.log.damage.length === 0);
-  cluster.liars.clear();
+  cluster.peerStubs.clear();
   assert.equal(await cluster.leading(), damaged);
-  assert.deepEqual(cluster.said(damaged, 'began-anew').at(-1)?.lastIndex, from + 2);
+  assert.deepEqual(cluster.logged(damaged, 'began-anew').at(-1)?.lastIndex, from + 2);
   await cluster.close();
 });
 
 // Regression: entry from + 1 is committed, n2 has lost it, and only n1 has it.
 test('if only the first of two damaged ranges is repaired, the entries between them count, and no claim is lowered below them', async () => {
-  const { cluster, damaged, from, given, answers } = await shortened({ count: 3, helps: 1, claims: 1, spoilt: [0] });
+  const { cluster, damaged, from, given, answers } = await shortened({ count: 3, helps: 1, claims: 1, corrupted: [0] });
   const { digest } = damaged.log.at(from + 1);
-  damaged.log.spoil(from + 2, from + 2, { noticed: true });
+  damaged.log.corrupt(from + 2, from + 2, { noticed: true });
   await cluster.time.pass(10_000);
   given.through = from;
   await cluster.time.pass(10_000);
@@ -212,18 +213,18 @@ for (const covers of ['all', 'the beginning']) {
     for (const host of cluster.hosts) await cluster.stop(host);
     const end = damaged.log.lastIndex;
     const point = damaged.snapshots.list()[0]?.index ?? 0;
-    damaged.log.spoil(2, covers === 'all' ? 2 : point + 2, { noticed: true });
+    damaged.log.corrupt(2, covers === 'all' ? 2 : point + 2, { noticed: true });
     damaged.snapshots.kept.length = 0;
     for (const { id, log } of others) {
       assert.ok(log.base.index > 2, 'the others have compacted what is damaged');
-      cluster.liars.set(id, { entries: async () => [], snapshots: async () => [] });
+      cluster.peerStubs.set(id, { entries: async () => [], snapshots: async () => [] });
     }
     for (const host of cluster.hosts) await cluster.start(host);
-    await cluster.time.until(() => cluster.said(damaged, 'install-failed').length > 0);
+    await cluster.time.until(() => cluster.logged(damaged, 'install-failed').length > 0);
     assert.equal(cluster.partition(damaged).status().lastIndex, 1, 'it takes part with the beginning');
-    cluster.liars.clear();
+    cluster.peerStubs.clear();
     await cluster.caughtUp();
-    await cluster.time.until(() => cluster.said(damaged, 'began-anew').at(-1)?.lastIndex === end);
+    await cluster.time.until(() => cluster.logged(damaged, 'began-anew').at(-1)?.lastIndex === end);
     assert.deepEqual(
       damaged.log.calls.filter((call) => call.startsWith('re')),
       covers === 'all' ? [] : [`repair ${point + 1}..${point + 2}`],
@@ -237,9 +238,9 @@ for (const covers of ['all', 'the beginning']) {
 test('entries after damage are not truncated until the leader was asked for the damaged entries', async () => {
   const { cluster, damaged, others, term, from } = await stoppedCluster();
   for (const { log } of cluster.hosts) await appendNoOps(log, { term: term + 1, count: 3 });
-  damaged.log.spoil(from, from, { noticed: true });
-  for (const { id } of others) cluster.liars.set(id, { entries: async () => [], snapshots: async () => [] });
-  cluster.hears = (_, to) => to !== damaged;
+  damaged.log.corrupt(from, from, { noticed: true });
+  for (const { id } of others) cluster.peerStubs.set(id, { entries: async () => [], snapshots: async () => [] });
+  cluster.delivers = (_, to) => to !== damaged;
   const append = damaged.log.append.bind(damaged.log);
   damaged.log.append = (entries) => {
     assert.ok((entries[0]?.index ?? 0) > damaged.log.lastIndex, 'nothing is cut off');
@@ -248,12 +249,12 @@ test('entries after damage are not truncated until the leader was asked for the 
   for (const host of cluster.hosts) await cluster.start(host);
   await cluster.time.until(() => damaged.log.claim !== undefined);
   assert.equal(cluster.partition(damaged).status().lastIndex, from - 1, 'it takes part with the beginning');
-  cluster.hears = () => true;
+  cluster.delivers = () => true;
   await cluster.time.pass(300);
-  cluster.liars.clear();
+  cluster.peerStubs.clear();
   await cluster.caughtUp();
   assert.deepEqual(damaged.log.calls.at(-1), 'drop claim');
   assert.ok(damaged.log.calls.includes(`repair ${from}..${from}`));
-  assert.equal(cluster.said(damaged, 'began-anew').length, 1);
+  assert.equal(cluster.logged(damaged, 'began-anew').length, 1);
   await cluster.close();
 });

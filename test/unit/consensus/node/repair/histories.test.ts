@@ -114,11 +114,11 @@ test('the reported log end includes the claim and damaged entries, and an unboun
   await cluster.stop(host);
   const last = host.log.lastIndex;
   host.log.claim = { index: Number.MAX_SAFE_INTEGER, term: 9 };
-  host.log.spoil(2, 3, { noticed: true });
+  host.log.corrupt(2, 3, { noticed: true });
   await cluster.start(host);
   assert.deepEqual(host.node?.logEnds(), [Number.MAX_SAFE_INTEGER]);
   host.log.claim = undefined;
-  host.log.spoil(last - 1, last, { noticed: true });
+  host.log.corrupt(last - 1, last, { noticed: true });
   assert.deepEqual(host.node?.logEnds(), [host.log.lastIndex]);
   assert.ok(host.log.lastIndex >= last);
 });
@@ -192,9 +192,9 @@ test('a follower with a diverged history halts on contact with an idle leader, e
     await cluster.start(host);
     await cluster.time.until(() => host.failure !== undefined);
     assert.ok(host.failure instanceof Error && host.failure.name === 'DivergenceError', String(host.failure));
-    const said =
+    const pattern =
       /^partition 1: the log of this node differs from that of (n\d) at index (\d+), term 1: the chain digest is [0-9a-f]{64} here and [0-9a-f]{64} there/;
-    const [, leader, index] = said.exec(host.failure.message) ?? [];
+    const [, leader, index] = pattern.exec(host.failure.message) ?? [];
     assert.equal(leader, (await cluster.leading()).id);
     assert.ok(Number(index) >= from, host.failure.message);
     assert.ok(cluster.hosts.every((other) => other === host || other.failure === undefined));

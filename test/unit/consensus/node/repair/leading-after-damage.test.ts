@@ -15,12 +15,12 @@ async function withSnapshot(): Promise<{ cluster: TestCluster; index: number }> 
   return { cluster, index };
 }
 
-function spoil(hosts: readonly Host[], from: number, to: number): void {
-  for (const host of hosts) host.log.spoil(from, to, { noticed: true });
+function corrupt(hosts: readonly Host[], from: number, to: number): void {
+  for (const host of hosts) host.log.corrupt(from, to, { noticed: true });
 }
 
 async function haveNoticed(cluster: TestCluster): Promise<void> {
-  await cluster.time.until(() => cluster.hosts.every((host) => cluster.said(host, 'waiting-for-repair').length > 0));
+  await cluster.time.until(() => cluster.hosts.every((host) => cluster.logged(host, 'waiting-for-repair').length > 0));
 }
 
 async function leads(cluster: TestCluster): Promise<boolean> {
@@ -30,7 +30,7 @@ async function leads(cluster: TestCluster): Promise<boolean> {
 
 test('a cluster continues if all nodes have the same damage below their snapshots, and the leader builds on no damaged entry', async () => {
   const { cluster } = await withSnapshot();
-  spoil(cluster.hosts, 3, 4);
+  corrupt(cluster.hosts, 3, 4);
   await haveNoticed(cluster);
   const leader = await cluster.leading();
   await cluster.commitMany(3);
@@ -47,31 +47,31 @@ test('a cluster continues if all nodes have the same damage below their snapshot
 test('a node is held back while an unreachable peer may have the entries', async () => {
   const { cluster } = await withSnapshot();
   const [away] = cluster.hosts;
-  spoil(cluster.hosts, 3, 4);
-  cluster.liars.set(away?.id as NodeId, { entries: () => Promise.reject(new Error('busy')) });
+  corrupt(cluster.hosts, 3, 4);
+  cluster.peerStubs.set(away?.id as NodeId, { entries: () => Promise.reject(new Error('busy')) });
   await haveNoticed(cluster);
   for (const host of cluster.hosts) if (host !== away) await cluster.time.until(() => cluster.partition(host).status().role !== 'leader');
   await cluster.time.pass(5_000);
   assert.ok(cluster.hosts.every((host) => host === away || cluster.partition(host).status().role !== 'leader'));
-  cluster.liars.clear();
+  cluster.peerStubs.clear();
   await cluster.leading();
   await cluster.close();
 });
 
 test('damage after the snapshot holds a node back, even alongside covered damage or if it is found later', async () => {
   const { cluster, index } = await withSnapshot();
-  spoil(cluster.hosts, 3, 4);
-  spoil(cluster.hosts, index + 2, index + 2);
+  corrupt(cluster.hosts, 3, 4);
+  corrupt(cluster.hosts, index + 2, index + 2);
   await haveNoticed(cluster);
   assert.equal(await leads(cluster), false);
   await cluster.close();
 
   const later = await withSnapshot();
-  spoil(later.cluster.hosts, 3, 4);
+  corrupt(later.cluster.hosts, 3, 4);
   await haveNoticed(later.cluster);
   await later.cluster.leading();
   // The scrubber keeps running.
-  for (const { log } of later.cluster.hosts) log.spoil(later.index + 2, later.index + 2, { noticed: false });
+  for (const { log } of later.cluster.hosts) log.corrupt(later.index + 2, later.index + 2, { noticed: false });
   await later.cluster.time.until(() => later.cluster.hosts.every(({ log }) => log.damage.length === 2));
   assert.equal(await leads(later.cluster), false);
   await later.cluster.close();

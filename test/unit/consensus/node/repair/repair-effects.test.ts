@@ -16,7 +16,7 @@ test('a log reader is notified when the entries that it needs are repaired, even
   // Readers were already notified when the node heard from a leader.
   await cluster.time.pass(100);
   const partition = cluster.partition(host);
-  host.log.spoil(4, 5, { noticed: false });
+  host.log.corrupt(4, 5, { noticed: false });
   const fromOffset = host.log.at(4).firstOffset;
   const read = () => cluster.resolved(partition.readApplied({ fromOffset, bytesMax: 100_000 }));
   let calls = 0;
@@ -36,10 +36,10 @@ test('a log reader is notified when the entries that it needs are repaired, even
 test('valid-looking entries inside the damaged ranges of the nodes repair all of them, as far as the digests prove them', async () => {
   const cluster = await TestCluster.withCommitted(14);
   for (const host of cluster.hosts) await cluster.stop(host);
-  const spoilt = [2, 3, 4, 5, 6, 7, 8, 9];
+  const corrupted = [2, 3, 4, 5, 6, 7, 8, 9];
   for (const [at, host] of cluster.hosts.entries()) {
-    for (const index of spoilt) if (index % 3 === at) host.log.unproven.set(index, host.log.at(index));
-    host.log.spoil(2, 9, { noticed: true });
+    for (const index of corrupted) if (index % 3 === at) host.log.unproven.set(index, host.log.at(index));
+    host.log.corrupt(2, 9, { noticed: true });
   }
   // A superseded entry does not block the repair.
   cluster.host(1).log.unproven.set(2, { ...cluster.host(1).log.at(2), term: 99 });

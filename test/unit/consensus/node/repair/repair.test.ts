@@ -11,15 +11,15 @@ test('a damaged node repairs itself before it participates, and answers peer que
   const cluster = await TestCluster.withCommitted(12);
   const host = await cluster.follower();
   await cluster.stop(host);
-  host.log.spoil(3, 6, { noticed: true });
+  host.log.corrupt(3, 6, { noticed: true });
   cluster.isolated.add(host.id);
   await cluster.start(host);
   await cluster.time.pass(1_000);
   const partition = cluster.partition(host);
   assert.equal(partition.status().appliedIndex, 0);
-  assert.equal(cluster.said(host, 'damage-found').length, 1);
+  assert.equal(cluster.logged(host, 'damage-found').length, 1);
   assert.deepEqual(
-    cluster.said(host, 'waiting-for-repair').map(({ from, to }) => [from, to]),
+    cluster.logged(host, 'waiting-for-repair').map(({ from, to }) => [from, to]),
     [[3, 6]],
   );
   assert.equal(partition.storageStatus().damage.length, 1);
@@ -32,7 +32,7 @@ test('a damaged node repairs itself before it participates, and answers peer que
   cluster.isolated.delete(host.id);
   await cluster.caughtUp();
   assert.deepEqual(host.log.calls, ['repair 3..6']);
-  assert.equal(cluster.said(host, 'repaired').length, 1);
+  assert.equal(cluster.logged(host, 'repaired').length, 1);
   assert.equal(partition.storageStatus().repairedRanges, 1);
   await cluster.close();
 });
@@ -43,9 +43,9 @@ test('different damaged ranges on every node are repaired before any election, i
   await cluster.caughtUp();
   const before = digestsOf(cluster.host(1));
   for (const host of cluster.hosts) await cluster.stop(host);
-  cluster.host(1).log.spoil(2, 6, { noticed: true });
-  cluster.host(2).log.spoil(5, 9, { noticed: true });
-  cluster.host(3).log.spoil(8, 12, { noticed: true });
+  cluster.host(1).log.corrupt(2, 6, { noticed: true });
+  cluster.host(2).log.corrupt(5, 9, { noticed: true });
+  cluster.host(3).log.corrupt(8, 12, { noticed: true });
   for (const host of cluster.hosts) await cluster.start(host);
   await cluster.leading();
   assert.equal(await cluster.commit(), last + 1);
@@ -59,9 +59,9 @@ test('different damaged ranges on every node are repaired before any election, i
 test('a range is assembled from several peers that each have a part of it', async () => {
   const cluster = await TestCluster.withCommitted(14);
   for (const host of cluster.hosts) await cluster.stop(host);
-  cluster.host(1).log.spoil(2, 9, { noticed: true });
-  cluster.host(2).log.spoil(2, 5, { noticed: true });
-  cluster.host(3).log.spoil(6, 9, { noticed: true });
+  cluster.host(1).log.corrupt(2, 9, { noticed: true });
+  cluster.host(2).log.corrupt(2, 5, { noticed: true });
+  cluster.host(3).log.corrupt(6, 9, { noticed: true });
   for (const host of cluster.hosts) await cluster.start(host);
   await cluster.leading();
   for (const host of cluster.hosts) assert.deepEqual(host.log.damage, []);
@@ -73,14 +73,14 @@ test('a peer that lacks the start of a range is asked again for the rest', async
   const cluster = await TestCluster.withCommitted(14);
   const host = cluster.host(1);
   await cluster.stop(host);
-  host.log.spoil(2, 9, { noticed: true });
+  host.log.corrupt(2, 9, { noticed: true });
   const holds = (from: number, to: number) => (request: { readonly from: number; readonly to: number }) =>
     Promise.resolve(request.from < from ? [] : host.log.entries.slice(request.from - 1, Math.min(request.to, to)));
-  cluster.liars.set(cluster.host(2).id, { entries: holds(6, 9) });
-  cluster.liars.set(cluster.host(3).id, { entries: holds(2, 5) });
+  cluster.peerStubs.set(cluster.host(2).id, { entries: holds(6, 9) });
+  cluster.peerStubs.set(cluster.host(3).id, { entries: holds(2, 5) });
   await cluster.start(host);
   await cluster.caughtUp();
-  assert.deepEqual(cluster.said(host, 'waiting-for-repair'), []);
+  assert.deepEqual(cluster.logged(host, 'waiting-for-repair'), []);
   assert.deepEqual(host.log.calls, ['repair 2..9']);
   await cluster.close();
 });
@@ -89,18 +89,18 @@ test('replacement entries from a peer are accepted only if they equal the origin
   const cluster = await TestCluster.withCommitted(12);
   const host = await cluster.follower();
   await cluster.stop(host);
-  host.log.spoil(3, 6, { noticed: true });
+  host.log.corrupt(3, 6, { noticed: true });
   const others = cluster.hosts.filter((other) => other !== host);
   for (const { id, log } of others) {
-    cluster.liars.set(id, {
+    cluster.peerStubs.set(id, {
       entries: async ({ from, to }) =>
         log.entries.slice(from - 1, to).map((entry) => ({ ...entry, timestamp: 5, payload: new Uint8Array(1) })),
     });
   }
   await cluster.start(host);
   await cluster.time.pass(2_000);
-  assert.match(cluster.said(host, 'waiting-for-repair')[0]?.why ?? '', /do not match the original entries/);
-  cluster.liars.delete(others[1]?.id as NodeId);
+  assert.match(cluster.logged(host, 'waiting-for-repair')[0]?.why ?? '', /do not match the original entries/);
+  cluster.peerStubs.delete(others[1]?.id as NodeId);
   await cluster.caughtUp();
   assert.deepEqual(host.log.damage, []);
   await cluster.close();
@@ -110,7 +110,7 @@ test('damage that the applier hits is repaired, and applying continues', async (
   const cluster = await TestCluster.withCommitted(12);
   const host = await cluster.follower();
   await cluster.stop(host);
-  host.log.spoil(5, 6, { noticed: false });
+  host.log.corrupt(5, 6, { noticed: false });
   await cluster.start(host);
   await cluster.caughtUp();
   assert.deepEqual(host.log.calls, ['repair 5..6']);
@@ -125,7 +125,7 @@ test('a reader that hits damage gets no entries until it is repaired', async () 
   await cluster.stop(host);
   await cluster.start(host);
   await cluster.caughtUp();
-  host.log.spoil(5, 6, { noticed: false });
+  host.log.corrupt(5, 6, { noticed: false });
   const partition = cluster.partition(host);
   const { firstOffset } = host.log.at(5);
   const read = () => partition.readApplied({ fromOffset: firstOffset, bytesMax: 1 });
@@ -139,9 +139,9 @@ test('a leader that finds unrecoverable damage steps down, and does not campaign
   const cluster = await TestCluster.withCommitted(12, { scrubBytesPerSecond: 1_000_000 });
   const damaged = await cluster.leading();
   const others = cluster.hosts.filter((host) => host !== damaged);
-  for (const { id } of others) cluster.liars.set(id, { entries: async () => [] });
-  damaged.log.spoil(2, 3, { noticed: false });
-  await cluster.time.until(() => cluster.said(damaged, 'waiting-for-repair').length === 1);
+  for (const { id } of others) cluster.peerStubs.set(id, { entries: async () => [] });
+  damaged.log.corrupt(2, 3, { noticed: false });
+  await cluster.time.until(() => cluster.logged(damaged, 'waiting-for-repair').length === 1);
   await cluster.time.until(() => cluster.partition(damaged).status().role !== 'leader');
   const next = await cluster.leading();
   assert.notEqual(next, damaged);
@@ -149,7 +149,7 @@ test('a leader that finds unrecoverable damage steps down, and does not campaign
     damaged.events.some((event) => event.kind === 'core' && event.event.kind === 'stepped-down' && event.event.reason === 'held-back'),
   );
   await cluster.commitMany(2);
-  cluster.liars.clear();
+  cluster.peerStubs.clear();
   await cluster.time.until(() => damaged.log.damage.length === 0);
   await cluster.stop(next);
   for (const host of others) if (host !== next) await cluster.caughtUp([host, damaged]);
@@ -165,8 +165,8 @@ test('a node with damage below its newest snapshot follows, held back, until it 
   await cluster.caughtUp();
   const host = await cluster.follower();
   await cluster.stop(host);
-  host.log.spoil(3, 4, { noticed: true });
-  for (const { id } of cluster.hosts) if (id !== host.id) cluster.liars.set(id, { entries: () => Promise.reject(new Error('busy')) });
+  host.log.corrupt(3, 4, { noticed: true });
+  for (const { id } of cluster.hosts) if (id !== host.id) cluster.peerStubs.set(id, { entries: () => Promise.reject(new Error('busy')) });
   await cluster.start(host);
   await cluster.caughtUp();
   assert.equal(host.log.damage.length, 1);
@@ -179,7 +179,7 @@ test('a node with damage below its newest snapshot follows, held back, until it 
     'it does not stand',
   );
   cluster.isolated.clear();
-  cluster.liars.clear();
+  cluster.peerStubs.clear();
   await cluster.time.until(() => host.log.damage.length === 0);
   await cluster.caughtUp();
   await cluster.close();
@@ -194,14 +194,14 @@ for (const place of ['in the midst', 'at the end'] as const) {
     const others = cluster.hosts.filter((other) => other !== host);
     await cluster.stop(host);
     const to = place === 'at the end' ? host.log.lastIndex : 4;
-    host.log.spoil(to - 1, to, { noticed: true });
+    host.log.corrupt(to - 1, to, { noticed: true });
     for (let round = 0; round < 2; round++) {
       await cluster.commitMany(8);
       await cluster.snapshot(others);
     }
     await cluster.start(host);
     await cluster.caughtUp();
-    assert.equal(cluster.said(host, 'installed').length, 1);
+    assert.equal(cluster.logged(host, 'installed').length, 1);
     assert.deepEqual(host.log.damage, []);
     await cluster.close();
   });
@@ -232,7 +232,7 @@ async function divergedEnd(): Promise<{ cluster: TestCluster; host: Host; from: 
 // at those indexes.
 test('damaged entries that were never committed are replaced by the leader’s entries', async () => {
   const { cluster, host, from } = await divergedEnd();
-  host.log.spoil(from, host.log.lastIndex, { noticed: true });
+  host.log.corrupt(from, host.log.lastIndex, { noticed: true });
   await cluster.start(host);
   await cluster.caughtUp();
   assert.deepEqual(host.log.damage, []);
@@ -249,7 +249,7 @@ test('a node with unrepaired damage does not vote for a log that is shorter than
   // silently.
   const [first, second, third] = cluster.hosts;
   assert.ok(first !== undefined && second !== undefined && third !== undefined);
-  for (const { log } of [first, second]) log.spoil(9, 10, { noticed: true });
+  for (const { log } of [first, second]) log.corrupt(9, 10, { noticed: true });
   third.log.entries.length = 7;
   third.state.progress = { index: 0, offset: 0 };
   third.keyIndex.appliedOffset = 0;
@@ -282,7 +282,7 @@ test('damage that the others have compacted is covered by one of their snapshots
   host.snapshots.kept = [];
   host.state.progress = { index: 0, offset: 0 };
   host.keyIndex.appliedOffset = 0;
-  host.log.spoil(3, 4, { noticed: true });
+  host.log.corrupt(3, 4, { noticed: true });
   const { lastIndex } = host.log;
   await cluster.start(host);
   await cluster.caughtUp();
@@ -309,12 +309,12 @@ test('a node that started above damage and was repaired later can replicate the 
   for (const one of cluster.hosts) await cluster.stop(one);
   const boundary = host.log.termRuns[1]?.firstIndex ?? 0;
   assert.ok(boundary > 1 && boundary < (host.snapshots.list()[0]?.index ?? 0));
-  host.log.spoil(boundary - 1, boundary + 1, { noticed: true });
-  for (const { id } of [short, third]) cluster.liars.set(id, { entries: () => Promise.reject(new Error('busy')) });
+  host.log.corrupt(boundary - 1, boundary + 1, { noticed: true });
+  for (const { id } of [short, third]) cluster.peerStubs.set(id, { entries: () => Promise.reject(new Error('busy')) });
   await cluster.start(host);
   await cluster.start(third);
   await cluster.leading();
-  cluster.liars.clear();
+  cluster.peerStubs.clear();
   await cluster.time.until(() => host.log.damage.length === 0);
   for (;;) {
     const leader = await cluster.leading();
@@ -337,7 +337,7 @@ test('a node that started above damage and was repaired later can replicate the 
 test('the scrubber finds damage before the entries are needed, and reports each completed pass', async () => {
   const cluster = await TestCluster.withCommitted(12, { scrubBytesPerSecond: 1_000_000 });
   const host = await cluster.follower();
-  host.log.spoil(6, 7, { noticed: false });
+  host.log.corrupt(6, 7, { noticed: false });
   await cluster.time.until(() => host.log.calls.includes('repair 6..7'));
   await cluster.time.until(() => cluster.partition(host).storageStatus().scrubbedAt > 0);
   await cluster.close();
@@ -347,12 +347,12 @@ test('a node with a full disk defers a repair until space is free', async () => 
   const cluster = await TestCluster.withCommitted(12);
   const host = await cluster.follower();
   await cluster.stop(host);
-  host.log.spoil(5, 6, { noticed: true });
+  host.log.corrupt(5, 6, { noticed: true });
   host.freeBytes = 1;
   await cluster.start(host);
   await cluster.time.pass(10_000);
   assert.deepEqual(
-    cluster.said(host, 'waiting-for-repair').map(({ from, to }) => [from, to]),
+    cluster.logged(host, 'waiting-for-repair').map(({ from, to }) => [from, to]),
     [[5, 6]],
   );
   assert.deepEqual(host.log.calls, []);
@@ -371,14 +371,14 @@ test('a repair that runs out of space is retried later, and the node keeps runni
   await cluster.caughtUp();
   const host = await cluster.follower();
   await cluster.stop(host);
-  host.log.spoil(3, 4, { noticed: true });
+  host.log.corrupt(3, 4, { noticed: true });
   host.log.noSpace = new NoSpaceError('there is no space');
   await cluster.start(host);
   await cluster.commitMany(2);
   await cluster.caughtUp();
   await cluster.time.pass(20_000);
   assert.deepEqual(
-    cluster.said(host, 'waiting-for-repair').map(({ why }) => why),
+    cluster.logged(host, 'waiting-for-repair').map(({ why }) => why),
     ['there is no space'],
   );
   assert.equal(host.log.damage.length, 1);
@@ -403,8 +403,8 @@ async function lostAfterOlder(): Promise<{ cluster: TestCluster; host: Host; new
   const host = await cluster.follower();
   await cluster.stop(host);
   Object.assign(cluster, { storage: { ...cluster.storage, retention: { keep: 'snapshot' } } });
-  host.log.spoil(older + 2, older + 3, { noticed: true });
-  for (const { id } of cluster.hosts) if (id !== host.id) cluster.liars.set(id, { entries: async () => [] });
+  host.log.corrupt(older + 2, older + 3, { noticed: true });
+  for (const { id } of cluster.hosts) if (id !== host.id) cluster.peerStubs.set(id, { entries: async () => [] });
   return { cluster, host, newest };
 }
 
@@ -427,8 +427,8 @@ test('damage that the newest snapshot covers is kept while a peer may have the e
   for (const what of ['away', 'rotten'] as const) {
     const { cluster, host, newest } = await lostAfterOlder();
     const others = cluster.hosts.filter((other) => other !== host);
-    if (what === 'away') cluster.liars.set(others[0]?.id as NodeId, { entries: () => Promise.reject(new Error('busy')) });
-    else host.snapshots.rotten.add(newest);
+    if (what === 'away') cluster.peerStubs.set(others[0]?.id as NodeId, { entries: () => Promise.reject(new Error('busy')) });
+    else host.snapshots.unreadable.add(newest);
     await cluster.start(host);
     await cluster.time.pass(5_000);
     assert.equal(host.log.damage.length, 1, what);

@@ -14,8 +14,8 @@ test('a single node drops an unclear end immediately, and reports it', async () 
   await cluster.start(host);
   await cluster.leading();
   assert.deepEqual(host.log.calls, ['drop claim']);
-  assert.equal(cluster.said(host, 'claim').length, 1);
-  assert.equal(cluster.said(host, 'claim-dropped').length, 1);
+  assert.equal(cluster.logged(host, 'claim').length, 1);
+  assert.equal(cluster.logged(host, 'claim-dropped').length, 1);
   assert.equal(await cluster.commit(), last + 1);
   await cluster.close();
 });
@@ -50,7 +50,7 @@ test('an unclear end is settled by the appends of a leader that the others elect
   await cluster.start(host);
   await cluster.time.until(() => host.log.claim === undefined);
   await cluster.caughtUp();
-  assert.deepEqual(cluster.said(host, 'claim-dropped'), []);
+  assert.deepEqual(cluster.logged(host, 'claim-dropped'), []);
   await cluster.close();
 });
 
@@ -60,12 +60,12 @@ test('a response from a leader lowers no claim, because the leader may commit us
   await cluster.stop(host);
   host.log.claim = { index: host.log.lastIndex + 3, term: host.log.hardState.term };
   // The node can send, but receives only responses to its queries.
-  cluster.hears = (_, to) => to !== host;
+  cluster.delivers = (_, to) => to !== host;
   await cluster.start(host);
   await cluster.time.pass(10_000);
   assert.ok(host.log.claim !== undefined);
-  assert.deepEqual(cluster.said(host, 'claim-dropped'), []);
-  cluster.hears = () => true;
+  assert.deepEqual(cluster.logged(host, 'claim-dropped'), []);
+  cluster.delivers = () => true;
   await cluster.time.until(() => host.log.claim === undefined);
   await cluster.caughtUp();
   await cluster.close();
@@ -148,7 +148,7 @@ test('a claim is also lowered if a participating peer finds unrecoverable damage
   claimant.log.claim = { index: Number.MAX_SAFE_INTEGER, term: claimant.log.hardState.term };
   cluster.isolated.add(host.id);
   for (const one of cluster.hosts) await cluster.start(one);
-  host.log.spoil(host.log.lastIndex, host.log.lastIndex, { noticed: false });
+  host.log.corrupt(host.log.lastIndex, host.log.lastIndex, { noticed: false });
   await host.node?.entries({ partition: 1, from: host.log.lastIndex, to: host.log.lastIndex, bytesMax: 1 });
   assert.equal(host.log.damage.length, 1);
   cluster.isolated.clear();

@@ -43,7 +43,7 @@ test('unrepairable corruption does not let retention pass the archive', async (t
   await cluster.commitMany(20);
   await cluster.snapshot();
   await cluster.stop(host);
-  host.log.spoil(3, 3, { noticed: true });
+  host.log.corrupt(3, 3, { noticed: true });
   await cluster.start(host);
   await cluster.time.until(() => cluster.partition(host).storageStatus().lost.length > 0);
   await cluster.time.pass(1_000);
@@ -56,6 +56,6 @@ test('with an archive, only the leader completes snapshots under retention of ev
   const { cluster } = await started(t, 3, { snapshotIntervalBytes: 600 });
   for (let done = 0; done < 120; done++) await cluster.commit([], { named: true });
   await cluster.time.pass(300);
-  assert.ok(cluster.said(await cluster.leading(), 'snapshot-completed').length > 1);
-  assert.deepEqual(cluster.said(await cluster.follower(), 'snapshot-completed'), []);
+  assert.ok(cluster.logged(await cluster.leading(), 'snapshot-completed').length > 1);
+  assert.deepEqual(cluster.logged(await cluster.follower(), 'snapshot-completed'), []);
 });

@@ -59,7 +59,7 @@ export class ArchivingCluster {
   }
 
   completions(host: Host): number {
-    return this.cluster.said(host, 'snapshot-completed').length;
+    return this.cluster.logged(host, 'snapshot-completed').length;
   }
 
   /** Stops a follower until the others have compacted past it, and restarts it with its snapshot download blocked. */
@@ -67,7 +67,8 @@ export class ArchivingCluster {
     const [leader, follower] = [await this.cluster.leading(), await this.cluster.follower()];
     await this.cluster.stop(follower);
     await this.commitUntilOnlyThin();
-    for (const { id } of this.cluster.hosts) this.cluster.liars.set(id, { snapshotBytes: () => Promise.reject(new Error('timed out')) });
+    for (const { id } of this.cluster.hosts)
+      this.cluster.peerStubs.set(id, { snapshotBytes: () => Promise.reject(new Error('timed out')) });
     await this.cluster.start(follower);
     await this.cluster.time.until(() => leader.snapshots.list().length > 0);
     return { leader, follower };

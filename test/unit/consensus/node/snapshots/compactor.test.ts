@@ -43,12 +43,12 @@ test('the two newest snapshots that the log continues from are kept', async () =
 
 test('a snapshot of a damaged entry with a guessed term is kept alongside the only one known to match the log', async () => {
   const { log, snapshots, compactor } = await having(6, 12);
-  log.spoil(3, 7, { noticed: true });
+  log.corrupt(3, 7, { noticed: true });
   await compactor.run();
   assert.deepEqual(indexesOf(snapshots), [12, 6]);
 
   const more = await having(6, 12, 18);
-  more.log.spoil(3, 7, { noticed: true });
+  more.log.corrupt(3, 7, { noticed: true });
   await more.compactor.run();
   assert.deepEqual(indexesOf(more.snapshots), [18, 12]);
 });
@@ -56,7 +56,7 @@ test('a snapshot of a damaged entry with a guessed term is kept alongside the on
 test('a snapshot that is deleted while its verification starts is not reported as corrupt', async () => {
   const { log, snapshots, compactor, storageOptions, events } = await having(6, 12);
   storageOptions.retention = { keep: 'snapshot' };
-  log.spoil(8, 9, { noticed: true });
+  log.corrupt(8, 9, { noticed: true });
   const verify = snapshots.verify.bind(snapshots);
   snapshots.verify = (wanted) => snapshots.removeBelow(wanted + 1).then(() => verify(wanted));
   await compactor.run();

@@ -53,8 +53,8 @@ test('a lagging node installs the leader’s snapshot and continues from it', as
   const { cluster, behind } = await lagging();
   await cluster.start(behind);
   await checkWhole(cluster, behind);
-  assert.equal(cluster.said(behind, 'installing').length, 1);
-  assert.equal(cluster.said(behind, 'installed').length, 1);
+  assert.equal(cluster.logged(behind, 'installing').length, 1);
+  assert.equal(cluster.logged(behind, 'installed').length, 1);
   assert.equal(behind.log.calls.filter((call) => call.startsWith('reset')).length, 1);
   await cluster.close();
 });
@@ -69,7 +69,7 @@ test('installing a snapshot frees the accounts of the snapshot that the node sta
   await setImmediate();
   setFlagsFromString('--expose-gc');
   runInNewContext('gc')();
-  assert.equal(cluster.said(behind, 'installed').length, 1);
+  assert.equal(cluster.logged(behind, 'installed').length, 1);
   assert.deepEqual(
     books.map((book) => book.deref() === undefined),
     [true],
@@ -83,7 +83,7 @@ test('a snapshot that was fetched before a restart is installed without being fe
   await cluster.start(behind);
   assert.ok(cluster.partition(behind).status().appliedIndex < newest.info.index, 'the log is what it was');
   await checkWhole(cluster, behind);
-  assert.equal(cluster.said(behind, 'installing').length, 0);
+  assert.equal(cluster.logged(behind, 'installing').length, 0);
   await cluster.close();
 });
 
@@ -119,7 +119,7 @@ test('chunks that were already received are not requested again', async () => {
   let fails = true;
   for (const host of cluster.hosts) {
     if (host === behind) continue;
-    cluster.liars.set(host.id, {
+    cluster.peerStubs.set(host.id, {
       snapshotBytes: async (request) => {
         asked.push(request.position);
         if (request.position > 0 && fails) throw new Error('away');
@@ -130,7 +130,7 @@ test('chunks that were already received are not requested again', async () => {
   await cluster.start(behind);
   await cluster.time.until(() => asked.length >= 3);
   assert.deepEqual(asked.slice(0, 3), [0, 200, 200]);
-  assert.equal(cluster.said(behind, 'install-failed').length, 1);
+  assert.equal(cluster.logged(behind, 'install-failed').length, 1);
   fails = false;
   await checkWhole(cluster, behind);
   assert.equal(asked.filter((position) => position === 0).length, 1);
@@ -144,16 +144,16 @@ test('a snapshot that arrives damaged from the leader is fetched from another no
   const { cluster, behind } = await lagging();
   const leader = await cluster.leading();
   const { node } = leader;
-  cluster.liars.set(leader.id, {
+  cluster.peerStubs.set(leader.id, {
     snapshotBytes: async (request) => {
       const bytes = (await node?.snapshotBytes(request)) ?? new Uint8Array(0);
       return bytes.map((byte, at) => (at === 100 ? byte ^ 1 : byte));
     },
   });
   await cluster.start(behind);
-  await cluster.time.until(() => cluster.said(behind, 'installed').length === 1);
-  assert.equal(cluster.said(behind, 'install-failed').length, 1);
-  cluster.liars.clear();
+  await cluster.time.until(() => cluster.logged(behind, 'installed').length === 1);
+  assert.equal(cluster.logged(behind, 'install-failed').length, 1);
+  cluster.peerStubs.clear();
   await checkWhole(cluster, behind);
   await cluster.close();
 });
@@ -220,7 +220,7 @@ test('after a failure the leader is retried before each of the other nodes, whic
   const asked: string[] = [];
   for (const host of cluster.hosts) {
     if (host === behind) continue;
-    cluster.liars.set(host.id, {
+    cluster.peerStubs.set(host.id, {
       snapshots: async (partition) => {
         asked.push(host === leader ? 'leader' : 'other');
         if (host !== leader || answers++ === 0) throw new Error('away');

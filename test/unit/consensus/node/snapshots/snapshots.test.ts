@@ -21,7 +21,7 @@ test('all nodes take the same snapshot at a snapshot-point, and keep working mea
     infos.map(() => [index, 9]),
   );
   for (const host of cluster.hosts) {
-    assert.equal(cluster.said(host, 'snapshot-taken').length, 1);
+    assert.equal(cluster.logged(host, 'snapshot-taken').length, 1);
     assert.deepEqual(cluster.partition(host).storageStatus().diverged, []);
   }
   await cluster.close();
@@ -77,7 +77,7 @@ test('a restart continues from the snapshot and applies only later entries', asy
   await cluster.get(host, [], last);
   await cluster.stop(host);
   // Any read before the snapshot-point would now fail.
-  host.log.spoil(1, index - 1, { noticed: false });
+  host.log.corrupt(1, index - 1, { noticed: false });
   await cluster.start(host);
   await cluster.leading();
   assert.equal(cluster.partition(host).status().appliedOffset, last);
@@ -114,11 +114,11 @@ test('a damaged newest snapshot is quarantined, the previous one is used, and re
   const newest = await cluster.snapshot();
   const host = await cluster.follower();
   await cluster.stop(host);
-  host.snapshots.rotten.add(newest);
+  host.snapshots.unreadable.add(newest);
   host.state.clear();
   await cluster.start(host);
   assert.deepEqual(
-    cluster.said(host, 'snapshot-damaged').map(({ index }) => index),
+    cluster.logged(host, 'snapshot-damaged').map(({ index }) => index),
     [newest],
   );
   await cluster.caughtUp();
@@ -133,7 +133,7 @@ test('if all snapshots are damaged and the log is complete, it is replayed from 
   const index = await cluster.snapshot();
   const host = await cluster.follower();
   await cluster.stop(host);
-  host.snapshots.rotten.add(index);
+  host.snapshots.unreadable.add(index);
   host.state.clear();
   await cluster.start(host);
   await cluster.caughtUp();
@@ -222,12 +222,12 @@ test('a node that lost its snapshot does not participate until it has fetched on
 
 test('a log that starts after a snapshot is rejected only if no node has a matching snapshot', async () => {
   const { cluster, host, others } = await withoutSnapshots();
-  for (const { id } of others) cluster.liars.set(id, { snapshots: async () => [] });
+  for (const { id } of others) cluster.peerStubs.set(id, { snapshots: async () => [] });
   await cluster.start(host);
   await cluster.time.until(() => host.failure !== undefined);
   assert.ok(host.failure instanceof MissingSnapshotError);
   await cluster.stop(host);
-  cluster.liars.clear();
+  cluster.peerStubs.clear();
   await cluster.start(host);
   await cluster.caughtUp();
   await cluster.close();
@@ -283,7 +283,7 @@ test('retention by snapshot drops what the older snapshot covers, and readers be
     assert.ok(Array.isArray(entries) && entries[0].index === base.index + 1);
     assert.equal(hex(await cluster.resolved(partition.digestAt(base.index))), hex(base.digest));
     assert.equal(partition.storageStatus().firstIndex, base.index + 1);
-    assert.equal(cluster.said(host, 'compacted').length, 1);
+    assert.equal(cluster.logged(host, 'compacted').length, 1);
   }
   assert.equal(await cluster.commit(), last + 1);
   await cluster.close();
@@ -323,8 +323,8 @@ test('a failed snapshot write is harmless, and the next snapshot-point is attemp
   host.snapshots.failure = Object.assign(new Error('no space left'), { code: 'ENOSPC' });
   await cluster.commitMany(3);
   const taken = await cluster.resolved(cluster.partition(host).takeSnapshot());
-  await cluster.time.until(() => cluster.said(host, 'snapshot-failed').length === 1);
-  assert.match(cluster.said(host, 'snapshot-failed')[0]?.why ?? '', /no space left/);
+  await cluster.time.until(() => cluster.logged(host, 'snapshot-failed').length === 1);
+  assert.match(cluster.logged(host, 'snapshot-failed')[0]?.why ?? '', /no space left/);
   assert.equal(taken.kind, 'snapshot-point');
   host.snapshots.failure = undefined;
   await cluster.commitMany(3);
@@ -340,7 +340,7 @@ test('a node halts if its state is unreadable for a snapshot, instead of silentl
   await cluster.resolved(cluster.partition(host).takeSnapshot());
   await cluster.time.until(() => host.failure !== undefined);
   assert.equal(host.failure, host.state.unreadable);
-  assert.deepEqual(cluster.said(host, 'snapshot-failed'), []);
+  assert.deepEqual(cluster.logged(host, 'snapshot-failed'), []);
   await cluster.stop(host);
 });
 
@@ -350,7 +350,7 @@ test('a state store that was reopened after running out of space fails a snapsho
   await cluster.commitMany(3);
   host.state.unreadable = new NoSpaceError('the state had no space, and was opened again while it was read');
   await cluster.resolved(cluster.partition(host).takeSnapshot());
-  await cluster.time.until(() => cluster.said(host, 'snapshot-failed').length === 1);
+  await cluster.time.until(() => cluster.logged(host, 'snapshot-failed').length === 1);
   const all = { kind: 'range', from: new Uint8Array(), to: undefined, limit: 10 } as const;
   const read = cluster.partition(host).readState(all, { kind: 'local' }, 1000);
   assert.deepEqual(await cluster.resolved(read), { kind: 'refused', code: 'OVERLOADED', outcome: 'none' });
@@ -397,8 +397,8 @@ test('a follower skips and reports a snapshot-point that arrives while it is sti
   await cluster.time.until(() => leader.snapshots.list().length === 1);
   const second = await cluster.resolved(partition.takeSnapshot());
   await cluster.time.until(() => leader.snapshots.list().length === 2);
-  await cluster.time.until(() => cluster.said(follower, 'snapshot-skipped').length === 1);
-  assert.equal(cluster.said(follower, 'snapshot-skipped')[0]?.index, second.kind === 'snapshot-point' ? second.index : 0);
+  await cluster.time.until(() => cluster.logged(follower, 'snapshot-skipped').length === 1);
+  assert.equal(cluster.logged(follower, 'snapshot-skipped')[0]?.index, second.kind === 'snapshot-point' ? second.index : 0);
   goOn();
   await cluster.time.until(() => follower.snapshots.list().length === 1);
   await cluster.close();
@@ -413,10 +413,10 @@ test('the leader proposes no automatic snapshot while writing one, and proposes 
   });
   await cluster.commitMany(60);
   await cluster.time.pass(500);
-  assert.deepEqual([cluster.said(host, 'snapshot-skipped'), host.snapshots.list()], [[], []]);
+  assert.deepEqual([cluster.logged(host, 'snapshot-skipped'), host.snapshots.list()], [[], []]);
   open();
   await cluster.time.until(() => host.snapshots.list().length === 2);
-  assert.deepEqual(cluster.said(host, 'snapshot-skipped'), []);
+  assert.deepEqual(cluster.logged(host, 'snapshot-skipped'), []);
   await cluster.close();
 });
 
@@ -468,7 +468,7 @@ test('a node whose state differs at a common snapshot is reported by the others,
   for (const other of cluster.hosts) {
     const expected = cluster.hosts.filter(({ id }) => (other === host ? id !== host.id : id === host.id)).map(({ id }) => id as NodeId);
     assert.deepEqual(cluster.partition(other).storageStatus().diverged, expected);
-    assert.match(cluster.said(other, 'diverged')[0]?.what ?? '', /the state/);
+    assert.match(cluster.logged(other, 'diverged')[0]?.what ?? '', /the state/);
   }
   await cluster.close();
 });
@@ -479,7 +479,7 @@ test('snapshots are verified on demand', async () => {
   const older = await cluster.snapshot();
   await cluster.commitMany(3);
   const newest = await cluster.snapshot();
-  cluster.host(1).snapshots.rotten.add(older);
+  cluster.host(1).snapshots.unreadable.add(older);
   assert.deepEqual(await cluster.resolved(cluster.partition(cluster.host(1)).verifySnapshots()), [
     { index: newest, error: undefined },
     { index: older, error: 'a flipped bit' },

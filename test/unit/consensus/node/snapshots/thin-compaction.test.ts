@@ -13,7 +13,7 @@ test('the log stays short as the keys grow, and only the leader completes snapsh
     await site.commit(20);
     for (const host of cluster.hosts) assert.ok(entriesOf(host) <= LOG_ENTRIES_MAX, `${host.id} has ${entriesOf(host)} entries`);
   }
-  const completed = cluster.said(await cluster.leading(), 'snapshot-completed').map(({ index }) => index);
+  const completed = cluster.logged(await cluster.leading(), 'snapshot-completed').map(({ index }) => index);
   const gaps = completed.slice(1).map((index, at) => index - (completed[at] ?? 0));
   assert.ok((gaps.at(-1) ?? 0) > 3 * (gaps[0] ?? Number.POSITIVE_INFINITY), `gaps of ${gaps}`);
   assert.equal(site.completions(await cluster.follower()), 0);
@@ -108,7 +108,7 @@ test('the leader keeps the log after a snapshot until a slow follower has instal
   const offered = leader.snapshots.list()[0]?.index ?? 0;
   await site.commit(3 * LOG_ENTRIES_MAX);
   assert.ok(leader.log.base.index <= offered);
-  site.cluster.liars.clear();
+  site.cluster.peerStubs.clear();
   await site.assertKnowsKeys(follower);
   await site.cluster.time.pass(2 * SNAPSHOT_CHECK_MS);
   assert.ok(entriesOf(leader) <= LOG_ENTRIES_MAX);
@@ -226,8 +226,8 @@ test('a completion that would fill the disk does not start until there is space'
   await cluster.time.pass(1_000);
   site.archive.newestSnapshot = 'none';
   await cluster.time.pass(2 * SNAPSHOT_CHECK_MS);
-  assert.match(cluster.said(host, 'snapshot-failed')[0]?.why ?? '', /space for a complete snapshot of about \d+ bytes/);
-  assert.deepEqual(cluster.said(host, 'space-low'), []);
+  assert.match(cluster.logged(host, 'snapshot-failed')[0]?.why ?? '', /space for a complete snapshot of about \d+ bytes/);
+  assert.deepEqual(cluster.logged(host, 'space-low'), []);
   host.freeBytes = freeBytes;
   await cluster.time.pass(2 * SNAPSHOT_COMPLETION_RETRY_MS);
   assert.equal(host.snapshots.list().length, 1);

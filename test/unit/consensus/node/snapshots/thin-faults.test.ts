@@ -18,8 +18,8 @@ for (const fault of ['entry', 'complete snapshot']) {
       await cluster.time.pass(500);
     }
     await cluster.stop(host);
-    if (fault === 'entry') host.log.spoil(index - 2, index - 2, { noticed: true });
-    else host.snapshots.rotten.add(index);
+    if (fault === 'entry') host.log.corrupt(index - 2, index - 2, { noticed: true });
+    else host.snapshots.unreadable.add(index);
     const keys = host.keyIndex.clone();
     host.keyIndex.clear();
     await cluster.start(host).catch(() => undefined);
@@ -41,7 +41,7 @@ for (const lag of [0, 2 * LOG_ENTRIES_MAX]) {
     await site.cluster.stop(host);
     await site.commit(lag);
     const index = (host.snapshots.thin.list()[0]?.index ?? 0) - 2;
-    host.log.spoil(index, index, { noticed: true });
+    host.log.corrupt(index, index, { noticed: true });
     host.keyIndex.clear();
     await site.cluster.start(host);
     await site.assertKnowsKeys(host);
@@ -97,5 +97,5 @@ test('concurrent completions of two partitions do not fill the disk', async (t) 
   const reads = partitions.map((one) => one.readSnapshot({ index: one.storageStatus().snapshotIndex, position: 0, length: 1 }));
   await Promise.allSettled(reads);
   await cluster.time.pass(400);
-  assert.deepEqual(cluster.said(host, 'space-low'), []);
+  assert.deepEqual(cluster.logged(host, 'space-low'), []);
 });

@@ -95,7 +95,7 @@ test('a node with a corrupt entry knows the current members', async (t) => {
   const host = cluster.host(1);
   while (host.log.lastIndex < (host.snapshots.thin.list()[0]?.index ?? 0) + 3) await site.commit(1);
   await cluster.stop(host);
-  host.log.spoil(host.log.lastIndex - 1, host.log.lastIndex - 1, { noticed: true });
+  host.log.corrupt(host.log.lastIndex - 1, host.log.lastIndex - 1, { noticed: true });
   await cluster.start(host);
   assert.deepEqual(host.node?.memberIds(), ['n1', 'n2', 'n3']);
 });

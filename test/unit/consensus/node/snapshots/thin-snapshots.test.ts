@@ -78,7 +78,7 @@ test('a restart continues from a thin snapshot without loading keys or reading o
   const host = cluster.host(1);
   const last = await commitNamed(cluster, 40);
   await cluster.stop(host);
-  host.log.spoil(1, newestThin(host).index - 1, { noticed: false });
+  host.log.corrupt(1, newestThin(host).index - 1, { noticed: false });
   await cluster.start(host);
   await assertKnowsKeys(cluster, host, last);
   assert.deepEqual([host.keyIndex.loads, host.log.damage], [0, []]);
@@ -131,7 +131,7 @@ test('retention completes snapshots less often as the keys grow, and drops the l
   const cluster = await started(1, DROPS_LOG);
   const host = cluster.host(1);
   await commitNamed(cluster, 200);
-  const completed = cluster.said(host, 'snapshot-completed').map(({ index }) => index);
+  const completed = cluster.logged(host, 'snapshot-completed').map(({ index }) => index);
   const gaps = completed.slice(1).map((index, at) => index - (completed[at] ?? 0));
   assert.ok((gaps.at(-1) ?? 0) > 1.5 * (gaps[0] ?? Number.POSITIVE_INFINITY), `gaps of ${gaps}`);
   assert.ok(host.log.base.index > 0 && host.log.base.index <= (host.snapshots.list()[1]?.index ?? 0));
@@ -142,7 +142,7 @@ test('a completed snapshot equals the one that a node without thin snapshots tak
   const cluster = await started(3, DROPS_LOG);
   const [leader, unfinalized] = [await cluster.leading(), await cluster.follower()];
   cluster.isFinalized = (host) => host !== unfinalized;
-  while (cluster.said(leader, 'snapshot-completed').length === 0) await commitNamed(cluster, 2);
+  while (cluster.logged(leader, 'snapshot-completed').length === 0) await commitNamed(cluster, 2);
   assert.deepEqual(unfinalized.snapshots.thin.list(), []);
   assert.deepEqual(leader.snapshots.list()[0], unfinalized.snapshots.list()[0]);
   assert.deepEqual(cluster.partition(leader).storageStatus().diverged, []);
@@ -159,8 +159,8 @@ test('a leader that started from a thin snapshot installs a complete one on a fo
   for (const host of others) await cluster.stop(host);
   for (const host of cluster.hosts) await cluster.start(host);
   await assertKnowsKeys(cluster, away, last);
-  assert.equal(cluster.said(away, 'installed').length, 1);
-  assert.deepEqual(cluster.said(away, 'install-failed'), []);
+  assert.equal(cluster.logged(away, 'installed').length, 1);
+  assert.deepEqual(cluster.logged(away, 'install-failed'), []);
   await cluster.close();
 });
 
@@ -170,7 +170,7 @@ test('a node leads despite unrepairable damage that a thin snapshot covers, and 
   await commitNamed(cluster, 40);
   await cluster.stop(host);
   const { index } = newestThin(host);
-  host.log.spoil(index - 3, index - 2, { noticed: true });
+  host.log.corrupt(index - 3, index - 2, { noticed: true });
   await cluster.start(host);
   await cluster.leading();
   await cluster.time.until(() => host.snapshots.list()[0]?.index === index);
@@ -186,7 +186,7 @@ test('the survivor of a lost majority completes the thin snapshot that covers it
   const last = await commitNamed(cluster, 40);
   for (const each of cluster.hosts) await cluster.stop(each);
   const { index, nextOffset } = newestThin(host);
-  host.log.spoil(index - 3, index - 2, { noticed: true });
+  host.log.corrupt(index - 3, index - 2, { noticed: true });
   await cluster.start(host);
   await cluster.time.pass(3_000);
   const [complete] = host.snapshots.list();
@@ -200,9 +200,9 @@ test('complete snapshots with bit rot behind a thin one are found and replaced, 
   let last = await commitNamed(cluster, 60);
   while (newestThin(host).index <= (host.snapshots.list()[0]?.index ?? 0)) last = await commitNamed(cluster, 2);
   const rotten = host.snapshots.list().map(({ index }) => index);
-  for (const index of rotten) host.snapshots.rotten.add(index);
+  for (const index of rotten) host.snapshots.unreadable.add(index);
   await cluster.time.pass(5_000);
-  assert.equal(cluster.said(host, 'snapshot-damaged')[0]?.index, rotten[0]);
+  assert.equal(cluster.logged(host, 'snapshot-damaged')[0]?.index, rotten[0]);
   await restartWithoutIndex(cluster, host);
   await assertKnowsKeys(cluster, host, last);
   await cluster.close();
@@ -215,7 +215,7 @@ test('a completion that fails is reported, keeps the log, and is retried', async
   const [complete] = host.snapshots.list();
   host.snapshots.failure = new Error('EIO');
   await commitNamed(cluster, 50);
-  assert.equal(cluster.said(host, 'snapshot-failed')[0]?.why, 'EIO');
+  assert.equal(cluster.logged(host, 'snapshot-failed')[0]?.why, 'EIO');
   assert.deepEqual(host.snapshots.list()[0], complete);
   assert.ok(host.log.base.index <= (complete?.index ?? 0));
   host.snapshots.failure = undefined;
@@ -231,7 +231,7 @@ test('nodes compare their thin snapshots', async () => {
   const [host, other] = [cluster.host(1), cluster.host(2)];
   assert.deepEqual(cluster.partition(host).storageStatus().diverged, []);
   const differing = () => other.snapshots.thin.list().map((info) => ({ ...info, stateDigest: new Uint8Array(32) }));
-  cluster.liars.set(other.id, { snapshots: async (_, kind) => (kind === 'thin' ? differing() : []) });
+  cluster.peerStubs.set(other.id, { snapshots: async (_, kind) => (kind === 'thin' ? differing() : []) });
   await commitNamed(cluster, 15);
   await cluster.time.pass(1_500);
   assert.deepEqual(cluster.partition(host).storageStatus().diverged, [other.id]);
@@ -244,7 +244,7 @@ test('a start without the key index keeps a thin snapshot that is the only cover
   const last = await commitNamed(cluster, 60);
   await cluster.stop(host);
   const { index } = newestThin(host);
-  host.log.spoil(index - 2, index - 2, { noticed: true });
+  host.log.corrupt(index - 2, index - 2, { noticed: true });
   const keys = host.keyIndex.clone();
   host.keyIndex.clear();
   await cluster.start(host).catch(() => undefined);

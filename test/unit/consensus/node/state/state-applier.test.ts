@@ -67,10 +67,10 @@ test('a node whose state was ahead of the snapshot that repairs its log converge
   await cluster.time.pass(200);
   assert.ok(host.state.progress.index > point + 10, 'the state is further than the snapshot');
   await cluster.stop(host);
-  host.log.spoil(3, point + 1, { noticed: true });
+  host.log.corrupt(3, point + 1, { noticed: true });
   await cluster.start(host);
   await cluster.caughtUp();
-  assert.equal(cluster.said(host, 'began-anew').length, 1);
+  assert.equal(cluster.logged(host, 'began-anew').length, 1);
   const last = await cluster.commit([['put', 'last', 'yes']]);
   const leader = await cluster.leading();
   assert.deepEqual(valuesOf(await cluster.get(host, ['last'], last)), valuesOf(await cluster.get(leader, ['last'], last)));
@@ -94,7 +94,7 @@ for (const isWiped of [false, true]) {
     await cluster.caughtUp();
     await cluster.time.pass(200);
     await cluster.stop(host);
-    host.log.spoil(1, 2, { noticed: false });
+    host.log.corrupt(1, 2, { noticed: false });
     if (isWiped) host.state.clear();
     if (isWiped) host.keyIndex.clear();
     await cluster.start(host);
