@@ -94,7 +94,7 @@ export class FakeNode {
   tailHoldMs = 0;
   /** A non-zero value simulates a diverged log: the same transactions with different chain digests. */
   history = 0;
-  /** Omits the digests from tails and receipts, as the first release does. */
+  /** Omits the digests from tails and receipts, as versions before 0.1.0 do. */
   omitsDigests = false;
   /** The first offset that is still in its log, and the index up to which it has no digests. */
   firstOffset = 1;

@@ -11,8 +11,8 @@ import { tableText } from '../common/table.ts';
 
 /** The number of hex digits of a digest to display. */
 const DIGEST_DIGITS = 16;
-/** Nodes of the first release do not report a version. */
-const FIRST_RELEASE = 'of the first release';
+/** Nodes before 0.1.0 do not report a version. */
+const UNREPORTED_VERSION = 'before 0.1.0';
 
 const UPGRADE_PENDING = 'upgrade not finalized: rollback is possible, and accounts need `ledgerline upgrade finalize`';
 
@@ -136,7 +136,7 @@ export function statusText(status: ClusterStatus): string {
 /** The common version of the reachable nodes, or each node's version if they differ. */
 function versionText({ partitions }: ClusterStatus): string {
   const nodes = partitions[0]?.nodes.filter(({ role }) => role !== 'unreachable') ?? [];
-  const versions = nodes.map(({ version }) => version ?? FIRST_RELEASE);
+  const versions = nodes.map(({ version }) => version ?? UNREPORTED_VERSION);
   if (new Set(versions).size <= 1)
     return versions
       .slice(0, 1)

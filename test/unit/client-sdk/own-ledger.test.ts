@@ -1,5 +1,5 @@
 // Programs implement the ledger interface themselves, as test doubles or wrappers, and infer the types from the client.
-// This file must compile as it did with the first release.
+// This file must compile as it did before 0.1.0.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Ledgerline } from '@ledgerline/client';

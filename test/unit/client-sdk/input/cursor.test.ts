@@ -104,7 +104,7 @@ describe('place', () => {
     assert.deepEqual(await offsets({ after: restored, to: 6 }), [6]);
   });
 
-  test('nodes of the first release return no cursors, and a cursor is validated against them with a separate call', async () => {
+  test('nodes before 0.1.0 return no cursors, and a cursor is validated against them with a separate call', async () => {
     const place = await submit(4);
     ofAll({ omitsDigests: true });
     assert.equal(await submit(1), '');

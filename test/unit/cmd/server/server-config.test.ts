@@ -258,7 +258,7 @@ test('a file is decoded in the encoding that it was saved in, and never garbled'
   for (const encoding of ['utf-8', 'utf-16le', 'utf-16be', 'windows-1252'])
     assert.equal(await dataOf(iconv.encode(text, encoding, { addBOM: true })), join(directory, 'comptabilité'), encoding);
   await assert.rejects(dataOf(iconv.encode(text, 'macintosh')), /n1\.yaml: cannot be read: line 2 is not UTF-8/);
-  // The first release created the directory under a garbled name, and the node must keep using it.
+  // Versions before 0.1.0 created the directory under a garbled name, and the node must keep using it.
   await mkdir(join(directory, 'comptabilit\ufffd'));
   assert.equal(await dataOf(iconv.encode(text, 'windows-1252')), join(directory, 'comptabilit\ufffd'));
   assert.equal(await dataOf(Buffer.from(text)), join(directory, 'comptabilité'));

@@ -25,7 +25,7 @@ test('other paths are absolute or relative to the base', () => {
   assert.equal(pathOf('a'), resolve('a'));
 });
 
-test('a directory that the first release created under the unexpanded name is still used', async () => {
+test('a directory that a version before 0.1.0 created under the unexpanded name is still used', async () => {
   await mkdir(join(directory, '~/kept'), { recursive: true });
   await mkdir(join(directory, '$DATA/kept'), { recursive: true });
   assert.equal(pathOf('~/kept', directory), join(directory, '~/kept'));

@@ -61,7 +61,7 @@ test("the first line shows the version, or each node's version if they differ", 
     return statusText(statusOf([...nodes, away])).split('\n')[0];
   };
   assert.equal(firstLine('0.2.0', '0.2.0'), 'cluster c   version 0.2.0');
-  assert.equal(firstLine('0.2.0', undefined), 'cluster c   versions: n1 0.2.0, n2 of the first release');
+  assert.equal(firstLine('0.2.0', undefined), 'cluster c   versions: n1 0.2.0, n2 before 0.1.0');
   assert.equal(firstLine(), 'cluster c');
 });
 

@@ -60,7 +60,7 @@ test('each kind of problem is detected by its check', async () => {
   ]);
   assert.deepEqual(await concerns({ committed: undefined }), ['FAIL leaders: nothing commits in partition 1']);
   assert.deepEqual(await concerns({ nodes: [{ version: '0.2.0' }, { version: '0.2.0' }, {}] }), [
-    'WARN versions: n1 runs 0.2.0, n2 runs 0.2.0, n3 runs the first release',
+    'WARN versions: n1 runs 0.2.0, n2 runs 0.2.0, n3 runs a version before 0.1.0',
   ]);
   assert.deepEqual(await concerns({ nodes: [{ applied: 20_000 }, { applied: 20_000 }, {}] }), [
     'WARN lag: n3 lacks 19999 entries of partition 1',

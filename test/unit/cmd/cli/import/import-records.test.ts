@@ -133,7 +133,7 @@ test('an empty or header-only file has no records', async () => {
   assert.deepEqual(await lines('id,n\n'), []);
 });
 
-test('a file gets the same keys and data as in the first release, so it commits once', async () => {
+test('a file gets the same keys and data as before 0.1.0, so it commits once', async () => {
   // Each line is what the release 0.1.0 sent.
   const files: readonly (readonly [name: string, content: string, expected: readonly string[]])[] = [
     [
