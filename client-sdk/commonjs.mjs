@@ -8,13 +8,13 @@ import { build } from 'esbuild';
 const DIST = join('client-sdk', 'dist');
 const OUT = join(DIST, 'commonjs');
 
-/** The entry points for `require`, relative to both folders. */
+/** The entry points for `require`, relative to `src`. */
 const DOORS = ['index.js', 'stores/memory.js', 'stores/postgres.js', 'stores/sqlite.js'];
 
 rmSync(OUT, { recursive: true, force: true });
 mkdirSync(OUT);
 await build({
-  entryPoints: DOORS.map((door) => join(DIST, door)),
+  entryPoints: DOORS.map((door) => join(DIST, 'src', door)),
   outdir: OUT,
   outbase: DIST,
   bundle: true,

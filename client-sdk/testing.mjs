@@ -19,20 +19,26 @@ const common = {
 const clientAt = (doors) => ({
   name: 'client',
   setup({ onResolve }) {
-    onResolve({ filter: /^@ledgerline\/client/ }, ({ path }) => doors[path] && { path: doors[path], external: true });
+    onResolve({ filter: /^(@ledgerline\/client|#protocol)/ }, ({ path }) => doors[path] && { path: doors[path], external: true });
     onResolve({ filter: /^(@grpc\/grpc-js|protobufjs)/ }, () => ({ external: true }));
   },
 });
 
 await build({
   ...common,
-  outfile: join(DIST, 'testing', 'index.js'),
+  outfile: join(DIST, 'src', 'testing', 'index.js'),
   format: 'esm',
-  plugins: [clientAt({ '@ledgerline/client': '../index.js', '@ledgerline/client/internal': '../internal.js' })],
+  plugins: [
+    clientAt({
+      '@ledgerline/client': '../index.js',
+      '@ledgerline/client/internal': '../internal.js',
+      '#protocol': '../../protocol/index.js',
+    }),
+  ],
 });
 await build({
   ...common,
-  outfile: join(DIST, 'commonjs', 'testing', 'index.js'),
+  outfile: join(DIST, 'commonjs', 'src', 'testing', 'index.js'),
   format: 'cjs',
   // CommonJS has no `import.meta.url`.
   define: { 'import.meta.url': 'moduleUrl' },

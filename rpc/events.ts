@@ -1,5 +1,5 @@
 // The events of the RPC layer: one per state change, never one per message. cmd/server formats them as log lines.
-import type { WireResult } from '@ledgerline/client/internal';
+import type { WireResult } from '#protocol';
 import type { NodeId } from '../consensus/vocabulary/types.ts';
 import type { Role } from './roles.ts';
 

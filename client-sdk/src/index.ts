@@ -1,7 +1,14 @@
 // The public entry point of `@ledgerline/client`. `A as B` keeps `B`, a name from an earlier release, as an alias.
+
+export type * from '../protocol/types/account-effects.ts';
+export type * from '../protocol/types/activity.ts';
+export type { ArchiveStatus } from '../protocol/types/archive.ts';
+export type { ClockDifference, ClockStatus, TimeAhead } from '../protocol/types/clocks.ts';
+export type { ClusterLimits, Outcome } from '../protocol/types/common.ts';
+export type { IntendedSet, Member } from '../protocol/types/members.ts';
+export type { LogEntry, Snapshot, SnapshotPosition, SnapshotPosition as SnapshotPlace } from '../protocol/types/storage.ts';
 export type {
   CallOptions,
-  ClusterLimits,
   ClusterStatus,
   CommittedTransaction,
   Delta,
@@ -18,7 +25,6 @@ export type {
   LookupAnswer,
   LookupOptions,
   NodeStatus,
-  Outcome,
   PartitionOptions,
   ReadOptions,
   ResolveAnswer,
@@ -28,12 +34,9 @@ export type {
   SubmitReceipt,
   TransactionInput,
 } from './api/api.ts';
-export type * from './api/api-account-effects.ts';
 export type * from './api/api-account-reads.ts';
 export type * from './api/api-accounts.ts';
 export type * from './api/api-activity.ts';
-export type { ArchiveStatus } from './api/api-archive.ts';
-export type { ClockDifference, ClockStatus, TimeAhead } from './api/api-clocks.ts';
 export type { ConnectOptions, OnBehalfOf, TlsOptions } from './api/api-connect.ts';
 export type {
   BuildProgress,
@@ -57,16 +60,7 @@ export type {
   ViewStatus,
 } from './api/api-derive.ts';
 export type { LedgerlineEvents } from './api/api-events.ts';
-export type {
-  ClusterMembers,
-  IntendedSet,
-  Member,
-  MemberProgress,
-  MembersChange,
-  MembersChanged,
-  NewMember,
-  PartitionMembers,
-} from './api/api-members.ts';
+export type { ClusterMembers, MemberProgress, MembersChange, MembersChanged, NewMember, PartitionMembers } from './api/api-members.ts';
 export type {
   NoTypes,
   PayloadInput,
@@ -79,13 +73,9 @@ export type {
   TypedTransaction,
 } from './api/api-payload.ts';
 export type {
-  LogEntry,
   NodeSnapshots,
   NodeVerdicts,
   ReadAt,
-  Snapshot,
-  SnapshotPosition,
-  SnapshotPosition as SnapshotPlace,
   StateEntry,
   StatePage,
   StateRangeOptions,

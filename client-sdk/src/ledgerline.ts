@@ -1,9 +1,11 @@
 // The Ledgerline client: its public methods, their argument checks, and its lifecycle. Other modules implement each
 // call.
+
+import type { ClusterLimits } from '../protocol/types/common.ts';
+import type { LogEntry } from '../protocol/types/storage.ts';
 import { accountsPartition, LedgerAccounts } from './accounts/accounts.ts';
 import type {
   CallOptions,
-  ClusterLimits,
   ClusterStatus,
   CommittedTransaction,
   KeyInput,
@@ -24,7 +26,6 @@ import type { ConnectOptions } from './api/api-connect.ts';
 import type { ConsumeOptions, Consumer, View, ViewOptions } from './api/api-derive.ts';
 import type { ClusterMembers, MembersChange, MembersChanged } from './api/api-members.ts';
 import type { NoTypes, PayloadInput, PayloadTypes, TypedInput, TypedTransaction } from './api/api-payload.ts';
-import type { LogEntry } from './api/api-storage.ts';
 import type { TailOptions } from './api/api-tail.ts';
 import type { Decision, RowsDecision, RowsTransactOptions, TransactOptions, TransactResult } from './api/api-transact.ts';
 import type { Transfers, TransfersOptions } from './api/api-transfers.ts';

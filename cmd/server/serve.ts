@@ -2,7 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay, setTimeout as sleep } from 'node:timers/promises';
-import { deltasOf } from '@ledgerline/client/internal';
+import { deltasOf } from '#protocol';
 import { UpgradeFinalizer } from '../../consensus/node/membership/upgrade-finalizer.ts';
 import { Node, type NodeOptions } from '../../consensus/node/node.ts';
 import type { StateStore } from '../../consensus/ports/state-store.ts';

@@ -2,7 +2,7 @@
 import { hash, randomBytes } from 'node:crypto';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { ServerCredentials } from '@grpc/grpc-js';
-import { deltasOf } from '@ledgerline/client/internal';
+import { deltasOf } from '#protocol';
 import { Node } from '../../consensus/node/node.ts';
 import type { Replica } from '../../consensus/node/replica.ts';
 import type { EntrySteps } from '../../consensus/ports/entry-steps.ts';

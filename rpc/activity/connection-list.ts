@@ -4,7 +4,8 @@ import type { Http2Server, ServerHttp2Session } from 'node:http2';
 import type { TLSSocket } from 'node:tls';
 import { ServerInterceptingCall, type ServerInterceptor } from '@grpc/grpc-js';
 import type { ConnectedClient } from '@ledgerline/client';
-import { commonNameOf, decodeRequestHello, ledgerService, organizationsOf, readOnBehalfOf, WireError } from '@ledgerline/client/internal';
+import { commonNameOf, organizationsOf, readOnBehalfOf } from '@ledgerline/client/internal';
+import { decodeRequestHello, ledgerService, WireError } from '#protocol';
 import { roleAmong } from '../roles.ts';
 import { expiryOf, presentedBy } from '../tls/chain.ts';
 

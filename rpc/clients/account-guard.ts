@@ -1,6 +1,6 @@
 // Authorizes and reports the privileged account operations of one submit stream: opening an account that may go below
 // zero, and setting a limit or a status. They can create money, so each is recorded in the audit log.
-import { decodeAccountOutcome, textOfBytes, type WireRefusal, type WireResult } from '@ledgerline/client/internal';
+import { decodeAccountOutcome, textOfBytes, type WireRefusal, type WireResult } from '#protocol';
 import type { AccountOperation } from '../../consensus/vocabulary/accounts.ts';
 import type { Submission } from '../../consensus/vocabulary/types.ts';
 import type { ActionDetails, ClientAction, LogRpc } from '../events.ts';

@@ -10,7 +10,7 @@ import {
   SNAPSHOT_OFFSET_TRAILER,
   type StatusCode,
   WireError,
-} from '@ledgerline/client/internal';
+} from '#protocol';
 import { ArchiveUnavailableError } from '../../consensus/ports/archive.ts';
 import type { PartitionService } from '../../consensus/ports/service.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';

@@ -1,5 +1,5 @@
 // The minimum role for each call of the client port. A new call does not compile without one.
-import { ledgerService } from '@ledgerline/client/internal';
+import { ledgerService } from '#protocol';
 import { healthService } from '../health/health.ts';
 import type { Role } from '../roles.ts';
 import { reflectionService } from './reflection.ts';

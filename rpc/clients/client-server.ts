@@ -4,7 +4,7 @@
 import type { EventEmitter } from 'node:events';
 import type { Server, ServerCredentials, ServerDuplexStream, ServerUnaryCall, ServerWritableStream, sendUnaryData } from '@grpc/grpc-js';
 import * as client from '@ledgerline/client/internal';
-import { HEARTBEAT_MS } from '@ledgerline/client/internal';
+import { HEARTBEAT_MS } from '#protocol';
 import type { UpgradeService } from '../../consensus/ports/cluster-format.ts';
 import type { NodeService, PartitionService, ReadScheduler } from '../../consensus/ports/service.ts';
 import { CLIENT_FIRST_WINDOW_BYTES, SERVER_CLOSE_MS, STATE_READ_VALUES_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';

@@ -1,6 +1,6 @@
 // The checks common to all client calls: cluster id, protocol version and partition number. Also defines the
 // options that all stream handlers share.
-import { type ClientHello, commonProtocol, PROTOCOL_MAX, PROTOCOL_MIN, type ServerHello } from '@ledgerline/client/internal';
+import { type ClientHello, commonProtocol, PROTOCOL_MAX, PROTOCOL_MIN, type ServerHello } from '#protocol';
 import type { NodeService, PartitionService, ReadScheduler } from '../../consensus/ports/service.ts';
 import { FEW_TRANSACTIONS_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import type { ClientUsage } from '../limits/client-usage.ts';

@@ -1,7 +1,8 @@
 // gRPC server reflection, v1 and v1alpha, for the services of the client port. The methods are registered at startup,
 // but their implementation takes long to load, so the first call loads it.
 import type { MethodDefinition, Server, ServerDuplexStream } from '@grpc/grpc-js';
-import { holdOneMessage, ledgerService } from '@ledgerline/client/internal';
+import { holdOneMessage } from '@ledgerline/client/internal';
+import { ledgerService } from '#protocol';
 import { BoundedWriter } from '../bounded-stream.ts';
 import { failureOf, statusOf } from './call-failure.ts';
 

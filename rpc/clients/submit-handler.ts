@@ -2,19 +2,19 @@
 // results of one event-loop iteration into one response. The number of unanswered transactions is limited. Above the
 // limit the stream is paused, and HTTP/2 flow control applies backpressure to the client.
 import type { Readable, Writable } from 'node:stream';
+import { holdOneMessage } from '@ledgerline/client/internal';
 import {
   accountOutcomesOf,
   decodeSubmitRequest,
   EnvelopeError,
   type EnvelopeLimits,
   encodeSubmitResponse,
-  holdOneMessage,
   type IdentifiedResult,
   parseEnvelope,
   type ResultRun,
   type ServerHello,
   type SubmitRequest,
-} from '@ledgerline/client/internal';
+} from '#protocol';
 import type { PartitionService, SubmitStream } from '../../consensus/ports/service.ts';
 import {
   CLIENT_MESSAGE_TRANSACTIONS_MAX,

@@ -1,6 +1,6 @@
 // Filters the entries of a tail ("Filters" in client.proto). It sends the matching transactions together with the range
 // that was scanned, so that the reader can verify that it missed nothing.
-import { type FilterPredicate, filterPredicate, splitTransactions, type TailBatch, type WireFilter } from '@ledgerline/client/internal';
+import { type FilterPredicate, filterPredicate, splitTransactions, type TailBatch, type WireFilter } from '#protocol';
 
 export class TailSelection {
   readonly #matches: FilterPredicate;

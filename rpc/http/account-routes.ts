@@ -1,8 +1,8 @@
 // The routes that read accounts: balances, lists, open holds, statements and totals.
 
 import type { Account, AccountStatementLine, Accounts, CallOptions } from '@ledgerline/client';
-import { ACCOUNT_TREE_CHILDREN_MAX } from '@ledgerline/client/internal';
 import { z } from 'zod';
+import { ACCOUNT_TREE_CHILDREN_MAX } from '#protocol';
 import {
   accountId,
   booleanParameter,

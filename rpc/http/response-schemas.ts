@@ -1,7 +1,8 @@
 // The schemas of the ledger's responses. They document the API and are checked by tests, but not at run time: a failed
 // check could only turn a committed write into an error. Each `id` names a component of /openapi.json.
-import { DECLINE_REASONS } from '@ledgerline/client/internal';
+
 import { z } from 'zod';
+import { DECLINE_REASONS } from '#protocol';
 
 export const integer = z.int().meta({ format: 'int64' });
 export const time = integer.describe('Milliseconds since 1970.');

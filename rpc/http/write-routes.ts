@@ -1,8 +1,8 @@
 // The routes that write to the ledger. Each validates its whole request first, and then makes exactly one SDK call, so
 // no error of the gateway's own can follow a commit.
 import type { AccountKey, AccountTransfer, DeltaInput, Lock } from '@ledgerline/client';
-import { DELTAS_MAX } from '@ledgerline/client/internal';
 import { z } from 'zod';
+import { DELTAS_MAX } from '#protocol';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import {
   accountId,

@@ -1,7 +1,7 @@
 // The interceptor that applies a client's limits to each of its calls: the number of open calls, the size of a request,
 // the memory held by its open requests, and its request and byte rates.
 import { Metadata, ServerInterceptingCall, type ServerInterceptor, status as Status } from '@grpc/grpc-js';
-import { CODE_TRAILER, ledgerService, MESSAGE_BYTES_MAX } from '@ledgerline/client/internal';
+import { CODE_TRAILER, ledgerService, MESSAGE_BYTES_MAX } from '#protocol';
 import { CLIENT_REQUEST_BYTES_MAX, DECODED_VALUE_BYTES, STATE_READ_KEYS_MAX } from '../../consensus/vocabulary/limits.ts';
 import type { LogRpc } from '../events.ts';
 import { safeText, setTrailer } from '../safe-status.ts';

@@ -1,6 +1,6 @@
 // Tracks one client's usage of a node: connections, open calls, and requests and bytes per second. A client is
 // identified by the name in its certificate, or by its address without TLS, and may consist of many processes.
-import { ledgerService } from '@ledgerline/client/internal';
+import { ledgerService } from '#protocol';
 import { CLIENT_CALLS_MAX, CLIENT_CONNECTIONS_MAX, CLIENT_WAITING_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 
 const BURST_MS = 250;

@@ -1,7 +1,7 @@
 // Limits the memory that stalled clients occupy on a node: incomplete incoming messages and unread responses. Above the
 // limit, the node cancels the largest calls of the client that holds the most.
 import { constants, type Http2Server, type Http2Session, type ServerHttp2Stream } from 'node:http2';
-import { MESSAGE_BYTES_MAX } from '@ledgerline/client/internal';
+import { MESSAGE_BYTES_MAX } from '#protocol';
 import { CLIENT_SUSPEND_MS, CLIENT_WINDOW_BYTES, CLIENTS_HELD_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import type { LogRpc } from '../events.ts';
 import { widenSession } from '../server-options.ts';

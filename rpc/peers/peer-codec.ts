@@ -2,8 +2,8 @@
 // All incoming data is validated here, once: a decoded message is well-formed, but its content may still be wrong.
 // Payloads are not copied: they are subarrays of an incoming frame, and chunks of an outgoing one.
 
-import { checkUint, varintBytes, writeVarint } from '@ledgerline/client/internal';
 import { ledgerline } from '#gen/peer.js';
+import { checkUint, varintBytes, writeVarint } from '#protocol';
 import { MembershipError, readMembership } from '../../consensus/ports/membership.ts';
 import { isBatch } from '../../consensus/vocabulary/batch.ts';
 import {

@@ -2,8 +2,8 @@
 // (`PeerRequests`). All incoming data is validated here, once: a request against the limits, and a response against its
 // request.
 
-import { checkUint } from '@ledgerline/client/internal';
 import { ledgerline } from '#gen/peer.js';
+import { checkUint } from '#protocol';
 import type { PeerLogEnd } from '../../consensus/ports/peer-requests.ts';
 import {
   DAMAGED_COPY_BYTES_MAX,

@@ -2,8 +2,8 @@
 // All methods exchange raw bytes, so that a malformed message fails in this code, with a clear reason, and not inside
 // grpc-js.
 import type { MethodDefinition } from '@grpc/grpc-js';
-import { checkUint, versionField } from '@ledgerline/client/internal';
 import { ledgerline } from '#gen/peer.js';
+import { checkUint, versionField } from '#protocol';
 import type { LocalFormat } from '../../consensus/ports/cluster-format.ts';
 import type { FormingHello, FormingState } from '../../consensus/ports/forming-protocol.ts';
 import { isRun, type LogEnds } from '../../consensus/ports/log-ends.ts';

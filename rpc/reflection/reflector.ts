@@ -3,8 +3,8 @@
 import { EventEmitter } from 'node:events';
 import type { MethodDefinition } from '@grpc/grpc-js';
 import { ReflectionService } from '@grpc/reflection';
-import { WireError } from '@ledgerline/client/internal';
 import protobuf from 'protobufjs/minimal.js';
+import { WireError } from '#protocol';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { DESCRIPTOR_SETS } from './gen/descriptors.ts';
 

@@ -8,7 +8,8 @@ import {
   type ServerInterceptor,
   status as Status,
 } from '@grpc/grpc-js';
-import { CODE_TRAILER, readOnBehalfOf } from '@ledgerline/client/internal';
+import { readOnBehalfOf } from '@ledgerline/client/internal';
+import { CODE_TRAILER } from '#protocol';
 import type { CallerFields, LogRpc } from '../events.ts';
 import { hasRole, lowerRole, organizationOf, type Role } from '../roles.ts';
 import { safeText, setTrailer } from '../safe-status.ts';

@@ -1,7 +1,7 @@
 // The conformance suite for the SDK's `Store`, on any database.
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
-import type { Records, Store } from '#client-sdk/dist/api/api-store.js';
+import type { Records, Store } from '#client-sdk/dist/src/api/api-store.js';
 import { type On, suiteOf } from './suite.ts';
 
 /** Two service instances' handles to one store, and a string table as the service would query it. */

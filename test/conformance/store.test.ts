@@ -128,7 +128,7 @@ describe('SQLite', { skip: NO_SQLITE }, () => {
   });
 
   test('SQLite is found when a bundler has replaced the import of a computed name with a stub', async () => {
-    const bundle = join(process.cwd(), 'client-sdk/dist/commonjs/stores/sqlite.js');
+    const bundle = join(process.cwd(), 'client-sdk/dist/commonjs/src/stores/sqlite.js');
     const stub = (name: string): unknown => (name.includes('sqlite') ? assert.fail('not in the bundle') : createRequire(bundle)(name));
     const loaded = { exports: {} as { sqliteStore: typeof sqliteStore } };
     compileFunction(await readFile(bundle, 'utf8'), ['require', 'module'])(stub, loaded);

@@ -2,7 +2,7 @@
 import type { Bug } from './bug.ts';
 
 /** The SDK is built into its own package, next to the root of the build. */
-const SDK = '../client-sdk/dist';
+const SDK = '../client-sdk/dist/src';
 
 export const SDK_BUGS = {
   'timeout-reported-as-failure': {

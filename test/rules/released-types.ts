@@ -36,8 +36,8 @@ function checksOf(declarations: string, module: string, position: number): strin
     ([, name]) => name,
   );
   const names = [...new Set([...reexported, ...declared])].map((name) => `${name} as ${name}${position}`);
-  return `import type { ${names.join(', ')} } from './new/${module}.js';
-    declare const current${position}: typeof import('./new/${module}.js');
+  return `import type { ${names.join(', ')} } from './new/src/${module}.js';
+    declare const current${position}: typeof import('./new/src/${module}.js');
     export const asReleased${position}: typeof import('./old/${module}.js') = current${position};`;
 }
 

@@ -131,7 +131,15 @@ test('test files that share a process have no top-level hook that affects the ot
 });
 
 test('no files and no folders import from each other, not even types', () => {
-  const product = files('cmd/*.ts', 'cmd/*.tsx', 'consensus/*.ts', 'log/*.ts', 'rpc/*.ts', 'client-sdk/src/*.ts');
+  const product = files(
+    'cmd/*.ts',
+    'cmd/*.tsx',
+    'consensus/*.ts',
+    'log/*.ts',
+    'rpc/*.ts',
+    'client-sdk/src/*.ts',
+    'client-sdk/protocol/*.ts',
+  );
   const sources = product.map((path) => ({ path, text: read(path) }));
   assert.deepEqual(importsInCycles(sources, 'files'), []);
   assert.deepEqual(importsInCycles(sources, 'folders'), []);
@@ -161,6 +169,7 @@ test('a wrong import does not compile', async () => {
     ['consensus/core', 'export const planted = Date.now() + setTimeout(() => {}, 1);\n'],
     ['consensus/core', "export { isNodeId } from '../ports/genesis.ts';\n"],
     ['consensus/ledger', "export { Raft } from '../core/raft.ts';\n"],
+    ['client-sdk/protocol', "export { Ledgerline } from '../src/ledgerline.ts';\n"],
     ['log', "export { Node } from '../consensus/node/node.ts';\n"],
     ['log', "export { openJournal } from './journal/index.ts';\n"],
     ['cmd/server', "export { openJournal } from '../../log/journal/index.ts';\n"],

@@ -1,7 +1,7 @@
 // A submit call whose result is ignored.
 
-import { InDoubtKeys } from '#client-sdk/dist/submit/in-doubt-keys.js';
-import { SubmitCall } from '#client-sdk/dist/submit/submit-call.js';
+import { InDoubtKeys } from '#client-sdk/dist/src/submit/in-doubt-keys.js';
+import { SubmitCall } from '#client-sdk/dist/src/submit/submit-call.js';
 
 export function someCall(): SubmitCall {
   return new SubmitCall({

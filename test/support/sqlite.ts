@@ -1,5 +1,5 @@
 // Whether this Node.js can load SQLite.
-import { openerOf } from '#client-sdk/dist/stores/sqlite-library.js';
+import { openerOf } from '#client-sdk/dist/src/stores/sqlite-library.js';
 
 /** For `{ skip: NO_SQLITE }`: the reason why SQLite is unavailable, or `false`. */
 export const NO_SQLITE: string | false = await openerOf().then(

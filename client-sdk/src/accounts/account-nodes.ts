@@ -1,11 +1,12 @@
 // Chooses the node for each attempt of one account read. Any node can serve it, and the leader needs the fewest round
 // trips. Nodes retain different parts of the log and learn of a finalization at different times, so COMPACTED and
 // NOT_FINALIZED fail a read only after every other reachable node has been tried.
+
+import type { WireRefusal } from '../../protocol/messages.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { NodeConnection } from '../cluster/connection.ts';
 import { NodeChoice } from '../cluster/node-choice.ts';
-import type { WireRefusal } from '../codec/messages.ts';
 
 /** The response that is assumed for a node whose release does not support accounts. */
 export const EARLIER_RELEASE: WireRefusal = { kind: 'refused', code: 'NOT_FINALIZED', outcome: 'none' };

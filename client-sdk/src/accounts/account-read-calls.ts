@@ -1,18 +1,19 @@
 // Sends account reads to the nodes and retries them: a query is one call, and a scan is a stream that resumes after a
 // failure. account-reader.ts builds the public reads from these.
-import type { CallOptions } from '../api/api.ts';
-import { LedgerlineError } from '../api/errors.ts';
-import { type CallScope, type ClientContext, READ_RETRY, withScope } from '../cluster/call-scope.ts';
-import { type NodeConnection, transportError } from '../cluster/connection.ts';
-import { callNode } from '../cluster/leader-call.ts';
+
 import {
   decodeReadAccountsResponse,
   decodeScanAccountsMessage,
   encodeReadAccountsRequest,
   encodeScanAccountsRequest,
-} from '../codec/codec-account-reads.ts';
-import type { WireRefusal } from '../codec/messages.ts';
-import type { WireAccountAnswer, WireAccountQuery, WireAccountScan, WireScanPart } from '../codec/messages-account-reads.ts';
+} from '../../protocol/codec-account-reads.ts';
+import type { WireRefusal } from '../../protocol/messages.ts';
+import type { WireAccountAnswer, WireAccountQuery, WireAccountScan, WireScanPart } from '../../protocol/messages-account-reads.ts';
+import type { CallOptions } from '../api/api.ts';
+import { LedgerlineError } from '../api/errors.ts';
+import { type CallScope, type ClientContext, READ_RETRY, withScope } from '../cluster/call-scope.ts';
+import { type NodeConnection, transportError } from '../cluster/connection.ts';
+import { callNode } from '../cluster/leader-call.ts';
 import { type ResumableRead, readAll } from '../read/resumable-read.ts';
 import { refusalError } from '../submit/submit-call.ts';
 import { AccountNodes, EARLIER_RELEASE } from './account-nodes.ts';

@@ -1,10 +1,6 @@
 // Validates the arguments of account reads, and defines the cursors of statements and holds. Failures throw INVALID.
 import { types } from 'node:util';
-import type { CallOptions } from '../api/api.ts';
-import type { AccountStatementOptions, AccountTreeOptions } from '../api/api-account-reads.ts';
-import { invalid } from '../api/errors.ts';
-import { checkDeadline } from '../cluster/call-scope.ts';
-import { ACCOUNT_SCAN_IDS_MAX, ACCOUNT_TREE_CHILDREN_MAX, ACCOUNT_TREE_DELIMITERS } from '../codec/codec-account-reads.ts';
+import { ACCOUNT_SCAN_IDS_MAX, ACCOUNT_TREE_CHILDREN_MAX, ACCOUNT_TREE_DELIMITERS } from '../../protocol/codec-account-reads.ts';
 import type {
   WireLinePosition,
   WireLogBound,
@@ -12,8 +8,12 @@ import type {
   WireStatementLine,
   WireStatementQuery,
   WireTreeQuery,
-} from '../codec/messages-account-reads.ts';
-import { type ByteString, byteStringOf } from '../codec/messages-accounts.ts';
+} from '../../protocol/messages-account-reads.ts';
+import { type ByteString, byteStringOf } from '../../protocol/messages-accounts.ts';
+import type { CallOptions } from '../api/api.ts';
+import type { AccountStatementOptions, AccountTreeOptions } from '../api/api-account-reads.ts';
+import { invalid } from '../api/errors.ts';
+import { checkDeadline } from '../cluster/call-scope.ts';
 import { checkOptions, shown } from '../input/arguments.ts';
 import { checkOffset } from '../input/transaction-input.ts';
 import type { AccountReadOptions } from './account-read-calls.ts';

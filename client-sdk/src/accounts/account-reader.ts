@@ -1,5 +1,16 @@
 // Implements the account reads of one partition: paginates them, and converts the responses to the public types.
 import { isUtf8 } from 'node:buffer';
+import { ACCOUNT_READ_IDS_MAX } from '../../protocol/codec-account-reads.ts';
+import type { WireKey } from '../../protocol/messages.ts';
+import type {
+  WireAccountState,
+  WireAssetTotal,
+  WireLogBound,
+  WireStatementLine,
+  WireStatementQuery,
+  WireTreeChild,
+} from '../../protocol/messages-account-reads.ts';
+import { type ByteString, textOfBytes } from '../../protocol/messages-accounts.ts';
 import type { CallOptions, KeyInput } from '../api/api.ts';
 import type {
   Account,
@@ -21,17 +32,6 @@ import type {
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import type { ClientContext } from '../cluster/call-scope.ts';
 import type { NodeConnection } from '../cluster/connection.ts';
-import { ACCOUNT_READ_IDS_MAX } from '../codec/codec-account-reads.ts';
-import type { WireKey } from '../codec/messages.ts';
-import type {
-  WireAccountState,
-  WireAssetTotal,
-  WireLogBound,
-  WireStatementLine,
-  WireStatementQuery,
-  WireTreeChild,
-} from '../codec/messages-account-reads.ts';
-import { type ByteString, textOfBytes } from '../codec/messages-accounts.ts';
 import { CursorFormatter } from '../input/cursor.ts';
 import { type AccountReadOptions, type Answered, queryAccounts, scanAccounts, unexpectedAnswer } from './account-read-calls.ts';
 import {

@@ -1,5 +1,7 @@
 // The handle that `ledger.accounts()` returns. Each write becomes one transaction with account operations, and goes
 // through `submit`. submit/account-input.ts validates the operations, and account-reader.ts serves the reads.
+
+import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import type { CallOptions, RetryInput, TransactionInput } from '../api/api.ts';
 import type { AccountReads } from '../api/api-account-reads.ts';
 import type {
@@ -17,7 +19,6 @@ import type {
 } from '../api/api-accounts.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { type ClientContext, checkDeadline } from '../cluster/call-scope.ts';
-import type { WireAccountOperation } from '../codec/messages-accounts.ts';
 import { checkOptions, checkRecord, NO_OPTIONS, shown } from '../input/arguments.ts';
 import { ACCOUNT_OPERATIONS, copyInput } from '../input/copy-input.ts';
 import { isKeyHandle } from '../input/keys.ts';

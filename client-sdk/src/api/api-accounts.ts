@@ -1,6 +1,7 @@
 // The public types of `ledger.accounts()` and of account writes. Their results are in api-account-effects.ts.
+
+import type { AccountEffects, AccountStatus } from '../../protocol/types/account-effects.ts';
 import type { CallOptions, KeyInput, SubmitReceipt } from './api.ts';
-import type { AccountEffects, AccountStatus } from './api-account-effects.ts';
 import type { AccountReads } from './api-account-reads.ts';
 import type { NoTypes, PayloadInput } from './api-payload.ts';
 import type { LedgerlineError } from './errors.ts';

@@ -1,9 +1,9 @@
 // The core public types of the SDK: transactions, receipts, options, status and error codes. ledgerline.ts implements
 // the calls.
 
-import type { AccountDecline, AccountEffects } from './api-account-effects.ts';
-import type { ArchiveStatus } from './api-archive.ts';
-import type { ClockStatus } from './api-clocks.ts';
+import type { AccountDecline, AccountEffects } from '../../protocol/types/account-effects.ts';
+import type { ArchiveStatus } from '../../protocol/types/archive.ts';
+import type { ClockStatus } from '../../protocol/types/clocks.ts';
 
 /**
  * A `read` lock is checked for conflicts with writes after `seen`. An `append` lock is not checked, but counts as a
@@ -76,9 +76,6 @@ export interface RetryInput extends Omit<TransactionInput, 'key'> {
   /** The `key` of the receipt or error. It also selects the partition. */
   readonly key: KeyInput;
 }
-
-/** Whether a failed call may have written: `none` if it did not and never will, `unknown` if it is in doubt. */
-export type Outcome = 'none' | 'unknown';
 
 /** The options that every call accepts. */
 export interface CallOptions {
@@ -346,18 +343,6 @@ export type LeadershipTransfer =
   | { readonly isTaken: true; readonly leader: string; readonly changed: boolean }
   /** The successor did not take over within an election timeout. */
   | { readonly isTaken: false; readonly leader: undefined; readonly changed: false };
-
-/** The limits of a cluster, which are fixed at bootstrap. */
-export interface ClusterLimits {
-  /** The maximum size of one encoded transaction, including its tag and length, in bytes. */
-  readonly transactionBytesMax: number;
-  /** The maximum number of locks in one transaction. */
-  readonly locksMax: number;
-  /** The number of locks whose last write each partition tracks. A `seen` older than those writes fails with STALE. */
-  readonly lockRows: number;
-  /** The number of generated idempotency keys that each partition remembers. */
-  readonly recentKeys: number;
-}
 
 /**
  * The code of a LedgerlineError. The error's `hint` gives the next step, and its `outcome` reports whether the

@@ -1,8 +1,9 @@
 // LedgerlineError, and for each error code whether a retry can succeed and what the caller should do.
 
-import type { ErrorCode, KeyInput, Outcome } from './api.ts';
-import type { AccountDecline, AccountDeclineReason } from './api-account-effects.ts';
-import type { SnapshotPosition } from './api-storage.ts';
+import type { AccountDecline, AccountDeclineReason } from '../../protocol/types/account-effects.ts';
+import type { Outcome } from '../../protocol/types/common.ts';
+import type { SnapshotPosition } from '../../protocol/types/storage.ts';
+import type { ErrorCode, KeyInput } from './api.ts';
 
 interface Meaning {
   /** Whether a retry can succeed once the hint has been followed. */

@@ -1,7 +1,7 @@
 // Maps node ids to addresses: the advertised ones from the newest member list, and those at which nodes have identified
 // themselves. Membership can change while a client runs. routes.ts owns the connections, and writes the address of a
 // node behind a load balancer as `host:port/node`.
-import type { Member } from '../api/api-members.ts';
+import type { Member } from '../../protocol/types/members.ts';
 
 export class AddressBook {
   /** Node id → the address at which it identified itself. */

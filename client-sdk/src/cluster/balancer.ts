@@ -1,7 +1,7 @@
 // Reaches a particular node through an address that leads to several, such as a load balancer. It opens connections
 // until the node responds on one, and keeps one for each node that it reaches. routes.ts decides when to use it.
 import { type ChannelCredentials, type ChannelOptions, type ClientOptions, status } from '@grpc/grpc-js';
-import { tag, WIRE_BYTES, WireReader } from '../codec/wire.ts';
+import { tag, WIRE_BYTES, WireReader } from '../../protocol/wire.ts';
 import { CALLS_MAX, type CallSlot, Channels } from './channels.ts';
 import { CHANNEL_OPTIONS, sendUnary, TransportError, type UnaryMethod, type UnaryOptions } from './connection.ts';
 

@@ -1,10 +1,10 @@
 // The deadline, signal, attempts and final error of one call other than a submit. `withScope` opens and closes it.
 
 import { setMaxListeners } from 'node:events';
+import { BufferPool } from '../../protocol/buffer-pool.ts';
 import type { CallOptions, ErrorCode, KeyInput } from '../api/api.ts';
 import type { Tracer } from '../api/api-tracing.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
-import { BufferPool } from '../codec/buffer-pool.ts';
 import { shown } from '../input/arguments.ts';
 import type { Payloads } from '../payload/payloads.ts';
 import { type Abortable, AbortHub } from './abort-hub.ts';

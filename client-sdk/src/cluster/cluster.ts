@@ -2,13 +2,13 @@
 // response updates it. routes.ts owns the connections.
 
 import type { ClientOptions } from '@grpc/grpc-js';
-import type { ClusterLimits } from '../api/api.ts';
+import { decodeDescribeResponse, encodeDescribeRequest } from '../../protocol/codec.ts';
+import { type ClientHello, commonProtocol, PROTOCOL_MAX, PROTOCOL_MIN, type ServerHello } from '../../protocol/hello.ts';
+import type { DescribeResponse, WantedLeader } from '../../protocol/messages.ts';
+import type { ClusterLimits } from '../../protocol/types/common.ts';
+import { WireError } from '../../protocol/wire.ts';
 import { publishEvent } from '../api/api-events.ts';
 import { LedgerlineError } from '../api/errors.ts';
-import { decodeDescribeResponse, encodeDescribeRequest } from '../codec/codec.ts';
-import { type ClientHello, commonProtocol, PROTOCOL_MAX, PROTOCOL_MIN, type ServerHello } from '../codec/hello.ts';
-import type { DescribeResponse, WantedLeader } from '../codec/messages.ts';
-import { WireError } from '../codec/wire.ts';
 import { type NodeConnection, transportError } from './connection.ts';
 import { type Diagnosis, leaderOutOfReach, noNodeResponds, refusalAt } from './diagnosis.ts';
 import { Routes } from './routes.ts';

@@ -11,7 +11,6 @@ import {
   type StatusObject,
   status,
 } from '@grpc/grpc-js';
-import type { SnapshotPosition } from '../api/api-storage.ts';
 import {
   CODE_TRAILER,
   FLOW_CONTROL_WINDOW_BYTES,
@@ -21,8 +20,9 @@ import {
   SNAPSHOT_INDEX_TRAILER,
   SNAPSHOT_OFFSET_TRAILER,
   type StatusCode,
-} from '../codec/hello.ts';
-import { ledgerService } from '../codec/service-definition.ts';
+} from '../../protocol/hello.ts';
+import { ledgerService } from '../../protocol/service-definition.ts';
+import type { SnapshotPosition } from '../../protocol/types/storage.ts';
 import { type CallSlot, Channels } from './channels.ts';
 import { DownloadChannel } from './download-channel.ts';
 import { holdOneMessage } from './hold-one-message.ts';

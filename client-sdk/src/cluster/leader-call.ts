@@ -1,9 +1,9 @@
 // Unary calls to one particular node, usually the leader. Finds that node, follows its redirects, and retries until the
 // deadline.
 
+import type { ServerHello } from '../../protocol/hello.ts';
+import type { WireRefusal } from '../../protocol/messages.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
-import type { ServerHello } from '../codec/hello.ts';
-import type { WireRefusal } from '../codec/messages.ts';
 import { aborted } from './backoff.ts';
 import { type CallScope, READ_RETRY } from './call-scope.ts';
 import { ATTEMPT_MS, type Cluster } from './cluster.ts';

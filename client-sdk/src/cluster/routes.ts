@@ -1,7 +1,7 @@
 // The connections of a client, and the route to each node: the address at which the node has responded, the one that it
 // advertises, or a load balancer among the given addresses. cluster.ts decides which node to call.
 import type { ChannelCredentials, ClientOptions } from '@grpc/grpc-js';
-import type { Member } from '../api/api-members.ts';
+import type { Member } from '../../protocol/types/members.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { AddressBook } from './address-book.ts';
 import { Balancer } from './balancer.ts';

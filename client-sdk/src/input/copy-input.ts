@@ -1,11 +1,11 @@
 // Copies transaction input that the SDK uses after the call has returned, when the caller may have reused its objects
 // and buffers. Invalid values pass through unchanged: transaction-input.ts rejects them.
 import { types } from 'node:util';
+import type { WireDelta } from '../../protocol/deltas.ts';
+import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
+import type { WirePipelining } from '../../protocol/pipelining.ts';
+import type { WireLock } from '../../protocol/transaction.ts';
 import type { RetryInput, TransactionInput } from '../api/api.ts';
-import type { WireDelta } from '../codec/deltas.ts';
-import type { WireAccountOperation } from '../codec/messages-accounts.ts';
-import type { WirePipelining } from '../codec/pipelining.ts';
-import type { WireLock } from '../codec/transaction.ts';
 
 /** The field for validated account operations. It is a symbol so that only the SDK can set it. */
 export const ACCOUNT_OPERATIONS = Symbol('accountOperations');

@@ -1,8 +1,9 @@
 // Validates the filter of a tail. Failures throw INVALID.
+
+import { FILTER_VALUES_MAX } from '../../protocol/filter.ts';
+import type { WireFilter } from '../../protocol/messages.ts';
 import type { TailFilter } from '../api/api-tail.ts';
 import { invalid } from '../api/errors.ts';
-import { FILTER_VALUES_MAX } from '../codec/filter.ts';
-import type { WireFilter } from '../codec/messages.ts';
 import { checkList, checkOptionalText, shown } from './arguments.ts';
 import { checkHeader, lockName } from './transaction-input.ts';
 

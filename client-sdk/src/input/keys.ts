@@ -1,11 +1,12 @@
 // Validates idempotency keys, and determines the partition of each. In any other partition a key appears to be unused,
 // so it must not be looked up there. Failures throw LedgerlineError before anything is sent.
+
+import { GENERATED_KEY_BYTES } from '../../protocol/codec-parts.ts';
+import { creationOffsetOf } from '../../protocol/generated-key.ts';
+import type { WireKey } from '../../protocol/messages.ts';
+import type { WritableKey } from '../../protocol/transaction.ts';
 import type { KeyInput, RetryInput, TransactionInput } from '../api/api.ts';
 import { invalid } from '../api/errors.ts';
-import { GENERATED_KEY_BYTES } from '../codec/codec-parts.ts';
-import { creationOffsetOf } from '../codec/generated-key.ts';
-import type { WireKey } from '../codec/messages.ts';
-import type { WritableKey } from '../codec/transaction.ts';
 import { shown } from './arguments.ts';
 import { copyBytes } from './copy-input.ts';
 import { partitionOf } from './route.ts';

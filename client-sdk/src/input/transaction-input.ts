@@ -1,13 +1,11 @@
 // Validates transactions, names, partitions and offsets once, and measures or encodes them. Failures throw
 // LedgerlineError with the outcome `none` before anything is sent.
 import { types as valueTypes } from 'node:util';
-import type { ClusterLimits, DeltaInput, TransactionInput } from '../api/api.ts';
-import { invalid, LedgerlineError } from '../api/errors.ts';
-import { ACCOUNT_OPERATIONS_MAX } from '../codec/account-operations.ts';
-import { KEY_BYTES_MAX } from '../codec/codec-parts.ts';
-import { DELTAS_MAX, STATE_KEY_BYTES_MAX, STATE_VALUE_BYTES_MAX, type WireDelta } from '../codec/deltas.ts';
-import type { WireKey } from '../codec/messages.ts';
-import { pipeliningBytes } from '../codec/pipelining.ts';
+import { ACCOUNT_OPERATIONS_MAX } from '../../protocol/account-operations.ts';
+import { KEY_BYTES_MAX } from '../../protocol/codec-parts.ts';
+import { DELTAS_MAX, STATE_KEY_BYTES_MAX, STATE_VALUE_BYTES_MAX, type WireDelta } from '../../protocol/deltas.ts';
+import type { WireKey } from '../../protocol/messages.ts';
+import { pipeliningBytes } from '../../protocol/pipelining.ts';
 import {
   ACCOUNT_WRITE_TYPES,
   bodyBytes,
@@ -17,8 +15,11 @@ import {
   type WireLock,
   type Writable,
   type WritableKey,
-} from '../codec/transaction.ts';
-import { bytesField, latin1, type MeasuredText } from '../codec/wire.ts';
+} from '../../protocol/transaction.ts';
+import type { ClusterLimits } from '../../protocol/types/common.ts';
+import { bytesField, latin1, type MeasuredText } from '../../protocol/wire.ts';
+import type { DeltaInput, TransactionInput } from '../api/api.ts';
+import { invalid, LedgerlineError } from '../api/errors.ts';
 import { checkList, checkRecord, shown } from './arguments.ts';
 import {
   ACCOUNT_OPERATIONS,

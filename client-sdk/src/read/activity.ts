@@ -1,9 +1,11 @@
 // Implements `activity()`: asks all members concurrently, and omits those that do not respond.
-import type { ActivityOptions, ClusterActivity, NodeActivity } from '../api/api-activity.ts';
+
+import { decodeActivityResponse, encodeActivityRequest } from '../../protocol/codec-activity.ts';
+import type { NodeActivity } from '../../protocol/types/activity.ts';
+import type { ActivityOptions, ClusterActivity } from '../api/api-activity.ts';
 import { invalid } from '../api/errors.ts';
 import { type CallScope, type ClientContext, withScope } from '../cluster/call-scope.ts';
 import { ATTEMPT_MS, type Cluster } from '../cluster/cluster.ts';
-import { decodeActivityResponse, encodeActivityRequest } from '../codec/codec-activity.ts';
 
 /** See `Ledgerline.activity`. */
 export function clusterActivity(context: ClientContext, options: ActivityOptions): Promise<ClusterActivity> {

@@ -1,7 +1,8 @@
 // `lookup` and `resolve` for a bare key, one that names no partition, in a cluster with several partitions. The calls
 // to a single partition are in key-calls.ts.
+
+import type { AccountDecline } from '../../protocol/types/account-effects.ts';
 import type { KeyInput, LookupAnswer, ResolveAnswer } from '../api/api.ts';
-import type { AccountDecline } from '../api/api-account-effects.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 
 const UNRESOLVED_HINT = 'the transaction may be in the log of any partition: call `resolve(error.key)` until it returns';

@@ -2,12 +2,12 @@
 // derives its id and size.
 
 import { hash } from 'node:crypto';
+import { withJsonAmounts } from '../../protocol/account-json.ts';
+import { decodeAccountOutcome } from '../../protocol/account-outcome.ts';
+import { deltasAt } from '../../protocol/deltas.ts';
+import { scanRange, VOID_TYPE } from '../../protocol/transaction.ts';
+import { WireError, WireReader } from '../../protocol/wire.ts';
 import type { CommittedTransaction, KeyInput } from '../api/api.ts';
-import { withJsonAmounts } from '../codec/account-json.ts';
-import { decodeAccountOutcome } from '../codec/account-outcome.ts';
-import { deltasAt } from '../codec/deltas.ts';
-import { scanRange, VOID_TYPE } from '../codec/transaction.ts';
-import { WireError, WireReader } from '../codec/wire.ts';
 
 /** 128 bits, so ids are unique within a cluster. */
 const ID_DIGITS = 32;

@@ -1,16 +1,16 @@
 // Reads the committed offset of a partition, or the applied offset of one node.
 
-import { LedgerlineError } from '../api/errors.ts';
-import type { CallScope } from '../cluster/call-scope.ts';
-import type { Cluster } from '../cluster/cluster.ts';
-import { callLeader, callNode } from '../cluster/leader-call.ts';
-import { NodeChoice } from '../cluster/node-choice.ts';
 import {
   decodeCommittedOffsetResponse,
   decodeDescribeResponse,
   encodeCommittedOffsetRequest,
   encodeDescribeRequest,
-} from '../codec/codec.ts';
+} from '../../protocol/codec.ts';
+import { LedgerlineError } from '../api/errors.ts';
+import type { CallScope } from '../cluster/call-scope.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { callLeader, callNode } from '../cluster/leader-call.ts';
+import { NodeChoice } from '../cluster/node-choice.ts';
 import { refusalError } from '../submit/submit-call.ts';
 
 /** Returns the committed offset, confirmed by ReadIndex. With `node`, returns that node's applied offset. */

@@ -1,9 +1,10 @@
 // The history mark, which identifies the last transaction that a reader received, and the check that a log contains the
 // same transaction. The chain digest of the entry covers everything before it (client.proto, "Places").
+
+import { decodeDigestAtResponse, encodeDigestAtRequest } from '../../protocol/codec.ts';
+import type { TailBatch } from '../../protocol/messages.ts';
 import { ATTEMPT_MS, type Cluster } from '../cluster/cluster.ts';
 import type { NodeConnection } from '../cluster/connection.ts';
-import { decodeDigestAtResponse, encodeDigestAtRequest } from '../codec/codec.ts';
-import type { TailBatch } from '../codec/messages.ts';
 import { historyMismatch, isOfCluster, type ParsedCursor, shortenedDigest } from '../input/cursor.ts';
 
 export type HistoryMark = Omit<ParsedCursor, 'partition'>;

@@ -1,10 +1,11 @@
 // The public `lookup` and `resolve`: checks the key, chooses its partition or all of them, and keeps the outcome of an
 // error `unknown` while an earlier call under the key is in doubt. The requests are in key-resolver.ts.
+
+import { creationOffsetOf } from '../../protocol/generated-key.ts';
+import type { WireKey } from '../../protocol/messages.ts';
 import type { KeyInput, LookupAnswer, LookupOptions, PartitionOptions, ResolveAnswer } from '../api/api.ts';
 import { asUnknown, LedgerlineError } from '../api/errors.ts';
 import { type CallScope, type ClientContext, checkDeadline, withScope } from '../cluster/call-scope.ts';
-import { creationOffsetOf } from '../codec/generated-key.ts';
-import type { WireKey } from '../codec/messages.ts';
 import { checkOptions } from '../input/arguments.ts';
 import { maybeBareKey, partitionedKey } from '../input/keys.ts';
 import type { InDoubtKeys } from '../submit/in-doubt-keys.ts';

@@ -1,12 +1,13 @@
 // Implements `lookup` and `resolve` in one partition: queries the leader, and searches the log if the key has expired.
+
+import { publicDecline } from '../../protocol/account-outcome.ts';
+import { decodeLookupResponse, decodeResolveResponse, encodeLookupRequest, encodeResolveRequest } from '../../protocol/codec.ts';
+import type { WireKey } from '../../protocol/messages.ts';
+import type { AccountDecline } from '../../protocol/types/account-effects.ts';
 import type { CommittedTransaction, LookupAnswer, LookupOptions, ResolveAnswer } from '../api/api.ts';
-import type { AccountDecline } from '../api/api-account-effects.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { type CallScope, type ClientContext, withScope } from '../cluster/call-scope.ts';
 import { callLeader } from '../cluster/leader-call.ts';
-import { publicDecline } from '../codec/account-outcome.ts';
-import { decodeLookupResponse, decodeResolveResponse, encodeLookupRequest, encodeResolveRequest } from '../codec/codec.ts';
-import type { WireKey } from '../codec/messages.ts';
 import { type KeySearchOptions, type KeySearchResult, searchKey } from '../submit/expired-key.ts';
 import { refusalError } from '../submit/submit-call.ts';
 import { endOfLog } from './end-of-log.ts';

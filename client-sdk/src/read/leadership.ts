@@ -1,9 +1,10 @@
 // Implements `transferLeadership()`.
+
+import { decodeTransferLeadershipResponse, encodeTransferLeadershipRequest } from '../../protocol/codec-leadership.ts';
 import type { LeadershipTransfer } from '../api/api.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { callLeader } from '../cluster/leader-call.ts';
-import { decodeTransferLeadershipResponse, encodeTransferLeadershipRequest } from '../codec/codec-leadership.ts';
 import { refusalError } from '../submit/submit-call.ts';
 
 /** See `Ledgerline.transferLeadership`. */

@@ -1,11 +1,17 @@
 // A linearizable key lookup. A node serves a lookup from what it has applied, even if it lags or has just been elected.
 // The client therefore first has the leader confirm its committed offset by ReadIndex.
+
+import {
+  decodeCommittedOffsetResponse,
+  decodeLookupResponse,
+  encodeCommittedOffsetRequest,
+  encodeLookupRequest,
+} from '../../protocol/codec.ts';
+import type { ServerHello } from '../../protocol/hello.ts';
+import type { LookupAnswer, WireKey } from '../../protocol/messages.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { callLeader } from '../cluster/leader-call.ts';
-import { decodeCommittedOffsetResponse, decodeLookupResponse, encodeCommittedOffsetRequest, encodeLookupRequest } from '../codec/codec.ts';
-import type { ServerHello } from '../codec/hello.ts';
-import type { LookupAnswer, WireKey } from '../codec/messages.ts';
 import { refusalError } from '../submit/submit-call.ts';
 
 export async function linearizableLookup(cluster: Cluster, scope: CallScope, key: WireKey): Promise<LookupAnswer> {

@@ -1,13 +1,14 @@
 // Decodes the batches of one partition into pages of transactions, and applies the tail's filter. Nodes apply it too,
 // but those of an earlier version send everything.
+
+import { canonicalTransaction } from '../../protocol/canonical.ts';
+import { type FilterPredicate, filterPredicate } from '../../protocol/filter.ts';
+import type { TailBatch, WireFilter } from '../../protocol/messages.ts';
+import { transactionEnd } from '../../protocol/stream-codec.ts';
+import { WireError, WireReader } from '../../protocol/wire.ts';
 import type { CommittedTransaction } from '../api/api.ts';
 import type { TailPage } from '../api/api-tail.ts';
 import { LedgerlineError } from '../api/errors.ts';
-import { canonicalTransaction } from '../codec/canonical.ts';
-import { type FilterPredicate, filterPredicate } from '../codec/filter.ts';
-import type { TailBatch, WireFilter } from '../codec/messages.ts';
-import { transactionEnd } from '../codec/stream-codec.ts';
-import { WireError, WireReader } from '../codec/wire.ts';
 import { CursorFormatter } from '../input/cursor.ts';
 import type { Payloads } from '../payload/payloads.ts';
 import { committedRange, committedTransaction, type TransactionPosition } from './committed-transaction.ts';

@@ -1,21 +1,20 @@
 // Implements `members()`, from the descriptions of all nodes, and `changeMembers()`. The server validates each change.
-import type { CallOptions, ErrorCode } from '../api/api.ts';
+
+import { decodeChangeMembersResponse, encodeChangeMembersRequest } from '../../protocol/codec-members.ts';
+import type { DescribeResponse, PartitionDescription, WireMembership } from '../../protocol/messages.ts';
 import type {
-  ClusterMembers,
-  IntendedSet,
-  Member,
-  MembersChange,
-  MembersChanged,
-  NewMember,
-  PartitionMembers,
-} from '../api/api-members.ts';
+  ChangeMembersAnswer,
+  WireMembersChange,
+  WireMembersRefusal,
+  WireMembersRefusalCode,
+} from '../../protocol/messages-members.ts';
+import type { IntendedSet, Member } from '../../protocol/types/members.ts';
+import type { CallOptions, ErrorCode } from '../api/api.ts';
+import type { ClusterMembers, MembersChange, MembersChanged, NewMember, PartitionMembers } from '../api/api-members.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { type CallScope, type ClientContext, withScope } from '../cluster/call-scope.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { callLeader } from '../cluster/leader-call.ts';
-import { decodeChangeMembersResponse, encodeChangeMembersRequest } from '../codec/codec-members.ts';
-import type { DescribeResponse, PartitionDescription, WireMembership } from '../codec/messages.ts';
-import type { ChangeMembersAnswer, WireMembersChange, WireMembersRefusal, WireMembersRefusalCode } from '../codec/messages-members.ts';
 import { checkRecord, shown } from '../input/arguments.ts';
 import { refusalError } from '../submit/submit-call.ts';
 

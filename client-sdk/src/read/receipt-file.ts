@@ -1,13 +1,13 @@
 // The receipt file: an inclusion proof that holds the log entries from one transaction up to a later entry. This module
 // writes, parses and verifies it without a cluster. docs/receipts.md defines the format.
 import { createHash } from 'node:crypto';
+import { ENTRY_TYPES } from '../../protocol/codec-snapshots.ts';
+import { splitTransactions } from '../../protocol/stream-codec.ts';
+import type { LogEntry } from '../../protocol/types/storage.ts';
+import { WireError } from '../../protocol/wire.ts';
 import type { CommittedTransaction } from '../api/api.ts';
 import type { PayloadTypes, TypedTransaction } from '../api/api-payload.ts';
-import type { LogEntry } from '../api/api-storage.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
-import { ENTRY_TYPES } from '../codec/codec-snapshots.ts';
-import { splitTransactions } from '../codec/stream-codec.ts';
-import { WireError } from '../codec/wire.ts';
 import { type ParsedCursor, parseCursor, shortenedDigest } from '../input/cursor.ts';
 import { decodeJson, encodeJson } from '../payload/json.ts';
 import { Payloads } from '../payload/payloads.ts';

@@ -1,7 +1,8 @@
 // Creates an inclusion proof: reads the entries from a transaction up to the digest that an auditor trusts.
 // receipt-file.ts encodes them.
+
+import type { LogEntry } from '../../protocol/types/storage.ts';
 import type { CallOptions, CommittedTransaction, ReadOptions } from '../api/api.ts';
-import type { LogEntry } from '../api/api-storage.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { historyMismatch, type ParsedCursor, parseCursor, shortenedDigest } from '../input/cursor.ts';
 import {

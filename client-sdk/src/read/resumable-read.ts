@@ -1,11 +1,12 @@
 // Resumable downloads of a snapshot, a range of entries, or a scan of accounts. After a failure, a download resumes
 // where it stopped, on another node if necessary. It times out on lack of progress, never on total time.
+
+import { FLOW_CONTROL_WINDOW_BYTES, type ServerHello } from '../../protocol/hello.ts';
 import type { CallOptions } from '../api/api.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { CallScope, type ClientContext } from '../cluster/call-scope.ts';
 import { type Download, type DownloadMethod, type NodeConnection, TransportError, transportError } from '../cluster/connection.ts';
 import { NodeChoice } from '../cluster/node-choice.ts';
-import { FLOW_CONTROL_WINDOW_BYTES, type ServerHello } from '../codec/hello.ts';
 import { partitionHint } from './partition-hint.ts';
 
 /** A node is considered unreachable after this long without progress. It sends four heartbeats a second. */

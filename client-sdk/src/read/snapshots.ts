@@ -1,11 +1,5 @@
 // Takes, lists, verifies and downloads the snapshots of one partition, and reads its raw log entries for backups.
-import type { CallOptions } from '../api/api.ts';
-import type { LogEntry, NodeSnapshots, NodeVerdicts, Snapshot } from '../api/api-storage.ts';
-import { LedgerlineError } from '../api/errors.ts';
-import { type CallScope, type ClientContext, withScope } from '../cluster/call-scope.ts';
-import { transportError } from '../cluster/connection.ts';
-import { callLeader, callNode } from '../cluster/leader-call.ts';
-import { NodeChoice } from '../cluster/node-choice.ts';
+
 import {
   decodeEntriesMessage,
   decodeListSnapshotsResponse,
@@ -15,7 +9,15 @@ import {
   encodeFetchSnapshotRequest,
   encodePartitionRequest,
   encodeReadEntriesRequest,
-} from '../codec/codec-snapshots.ts';
+} from '../../protocol/codec-snapshots.ts';
+import type { LogEntry, Snapshot } from '../../protocol/types/storage.ts';
+import type { CallOptions } from '../api/api.ts';
+import type { NodeSnapshots, NodeVerdicts } from '../api/api-storage.ts';
+import { LedgerlineError } from '../api/errors.ts';
+import { type CallScope, type ClientContext, withScope } from '../cluster/call-scope.ts';
+import { transportError } from '../cluster/connection.ts';
+import { callLeader, callNode } from '../cluster/leader-call.ts';
+import { NodeChoice } from '../cluster/node-choice.ts';
 import { checkOptions } from '../input/arguments.ts';
 import { checkOffset } from '../input/transaction-input.ts';
 import { refusalError } from '../submit/submit-call.ts';

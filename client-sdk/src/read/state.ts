@@ -1,12 +1,13 @@
 // Reads the key-value state of one partition: single keys, and paginated ranges. Each response is a snapshot at the
 // offset that it reports.
+
+import { decodeReadStateResponse, encodeReadStateRequest } from '../../protocol/codec-state.ts';
+import type { ReadStateAnswer, WireReadAt, WireRefusal, WireStateQuery } from '../../protocol/messages.ts';
 import type { ReadAt, StateEntry, StatePage, StateRangeOptions, StateReadOptions, StateValue, StateValues } from '../api/api-storage.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { type CallScope, type ClientContext, withScope } from '../cluster/call-scope.ts';
 import { callNode } from '../cluster/leader-call.ts';
 import { NodeChoice } from '../cluster/node-choice.ts';
-import { decodeReadStateResponse, encodeReadStateRequest } from '../codec/codec-state.ts';
-import type { ReadStateAnswer, WireReadAt, WireRefusal, WireStateQuery } from '../codec/messages.ts';
 import { checkList, checkOptions, shown } from '../input/arguments.ts';
 import { bytesOf, checkOffset, stateKey } from '../input/transaction-input.ts';
 import { refusalError } from '../submit/submit-call.ts';

@@ -1,14 +1,15 @@
 // Builds `status()` from the descriptions of all nodes: the leaders, each node's progress, and the digests of their
 // histories. partition-health.ts determines whether a partition can commit.
+
+import { decodeDigestAtResponse, encodeDigestAtRequest } from '../../protocol/codec.ts';
+import { decodeReadStateResponse, encodeReadStateRequest } from '../../protocol/codec-state.ts';
+import { versionField } from '../../protocol/hello.ts';
+import type { DescribeResponse, PartitionDescription, WireMembership } from '../../protocol/messages.ts';
+import type { ClockDifference, ClockStatus } from '../../protocol/types/clocks.ts';
 import type { ClusterStatus, NodeStatus } from '../api/api.ts';
-import type { ClockDifference, ClockStatus } from '../api/api-clocks.ts';
 import { sleep } from '../cluster/backoff.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import { ATTEMPT_MS, type Cluster } from '../cluster/cluster.ts';
-import { decodeDigestAtResponse, encodeDigestAtRequest } from '../codec/codec.ts';
-import { decodeReadStateResponse, encodeReadStateRequest } from '../codec/codec-state.ts';
-import { versionField } from '../codec/hello.ts';
-import type { DescribeResponse, PartitionDescription, WireMembership } from '../codec/messages.ts';
 import { cutOffNodes, isOutOfSpace, isStalled, leaderOf, type PartitionView, viewOf } from './partition-health.ts';
 import { isUpgradePending } from './upgrade.ts';
 

@@ -1,6 +1,7 @@
 // Reads the log of one partition across streams, nodes and failures. It resumes after the last received offset, buffers
 // a bounded amount for a slow consumer, and reports its state. It yields batches, which log-pages.ts decodes.
 
+import type { TailBatch, WireFilter } from '../../protocol/messages.ts';
 import { publishEvent } from '../api/api-events.ts';
 import type { TailOptions, TailState } from '../api/api-tail.ts';
 import { LedgerlineError } from '../api/errors.ts';
@@ -9,7 +10,6 @@ import { backoffMs } from '../cluster/backoff.ts';
 import type { ClientContext } from '../cluster/call-scope.ts';
 import { type NodeConnection, TransportError, transportError } from '../cluster/connection.ts';
 import { NodeChoice } from '../cluster/node-choice.ts';
-import type { TailBatch, WireFilter } from '../codec/messages.ts';
 import { catchRejection } from '../input/thenables.ts';
 import { Fifo } from '../submit/fifo.ts';
 import { checkHistory, type HistoryMark, markOf } from './history-mark.ts';

@@ -1,13 +1,13 @@
 // One tail stream to one node. It verifies the node's identity, checks that batches have no gaps or overlaps, and
 // detects missed heartbeats. tail-reader.ts handles a broken stream.
 import type { ClientReadableStream } from '@grpc/grpc-js';
+import type { TailBatch, TailMessage, WireFilter } from '../../protocol/messages.ts';
+import { decodeTailMessage, encodeTailRequest } from '../../protocol/tail-codec.ts';
+import { WireError } from '../../protocol/wire.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { type NodeConnection, TransportError, transportError } from '../cluster/connection.ts';
 import { TICK_MS, type Ticker } from '../cluster/ticker.ts';
-import type { TailBatch, TailMessage, WireFilter } from '../codec/messages.ts';
-import { decodeTailMessage, encodeTailRequest } from '../codec/tail-codec.ts';
-import { WireError } from '../codec/wire.ts';
 import { type HistoryMark, isMarked } from './history-mark.ts';
 
 /** After this long without a message (four missed heartbeats), the node is considered paused or unreachable. */

@@ -1,18 +1,19 @@
 // Reads the cluster format, and finalizes an upgrade. The nodes decide whether the members are ready.
-import type { CallOptions } from '../api/api.ts';
-import type { ClusterFormat, UpgradeFinalized } from '../api/api-upgrade.ts';
-import type { LedgerlineError } from '../api/errors.ts';
-import { type CallScope, type ClientContext, withScope } from '../cluster/call-scope.ts';
-import type { Cluster } from '../cluster/cluster.ts';
-import { callNode } from '../cluster/leader-call.ts';
+
 import {
   blockedText,
   decodeFinalizeUpgradeResponse,
   encodeFinalizeUpgradeRequest,
   type FinalizeUpgradeAnswer,
   type UpgradeBlocked,
-} from '../codec/codec-upgrade.ts';
-import type { DescribeResponse } from '../codec/messages.ts';
+} from '../../protocol/codec-upgrade.ts';
+import type { DescribeResponse } from '../../protocol/messages.ts';
+import type { CallOptions } from '../api/api.ts';
+import type { ClusterFormat, UpgradeFinalized } from '../api/api-upgrade.ts';
+import type { LedgerlineError } from '../api/errors.ts';
+import { type CallScope, type ClientContext, withScope } from '../cluster/call-scope.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { callNode } from '../cluster/leader-call.ts';
 import { refusalError } from '../submit/submit-call.ts';
 
 /** The leader of this partition knows all members. */

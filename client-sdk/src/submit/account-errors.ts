@@ -1,7 +1,8 @@
 // The errors of transactions with account operations: declines, and rejections that write nothing.
-import type { AccountDecline, AccountDeclineReason } from '../api/api-account-effects.ts';
+
+import type { WireRefusal } from '../../protocol/messages.ts';
+import type { AccountDecline, AccountDeclineReason } from '../../protocol/types/account-effects.ts';
 import { type ErrorDetails, LedgerlineError } from '../api/errors.ts';
-import type { WireRefusal } from '../codec/messages.ts';
 
 /** `account` is quoted. */
 type Explain = (account: string, partition: number) => readonly [message: string, advice: string];

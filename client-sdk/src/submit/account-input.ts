@@ -1,6 +1,15 @@
 // Validates the arguments of account writes, and copies them into operations. Unlike `submit`, it rejects unknown
 // fields: ignoring a misspelled `amount` would capture a whole hold. Failures throw INVALID.
 import { isUtf8 } from 'node:buffer';
+import {
+  ACCOUNT_AMOUNT_MAX,
+  ACCOUNT_ID_BYTES_MAX,
+  ACCOUNT_METADATA_BYTES_MAX,
+  ASSET_BYTES_MAX,
+  HOLD_EXPIRY_MS_MAX,
+} from '../../protocol/account-operations.ts';
+import { type ByteString, byteStringOf, type WireAccountOperation } from '../../protocol/messages-accounts.ts';
+import { latin1 } from '../../protocol/wire.ts';
 import type {
   AccountCapture,
   AccountHoldInput,
@@ -13,15 +22,6 @@ import type {
   AccountUpdate,
 } from '../api/api-accounts.ts';
 import { invalid } from '../api/errors.ts';
-import {
-  ACCOUNT_AMOUNT_MAX,
-  ACCOUNT_ID_BYTES_MAX,
-  ACCOUNT_METADATA_BYTES_MAX,
-  ASSET_BYTES_MAX,
-  HOLD_EXPIRY_MS_MAX,
-} from '../codec/account-operations.ts';
-import { type ByteString, byteStringOf, type WireAccountOperation } from '../codec/messages-accounts.ts';
-import { latin1 } from '../codec/wire.ts';
 import { checkList, checkRecord, shown } from '../input/arguments.ts';
 import { isKeyHandle, partitionedKey } from '../input/keys.ts';
 import { bytesOf, isAscii, namedKey } from '../input/transaction-input.ts';

@@ -1,8 +1,9 @@
 // Calls that must commit in order. They are sent in one message, which a leader admits in order and without gaps
 // (docs/protocol.md). Those that need a retry are resent together, once none is in flight.
+
+import type { BufferPool } from '../../protocol/buffer-pool.ts';
 import type { ErrorCode } from '../api/api.ts';
 import type { LedgerlineError } from '../api/errors.ts';
-import type { BufferPool } from '../codec/buffer-pool.ts';
 import { OutgoingMessage, TRANSACTIONS_MAX } from './outgoing-message.ts';
 import type { OrderedCalls, SubmitCall } from './submit-call.ts';
 

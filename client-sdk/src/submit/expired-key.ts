@@ -1,7 +1,8 @@
 // Resolves a generated key that the cluster no longer remembers. Nothing can commit under it any longer, so a search of
 // the log is conclusive (promise P5 in docs/guarantees.md).
+
+import { creationOffsetOf } from '../../protocol/generated-key.ts';
 import type { CommittedTransaction } from '../api/api.ts';
-import { creationOffsetOf } from '../codec/generated-key.ts';
 
 export interface KeySearchOptions {
   readonly partition: number;

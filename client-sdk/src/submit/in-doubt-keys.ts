@@ -1,6 +1,8 @@
 // The idempotency keys of this client's in-doubt transactions. If a later call with such a key also fails without a
 // response, its error must have the outcome `unknown`.
-import type { KeyInput, Outcome } from '../api/api.ts';
+
+import type { Outcome } from '../../protocol/types/common.ts';
+import type { KeyInput } from '../api/api.ts';
 
 /** Beyond this number, the oldest key is evicted. */
 const KEYS_MAX = 10_000;

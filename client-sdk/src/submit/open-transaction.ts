@@ -1,4 +1,7 @@
 // The transaction builder that `begin` returns: puts, deletes, records and account writes, then `commit` or `rollback`.
+
+import { DELTAS_MAX } from '../../protocol/deltas.ts';
+import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import type { CallOptions, DeltaInput, LockMode, SubmitReceipt, TransactionInput } from '../api/api.ts';
 import type {
   AccountCapture,
@@ -11,8 +14,6 @@ import type {
   AccountUpdate,
 } from '../api/api-accounts.ts';
 import { invalid } from '../api/errors.ts';
-import { DELTAS_MAX } from '../codec/deltas.ts';
-import type { WireAccountOperation } from '../codec/messages-accounts.ts';
 import { checkList } from '../input/arguments.ts';
 import { ACCOUNT_OPERATIONS, copyBytes, copyInput } from '../input/copy-input.ts';
 import { isKeyHandle } from '../input/keys.ts';

@@ -1,11 +1,11 @@
 // A submit message under construction. Each transaction is encoded directly into the send buffer, and its call reads it
 // from there for retries. Once all transactions are in the log, the buffer returns to the pool.
 
-import type { BufferPool } from '../codec/buffer-pool.ts';
-import type { WireTraceContext } from '../codec/messages.ts';
-import { encodeTraces, SUBMIT_HEAD_BYTES, writeSubmitHead } from '../codec/stream-codec.ts';
-import { writeTransaction } from '../codec/transaction.ts';
-import { bytesField } from '../codec/wire.ts';
+import type { BufferPool } from '../../protocol/buffer-pool.ts';
+import type { WireTraceContext } from '../../protocol/messages.ts';
+import { encodeTraces, SUBMIT_HEAD_BYTES, writeSubmitHead } from '../../protocol/stream-codec.ts';
+import { writeTransaction } from '../../protocol/transaction.ts';
+import { bytesField } from '../../protocol/wire.ts';
 import type { CheckedInput } from '../input/transaction-input.ts';
 import type { BufferLocation, SubmitCall, SubmitMessage, TransactionHolder } from './submit-call.ts';
 

@@ -1,10 +1,11 @@
 // Builds the receipt of a committed transaction, with the effects of its account operations if it has any.
+
+import { withJsonAmounts } from '../../protocol/account-json.ts';
+import { decodeAccountOutcome } from '../../protocol/account-outcome.ts';
+import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
+import type { AccountEffects } from '../../protocol/types/account-effects.ts';
+import { WireError } from '../../protocol/wire.ts';
 import type { SubmitReceipt } from '../api/api.ts';
-import type { AccountEffects } from '../api/api-account-effects.ts';
-import { withJsonAmounts } from '../codec/account-json.ts';
-import { decodeAccountOutcome } from '../codec/account-outcome.ts';
-import type { WireAccountOperation } from '../codec/messages-accounts.ts';
-import { WireError } from '../codec/wire.ts';
 
 /** The effects in the outcome of a committed transaction, or `undefined` if it is malformed or a decline. */
 export function maybeEffects(outcome: Uint8Array, operations: readonly WireAccountOperation[] | undefined): AccountEffects | undefined {

@@ -1,6 +1,8 @@
 // Recognizes retries of `submit` whose bytes differ from the committed transaction, which the leader reports as
 // KEY_REUSED. The version of the type may differ, and older clients wrote payloads without removing the fields that the
 // schema strips. `transact` compares its `request` instead: see transact/first-answer.ts.
+
+import type { AccountEffects } from '../../protocol/types/account-effects.ts';
 import type {
   CallOptions,
   CommittedTransaction,
@@ -13,7 +15,6 @@ import type {
   SubmitReceipt,
   TransactionInput,
 } from '../api/api.ts';
-import type { AccountEffects } from '../api/api-account-effects.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { ACCOUNT_OPERATIONS, type WithAccountOperations } from '../input/copy-input.ts';
 import { operationOf } from '../input/type-version.ts';

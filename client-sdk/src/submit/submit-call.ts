@@ -2,19 +2,20 @@
 // errors that it can fail with. The submitter moves it between the queue and the streams.
 
 import { AsyncResource } from 'node:async_hooks';
-import type { ErrorCode, KeyInput, Outcome, SubmitReceipt } from '../api/api.ts';
-import type { AccountDecline, AccountEffects } from '../api/api-account-effects.ts';
+import { publicDecline } from '../../protocol/account-outcome.ts';
+import { GENERATED_KEY_BYTES } from '../../protocol/codec-parts.ts';
+import type { KeyGenerator } from '../../protocol/generated-key.ts';
+import type { WireRefusal } from '../../protocol/messages.ts';
+import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
+import { type ParsedTransaction, parseLoggedFields } from '../../protocol/transaction.ts';
+import type { AccountDecline, AccountEffects } from '../../protocol/types/account-effects.ts';
+import type { Outcome } from '../../protocol/types/common.ts';
+import type { ErrorCode, KeyInput, SubmitReceipt } from '../api/api.ts';
 import { hasSubscribers, type LedgerlineEvents, publishEvent } from '../api/api-events.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import type { Abortable } from '../cluster/abort-hub.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import type { Timed } from '../cluster/ticker.ts';
-import { publicDecline } from '../codec/account-outcome.ts';
-import { GENERATED_KEY_BYTES } from '../codec/codec-parts.ts';
-import type { KeyGenerator } from '../codec/generated-key.ts';
-import type { WireRefusal } from '../codec/messages.ts';
-import type { WireAccountOperation } from '../codec/messages-accounts.ts';
-import { type ParsedTransaction, parseLoggedFields } from '../codec/transaction.ts';
 import { copyKey } from '../input/keys.ts';
 import type { CheckedInput } from '../input/transaction-input.ts';
 import { declinedError, declinedKeyError, maybeAccountRefusal } from './account-errors.ts';

@@ -1,8 +1,9 @@
 // Commits a list of transactions in list order, one message at a time. If an item fails but a retry of it could still
 // commit, nothing more is sent: a later transfer could overtake the deposit that funds it and be declined permanently.
+
+import type { BufferPool } from '../../protocol/buffer-pool.ts';
 import type { CallOptions, SubmitReceipt } from '../api/api.ts';
 import { LedgerlineError } from '../api/errors.ts';
-import type { BufferPool } from '../codec/buffer-pool.ts';
 import { NO_OPTIONS } from '../input/arguments.ts';
 import { CallSequence, stoppedText, stopsSequence } from './call-sequence.ts';
 import type { PreparedInput, Submits } from './submits.ts';

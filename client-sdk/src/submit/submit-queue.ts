@@ -1,5 +1,5 @@
 // The send queue of one partition. It yields messages: retries first, then new calls, each in order.
-import type { BufferPool } from '../codec/buffer-pool.ts';
+import type { BufferPool } from '../../protocol/buffer-pool.ts';
 import { Fifo } from './fifo.ts';
 import { OutgoingMessage } from './outgoing-message.ts';
 import type { OrderedCalls, SubmitCall, SubmitMessage } from './submit-call.ts';

@@ -1,11 +1,11 @@
 // One submit stream to one node. It sends the hello and the messages, matches results to calls, and detects timeouts.
 // The submitter decides how to handle a result or a broken stream.
 import type { ClientDuplexStream } from '@grpc/grpc-js';
+import type { WireResult } from '../../protocol/messages.ts';
+import { decodeResult, encodeSubmitRequest, scanSubmitResponse } from '../../protocol/stream-codec.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { type NodeConnection, TransportError, transportError } from '../cluster/connection.ts';
 import { TICK_MS, type Ticker } from '../cluster/ticker.ts';
-import type { WireResult } from '../codec/messages.ts';
-import { decodeResult, encodeSubmitRequest, scanSubmitResponse } from '../codec/stream-codec.ts';
 import { SentCalls } from './sent-calls.ts';
 import type { SubmitCall, SubmitMessage } from './submit-call.ts';
 

@@ -1,10 +1,11 @@
 // The entry point of every write of one client: applies the payload schema, validates the transaction, and hands it to
 // the submitter of its partition.
+
+import { KeyGenerator } from '../../protocol/generated-key.ts';
 import type { CallOptions, KeyInput, RetryInput, SubmitReceipt, TransactionInput } from '../api/api.ts';
 import type { TransactOptions } from '../api/api-transact.ts';
 import { asUnknown, LedgerlineError } from '../api/errors.ts';
 import { type ClientContext, checkDeadline } from '../cluster/call-scope.ts';
-import { KeyGenerator } from '../codec/generated-key.ts';
 import { checkOptions, checkSubmitOptions, checkTransactionRecord } from '../input/arguments.ts';
 import { copyInput } from '../input/copy-input.ts';
 import { isKeyHandle, keyOfFailed, submittedKey } from '../input/keys.ts';

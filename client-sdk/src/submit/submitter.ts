@@ -3,15 +3,15 @@
 // had that outcome, or one attempt got a response that no other attempt can change. The file has more than 500 lines
 // because the code that sends, retries and fails calls shares the same state.
 
+import type { KeyGenerator } from '../../protocol/generated-key.ts';
+import type { WireRefusal, WireResult } from '../../protocol/messages.ts';
+import type { AccountEffects } from '../../protocol/types/account-effects.ts';
+import { bytesField } from '../../protocol/wire.ts';
 import type { CommittedTransaction, ErrorCode } from '../api/api.ts';
-import type { AccountEffects } from '../api/api-account-effects.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { backoffMs, spaceMs } from '../cluster/backoff.ts';
 import type { ClientContext } from '../cluster/call-scope.ts';
 import { isForbidden, type NodeConnection } from '../cluster/connection.ts';
-import type { KeyGenerator } from '../codec/generated-key.ts';
-import type { WireRefusal, WireResult } from '../codec/messages.ts';
-import { bytesField } from '../codec/wire.ts';
 import { CursorFormatter } from '../input/cursor.ts';
 import type { CheckedInput } from '../input/transaction-input.ts';
 import type { KeySearch } from './expired-key.ts';

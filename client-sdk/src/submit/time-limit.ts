@@ -1,8 +1,8 @@
 // The errors of a submit that has a `commitBefore` (docs/time-limits.md).
 
+import type { WireRefusal } from '../../protocol/messages.ts';
 import type { ErrorCode, KeyInput } from '../api/api.ts';
 import { LedgerlineError } from '../api/errors.ts';
-import type { WireRefusal } from '../codec/messages.ts';
 
 export interface TimeLimit {
   readonly commitBefore: number;

@@ -3,7 +3,7 @@
 // The leader validates every commit, so a turn can safely be skipped or revoked to avoid a deadlock.
 import { randomBytes } from 'node:crypto';
 import { channel } from 'node:diagnostics_channel';
-import { PIPELINING_ID_BYTES } from '../codec/pipelining.ts';
+import { PIPELINING_ID_BYTES } from '../../protocol/pipelining.ts';
 import { Fifo } from '../submit/fifo.ts';
 import type { PendingWrite } from './pending-write.ts';
 

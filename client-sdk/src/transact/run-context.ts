@@ -1,5 +1,10 @@
 // The `decision` object of one run of a transaction function: its reads, writes and refusal. run-reads.ts obtains the
 // values. Writes after the end of a run throw, because they would be lost.
+
+import type { WireDelta } from '../../protocol/deltas.ts';
+import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
+import type { WireLock } from '../../protocol/transaction.ts';
+import { asBuffer, latin1 } from '../../protocol/wire.ts';
 import type { DeltaInput } from '../api/api.ts';
 import type {
   AccountCapture,
@@ -12,10 +17,6 @@ import type {
 } from '../api/api-accounts.ts';
 import type { Decision, RowsDecision } from '../api/api-transact.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
-import type { WireDelta } from '../codec/deltas.ts';
-import type { WireAccountOperation } from '../codec/messages-accounts.ts';
-import type { WireLock } from '../codec/transaction.ts';
-import { asBuffer, latin1 } from '../codec/wire.ts';
 import { copyBytes } from '../input/copy-input.ts';
 import { checkCommitBefore, checkDelta, stateKey } from '../input/transaction-input.ts';
 import {

@@ -1,12 +1,13 @@
 // The reads of one run of a transaction function, and the submission that depends on them. A value comes from a pending
 // write of this client, from the previous run, or from the leader. Each request to the leader also fetches the keys
 // that were fetched earlier, and the run is abandoned if one has changed. See docs/internals/transact.md.
+
+import type { WirePipelining, WirePredecessor } from '../../protocol/pipelining.ts';
 import type { SubmitReceipt } from '../api/api.ts';
 import type { StateValues } from '../api/api-storage.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { sleep } from '../cluster/backoff.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
-import type { WirePipelining, WirePredecessor } from '../codec/pipelining.ts';
 import type { BatchedReads } from '../read/batched-reads.ts';
 import type { Contender, KeyQueues, KeyState } from './key-queues.ts';
 import { PendingWrite } from './pending-write.ts';

@@ -1,7 +1,8 @@
 // Runs a transaction function until it commits or the deadline passes. The keys that a run read are locked, so it
 // commits only if they are unchanged. An unknown outcome ends the call, because another run could decide differently.
+
+import type { AccountDecline } from '../../protocol/types/account-effects.ts';
 import type { CallOptions, CommittedTransaction, KeyInput, ResolveAnswer, SubmitReceipt } from '../api/api.ts';
-import type { AccountDecline } from '../api/api-account-effects.ts';
 import { publishEvent } from '../api/api-events.ts';
 import type { Decision, RowsDecision, TransactResult } from '../api/api-transact.ts';
 import { asUnknown, invalid, LedgerlineError } from '../api/errors.ts';

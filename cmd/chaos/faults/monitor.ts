@@ -1,17 +1,7 @@
 // Polls each node for its own status, records changes of role and term, and waits for the cluster to recover.
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  decodeDescribeResponse,
-  dialCredentials,
-  encodeDescribeRequest,
-  NodeConnection,
-  type PartitionDescription,
-  PROTOCOL_MAX,
-  PROTOCOL_MIN,
-  parseUrl,
-  TlsIdentity,
-  TransportError,
-} from '@ledgerline/client/internal';
+import { dialCredentials, NodeConnection, parseUrl, TlsIdentity, TransportError } from '@ledgerline/client/internal';
+import { decodeDescribeResponse, encodeDescribeRequest, type PartitionDescription, PROTOCOL_MAX, PROTOCOL_MIN } from '#protocol';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { now } from '../record/calls.ts';
 import type { RecordEvent } from '../record/run-record.ts';

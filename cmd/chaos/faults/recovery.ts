@@ -1,5 +1,5 @@
 // Determines from successive polls of all nodes whether a cluster under load has recovered. monitor.ts polls them.
-import type { PartitionDescription } from '@ledgerline/client/internal';
+import type { PartitionDescription } from '#protocol';
 
 /** A node has caught up if its applied index trails the leader's log by at most this much time. */
 const LAG_MS_MAX = 3_000;

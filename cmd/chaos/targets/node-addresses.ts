@@ -2,16 +2,8 @@
 // forwarded ports, or only at the address that it advertises.
 import type { ChannelCredentials } from '@grpc/grpc-js';
 import type { Member, TlsOptions } from '@ledgerline/client';
-import {
-  decodeDescribeResponse,
-  dialCredentials,
-  encodeDescribeRequest,
-  NodeConnection,
-  PROTOCOL_MAX,
-  PROTOCOL_MIN,
-  parseTarget,
-  TlsIdentity,
-} from '@ledgerline/client/internal';
+import { dialCredentials, NodeConnection, parseTarget, TlsIdentity } from '@ledgerline/client/internal';
+import { decodeDescribeResponse, encodeDescribeRequest, PROTOCOL_MAX, PROTOCOL_MIN } from '#protocol';
 import { usageError } from '../../shared/exit.ts';
 
 const DESCRIBE_TIMEOUT_MS = 10_000;

@@ -1,7 +1,7 @@
 // Recomputes the state by replaying log entries into a separate state store, as an independent check of the state
 // digests that the cluster and the restored node report.
 import { createHash } from 'node:crypto';
-import { deltasOf, splitTransactions } from '@ledgerline/client/internal';
+import { deltasOf, splitTransactions } from '#protocol';
 import { statePairs, statePairsOf, stateRecords } from '../../../consensus/ports/snapshot-records.ts';
 import type { SnapshotRecord } from '../../../consensus/ports/snapshot-store.ts';
 import type { StateChange, StateStore } from '../../../consensus/ports/state-store.ts';

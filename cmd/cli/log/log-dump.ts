@@ -2,7 +2,8 @@
 // as a record, and the dump continues after it.
 
 import type { CommittedTransaction } from '@ledgerline/client';
-import { committedTransaction, EnvelopeError, splitTransactions, WireError } from '@ledgerline/client/internal';
+import { committedTransaction } from '@ledgerline/client/internal';
+import { EnvelopeError, splitTransactions, WireError } from '#protocol';
 import { type Membership, MembershipError, membershipTextOf, readMembership } from '../../../consensus/ports/membership.ts';
 import { batchOutcomes, batchTransactions, isBatch } from '../../../consensus/vocabulary/batch.ts';
 import { toHex } from '../../../log/format/bytes.ts';

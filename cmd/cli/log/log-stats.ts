@@ -1,6 +1,6 @@
 // `ledgerline log stats`: prints statistics about each partition's log.
 
-import { decodeAccountOutcome } from '@ledgerline/client/internal';
+import { decodeAccountOutcome } from '#protocol';
 import { batchOutcomes, isBatch } from '../../../consensus/vocabulary/batch.ts';
 import type { PartitionInventory, SegmentInventory } from '../../../log/inspect/partition-inventory.ts';
 import type { SegmentRecord } from '../../../log/inspect/segment-walk.ts';

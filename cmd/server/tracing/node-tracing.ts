@@ -2,7 +2,6 @@
 // created when the response is sent, from timestamps recorded earlier. The OpenTelemetry SDK exports them, or drops
 // them if the collector is too slow, so no transaction waits. The SDK reads its OTEL_* variables from `process.env`.
 import { performance } from 'node:perf_hooks';
-import type { WireResult } from '@ledgerline/client/internal';
 import { type Context, ROOT_CONTEXT, SpanKind, SpanStatusCode, TraceFlags, type Tracer, trace } from '@opentelemetry/api';
 import { type ExportResult, ExportResultCode, getNumberFromEnv, parseTraceParent } from '@opentelemetry/core';
 import { OTLPTraceExporter as GrpcExporter } from '@opentelemetry/exporter-trace-otlp-grpc';
@@ -10,6 +9,7 @@ import { OTLPTraceExporter as JsonExporter } from '@opentelemetry/exporter-trace
 import { OTLPTraceExporter as ProtobufExporter } from '@opentelemetry/exporter-trace-otlp-proto';
 import { defaultResource, detectResources, envDetector, resourceFromAttributes } from '@opentelemetry/resources';
 import { BasicTracerProvider, BatchSpanProcessor, type SpanExporter } from '@opentelemetry/sdk-trace-base';
+import type { WireResult } from '#protocol';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import type { SubmitTracer } from '../../../rpc/events.ts';
 import { VERSION } from '../../../rpc/version.ts';

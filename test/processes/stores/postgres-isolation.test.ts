@@ -4,7 +4,7 @@ import { after, before, beforeEach, describe, test } from 'node:test';
 import type { FollowState, View, ViewOptions } from '@ledgerline/client';
 import { type PostgresStoreOptions, postgresStore } from '@ledgerline/client/postgres';
 import type { Pool, PoolClient } from 'pg';
-import { controlOf, statementsOf } from '#client-sdk/dist/stores/sql-statements.js';
+import { controlOf, statementsOf } from '#client-sdk/dist/src/stores/sql-statements.js';
 import { NO_POSTGRES, TestPostgres } from '../../support/postgres.ts';
 import { Cleanups } from '../../support/processes.ts';
 import { eachWithCluster, type SdkWorld } from '../../support/sdk-world.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { postgresStore } from '@ledgerline/client/postgres';
 import type { Pool, PoolClient } from 'pg';
-import type { Store } from '#client-sdk/dist/api/api-store.js';
+import type { Store } from '#client-sdk/dist/src/api/api-store.js';
 import { storeSuite, tableOf } from '../../conformance/store-suite.ts';
 import { NO_POSTGRES, TestPostgres } from '../../support/postgres.ts';
 import { Cleanups } from '../../support/processes.ts';

@@ -5,7 +5,7 @@ import { Ledgerline, type View, type ViewReadOptions } from '@ledgerline/client'
 import { postgresStore } from '@ledgerline/client/postgres';
 import { type SqliteDatabase, sqliteStore } from '@ledgerline/client/sqlite';
 import { Pool, type PoolClient } from 'pg';
-import type { Store } from '#client-sdk/dist/api/api-store.js';
+import type { Store } from '#client-sdk/dist/src/api/api-store.js';
 
 export interface ServiceTarget {
   readonly url: string;

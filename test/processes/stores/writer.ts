@@ -2,7 +2,7 @@
 import { postgresStore } from '@ledgerline/client/postgres';
 import { sqliteStore } from '@ledgerline/client/sqlite';
 import { Pool } from 'pg';
-import type { Records, Store } from '#client-sdk/dist/api/api-store.js';
+import type { Records, Store } from '#client-sdk/dist/src/api/api-store.js';
 
 /** The database to write to: a SQLite file, or a PostgreSQL socket directory. */
 export interface Target {

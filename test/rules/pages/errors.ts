@@ -1,12 +1,12 @@
 // Generates the error reference from the doc comments of the codes, and from the errors that the SDK creates.
 import { type AccountDeclineReason, type ErrorCode, LedgerlineError } from '@ledgerline/client';
-import { declinedError } from '#client-sdk/dist/submit/account-errors.js';
+import { declinedError } from '#client-sdk/dist/src/submit/account-errors.js';
 import { describeError } from '../../../cmd/shared/exit.ts';
 import { DeclarationFile, variantsOf } from './declarations.ts';
 import { blocks, item, link, sentence, wrapped } from './markdown.ts';
 
 export function errorReference(): string {
-  const exports = new DeclarationFile('client-sdk/dist/index.d.ts').exports();
+  const exports = new DeclarationFile('client-sdk/dist/src/index.d.ts').exports();
   const section = (title: string, type: string, textOf: (value: string, comment: string) => string): string => {
     const union = exports.get(type);
     if (union === undefined) throw new Error(`the SDK does not export ${type}`);

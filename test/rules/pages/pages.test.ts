@@ -31,7 +31,7 @@ test('the SDK reference follows a changed default, and rejects an option without
   context.after(() => rmSync(copy, { recursive: true }));
   cpSync('client-sdk/package.json', join(copy, 'package.json'));
   cpSync('client-sdk/dist', join(copy, 'dist'), { recursive: true, filter: (path) => !/\.js$|commonjs$/.test(path) });
-  const file = join(copy, 'dist/stores/postgres.d.ts');
+  const file = join(copy, 'dist/src/stores/postgres.d.ts');
   const original = readFileSync(file, 'utf8');
 
   writeFileSync(file, original.replace('Default: 5,000', 'Default: 4,711'));

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Decision, Ledgerline } from '@ledgerline/client';
-import { Cluster } from '#client-sdk/dist/cluster/cluster.js';
+import { Cluster } from '#client-sdk/dist/src/cluster/cluster.js';
 import type { FakeCluster } from '../../support/fake-server.ts';
 import { eachWithCluster, failureOf } from '../../support/sdk-world.ts';
 

@@ -1,10 +1,11 @@
 // Initializes a view's tables from the key-value state of a partition whose log is compacted. Each page of the state is
 // read at its own offset, so the changes made during the scan are replayed afterwards. The last write of each key wins,
 // and the tables are consistent as of the offset of the last page.
+
+import { latin1 } from '../../../protocol/wire.ts';
 import type { Delta } from '../../api/api.ts';
 import type { StateChange } from '../../api/api-derive.ts';
 import { LedgerlineError } from '../../api/errors.ts';
-import { latin1 } from '../../codec/wire.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
 import type { PartitionProgress } from './records.ts';
 

@@ -7,8 +7,8 @@ import { createServer } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { Server, ServerCredentials, type ServerUnaryCall, type ServiceError, type sendUnaryData, status } from '@grpc/grpc-js';
 import { encodeDescribeRequest, encodeTailRequest, ledgerService } from '@ledgerline/client/internal';
-import { type CallSlot, Channels } from '#client-sdk/dist/cluster/channels.js';
-import { NodeConnection } from '#client-sdk/dist/cluster/connection.js';
+import { type CallSlot, Channels } from '#client-sdk/dist/src/cluster/channels.js';
+import { NodeConnection } from '#client-sdk/dist/src/cluster/connection.js';
 import { HELLO, worldOf } from '../../../support/client-world.ts';
 
 const raw = (bytes: Buffer): Buffer => bytes;

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { describe, type TestContext, test } from 'node:test';
 import { type ConnectOptions, Ledgerline } from '@ledgerline/client';
-import { parseTarget } from '#client-sdk/dist/cluster/url.js';
+import { parseTarget } from '#client-sdk/dist/src/cluster/url.js';
 import { FakeCluster } from '../../../support/fake-server.ts';
 import { roundRobin, startLoadBalancer } from '../../../support/load-balancer.ts';
 import { failureOf } from '../../../support/sdk-world.ts';

@@ -3,14 +3,14 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { LedgerlineError } from '#client-sdk/dist/api/errors.js';
-import { AbortHub } from '#client-sdk/dist/cluster/abort-hub.js';
-import { backoffMs, sleep } from '#client-sdk/dist/cluster/backoff.js';
-import { TICK_MS, Ticker } from '#client-sdk/dist/cluster/ticker.js';
-import { parseUrl } from '#client-sdk/dist/cluster/url.js';
-import { creationOffsetOf, KeyGenerator } from '#client-sdk/dist/codec/generated-key.js';
-import { commonProtocol } from '#client-sdk/dist/codec/hello.js';
-import { Fifo } from '#client-sdk/dist/submit/fifo.js';
+import { creationOffsetOf, KeyGenerator } from '#client-sdk/dist/protocol/generated-key.js';
+import { commonProtocol } from '#client-sdk/dist/protocol/hello.js';
+import { LedgerlineError } from '#client-sdk/dist/src/api/errors.js';
+import { AbortHub } from '#client-sdk/dist/src/cluster/abort-hub.js';
+import { backoffMs, sleep } from '#client-sdk/dist/src/cluster/backoff.js';
+import { TICK_MS, Ticker } from '#client-sdk/dist/src/cluster/ticker.js';
+import { parseUrl } from '#client-sdk/dist/src/cluster/url.js';
+import { Fifo } from '#client-sdk/dist/src/submit/fifo.js';
 
 describe('AbortHub', () => {
   test('keeps one listener for 100,000 calls on a signal, and none after the last', () => {

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Store } from '@ledgerline/client';
 import { type MemoryTable, memoryStore } from '@ledgerline/client/memory';
-import { Builds } from '#client-sdk/dist/derive/view/builds.js';
-import { withNewBuild } from '#client-sdk/dist/derive/view/worker.js';
+import { Builds } from '#client-sdk/dist/src/derive/view/builds.js';
+import { withNewBuild } from '#client-sdk/dist/src/derive/view/worker.js';
 
 type Table = MemoryTable<number>;
 

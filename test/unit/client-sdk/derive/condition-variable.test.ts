@@ -1,7 +1,7 @@
 // The condition variable that wakes the waiters of a view.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ConditionVariable } from '#client-sdk/dist/derive/view/condition-variable.js';
+import { ConditionVariable } from '#client-sdk/dist/src/derive/view/condition-variable.js';
 
 test('a timed wait leaks nothing', async () => {
   const bell = new ConditionVariable();

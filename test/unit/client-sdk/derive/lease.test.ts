@@ -1,9 +1,9 @@
 // Leases: one instance works at a time, and another takes over when the holder stops, dies or is disconnected.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Records, Store } from '#client-sdk/dist/api/api-store.js';
-import { withLease } from '#client-sdk/dist/derive/lease.js';
-import { memoryStore } from '#client-sdk/dist/stores/memory.js';
+import type { Records, Store } from '#client-sdk/dist/src/api/api-store.js';
+import { withLease } from '#client-sdk/dist/src/derive/lease.js';
+import { memoryStore } from '#client-sdk/dist/src/stores/memory.js';
 import { useSteadyTime } from '../../../support/steady-time.ts';
 
 const TAKEOVER_MS = 500;

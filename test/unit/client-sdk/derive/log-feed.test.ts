@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Ledgerline } from '@ledgerline/client';
-import { LogFeed } from '#client-sdk/dist/derive/view/log-feed.js';
+import { LogFeed } from '#client-sdk/dist/src/derive/view/log-feed.js';
 
 test('a read failure in one partition ends the feed, whatever the backlog of the others', async () => {
   const mistake = new Error('partition 1 was compacted');

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Ledgerline } from '@ledgerline/client';
-import { partitionOf } from '#client-sdk/dist/input/route.js';
+import { partitionOf } from '#client-sdk/dist/src/input/route.js';
 import { eachWithCluster } from '../../../support/sdk-world.ts';
 
 test('a string maps to the partition that client.proto specifies', () => {

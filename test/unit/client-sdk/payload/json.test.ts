@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { decodeJson, encodeJson } from '#client-sdk/dist/payload/json.js';
+import { decodeJson, encodeJson } from '#client-sdk/dist/src/payload/json.js';
 
 test('a payload round-trips, with integers of any size', () => {
   const payload = { amount: 9007199254740993n, fee: 0.1, to: ['bob', null, true, { '': -5n }], 'a "b"': 'é\u2028' };

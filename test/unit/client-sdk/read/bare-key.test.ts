@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { type KeyInput, Ledgerline, LedgerlineError } from '@ledgerline/client';
-import { type BareKeyCalls, lookupEverywhere, resolveEverywhere } from '#client-sdk/dist/read/bare-key.js';
+import { type BareKeyCalls, lookupEverywhere, resolveEverywhere } from '#client-sdk/dist/src/read/bare-key.js';
 import { type MemoryNode, openMemoryNode } from '../../../../cmd/testkit/memory-node.ts';
 import type { NodeService, PartitionService } from '../../../../consensus/ports/service.ts';
 import { failureOf } from '../../../support/sdk-world.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { type Ledgerline, LedgerlineError, type TailOptions } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
-import { offsetAt } from '#client-sdk/dist/read/offset-at.js';
+import { offsetAt } from '#client-sdk/dist/src/read/offset-at.js';
 import type { FakeCluster } from '../../../support/fake-server.ts';
 import { eachWithCluster, failureOf } from '../../../support/sdk-world.ts';
 import { until } from '../../../support/until.ts';

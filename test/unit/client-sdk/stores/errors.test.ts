@@ -1,8 +1,8 @@
 // Which database errors a store classifies as transient: only those that can clear without intervention.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isTransientError as isTransientInPostgres } from '#client-sdk/dist/stores/postgres-errors.js';
-import { isTransientError as isTransientInSqlite } from '#client-sdk/dist/stores/sqlite-library.js';
+import { isTransientError as isTransientInPostgres } from '#client-sdk/dist/src/stores/postgres-errors.js';
+import { isTransientError as isTransientInSqlite } from '#client-sdk/dist/src/stores/sqlite-library.js';
 
 function failure(details: object, message = 'failed'): Error {
   return Object.assign(new Error(message), details);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Ledgerline } from '@ledgerline/client';
 import type { WireRefusal } from '@ledgerline/client/internal';
-import { InDoubtKeys } from '#client-sdk/dist/submit/in-doubt-keys.js';
+import { InDoubtKeys } from '#client-sdk/dist/src/submit/in-doubt-keys.js';
 import type { FakeCluster } from '../../../support/fake-server.ts';
 import { eachWithCluster, failureOf } from '../../../support/sdk-world.ts';
 

@@ -1,8 +1,8 @@
 // Buffer reuse between submit messages.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BufferPool } from '#client-sdk/dist/codec/buffer-pool.js';
-import { OutgoingMessage } from '#client-sdk/dist/submit/outgoing-message.js';
+import { BufferPool } from '#client-sdk/dist/protocol/buffer-pool.js';
+import { OutgoingMessage } from '#client-sdk/dist/src/submit/outgoing-message.js';
 import { someCall } from '../../../support/some-call.ts';
 
 const BYTES = 50_000;

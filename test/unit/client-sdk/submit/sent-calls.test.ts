@@ -1,7 +1,7 @@
 // The in-flight calls of a stream.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SentCalls } from '#client-sdk/dist/submit/sent-calls.js';
+import { SentCalls } from '#client-sdk/dist/src/submit/sent-calls.js';
 import { someCall } from '../../../support/some-call.ts';
 
 test('each call is found by its id once, however long an older one stays in flight', () => {

@@ -1,7 +1,7 @@
 // A write without a result does not block its dependent runs indefinitely.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { PendingWrite } from '#client-sdk/dist/transact/pending-write.js';
+import { PendingWrite } from '#client-sdk/dist/src/transact/pending-write.js';
 
 test('a stalled write and its successors count as failed after two seconds, and a committed one does not', (context) => {
   context.mock.timers.enable({ apis: ['setTimeout'] });

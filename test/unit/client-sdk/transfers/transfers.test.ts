@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { afterEach, describe, test } from 'node:test';
 import { type Decision, Ledgerline, LedgerlineError, type Payment, type PaymentResult, type TransactOptions } from '@ledgerline/client';
 import { parseTransaction, type WireResult } from '@ledgerline/client/internal';
-import { LedgerTransfers, type TransferLedger } from '#client-sdk/dist/transfers/transfers.js';
+import { LedgerTransfers, type TransferLedger } from '#client-sdk/dist/src/transfers/transfers.js';
 import { Random } from '../../../../cmd/shared/random.ts';
 import type { FakeCluster } from '../../../support/fake-server.ts';
 import { failureOf } from '../../../support/sdk-world.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LedgerlineError } from '@ledgerline/client';
-import { partitionHint } from '#client-sdk/dist/read/partition-hint.js';
+import { partitionHint } from '#client-sdk/dist/src/read/partition-hint.js';
 import { CommandError, describeError, EXIT, usageError } from '../../../../cmd/shared/exit.ts';
 
 function coded(code: string, outcome: 'none' | 'unknown'): Error {

@@ -4,7 +4,7 @@ import { after, before, type TestContext, test } from 'node:test';
 import { ChannelCredentials, Client, type ServerInterceptingCallInterface } from '@grpc/grpc-js';
 import type { OnBehalfOf, TlsOptions } from '@ledgerline/client';
 import * as sdk from '@ledgerline/client/internal';
-import { proxyOptionsOf } from '#client-sdk/dist/cluster/on-behalf-of.js';
+import { proxyOptionsOf } from '#client-sdk/dist/src/cluster/on-behalf-of.js';
 import { ledgerline } from '#client-sdk/gen/client.js';
 import { Random } from '../../../../cmd/shared/random.ts';
 import type { SubmitResult } from '../../../../consensus/vocabulary/types.ts';

@@ -5,8 +5,8 @@ import { test } from 'node:test';
 import { Metadata } from '@grpc/grpc-js';
 import { Ledgerline, type OnBehalfOf } from '@ledgerline/client';
 import * as sdk from '@ledgerline/client/internal';
-import { Balancer } from '#client-sdk/dist/cluster/balancer.js';
-import { proxyOptionsOf } from '#client-sdk/dist/cluster/on-behalf-of.js';
+import { Balancer } from '#client-sdk/dist/src/cluster/balancer.js';
+import { proxyOptionsOf } from '#client-sdk/dist/src/cluster/on-behalf-of.js';
 import { CLIENT_ROLES } from '../../../../rpc/clients/client-roles.ts';
 import { type Failure, HELLO, observe, type World, worldOf } from '../../../support/client-world.ts';
 

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Records, Store } from '@ledgerline/client';
 import { memoryStore } from '@ledgerline/client/memory';
-import { CheckpointWriter } from '#client-sdk/dist/derive/consume/checkpoint-writer.js';
-import { ConsumerRecords } from '#client-sdk/dist/derive/consume/consumer-records.js';
+import { CheckpointWriter } from '#client-sdk/dist/src/derive/consume/checkpoint-writer.js';
+import { ConsumerRecords } from '#client-sdk/dist/src/derive/consume/consumer-records.js';
 
 /** Longer than the maximum delay of a checkpoint that only skips transactions. */
 const PASSED_MS = 10_001;

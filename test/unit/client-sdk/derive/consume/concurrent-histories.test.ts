@@ -13,8 +13,8 @@ import {
   type Store,
 } from '@ledgerline/client';
 import { memoryStore } from '@ledgerline/client/memory';
-import { LogConsumer } from '#client-sdk/dist/derive/consume/consumer.js';
-import { offsetOf } from '#client-sdk/dist/derive/consume/consumer-records.js';
+import { LogConsumer } from '#client-sdk/dist/src/derive/consume/consumer.js';
+import { offsetOf } from '#client-sdk/dist/src/derive/consume/consumer-records.js';
 import { Random } from '../../../../../cmd/shared/random.ts';
 import { FakeCluster } from '../../../../support/fake-server.ts';
 import { FaultyStore } from '../../../../support/faulty-store.ts';

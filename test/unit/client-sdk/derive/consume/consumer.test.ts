@@ -11,7 +11,7 @@ import {
   StoppedError,
 } from '@ledgerline/client';
 import { memoryStore } from '@ledgerline/client/memory';
-import { LogConsumer } from '#client-sdk/dist/derive/consume/consumer.js';
+import { LogConsumer } from '#client-sdk/dist/src/derive/consume/consumer.js';
 import { FakeCluster } from '../../../../support/fake-server.ts';
 import { eachWithCluster, failureOf, type SdkWorld } from '../../../../support/sdk-world.ts';
 import { until } from '../../../../support/until.ts';

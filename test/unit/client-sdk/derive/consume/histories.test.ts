@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type CommittedTransaction, Ledgerline, type Records, type Store } from '@ledgerline/client';
 import { memoryStore } from '@ledgerline/client/memory';
-import { LogConsumer } from '#client-sdk/dist/derive/consume/consumer.js';
+import { LogConsumer } from '#client-sdk/dist/src/derive/consume/consumer.js';
 import { Random } from '../../../../../cmd/shared/random.ts';
 import { FakeCluster } from '../../../../support/fake-server.ts';
 import { HandlerLog } from '../../../../support/handler-log.ts';

@@ -1,6 +1,6 @@
 // The node's codec of SubmitOne. It translates the call to and from the messages of a submit stream that has one
 // transaction. Decoders throw WireError on a malformed message.
-import { ledgerline } from '../../gen/client.js';
+import { ledgerline } from '#gen/client.js';
 import { decodeClientHello, finished, helloParts, refusalOf } from './codec-parts.ts';
 import { PROTOCOL_MAX, PROTOCOL_MIN } from './hello.ts';
 import { encodeSubmitRequest, TRANSACTION_TAG } from './stream-codec.ts';

@@ -1,8 +1,8 @@
 // The messages and the codec of Activity. Decoders throw WireError on a malformed message.
-import { ledgerline } from '../../gen/client.js';
-import type { ActivityInterval, ConnectedClient, NodeActivity } from '../api/api-activity.ts';
+import { ledgerline } from '#gen/client.js';
 import { clientHelloOf, decoded, decodedUint, finished, fromClient, fromServer, serverHelloOf } from './codec-parts.ts';
 import type { ClientHello, ServerHello } from './hello.ts';
+import type { ActivityInterval, ConnectedClient, NodeActivity } from './types/activity.ts';
 import { checkUint } from './wire.ts';
 
 const v1 = ledgerline.client.v1;

@@ -1,9 +1,7 @@
 // The codec of the unary calls, which converts between domain types and bytes through the generated code. Encoders
 // throw RangeError on invalid arguments, and decoders throw WireError on a malformed message. The streams have their
 // own codecs in stream-codec.ts and tail-codec.ts.
-import { ledgerline } from '../../gen/client.js';
-import type { ClusterLimits } from '../api/api.ts';
-import type { Member } from '../api/api-members.ts';
+import { ledgerline } from '#gen/client.js';
 import { clockFields, clocksOf } from './codec-clocks.ts';
 import {
   followerFields,
@@ -46,6 +44,8 @@ import type {
   ResolveResponse,
   WireRole,
 } from './messages.ts';
+import type { ClusterLimits } from './types/common.ts';
+import type { Member } from './types/members.ts';
 import { checkUint, checkUint32, WireError } from './wire.ts';
 
 const v1 = ledgerline.client.v1;

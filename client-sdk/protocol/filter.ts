@@ -1,7 +1,7 @@
 // The filter of a tail: its codec, and its predicate. The predicate reads only the leading fields of a transaction and
 // the account ids of its outcome, so a node can scan a long log cheaply.
 import { isUtf8 } from 'node:buffer';
-import { ledgerline } from '../../gen/client.js';
+import { ledgerline } from '#gen/client.js';
 import { finished } from './codec-parts.ts';
 import type { WireFilter } from './messages.ts';
 import { type ByteString, byteStringOf } from './messages-accounts.ts';

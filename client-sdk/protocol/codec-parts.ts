@@ -1,12 +1,12 @@
 // The codec of parts that several messages share: integers decoded by protobufjs, hellos, refusals and keys, with their
 // range checks.
-import { ledgerline } from '../../gen/client.js';
-import type { Outcome } from '../api/api.ts';
+import { ledgerline } from '#gen/client.js';
 import { DECLINE_REASONS } from './account-outcome.ts';
 import { type ClientHello, type ServerHello, versionField } from './hello.ts';
 import type { WireKey, WireRefusal, WireRefusalCode } from './messages.ts';
 import type { WireDecline } from './messages-accounts.ts';
 import { byteStringOf, textOfBytes } from './messages-accounts.ts';
+import type { Outcome } from './types/common.ts';
 import { asBuffer, checkUint, checkUint32, MessageParts, WireError } from './wire.ts';
 
 const v1 = ledgerline.client.v1;

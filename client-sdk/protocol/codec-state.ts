@@ -1,6 +1,6 @@
 // The codec of ReadState. Encoders throw RangeError on invalid arguments, and decoders throw WireError on a malformed
 // message.
-import { ledgerline } from '../../gen/client.js';
+import { ledgerline } from '#gen/client.js';
 import {
   clientHelloOf,
   decoded,

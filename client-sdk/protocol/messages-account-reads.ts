@@ -1,8 +1,9 @@
 // ReadAccounts and ScanAccounts as domain types. Field meanings are in client.proto.
-import type { AccountStatus } from '../api/api-account-effects.ts';
+
 import type { ClientHello, ServerHello } from './hello.ts';
 import type { WireEntryRef, WireKey, WireRefusal } from './messages.ts';
 import type { ByteString } from './messages-accounts.ts';
+import type { AccountStatus } from './types/account-effects.ts';
 
 export interface WireAccountState {
   readonly id: ByteString;

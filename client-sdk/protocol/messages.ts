@@ -1,13 +1,13 @@
 // The messages of client.proto as domain types, shared by the SDK and the server. Partition, index, term and offset are
 // plain numbers, validated as safe integers. Field meanings are in client.proto.
 
-import type { ClusterLimits, Outcome } from '../api/api.ts';
-import type { ArchiveStatus } from '../api/api-archive.ts';
-import type { ClockStatus } from '../api/api-clocks.ts';
-import type { IntendedSet, Member } from '../api/api-members.ts';
-import type { LogEntry, Snapshot } from '../api/api-storage.ts';
 import type { ClientHello, ServerHello } from './hello.ts';
 import type { WireDecline } from './messages-accounts.ts';
+import type { ArchiveStatus } from './types/archive.ts';
+import type { ClockStatus } from './types/clocks.ts';
+import type { ClusterLimits, Outcome } from './types/common.ts';
+import type { IntendedSet, Member } from './types/members.ts';
+import type { LogEntry, Snapshot } from './types/storage.ts';
 
 export type WireRefusalCode =
   | 'CONFLICT'

@@ -1,8 +1,8 @@
 // The messages of a membership change as domain types. The other messages are in messages.ts.
 
-import type { IntendedSet } from '../api/api-members.ts';
 import type { ClientHello, ServerHello } from './hello.ts';
 import type { WireRefusal } from './messages.ts';
+import type { IntendedSet } from './types/members.ts';
 
 export interface WireNewMember {
   readonly id: string;

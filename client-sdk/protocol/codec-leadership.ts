@@ -1,6 +1,6 @@
 // The codec of TransferLeadership. Encoders throw RangeError on invalid arguments, and decoders throw WireError on a
 // malformed message.
-import { ledgerline } from '../../gen/client.js';
+import { ledgerline } from '#gen/client.js';
 import { clientHelloOf, decoded, finished, fromClient, fromServer, refusalFields, refusalOf, serverHelloOf } from './codec-parts.ts';
 import type { TransferLeadershipRequest, TransferLeadershipResponse } from './messages.ts';
 import { checkUint32, WireError } from './wire.ts';

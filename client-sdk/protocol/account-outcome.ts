@@ -1,7 +1,8 @@
 // Decodes an `AccountOutcome` and an `AccountDecline` (client.proto). Hand-written for speed: every transfer has one.
-import type { AccountDecline, AccountEffects, AccountHoldChange, AccountLeg } from '../api/api-account-effects.ts';
+
 import { emptyBalances, setBalance } from './account-json.ts';
 import { textOfBytes, type WireAccountOperation, type WireDecline } from './messages-accounts.ts';
+import type { AccountDecline, AccountEffects, AccountHoldChange, AccountLeg } from './types/account-effects.ts';
 import { latin1, tag, WIRE_BYTES, WIRE_VARINT, WireError, WireReader } from './wire.ts';
 
 /** An item's index in these lists is its numeric value on the wire. */

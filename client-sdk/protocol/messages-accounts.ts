@@ -1,5 +1,5 @@
 // Account operations and declines of the client protocol as domain types. Field meanings are in client.proto.
-import type { AccountDeclineReason, AccountStatus } from '../api/api-account-effects.ts';
+import type { AccountDeclineReason, AccountStatus } from './types/account-effects.ts';
 
 /** UTF-8 bytes as a string with one character for each byte. For ASCII this is the text itself. */
 export type ByteString = string;

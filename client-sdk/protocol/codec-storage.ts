@@ -1,8 +1,8 @@
 // The codec of the `Storage` message in Describe.
-import type { ledgerline } from '../../gen/client.js';
-import type { ArchiveStatus } from '../api/api-archive.ts';
+import type { ledgerline } from '#gen/client.js';
 import { decodedUint } from './codec-parts.ts';
 import type { StorageDescription, WireDamagedRange } from './messages.ts';
+import type { ArchiveStatus } from './types/archive.ts';
 import { checkUint, checkUint32, WireError } from './wire.ts';
 
 /**

@@ -1,7 +1,6 @@
 // The codec of TakeSnapshot, ListSnapshots, VerifySnapshots, FetchSnapshot and ReadEntries. Encoders throw RangeError
 // on invalid arguments, and decoders throw WireError on a malformed message.
-import { ledgerline } from '../../gen/client.js';
-import type { LogEntry, Snapshot } from '../api/api-storage.ts';
+import { ledgerline } from '#gen/client.js';
 import {
   clientHelloOf,
   decoded,
@@ -24,6 +23,7 @@ import type {
   TakeSnapshotResponse,
   VerifySnapshotsResponse,
 } from './messages.ts';
+import type { LogEntry, Snapshot } from './types/storage.ts';
 import { checkUint, checkUint32, WireError } from './wire.ts';
 
 const v1 = ledgerline.client.v1;

@@ -1,7 +1,6 @@
 // The codec of ChangeMembers, and of the membership fields of Describe. Encoders throw RangeError on invalid arguments,
 // and decoders throw WireError on a malformed message.
-import { ledgerline } from '../../gen/client.js';
-import type { IntendedSet, Member } from '../api/api-members.ts';
+import { ledgerline } from '#gen/client.js';
 import {
   clientHelloOf,
   decoded,
@@ -21,6 +20,7 @@ import type {
   WireMembersRefusalCode,
   WireNewMember,
 } from './messages-members.ts';
+import type { IntendedSet, Member } from './types/members.ts';
 import { checkUint, WireError } from './wire.ts';
 
 const v1 = ledgerline.client.v1;

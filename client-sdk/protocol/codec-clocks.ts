@@ -1,7 +1,7 @@
 // The codec of the clock reports in Describe.
-import type { ledgerline } from '../../gen/client.js';
-import type { ClockDifference, ClockStatus, TimeAhead } from '../api/api-clocks.ts';
+import type { ledgerline } from '#gen/client.js';
 import { decodedUint } from './codec-parts.ts';
+import type { ClockDifference, ClockStatus, TimeAhead } from './types/clocks.ts';
 import { checkUint, checkUint32 } from './wire.ts';
 
 type Fields = Pick<ledgerline.client.v1.DescribeResponse.$Properties, 'clockDifferences' | 'timesAhead'>;

@@ -1,5 +1,5 @@
 // The messages and the codec of FinalizeUpgrade. Decoders throw WireError on a malformed message.
-import { ledgerline } from '../../gen/client.js';
+import { ledgerline } from '#gen/client.js';
 import { clientHelloOf, decoded, finished, fromClient, fromServer, refusalFields, refusalOf, serverHelloOf } from './codec-parts.ts';
 import type { ClientHello, ServerHello } from './hello.ts';
 import type { WireRefusal } from './messages.ts';

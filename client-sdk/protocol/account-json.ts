@@ -1,6 +1,6 @@
 // Makes account effects work with `JSON.stringify`, which throws on a bigint. Amounts are serialized as decimal
 // strings.
-import type { AccountEffects } from '../api/api-account-effects.ts';
+import type { AccountEffects } from './types/account-effects.ts';
 
 const AMOUNTS_AS_JSON: PropertyDescriptor = {
   value(this: readonly { readonly amount: bigint }[]) {
