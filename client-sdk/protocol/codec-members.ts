@@ -1,32 +1,11 @@
-// The codec of ChangeMembers, and of the membership fields of Describe. Encoders throw RangeError on invalid arguments,
-// and decoders throw WireError on a malformed message.
-import { ledgerline } from '#gen/client.js';
-import {
-  clientHelloOf,
-  decoded,
-  decodedUint,
-  finished,
-  fromClient,
-  fromServer,
-  refusalFields,
-  refusalOf,
-  serverHelloOf,
-} from './codec-parts.ts';
-import type { WireFollower, WireMembership } from './messages.ts';
-import type {
-  ChangeMembersRequest,
-  ChangeMembersResponse,
-  WireMembersChange,
-  WireMembersRefusalCode,
-  WireNewMember,
-} from './messages-members.ts';
-import type { IntendedSet, Member } from './types/members.ts';
-import { checkUint, WireError } from './wire.ts';
+// The messages that change the cluster: ChangeMembers, TransferLeadership and FinalizeUpgrade.
 
-const v1 = ledgerline.client.v1;
+import { answer, request, response, v1 } from './codec-parts.ts';
+import { codec, type Field, group, message, named, nonDefault, oneof, optional, repeated, required, type ValueOf } from './description.ts';
+import { bool, enumeration, string, uint32 } from './fields.ts';
+import type { IntendedSet } from './types/members.ts';
 
-/** Indexed by the enum value on the wire. */
-const MEMBERS_REFUSAL_CODES: readonly (WireMembersRefusalCode | undefined)[] = [
+const MEMBERS_REFUSAL_CODES = [
   undefined,
   'CHANGE_UNDER_WAY',
   'NO_QUORUM',
@@ -37,135 +16,91 @@ const MEMBERS_REFUSAL_CODES: readonly (WireMembersRefusalCode | undefined)[] = [
   'TOO_MANY_MEMBERS',
   'UNREACHABLE',
   'ALREADY_FORMED',
-];
+] as const;
 
-export function encodeChangeMembersRequest({ hello, change }: ChangeMembersRequest): Buffer {
-  return finished(v1.ChangeMembersRequest.encode({ ...fromClient(hello), ...changeFields(change) }));
-}
+export const intendedSet: Field<IntendedSet> = message({ voters: repeated(string), learners: repeated(string) });
+const newMember = message({ id: string, peerAddress: string, clientAddress: string });
+export type WireNewMember = ValueOf<typeof newMember>;
 
-function changeFields(change: WireMembersChange): ledgerline.client.v1.ChangeMembersRequest.$Properties {
-  switch (change.kind) {
-    case 'add':
-      return { add: newMemberFields(change) };
-    case 'update':
-      return { update: newMemberFields(change) };
-    case 'promote':
-      return { promote: change.id };
-    case 'remove':
-      return { remove: { id: change.id, force: change.force } };
-    case 'replace':
-      return { replace: { id: change.id, by: newMemberFields(change.by) } };
-  }
-}
+const change = oneof(
+  {
+    add: newMember,
+    update: newMember,
+    remove: message({ id: string, force: bool }),
+    replace: message({ id: string, by: required(optional(newMember), 'the new node is missing') }),
+    promote: group({ id: named('promote', string) }),
+  },
+  'the change is missing',
+);
+export type WireMembersChange = ValueOf<typeof change>;
+export const changeMembersRequestCodec = codec(v1, 'ChangeMembersRequest', request({ change }));
+export const { encode: encodeChangeMembersRequest, decode: decodeChangeMembersRequest } = changeMembersRequestCodec;
+export type ChangeMembersRequest = ValueOf<typeof changeMembersRequestCodec>;
 
-function newMemberFields({
-  id,
-  peerAddress,
-  clientAddress,
-}: WireNewMember): ledgerline.client.v1.ChangeMembersRequest.NewMember.$Properties {
-  return { id, peerAddress, clientAddress };
-}
+export const changeMembersResponseCodec = codec(
+  v1,
+  'ChangeMembersResponse',
+  response({
+    answer: answer({
+      'members-refused': named(
+        'membersRefusal',
+        message({ code: enumeration(MEMBERS_REFUSAL_CODES, 'members refusal code'), detail: string }),
+      ),
+      'members-changed': named('changed', message({ changed: bool, intended: required(optional(intendedSet), 'the result is missing') })),
+    }),
+  }),
+);
+export const { encode: encodeChangeMembersResponse, decode: decodeChangeMembersResponse } = changeMembersResponseCodec;
+export type ChangeMembersResponse = ValueOf<typeof changeMembersResponseCodec>;
+export type ChangeMembersAnswer = ChangeMembersResponse['answer'];
+export type WireMembersRefusal = Extract<ChangeMembersAnswer, { kind: 'members-refused' }>;
+export type WireMembersRefusalCode = WireMembersRefusal['code'];
 
-export function decodeChangeMembersRequest(bytes: Uint8Array): ChangeMembersRequest {
-  const message = decoded('ChangeMembersRequest', () => v1.ChangeMembersRequest.decode(bytes));
-  return { hello: clientHelloOf(message.hello), change: changeOf(message) };
-}
+/** Without `to`, the leader picks the node that can take over soonest. */
+export const transferLeadershipRequestCodec = codec(
+  v1,
+  'TransferLeadershipRequest',
+  request({ partition: uint32, to: nonDefault(string) }),
+);
+export const { encode: encodeTransferLeadershipRequest, decode: decodeTransferLeadershipRequest } = transferLeadershipRequestCodec;
+export type TransferLeadershipRequest = ValueOf<typeof transferLeadershipRequestCodec>;
 
-function changeOf({ add, update, promote, remove, replace }: ledgerline.client.v1.ChangeMembersRequest.$Properties): WireMembersChange {
-  if (add) return { kind: 'add', ...newMemberOf(add) };
-  if (update) return { kind: 'update', ...newMemberOf(update) };
-  if (remove) return { kind: 'remove', id: remove.id ?? '', force: remove.force ?? false };
-  if (replace) {
-    if (!replace.by) throw new WireError('the new node is missing');
-    return { kind: 'replace', id: replace.id ?? '', by: newMemberOf(replace.by) };
-  }
-  if (promote === null || promote === undefined) throw new WireError('the change is missing');
-  return { kind: 'promote', id: promote };
-}
+export const transferLeadershipResponseCodec = codec(
+  v1,
+  'TransferLeadershipResponse',
+  response({
+    answer: answer({
+      'not-taken': group({ to: named('notTakenBy', required(nonDefault(string), 'the result is missing')) }),
+      transferred: message({ leader: required(nonDefault(string), 'the new leader is missing'), changed: bool }),
+    }),
+  }),
+);
+export const { encode: encodeTransferLeadershipResponse, decode: decodeTransferLeadershipResponse } = transferLeadershipResponseCodec;
+export type TransferLeadershipResponse = ValueOf<typeof transferLeadershipResponseCodec>;
+export type TransferLeadershipAnswer = TransferLeadershipResponse['answer'];
 
-function newMemberOf(message: ledgerline.client.v1.ChangeMembersRequest.NewMember.$Properties): WireNewMember {
-  return { id: message.id ?? '', peerAddress: message.peerAddress ?? '', clientAddress: message.clientAddress ?? '' };
-}
+export const finalizeUpgradeRequestCodec = codec(v1, 'FinalizeUpgradeRequest', request({}));
+export const { encode: encodeFinalizeUpgradeRequest, decode: decodeFinalizeUpgradeRequest } = finalizeUpgradeRequestCodec;
 
-export function encodeChangeMembersResponse({ hello, answer }: ChangeMembersResponse): Buffer {
-  return finished(v1.ChangeMembersResponse.encode({ ...fromServer(hello), ...answerFields(answer) }));
-}
+export const finalizeUpgradeResponseCodec = codec(
+  v1,
+  'FinalizeUpgradeResponse',
+  response({
+    answer: answer({
+      blocked: message({ outdated: repeated(string), unreachable: repeated(string) }),
+      finalized: message({ changed: bool, pending: repeated(string) }),
+    }),
+  }),
+);
+export const { encode: encodeFinalizeUpgradeResponse, decode: decodeFinalizeUpgradeResponse } = finalizeUpgradeResponseCodec;
+export type FinalizeUpgradeResponse = ValueOf<typeof finalizeUpgradeResponseCodec>;
+export type FinalizeUpgradeAnswer = FinalizeUpgradeResponse['answer'];
+export type UpgradeBlocked = Extract<FinalizeUpgradeAnswer, { kind: 'blocked' }>;
 
-function answerFields(answer: ChangeMembersResponse['answer']): ledgerline.client.v1.ChangeMembersResponse.$Properties {
-  if (answer.kind === 'refused') return { refusal: refusalFields(answer) };
-  if (answer.kind === 'members-changed') return { changed: { changed: answer.changed, intended: intendedFields(answer.intended) } };
-  const code = MEMBERS_REFUSAL_CODES.indexOf(answer.code);
-  if (code < 1) throw new RangeError(`${answer.code} is not a membership refusal code`);
-  return { membersRefusal: { code, detail: answer.detail } };
-}
-
-export function decodeChangeMembersResponse(bytes: Uint8Array): ChangeMembersResponse {
-  const message = decoded('ChangeMembersResponse', () => v1.ChangeMembersResponse.decode(bytes));
-  const hello = serverHelloOf(message.hello);
-  if (message.refusal) return { hello, answer: refusalOf(message.refusal) };
-  if (message.membersRefusal) {
-    const code = MEMBERS_REFUSAL_CODES[message.membersRefusal.code ?? 0];
-    if (code === undefined) throw new WireError(`members refusal code ${message.membersRefusal.code} is unknown`);
-    return { hello, answer: { kind: 'members-refused', code, detail: message.membersRefusal.detail ?? '' } };
-  }
-  if (!message.changed?.intended) throw new WireError('the result is missing');
-  const { changed, intended } = message.changed;
-  return { hello, answer: { kind: 'members-changed', changed: changed ?? false, intended: intendedOf(intended) } };
-}
-
-// ---- Parts of Describe
-
-export function intendedFields({ voters, learners }: IntendedSet): ledgerline.client.v1.IntendedSet.$Properties {
-  return { voters: [...voters], learners: [...learners] };
-}
-
-export function intendedOf(message: ledgerline.client.v1.IntendedSet.$Properties): IntendedSet {
-  return { voters: message.voters ?? [], learners: message.learners ?? [] };
-}
-
-export function memberFields({ id, incarnation, peerAddress, clientAddress }: Member): ledgerline.client.v1.Member.$Properties {
-  return { id, incarnation, peerAddress, clientAddress };
-}
-
-export function memberOf(message: ledgerline.client.v1.Member.$Properties): Member {
-  const { id, incarnation, peerAddress, clientAddress } = message;
-  return { id: id ?? '', incarnation: incarnation ?? '', peerAddress: peerAddress ?? '', clientAddress: clientAddress ?? '' };
-}
-
-export function membershipFields(membership: WireMembership): ledgerline.client.v1.Membership.$Properties {
-  return {
-    ...intendedFields(membership),
-    outgoing: [...membership.outgoing],
-    members: membership.members.map(memberFields),
-    index: checkUint(membership.index, 'index'),
-    isCommitted: membership.isCommitted,
-  };
-}
-
-/** `members` comes from Describe. If the node's version predates membership changes, they are all voters. */
-export function membershipOf(
-  message: ledgerline.client.v1.Membership.$Properties | null | undefined,
-  members: readonly Member[],
-): WireMembership {
-  if (!message) return { ...votersOf(members), outgoing: [], members, index: 0, isCommitted: true };
-  return {
-    ...intendedOf(message),
-    outgoing: message.outgoing ?? [],
-    members: (message.members ?? []).map(memberOf),
-    index: decodedUint(message.index ?? 0, 'index'),
-    isCommitted: message.isCommitted ?? false,
-  };
-}
-
-/** The membership in which all these members are voters. */
-export function votersOf(members: readonly Member[]): IntendedSet {
-  return { voters: members.map(({ id }) => id).sort(), learners: [] };
-}
-
-export function followerFields({ id, matchIndex, isActive }: WireFollower): ledgerline.client.v1.Follower.$Properties {
-  return { id, matchIndex: checkUint(matchIndex, 'match_index'), isActive };
-}
-
-export function followerOf(message: ledgerline.client.v1.Follower.$Properties): WireFollower {
-  return { id: message.id ?? '', matchIndex: decodedUint(message.matchIndex ?? 0, 'match_index'), isActive: message.isActive ?? false };
+/** For example `n1 runs an earlier version; n2, n3 cannot be reached`. */
+export function blockedText({ outdated, unreachable }: Omit<UpgradeBlocked, 'kind'>): string {
+  return [
+    ...(outdated.length === 0 ? [] : [`${outdated.join(', ')} ${outdated.length === 1 ? 'runs' : 'run'} an earlier version`]),
+    ...(unreachable.length === 0 ? [] : [`${unreachable.join(', ')} cannot be reached`]),
+  ].join('; ');
 }

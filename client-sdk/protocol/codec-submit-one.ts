@@ -1,10 +1,10 @@
 // The node's codec of SubmitOne. It translates the call to and from the messages of a submit stream that has one
 // transaction. Decoders throw WireError on a malformed message.
 import { ledgerline } from '#gen/client.js';
-import { decodeClientHello, finished, helloParts, refusalOf } from './codec-parts.ts';
+import { decodeClientHello, helloParts } from './codec-parts.ts';
 import { PROTOCOL_MAX, PROTOCOL_MIN } from './hello.ts';
 import { encodeSubmitRequest, TRANSACTION_TAG } from './stream-codec.ts';
-import { bytesField, MessageParts, tag, WIRE_BYTES, WIRE_VARINT, WireError, WireReader, WireWriter } from './wire.ts';
+import { asBuffer, bytesField, MessageParts, tag, WIRE_BYTES, WIRE_VARINT, WireError, WireReader, WireWriter } from './wire.ts';
 
 const v1 = ledgerline.client.v1;
 
@@ -58,9 +58,11 @@ export class SubmitOneResponder {
     if (hello) this.#head = { hello };
     const [result] = results;
     if (result === undefined) return undefined;
-    const leader = result.refusal ? refusalOf(result.refusal).leader : undefined;
+    const leader = result.refusal?.leader || undefined;
     const leaderAddress = (leader === undefined ? undefined : this.#addressOf(leader)) ?? '';
     const [entry] = entries;
-    return finished(v1.SubmitOneResponse.encode({ ...this.#head, result, ...(entry === undefined ? {} : { entry }), leaderAddress }));
+    return asBuffer(
+      v1.SubmitOneResponse.encode({ ...this.#head, result, ...(entry === undefined ? {} : { entry }), leaderAddress }).finish(),
+    );
   }
 }

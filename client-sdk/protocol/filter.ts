@@ -2,12 +2,11 @@
 // the account ids of its outcome, so a node can scan a long log cheaply.
 import { isUtf8 } from 'node:buffer';
 import { ledgerline } from '#gen/client.js';
-import { finished } from './codec-parts.ts';
 import type { WireFilter } from './messages.ts';
 import { type ByteString, byteStringOf } from './messages-accounts.ts';
 import { TRANSACTION_TAG } from './stream-codec.ts';
 import { HEADER_TAG, LOCK_TAG, TYPE_TAG } from './transaction.ts';
-import { latin1, tag, WIRE_BYTES, WIRE_VARINT, WireError, WireReader } from './wire.ts';
+import { asBuffer, latin1, tag, WIRE_BYTES, WIRE_VARINT, WireError, WireReader } from './wire.ts';
 
 const v1 = ledgerline.client.v1;
 
@@ -31,8 +30,8 @@ const ACCOUNT_ID_TAG = tag(1, WIRE_BYTES);
 export type FilterPredicate = (transaction: Uint8Array, outcome?: Uint8Array) => boolean;
 
 export function encodeFilter({ types, headers, lockPrefixes, accounts = [] }: WireFilter): Buffer {
-  return finished(
-    v1.TailFilter.encode({ types: [...types], headers: [...headers], lockPrefixes: [...lockPrefixes], accounts: [...accounts] }),
+  return asBuffer(
+    v1.TailFilter.encode({ types: [...types], headers: [...headers], lockPrefixes: [...lockPrefixes], accounts: [...accounts] }).finish(),
   );
 }
 

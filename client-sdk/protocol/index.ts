@@ -5,18 +5,15 @@ export * from './account-outcome.ts';
 export * from './codec.ts';
 export * from './codec-account-reads.ts';
 export * from './codec-activity.ts';
-export * from './codec-leadership.ts';
-export {
-  decodeChangeMembersRequest,
-  decodeChangeMembersResponse,
-  encodeChangeMembersRequest,
-  encodeChangeMembersResponse,
-} from './codec-members.ts';
+export * from './codec-describe.ts';
+export * from './codec-members.ts';
+export type { WireRefusal, WireRefusalCode } from './codec-parts.ts';
 export * from './codec-snapshots.ts';
 export * from './codec-state.ts';
+export type { StorageDescription, WireDamagedRange } from './codec-storage.ts';
 export * from './codec-submit-one.ts';
-export * from './codec-upgrade.ts';
 export { DELTAS_MAX, STATE_VALUE_BYTES_MAX, type WireDelta } from './deltas.ts';
+export type { Codec, Shape } from './description.ts';
 export { contentDigest, shortDigest } from './digests.ts';
 export {
   type Envelope,
@@ -30,9 +27,7 @@ export { type FilterPredicate, filterPredicate } from './filter.ts';
 export { creationOffsetOf } from './generated-key.ts';
 export * from './hello.ts';
 export type * from './messages.ts';
-export type * from './messages-account-reads.ts';
 export * from './messages-accounts.ts';
-export type * from './messages-members.ts';
 export { ledgerService } from './service-definition.ts';
 export { balanceOf, labelOf } from './statement-fields.ts';
 export {

@@ -4,12 +4,12 @@ import {
   decodeClientHello,
   decodeRefusal,
   decodeServerHello,
-  digestOf,
   encodeClientHello,
   encodeRefusal,
   encodeServerHello,
   helloParts,
 } from './codec-parts.ts';
+import { digestOf } from './fields.ts';
 import type { ClientHello } from './hello.ts';
 import type { IdentifiedResult, ResultRun, SubmitRequest, SubmitResponse, WireEntryRef, WireTraceContext } from './messages.ts';
 import {

@@ -1,5 +1,6 @@
 // The codec of the tail stream, hand-written for speed like stream-codec.ts. Transactions remain byte ranges.
-import { decodeClientHello, decodeServerHello, digestOf, encodeClientHello, encodeServerHello, helloParts } from './codec-parts.ts';
+import { decodeClientHello, decodeServerHello, encodeClientHello, encodeServerHello, helloParts } from './codec-parts.ts';
+import { digestOf } from './fields.ts';
 import { encodeFilter, FilterReader } from './filter.ts';
 import type { TailBatch, TailMessage, TailRequest, WireSelection } from './messages.ts';
 import { TRANSACTION_TAG } from './stream-codec.ts';

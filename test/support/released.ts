@@ -2,7 +2,7 @@
 // packages, so it needs no network, and it is cached under build/.
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
@@ -39,7 +39,23 @@ export async function releasedVersion(commit: Release = '5da6cc2'): Promise<Rele
   return { main: join(directory, 'ledgerline.js'), version: VERSIONS[commit], Ledgerline: client.Ledgerline, nodeYaml, directory };
 }
 
-async function maybeBuild(commit: Release, directory: string): Promise<boolean> {
+/** The releases whose codecs are compared with this build's. */
+export const PROTOCOL_RELEASES = [...RELEASES, '568f56a'] as const;
+
+/** The `/internal` module and the client.proto of a release, or `undefined` if the commit is not in the history. */
+export async function releasedProtocol(commit: string): Promise<{ readonly codec: object; readonly proto: string } | undefined> {
+  const directory = join(BUILD, `release-protocol-${commit}`);
+  if (!existsSync(directory) && !(await maybeBuild(commit, directory, bundleProtocol))) return undefined;
+  const codec = (await import(pathToFileURL(join(directory, 'internal.js')).href)) as object;
+  return { codec, proto: await readFile(join(directory, 'source', 'client-sdk', 'client.proto'), 'utf8') };
+}
+
+async function bundleProtocol(work: string): Promise<void> {
+  const entryPoints = [join(work, 'source', 'client-sdk', 'src', 'internal.ts')];
+  await build({ entryPoints, outdir: work, bundle: true, format: 'esm', platform: 'node', packages: 'external', logLevel: 'error' });
+}
+
+async function maybeBuild(commit: string, directory: string, compile = bundle): Promise<boolean> {
   try {
     await run('git', ['cat-file', '-e', `${commit}^{tree}`]);
   } catch {
@@ -49,7 +65,7 @@ async function maybeBuild(commit: Release, directory: string): Promise<boolean> 
   const work = await mkdtemp(join(BUILD, 'release-'));
   try {
     await checkOut(commit, work);
-    await bundle(work);
+    await compile(work);
     await rename(work, directory);
   } catch (error) {
     // A concurrent test file may have finished the same build first.
@@ -61,7 +77,7 @@ async function maybeBuild(commit: Release, directory: string): Promise<boolean> 
 }
 
 /** Writes the commit's files to source/. A separate index file leaves the repository's index unchanged. */
-async function checkOut(commit: Release, work: string): Promise<void> {
+async function checkOut(commit: string, work: string): Promise<void> {
   const env = { ...process.env, GIT_INDEX_FILE: join(work, 'index') };
   await run('git', ['read-tree', commit], { env });
   await run('git', ['checkout-index', '--all', `--prefix=${join(work, 'source')}/`], { env });

@@ -2,7 +2,7 @@
 // trips. Nodes retain different parts of the log and learn of a finalization at different times, so COMPACTED and
 // NOT_FINALIZED fail a read only after every other reachable node has been tried.
 
-import type { WireRefusal } from '../../protocol/messages.ts';
+import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { NodeConnection } from '../cluster/connection.ts';

@@ -1,14 +1,14 @@
 // Sends account reads to the nodes and retries them: a query is one call, and a scan is a stream that resumes after a
 // failure. account-reader.ts builds the public reads from these.
 
+import type { WireAccountAnswer, WireAccountQuery, WireAccountScan, WireScanPart } from '../../protocol/codec-account-reads.ts';
 import {
   decodeReadAccountsResponse,
   decodeScanAccountsMessage,
   encodeReadAccountsRequest,
   encodeScanAccountsRequest,
 } from '../../protocol/codec-account-reads.ts';
-import type { WireRefusal } from '../../protocol/messages.ts';
-import type { WireAccountAnswer, WireAccountQuery, WireAccountScan, WireScanPart } from '../../protocol/messages-account-reads.ts';
+import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import type { CallOptions } from '../api/api.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { type CallScope, type ClientContext, READ_RETRY, withScope } from '../cluster/call-scope.ts';

@@ -1,6 +1,5 @@
 // Validates the arguments of account reads, and defines the cursors of statements and holds. Failures throw INVALID.
 import { types } from 'node:util';
-import { ACCOUNT_SCAN_IDS_MAX, ACCOUNT_TREE_CHILDREN_MAX, ACCOUNT_TREE_DELIMITERS } from '../../protocol/codec-account-reads.ts';
 import type {
   WireLinePosition,
   WireLogBound,
@@ -8,7 +7,8 @@ import type {
   WireStatementLine,
   WireStatementQuery,
   WireTreeQuery,
-} from '../../protocol/messages-account-reads.ts';
+} from '../../protocol/codec-account-reads.ts';
+import { ACCOUNT_SCAN_IDS_MAX, ACCOUNT_TREE_CHILDREN_MAX, ACCOUNT_TREE_DELIMITERS } from '../../protocol/codec-account-reads.ts';
 import { type ByteString, byteStringOf } from '../../protocol/messages-accounts.ts';
 import type { CallOptions } from '../api/api.ts';
 import type { AccountStatementOptions, AccountTreeOptions } from '../api/api-account-reads.ts';

@@ -1,7 +1,5 @@
 // Implements the account reads of one partition: paginates them, and converts the responses to the public types.
 import { isUtf8 } from 'node:buffer';
-import { ACCOUNT_READ_IDS_MAX } from '../../protocol/codec-account-reads.ts';
-import type { WireKey } from '../../protocol/messages.ts';
 import type {
   WireAccountState,
   WireAssetTotal,
@@ -9,7 +7,9 @@ import type {
   WireStatementLine,
   WireStatementQuery,
   WireTreeChild,
-} from '../../protocol/messages-account-reads.ts';
+} from '../../protocol/codec-account-reads.ts';
+import { ACCOUNT_READ_IDS_MAX } from '../../protocol/codec-account-reads.ts';
+import type { WireKey } from '../../protocol/messages.ts';
 import { type ByteString, textOfBytes } from '../../protocol/messages-accounts.ts';
 import type { CallOptions, KeyInput } from '../api/api.ts';
 import type {

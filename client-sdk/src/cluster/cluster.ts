@@ -2,9 +2,9 @@
 // response updates it. routes.ts owns the connections.
 
 import type { ClientOptions } from '@grpc/grpc-js';
-import { decodeDescribeResponse, encodeDescribeRequest } from '../../protocol/codec.ts';
+import type { DescribeResponse, WantedLeader } from '../../protocol/codec-describe.ts';
+import { decodeDescribeResponse, encodeDescribeRequest } from '../../protocol/codec-describe.ts';
 import { type ClientHello, commonProtocol, PROTOCOL_MAX, PROTOCOL_MIN, type ServerHello } from '../../protocol/hello.ts';
-import type { DescribeResponse, WantedLeader } from '../../protocol/messages.ts';
 import type { ClusterLimits } from '../../protocol/types/common.ts';
 import { WireError } from '../../protocol/wire.ts';
 import { publishEvent } from '../api/api-events.ts';

@@ -1,8 +1,8 @@
 // Unary calls to one particular node, usually the leader. Finds that node, follows its redirects, and retries until the
 // deadline.
 
+import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import type { ServerHello } from '../../protocol/hello.ts';
-import type { WireRefusal } from '../../protocol/messages.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { aborted } from './backoff.ts';
 import { type CallScope, READ_RETRY } from './call-scope.ts';

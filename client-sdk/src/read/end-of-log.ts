@@ -1,11 +1,7 @@
 // Reads the committed offset of a partition, or the applied offset of one node.
 
-import {
-  decodeCommittedOffsetResponse,
-  decodeDescribeResponse,
-  encodeCommittedOffsetRequest,
-  encodeDescribeRequest,
-} from '../../protocol/codec.ts';
+import { decodeCommittedOffsetResponse, encodeCommittedOffsetRequest } from '../../protocol/codec.ts';
+import { decodeDescribeResponse, encodeDescribeRequest } from '../../protocol/codec-describe.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import type { Cluster } from '../cluster/cluster.ts';

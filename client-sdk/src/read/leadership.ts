@@ -1,6 +1,6 @@
 // Implements `transferLeadership()`.
 
-import { decodeTransferLeadershipResponse, encodeTransferLeadershipRequest } from '../../protocol/codec-leadership.ts';
+import { decodeTransferLeadershipResponse, encodeTransferLeadershipRequest } from '../../protocol/codec-members.ts';
 import type { LeadershipTransfer } from '../api/api.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import type { Cluster } from '../cluster/cluster.ts';

@@ -1,6 +1,7 @@
 // A linearizable key lookup. A node serves a lookup from what it has applied, even if it lags or has just been elected.
 // The client therefore first has the leader confirm its committed offset by ReadIndex.
 
+import type { LookupAnswer } from '../../protocol/codec.ts';
 import {
   decodeCommittedOffsetResponse,
   decodeLookupResponse,
@@ -8,7 +9,7 @@ import {
   encodeLookupRequest,
 } from '../../protocol/codec.ts';
 import type { ServerHello } from '../../protocol/hello.ts';
-import type { LookupAnswer, WireKey } from '../../protocol/messages.ts';
+import type { WireKey } from '../../protocol/messages.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { callLeader } from '../cluster/leader-call.ts';

@@ -1,13 +1,8 @@
 // Implements `members()`, from the descriptions of all nodes, and `changeMembers()`. The server validates each change.
 
+import type { DescribeResponse, PartitionDescription, WireMembership } from '../../protocol/codec-describe.ts';
+import type { ChangeMembersAnswer, WireMembersChange, WireMembersRefusal, WireMembersRefusalCode } from '../../protocol/codec-members.ts';
 import { decodeChangeMembersResponse, encodeChangeMembersRequest } from '../../protocol/codec-members.ts';
-import type { DescribeResponse, PartitionDescription, WireMembership } from '../../protocol/messages.ts';
-import type {
-  ChangeMembersAnswer,
-  WireMembersChange,
-  WireMembersRefusal,
-  WireMembersRefusalCode,
-} from '../../protocol/messages-members.ts';
 import type { IntendedSet, Member } from '../../protocol/types/members.ts';
 import type { CallOptions, ErrorCode } from '../api/api.ts';
 import type { ClusterMembers, MembersChange, MembersChanged, NewMember, PartitionMembers } from '../api/api-members.ts';

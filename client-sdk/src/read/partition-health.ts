@@ -1,6 +1,6 @@
 // Derives the health of a partition from the descriptions of its nodes: its leader, its active members, and whether it
 // can commit. These are pure functions; status.ts queries the nodes.
-import type { DescribeResponse, PartitionDescription, WireMembership } from '../../protocol/messages.ts';
+import type { DescribeResponse, PartitionDescription, WireMembership } from '../../protocol/codec-describe.ts';
 
 /** One partition as each responding node describes it, by node id. */
 export type PartitionView = ReadonlyMap<string, PartitionDescription>;

@@ -1,8 +1,9 @@
 // Reads the key-value state of one partition: single keys, and paginated ranges. Each response is a snapshot at the
 // offset that it reports.
 
+import type { WireRefusal } from '../../protocol/codec-parts.ts';
+import type { ReadStateAnswer, WireReadAt, WireStateQuery } from '../../protocol/codec-state.ts';
 import { decodeReadStateResponse, encodeReadStateRequest } from '../../protocol/codec-state.ts';
-import type { ReadStateAnswer, WireReadAt, WireRefusal, WireStateQuery } from '../../protocol/messages.ts';
 import type { ReadAt, StateEntry, StatePage, StateRangeOptions, StateReadOptions, StateValue, StateValues } from '../api/api-storage.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { type CallScope, type ClientContext, withScope } from '../cluster/call-scope.ts';

@@ -2,9 +2,9 @@
 // histories. partition-health.ts determines whether a partition can commit.
 
 import { decodeDigestAtResponse, encodeDigestAtRequest } from '../../protocol/codec.ts';
+import type { DescribeResponse, PartitionDescription, WireMembership } from '../../protocol/codec-describe.ts';
 import { decodeReadStateResponse, encodeReadStateRequest } from '../../protocol/codec-state.ts';
 import { versionField } from '../../protocol/hello.ts';
-import type { DescribeResponse, PartitionDescription, WireMembership } from '../../protocol/messages.ts';
 import type { ClockDifference, ClockStatus } from '../../protocol/types/clocks.ts';
 import type { ClusterStatus, NodeStatus } from '../api/api.ts';
 import { sleep } from '../cluster/backoff.ts';

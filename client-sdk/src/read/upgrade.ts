@@ -1,13 +1,13 @@
 // Reads the cluster format, and finalizes an upgrade. The nodes decide whether the members are ready.
 
+import type { DescribeResponse } from '../../protocol/codec-describe.ts';
 import {
   blockedText,
   decodeFinalizeUpgradeResponse,
   encodeFinalizeUpgradeRequest,
   type FinalizeUpgradeAnswer,
   type UpgradeBlocked,
-} from '../../protocol/codec-upgrade.ts';
-import type { DescribeResponse } from '../../protocol/messages.ts';
+} from '../../protocol/codec-members.ts';
 import type { CallOptions } from '../api/api.ts';
 import type { ClusterFormat, UpgradeFinalized } from '../api/api-upgrade.ts';
 import type { LedgerlineError } from '../api/errors.ts';

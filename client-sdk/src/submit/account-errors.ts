@@ -1,6 +1,6 @@
 // The errors of transactions with account operations: declines, and rejections that write nothing.
 
-import type { WireRefusal } from '../../protocol/messages.ts';
+import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import type { AccountDecline, AccountDeclineReason } from '../../protocol/types/account-effects.ts';
 import { type ErrorDetails, LedgerlineError } from '../api/errors.ts';
 

@@ -3,9 +3,9 @@
 
 import { AsyncResource } from 'node:async_hooks';
 import { publicDecline } from '../../protocol/account-outcome.ts';
+import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import { GENERATED_KEY_BYTES } from '../../protocol/codec-parts.ts';
 import type { KeyGenerator } from '../../protocol/generated-key.ts';
-import type { WireRefusal } from '../../protocol/messages.ts';
 import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import { type ParsedTransaction, parseLoggedFields } from '../../protocol/transaction.ts';
 import type { AccountDecline, AccountEffects } from '../../protocol/types/account-effects.ts';

@@ -3,8 +3,9 @@
 // had that outcome, or one attempt got a response that no other attempt can change. The file has more than 500 lines
 // because the code that sends, retries and fails calls shares the same state.
 
+import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import type { KeyGenerator } from '../../protocol/generated-key.ts';
-import type { WireRefusal, WireResult } from '../../protocol/messages.ts';
+import type { WireResult } from '../../protocol/messages.ts';
 import type { AccountEffects } from '../../protocol/types/account-effects.ts';
 import { bytesField } from '../../protocol/wire.ts';
 import type { CommittedTransaction, ErrorCode } from '../api/api.ts';

@@ -1,6 +1,6 @@
 // The errors of a submit that has a `commitBefore` (docs/time-limits.md).
 
-import type { WireRefusal } from '../../protocol/messages.ts';
+import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import type { ErrorCode, KeyInput } from '../api/api.ts';
 import { LedgerlineError } from '../api/errors.ts';
 

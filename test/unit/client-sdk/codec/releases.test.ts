@@ -1,0 +1,125 @@
+// This build reads and writes the same bytes as the codec of each release. The messages are generated from the
+// release's own client.proto with a fixed seed, and include invalid ones.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import protobuf from 'protobufjs';
+import * as current from '#protocol';
+import { PROTOCOL_RELEASES, releasedProtocol } from '../../../support/released.ts';
+import { bytes, key, maybe, record, text, transaction, uint, uint32 } from './arbitraries.ts';
+
+const SAMPLES = { seed: 1, numRuns: 150 };
+const NO_HISTORY = 'the history of this checkout lacks the release';
+/** This release has every field of this build, so both must accept the same messages and decode equal values. */
+const LATEST = PROTOCOL_RELEASES.at(-1) ?? '';
+
+/** Mostly values that pass validation, so that deeply nested messages are often valid as a whole. */
+function mostly(usual: fc.Arbitrary<unknown>, rare: fc.Arbitrary<unknown>): fc.Arbitrary<unknown> {
+  return fc.oneof({ arbitrary: usual, weight: 12 }, { arbitrary: rare, weight: 1 });
+}
+
+function valuesOf({ resolvedType: type, type: scalar, name }: protobuf.Field): fc.Arbitrary<unknown> {
+  if (type instanceof protobuf.Type) return messagesOf(type);
+  if (type !== null) return mostly(fc.constantFrom(...Object.values(type.values).slice(1)), fc.constant(99));
+  if (scalar === 'bool') return fc.boolean();
+  if (scalar === 'uint32') return fc.oneof(fc.nat(3), uint32);
+  if (scalar === 'uint64') return mostly(uint, fc.constant(2 ** 60));
+  if (scalar === 'string') return mostly(fc.nat().map(String), text);
+  return mostly(name === 'generated' ? bytes(16, 16) : bytes(32, 32), bytes(0, 3));
+}
+
+function messagesOf(type: protobuf.Type): fc.Arbitrary<object> {
+  const fields = type.fieldsArray.map((field) => {
+    const value = field.repeated ? fc.array(valuesOf(field), { maxLength: 2 }) : valuesOf(field);
+    return [field.name, field.partOf ? fc.option(value, { freq: 2 }) : mostly(value, fc.constant(null))];
+  });
+  return fc.record(Object.fromEntries(fields));
+}
+
+function call(codec: object, name: string, input: unknown): unknown {
+  return (Reflect.get(codec, name) as (input: unknown) => unknown)(input);
+}
+
+function attempt(codec: object, name: string, input: unknown): { readonly value?: unknown; readonly error?: string } {
+  try {
+    return { value: call(codec, name, input) };
+  } catch (error) {
+    // Only the class: a message with several faults may be rejected for any of them.
+    return { error: (error as Error).name };
+  }
+}
+
+function compareMessage(commit: string, codecs: { readonly own: object; readonly released: object }, type: protobuf.Type): void {
+  const { own, released } = codecs;
+  const name = /^(Take|List|Verify)Snapshots?Request$/.test(type.name) ? 'PartitionRequest' : type.name;
+  const [encode, decode] = [`encode${name}`, `decode${name}`];
+  let compared = 0;
+  for (const fields of fc.sample(messagesOf(type), SAMPLES)) {
+    const input = Buffer.from(type.encode(fields).finish());
+    const theirs = attempt(released, decode, input);
+    if (commit === LATEST) assert.deepEqual(attempt(own, decode, input), theirs, `${name} decodes differently`);
+    if (theirs.error !== undefined) continue;
+    const sent = call(released, encode, theirs.value);
+    const resent = call(own, encode, call(own, decode, sent));
+    assert.deepEqual(call(released, decode, resent), call(released, decode, sent), `${name} is read differently`);
+    // This build fills in the fields of Describe that the first release does not have.
+    if (name !== 'DescribeResponse' || commit !== PROTOCOL_RELEASES[0]) assert.deepEqual(resent, sent, `${name} has other bytes`);
+    compared++;
+  }
+  assert.ok(compared >= 5, `${name} has only ${compared} valid samples`);
+}
+
+for (const commit of PROTOCOL_RELEASES) {
+  test(`every message has the same bytes as in ${commit}`, async (context) => {
+    const released = await releasedProtocol(commit);
+    if (released === undefined) return context.skip(NO_HISTORY);
+    const { root } = protobuf.parse(released.proto);
+    // SubmitOne has no codec of its own: a node translates it to the messages of Submit.
+    const methods = root
+      .resolveAll()
+      .lookupService('Ledger')
+      .methodsArray.filter(({ name }) => name !== 'SubmitOne');
+    for (const name of methods.flatMap((method) => [method.requestType, method.responseType]))
+      compareMessage(commit, { own: current, released: released.codec }, root.lookupType(name));
+    for (const fields of fc.sample(transaction, SAMPLES))
+      assert.deepEqual(current.encodeTransaction(fields), call(released.codec, 'encodeTransaction', fields));
+  });
+}
+
+const id = text.map(current.byteStringOf);
+const amount = fc.bigInt(1n, 2n ** 127n);
+const limit = fc.option(fc.bigInt(-(2n ** 127n), 2n ** 127n));
+const metadata = fc.constantFrom('', '{"a":1}');
+const kind = <const Kind>(name: Kind) => fc.constant(name);
+const status = fc.constantFrom('open' as const, 'frozen' as const, 'closed' as const);
+const operation: fc.Arbitrary<current.WireAccountOperation> = fc.oneof(
+  record({ kind: kind('leg'), from: id, to: id, amount, upTo: fc.boolean() }),
+  record({ kind: kind('open'), id, asset: id, min: limit, max: limit, metadata }),
+  record({ kind: kind('update'), id, min: maybe(limit), max: maybe(limit), status: maybe(status), metadata: maybe(metadata) }),
+  record({ kind: kind('hold'), hold: id, from: id, to: id, amount, expiresInMs: maybe(uint) }),
+  record({ kind: kind('capture'), hold: id, amount: maybe(amount), keepRest: fc.boolean() }),
+  record({ kind: kind('release'), hold: id }),
+  record({ kind: kind('reverse'), of: key }),
+);
+
+test('transactions with account operations have the same bytes as in the release that introduced them', async (context) => {
+  const released = await releasedProtocol('568f56a');
+  if (released === undefined) return context.skip(NO_HISTORY);
+  for (const [fields, accountOperations] of fc.sample(
+    fc.tuple(transaction, fc.array(operation, { minLength: 1, maxLength: 4 })),
+    SAMPLES,
+  )) {
+    const input = { ...fields, accountOperations };
+    assert.deepEqual(current.encodeTransaction(input), call(released.codec, 'encodeTransaction', input));
+  }
+});
+
+test('a planted difference in an encoder is detected', async (context) => {
+  const released = await releasedProtocol(LATEST);
+  if (released === undefined) return context.skip(NO_HISTORY);
+  const type = protobuf.parse(released.proto).root.resolveAll().lookupType('DigestAtRequest');
+  const encodeDigestAtRequest = (request: current.DigestAtRequest) =>
+    Buffer.concat([current.encodeDigestAtRequest(request), Buffer.of(0x78, 0)]);
+  const own = { ...current, encodeDigestAtRequest };
+  assert.throws(() => compareMessage(LATEST, { own, released: released.codec }, type), /DigestAtRequest has other bytes/);
+});
