@@ -4,6 +4,11 @@
 import type { ClusterLimits } from '../protocol/types/common.ts';
 import type { LogEntry } from '../protocol/types/storage.ts';
 import { accountsPartition, LedgerAccounts } from './accounts/accounts.ts';
+import { clusterActivity } from './admin/activity.ts';
+import { transferLeadership } from './admin/leadership.ts';
+import { changeMembers, clusterMembers } from './admin/members.ts';
+import { clusterStatus } from './admin/status.ts';
+import { clusterFormat, finalizeUpgrade } from './admin/upgrade.ts';
 import type {
   CallOptions,
   ClusterStatus,
@@ -44,21 +49,16 @@ import { checkOptionalText, checkOptions, checkTracer, checkTransactionRecord } 
 import { partitionOf } from './input/route.ts';
 import { checkOffset, checkPartition } from './input/transaction-input.ts';
 import { Payloads } from './payload/payloads.ts';
-import { clusterActivity } from './read/activity.ts';
 import { BatchedReads } from './read/batched-reads.ts';
 import { clusterTime, endOfLog } from './read/end-of-log.ts';
 import { KeyCalls } from './read/key-calls.ts';
 import { KeyResolver } from './read/key-resolver.ts';
-import { transferLeadership } from './read/leadership.ts';
-import { changeMembers, clusterMembers } from './read/members.ts';
 import { checkTime, offsetAt } from './read/offset-at.ts';
 import { openTail } from './read/open-tail.ts';
 import { makeReceipt, type ReceiptOptions } from './read/receipt.ts';
 import { type EntriesOptions, PartitionSnapshots, readEntries } from './read/snapshots.ts';
 import { PartitionState } from './read/state.ts';
-import { clusterStatus } from './read/status.ts';
 import type { Tail } from './read/tail.ts';
-import { clusterFormat, finalizeUpgrade } from './read/upgrade.ts';
 import { type BeginOptions, OpenTransaction } from './submit/open-transaction.ts';
 import { Submits } from './submit/submits.ts';
 import { DecisionClock } from './transact/decision-clock.ts';
