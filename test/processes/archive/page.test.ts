@@ -1,10 +1,12 @@
-// Runs the commands of docs/operating/archive.md in a shell, against a node with the page's configuration.
+// Runs the commands of the pages on the archive, backups and restores in a shell, against a node with the archive page's
+// configuration. restore-to.test.ts runs the section on point-in-time recovery.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
-import { OperatorShell } from '../../support/operator-shell.ts';
+import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { emulateSystemctl, OperatorShell } from '../../support/operator-shell.ts';
 import { Page } from '../../support/page.ts';
 import { temporaryDirectory, until } from '../../support/processes.ts';
 import { NO_S3 } from '../../support/s3.ts';
@@ -13,17 +15,19 @@ import { untilArchived } from './progress.ts';
 import { Site, startNodes } from './site.ts';
 
 const PATH = 'docs/operating/archive.md';
+const RESTORE = 'docs/operating/restore.md';
 
-test('the commands of the archive page set up, verify and restore an archive', { skip: NO_S3 }, async (context) => {
+test('the documented commands save, verify and restore an archive and a backup', { skip: NO_S3 }, async (context) => {
   const page = new Page(PATH);
   const example = parse(/^```yaml\n([\s\S]*?)^```$/m.exec(readFileSync(PATH, 'utf8'))?.[1] ?? '');
+  const storage = parse(/`(retention: .*?)`/.exec(readFileSync(PATH, 'utf8'))?.[1] ?? assert.fail('no retention'));
   const site = await Site.start(context);
   const url = site.s3.newUrl();
   const cwd = await temporaryDirectory(context);
   await (await OperatorShell.open(context, { url: '', cwd })).run(page.next('(umask 077 && openssl rand'));
 
   const archive = { ...example.archive, url, keyFile: join(cwd, 'archive.key') };
-  const { cluster, ledger } = await site.startCluster(context, { storage: example.storage, archive });
+  const { cluster, ledger } = await site.startCluster(context, { storage, archive });
   const payments = await Payments.open(ledger);
   const timeOf = async ({ offset }: Payment): Promise<number> => (await ledger.get(offset))?.timestamp ?? assert.fail();
   const first = await payments.pay(ledger);
@@ -36,22 +40,50 @@ test('the commands of the archive page set up, verify and restore an archive', {
   const time = new Date(await timeOf(bad)).toISOString();
   await untilArchived(ledger);
 
-  const shell = await OperatorShell.open(context, { url: cluster.url, cwd, env: site.s3.env });
+  const shellOn = (nodes: DevCluster): Promise<OperatorShell> =>
+    OperatorShell.open(context, { url: nodes.url, cwd, env: site.s3.env, onStubCall: (call) => emulateSystemctl(nodes, call) });
+  const shell = await shellOn(cluster);
   const values = { [example.archive.url]: url };
+  const backup = { DIR: join(cwd, 'backup') };
   assert.match((await shell.run(page.next('ledgerline status'))).out, /archive/i);
-  await shell.run(page.next('ledgerline backup verify'), { values });
-  await cluster.stop('SIGKILL');
+  page.end();
 
+  const saving = new Page('docs/operating/backups.md');
+  const verifying = new Page('docs/operating/data-protection.md');
+  for (const destination of [backup, values]) {
+    await shell.run(saving.next('ledgerline backup save'), { values: { ...destination, URL: cluster.url } });
+    await shell.run(verifying.next('ledgerline backup verify'), { values: destination });
+  }
+  saving.end();
+  verifying.end();
+
+  const steps = new Page(RESTORE, { before: '## Point-in-time recovery' });
+  const data = { '/var/lib/ledgerline': cluster.dataDirectory('n1') };
+  await shell.run(steps.next('sudo systemctl stop'), { on: 'n1' });
+  await shell.run(steps.next('sudo mv'), { values: data });
+  await shell.run(steps.next('sudo install'), { values: { ...data, '--owner=ledgerline': `--owner=${process.getuid?.()}` } });
+  assert.ok(existsSync(`${cluster.dataDirectory('n1')}.old/identity`));
+  const [fromArchive, fromBackup] = [steps.next('ledgerline restore s3:'), steps.next('ledgerline restore DIR')];
+  const restored = await site.prepare(context);
+  const restoredShell = await shellOn(restored);
+  await restoredShell.run(fromBackup, { values: { ...backup, 'node.yaml': restored.configFile('n1') } });
+  await restoredShell.run(steps.next('sudo systemctl start'), { on: 'n1' });
+  await restoredShell.repeat(steps.next('ledgerline status --check'));
+  assert.match((await restoredShell.run(`ledgerline get ${bad.offset}`)).out, new RegExp(bad.key));
+  await restored.stop('SIGKILL');
+  steps.end();
+
+  const withTarget = new Page(RESTORE, { from: '## Restoring from an archive' });
   const targets = [
-    [{}, bad.offset],
-    [{ '--to 1234': `--to ${first.offset}` }, first.offset],
-    [{ '14:03': time }, bad.offset - 1],
+    [fromArchive, {}, bad.offset],
+    [withTarget.next('ledgerline restore'), { '--to 1234': `--to ${first.offset}` }, first.offset],
+    [withTarget.next('ledgerline restore'), { '14:03': time }, bad.offset - 1],
   ] as const;
-  for (const [target, end] of targets) {
+  for (const [command, target, end] of targets) {
     const next = await site.prepare(context);
-    await shell.run(page.next('ledgerline restore'), { values: { ...target, ...values, 'node.yaml': next.configFile('n1') } });
+    await shell.run(command, { values: { ...target, ...values, 'node.yaml': next.configFile('n1') } });
     await new Payments(payments.of(1, end)).checkComplete(await startNodes(context, next));
     await next.stop('SIGKILL');
   }
-  page.end();
+  withTarget.end();
 });

@@ -1,5 +1,5 @@
 // Point-in-time recovery. A program wrote bad transactions, some in the same entry as valid payments. The commands of
-// docs/operating/backups.md produce a cluster that has only the valid ones.
+// docs/operating/restore.md produce a cluster that has only the valid ones.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
@@ -10,7 +10,7 @@ import { memoryStore } from '@ledgerline/client/memory';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { commandInProcess, READY_MS, ready, startCluster, temporaryDirectory, until, variablesFor } from '../../support/processes.ts';
 
-const [, SECTION = ''] = readFileSync('docs/operating/backups.md', 'utf8').split('## Point-in-time recovery\n');
+const [, SECTION = ''] = readFileSync('docs/operating/restore.md', 'utf8').split('## Point-in-time recovery\n');
 const LINES = (/^```sh\n([\s\S]*?)^```$/m.exec(SECTION)?.[1] ?? '').trim().split('\n');
 
 /** Returns the arguments of a documented command, with its placeholders substituted. */
