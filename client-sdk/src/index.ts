@@ -1,4 +1,4 @@
-// The public entry point of `@ledgerline/client`. `A as B` keeps `B`, a name from an earlier release, as an alias.
+// The public entry point of `@ledgerline/client`.
 
 export type * from '../protocol/types/account-effects.ts';
 export type * from '../protocol/types/activity.ts';
@@ -6,7 +6,7 @@ export type { ArchiveStatus } from '../protocol/types/archive.ts';
 export type { ClockDifference, ClockStatus, TimeAhead } from '../protocol/types/clocks.ts';
 export type { ClusterLimits, Outcome } from '../protocol/types/common.ts';
 export type { IntendedSet, Member } from '../protocol/types/members.ts';
-export type { LogEntry, Snapshot, SnapshotPosition, SnapshotPosition as SnapshotPlace } from '../protocol/types/storage.ts';
+export type { LogEntry, Snapshot, SnapshotPosition } from '../protocol/types/storage.ts';
 export type {
   CallOptions,
   ClusterStatus,
@@ -17,9 +17,7 @@ export type {
   KeyCommit,
   KeyInput,
   LeadershipTransfer,
-  LeadershipTransfer as Transfer,
   LeadershipTransferOptions,
-  LeadershipTransferOptions as TransferOptions,
   Lock,
   LockMode,
   LookupAnswer,
@@ -29,7 +27,6 @@ export type {
   ReadOptions,
   ResolveAnswer,
   RetryInput,
-  RetryInput as RepeatInput,
   StorageStatus,
   SubmitReceipt,
   TransactionInput,
@@ -38,17 +35,16 @@ export type * from './api/api-account-reads.ts';
 export type * from './api/api-accounts.ts';
 export type * from './api/api-activity.ts';
 export type { ConnectOptions, OnBehalfOf, TlsOptions } from './api/api-connect.ts';
+export type * from './api/api-deprecated.ts';
 export type {
   BuildProgress,
   ConsumeOptions,
   Consumer,
   DeadLetter,
-  DeadLetter as SetAside,
   FollowOptions,
   FollowState,
   FollowStatus,
   HandlerContext,
-  HandlerContext as Handling,
   OrderKey,
   PartitionLag,
   RebuildOptions,
@@ -93,7 +89,6 @@ export type {
   RowsTransactOptions,
   TransactOptions,
   TransactResult,
-  TransactResult as Transacted,
 } from './api/api-transact.ts';
 export type { Payment, PaymentResult, Post, Posting, Transfers, TransfersOptions } from './api/api-transfers.ts';
 export type { ClusterFormat, UpgradeFinalized } from './api/api-upgrade.ts';

@@ -250,9 +250,12 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
 
   /**
    * Starts a saga coordinator for payments between partitions. Each payment takes effect exactly once, even if a
-   * process crashes. For transfers within a partition, use `accounts()`. Throws INVALID.
+   * process crashes. Throws INVALID.
+   *
+   * @deprecated Use `accounts().transfer()`, with clearing accounts between partitions.
    */
   transfers(options: TransfersOptions): Transfers;
+  /** @deprecated Use `accounts().transfer()`, with clearing accounts between partitions. */
   transfers<Extra extends object>(options: TransfersOptions<Extra>): Transfers<Extra>;
   transfers(options: TransfersOptions): Transfers {
     this.#checkOpen();

@@ -6,6 +6,8 @@ import type { Decision } from './api-transact.ts';
  * A payment from one account to another. Extra fields, such as a currency, are stored with the payment, passed to
  * `debit` and `credit`, and treated as part of the request: a retry must repeat them. They can hold JSON values and
  * bigints.
+ *
+ * @deprecated Use `accounts().transfer()`.
  */
 export interface Payment {
   /** The idempotency key, 1 to 64 bytes. It is scoped to the sender's partition. A retry returns the first result. */
@@ -25,7 +27,11 @@ export interface Payment {
   readonly toRoute?: string | undefined;
 }
 
-/** One side of a payment, as passed to `debit` or `credit`. */
+/**
+ * One side of a payment, as passed to `debit` or `credit`.
+ *
+ * @deprecated Use `accounts().transfer()`.
+ */
 export interface Posting extends Payment {
   /** The account whose balance changes: `from` or `to`. */
   readonly account: string;
@@ -36,10 +42,16 @@ export interface Posting extends Payment {
 /**
  * A transaction function that changes the balance of `posting.account`. It returns true to accept the posting, or false
  * to refuse it and discard its writes. It may run several times, so it must have no side effects.
+ *
+ * @deprecated Use `accounts().transfer()`.
  */
 export type Post<Extra = unknown> = (decision: Decision, posting: Posting & Extra) => boolean | Promise<boolean>;
 
-/** The options of `ledger.transfers()`. `Extra` is the type of the payments' extra fields. */
+/**
+ * The options of `ledger.transfers()`. `Extra` is the type of the payments' extra fields.
+ *
+ * @deprecated Use `accounts().transfer()`.
+ */
 export interface TransfersOptions<Extra = unknown> {
   /**
    * The name of the saga: 1 to 40 characters of `[a-z0-9_]`. Instances with the same name complete each other's pending
@@ -58,7 +70,11 @@ export interface TransfersOptions<Extra = unknown> {
   readonly onStuck?: ((payment: Payment & Extra, error: unknown) => unknown) | undefined;
 }
 
-/** The result of `pay`. */
+/**
+ * The result of `pay`.
+ *
+ * @deprecated Use `accounts().transfer()`.
+ */
 export type PaymentResult =
   /** The receiver was credited. */
   | 'paid'
@@ -73,7 +89,11 @@ export type PaymentResult =
    */
   | 'under way';
 
-/** Makes payments between partitions, and completes those that a crashed instance left pending. */
+/**
+ * Makes payments between partitions, and completes those that a crashed instance left pending.
+ *
+ * @deprecated Use `accounts().transfer()`.
+ */
 export interface Transfers<Extra = unknown> extends AsyncDisposable {
   /**
    * Makes a payment. Rejects as `transact` does. After a rejection, retry the same payment until the call resolves,

@@ -29,7 +29,7 @@ export class DeclarationFile {
     this.#opened = opened.set(path, this);
   }
 
-  /** Returns the declaration of each exported name. The key of an alias differs from the name of its declaration. */
+  /** Returns the declaration of each exported name. */
   exports(): Map<string, Declaration> {
     const found = new Map<string, Declaration>();
     for (const statement of this.#statements) {
@@ -88,6 +88,11 @@ export class DeclarationFile {
       .trim()
       .replace(/(?<!\n)\n(?!\n|- )/g, ' ')
       .replace(/`[^`]*`|\b(?!JSON|SQLSTATE|FORMAT)([A-Z][A-Z_]{3,})\b/g, (all, code) => (code === undefined ? all : `\`${code}\``));
+  }
+
+  /** Returns the text of a node's `@deprecated` tag, or `undefined` if it has none. */
+  deprecation(node: Node): string | undefined {
+    return /@deprecated\b ?(.*)/.exec(this.comment(node))?.[1];
   }
 
   #open(specifier: string): DeclarationFile {

@@ -13,7 +13,7 @@ const FACTS: Readonly<Record<string, string>> = {
   'docs/reference/cli.md': '**`--skip-bad`**',
   'docs/reference/configuration.md': 'Default: `256MiB`',
   'docs/reference/errors.md': '**Retryable:** no. **Exit code:** 8',
-  'docs/reference/sdk.md': 'Alias: `SetAside`',
+  'docs/reference/sdk.md': '`SetAside`: Use `DeadLetter`.',
 };
 
 for (const [path, generate] of Object.entries(PAGES)) {

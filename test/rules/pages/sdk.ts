@@ -1,5 +1,5 @@
 // Generates the SDK reference from the declarations of every public entry point. It throws if an export or one of its
-// members has no doc comment.
+// members has no doc comment. Deprecated names appear only in the last section.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Node, type TSPropertySignature, traverseFast } from '@babel/types';
@@ -20,10 +20,9 @@ const SECTIONS: readonly (readonly [string, RegExp])[] = [
   ['Payloads', /payload/],
   ['Views and consumers', /derive/],
   ['Stores', /store/],
-  ['Sagas', /transfers/],
   ['Inclusion proofs', /receipt/],
   ['Snapshots and log entries', / (\w*Snapshot\w*|NodeVerdicts|LogEntry|FetchOptions|EntriesOptions)$/],
-  ['Cluster administration', /members|upgrade|clocks| (Cluster\w+|NodeStatus|StorageStatus|ArchiveStatus|Leadership\w+)$/],
+  ['Cluster administration', /members|upgrade|clocks|activity| (Cluster\w+|NodeStatus|StorageStatus|ArchiveStatus|Leadership\w+)$/],
   ['Metrics and traces', /events|tracing/],
   ['Errors', /error| (\w+Error|ErrorCode|Outcome)$/],
   ['Testing', /testing/],
@@ -42,25 +41,62 @@ const LISTED_ELSEWHERE: Readonly<Record<string, string>> = {
   AccountDeclineReason: 'errors.md#decline-reasons',
 };
 
+/** The methods of the client that only operators need. They have a section of their own. */
+const OPERATOR_METHODS = new Set(
+  ['status', 'activity', 'members', 'changeMembers', 'transferLeadership', 'snapshots', 'entries', 'clusterFormat', 'finalizeUpgrade'].map(
+    (key) => `Ledgerline.${key}`,
+  ),
+);
+const OPERATOR_SECTION = 'Operator methods';
+const DEPRECATED_SECTION = 'Deprecated names';
+
 /** A type with this many methods starts with an index of them. */
 const INDEXED_METHODS_MIN = 5;
 
 interface Entry extends Declaration {
   /** The module that exports it. `undefined` for a type that only appears in signatures. */
   readonly module: string | undefined;
-  readonly aliases: string[];
+}
+
+export interface Deprecation {
+  /** The type that has the deprecated method. `undefined` for a deprecated type. */
+  readonly owner: string | undefined;
+  readonly name: string;
+  /** The text of the tag, which names the replacement. */
+  readonly advice: string;
 }
 
 export function sdkReference(root = 'client-sdk'): string {
-  const entries = publicEntries(root);
+  const entries = publicEntries(root).filter(({ file, nodes }) => file.deprecation(nodes[0]) === undefined);
   const sectionOf = ({ file, name }: Entry) => SECTIONS.findLast(([, pattern]) => pattern.test(`${file.path} ${name}`))?.[0];
   const rank = (entry: Entry) => `${hasBehavior(entry) ? 0 : 1}${entry.name}`;
   entries.sort((left, right) => (rank(left) < rank(right) ? -1 : 1));
   const sections = SECTIONS.map(([title]) => ({ title, own: entries.filter((entry) => sectionOf(entry) === title) }));
   return blocks(
-    sections.map(({ title }) => item(link(title, title))).join('\n'),
+    [...SECTIONS.map(([title]) => title), OPERATOR_SECTION, DEPRECATED_SECTION].map((title) => item(link(title, title))).join('\n'),
     ...sections.flatMap(({ title, own }) => [`## ${title}`, wrapped(own.map((one) => linkTo(one)).join(', ')), ...own.map(entryText)]),
+    `## ${OPERATOR_SECTION}`,
+    ...entries.map((entry) => methodsText(entry, { ofOperators: true })),
+    `## ${DEPRECATED_SECTION}`,
+    'These names keep working. New code uses their replacements.',
+    deprecations(root)
+      .map(({ owner, name, advice }) => item(`\`${owner === undefined ? name : `${owner}.${name}()`}\`: ${advice}`))
+      .join('\n'),
   );
+}
+
+/** Returns the public types and methods that have a `@deprecated` tag. */
+export function deprecations(root = 'client-sdk'): Deprecation[] {
+  const found = new Map<string, Deprecation>();
+  for (const { name, file, nodes } of publicEntries(root)) {
+    const advice = file.deprecation(nodes[0]);
+    if (advice !== undefined) found.set(name, { owner: undefined, name, advice });
+    for (const member of membersOf(nodes[0])) {
+      const [key, advice] = [keyOf(file, member), file.deprecation(member)];
+      if (advice !== undefined) found.set(`${name}.${key}`, { owner: name, name: key, advice });
+    }
+  }
+  return [...found].sort(([left], [right]) => (left < right ? -1 : 1)).map(([, deprecation]) => deprecation);
 }
 
 function publicEntries(root: string): Entry[] {
@@ -69,16 +105,15 @@ function publicEntries(root: string): Entry[] {
   const entries = new Map<string, Entry>();
   for (const [path, { types }] of Object.entries(exports).filter(([path]) => path !== './internal')) {
     for (const [exported, declaration] of new DeclarationFile(join(root, types)).exports()) {
-      const entry = entries.get(declaration.name) ?? { ...declaration, module: `${name}${path.slice(1)}`, aliases: [] };
-      if (exported !== declaration.name) entry.aliases.push(exported);
-      entries.set(declaration.name, entry);
+      if (exported !== declaration.name) throw new Error(`${types}: declare ${exported} as a type, with a doc comment`);
+      if (!entries.has(exported)) entries.set(exported, { ...declaration, module: `${name}${path.slice(1)}` });
     }
   }
   // The iteration also visits the entries that it adds.
   for (const { file, nodes } of entries.values()) {
     const shown = nodes.flatMap((node) => (node.type === 'ClassDeclaration' ? membersOf(node) : [node]));
     for (const used of shown.flatMap((node) => file.references(node)))
-      if (!entries.has(used.name)) entries.set(used.name, { ...used, module: undefined, aliases: [] });
+      if (!entries.has(used.name)) entries.set(used.name, { ...used, module: undefined });
   }
   return [...entries.values()];
 }
@@ -117,21 +152,17 @@ function membersOf(node: Node): Node[] {
 }
 
 function entryText(entry: Entry): string {
-  const { name, file, nodes, module, aliases } = entry;
+  const { name, file, nodes, module } = entry;
   const [node] = nodes;
   const parents = parentsOf(node);
   const notes = [
     module === undefined ? 'This type is not exported.' : module.split('/').length > 2 ? `Import it from \`${module}\`.` : '',
     parents.length === 0 ? '' : `Extends ${parents.map((parent) => typeText(file, parent)).join(', ')}.`,
-    ...aliases.map((alias) => `Alias: \`${alias}\`.`),
   ];
   const notesText = wrapped(notes.join(' ').trim());
   const head = `### ${headingOf(entry)}`;
   if (node.type === 'TSDeclareFunction') return blocks(head, overloadsText(file, nodes), notesText);
   const parameters = 'typeParameters' in node && node.typeParameters ? `${name}${file.code(node.typeParameters)}` : '';
-  const methods = membersOf(node).filter(isMethod);
-  const keys = [...new Set(methods.map((method) => keyOf(file, method)))];
-  const methodHeading = (key: string) => `\`${name}${key.startsWith('[') ? '' : '.'}${key}()\``;
   const properties = membersOf(node).filter((member) => !isMethod(member));
   return blocks(
     head,
@@ -140,9 +171,21 @@ function entryText(entry: Entry): string {
     notesText,
     node.type === 'TSTypeAliasDeclaration' ? aliasText(entry) : '',
     properties.map((property) => propertyText(file, property, 0)).join('\n'),
+    methodsText(entry, { ofOperators: false }),
+  );
+}
+
+/** Formats either the operator methods of a type, or its other methods. */
+function methodsText({ name, file, nodes: [node] }: Entry, { ofOperators }: { readonly ofOperators: boolean }): string {
+  const methods = membersOf(node).filter((member) => isMethod(member) && file.deprecation(member) === undefined);
+  const keys = [...new Set(methods.map((method) => keyOf(file, method)))].filter(
+    (key) => OPERATOR_METHODS.has(`${name}.${key}`) === ofOperators,
+  );
+  const methodHeading = (key: string) => `\`${name}${key.startsWith('[') ? '' : '.'}${key}()\``;
+  return blocks(
     keys.length < INDEXED_METHODS_MIN ? '' : wrapped(`Methods: ${keys.map((key) => link(`\`${key}\``, methodHeading(key))).join(', ')}.`),
     ...keys.flatMap((key) => [
-      `#### ${methodHeading(key)}`,
+      `${ofOperators ? '###' : '####'} ${methodHeading(key)}`,
       overloadsText(
         file,
         methods.filter((method) => keyOf(file, method) === key),
