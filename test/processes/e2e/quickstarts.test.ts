@@ -8,7 +8,6 @@ import { createServer } from 'node:http';
 import { request } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
-import { commandsIn } from '../../support/page.ts';
 import { type CleanupScope, exitOf, firstLine, startCommand } from '../../support/processes.ts';
 
 const FOLDER = 'docs/quickstarts';
@@ -30,9 +29,9 @@ interface Dev {
 type Fault = 'lose-response' | number | undefined;
 
 const PROGRAMS = [
-  { page: 'python.md', file: 'pay.py', skip: missing(['python3', '--version'], /Python 3\.(9|\d\d)/, 'Python 3.9') },
-  { page: 'go.md', file: 'pay.go', skip: missing(['go', 'version'], /go1\.(2[1-9]|[3-9]\d)/, 'Go 1.21') },
-  { page: 'java.md', file: 'Pay.java', skip: missing(['javac', '--version'], /javac (1[7-9]|[2-9]\d)/, 'JDK 17') },
+  { file: 'pay.py', skip: missing(['python3', '--version'], /Python 3\.(9|\d\d)/, 'Python 3.9') },
+  { file: 'pay.go', skip: missing(['go', 'version'], /go1\.(2[1-9]|[3-9]\d)/, 'Go 1.21') },
+  { file: 'Pay.java', skip: missing(['javac', '--version'], /javac (1[7-9]|[2-9]\d)/, 'JDK 17') },
 ];
 
 function missing([program = '', ...args]: readonly string[], version: RegExp, name: string): string | false {
@@ -110,16 +109,18 @@ async function exercise(scope: CleanupScope, script: string, retryAfter: string)
   return { first: first.out, second: second.out };
 }
 
-for (const { page, file, skip } of PROGRAMS) {
-  test(`the code on ${page} is an excerpt of ${file}`, () => {
-    const excerpt = /^```(?:python|go|java)\n([\s\S]+?)^```/m.exec(read(page))?.[1] ?? assert.fail('no excerpt');
-    const unindented = (text: string): string => text.replace(/^\s+/gm, '');
-    assert.ok(unindented(read(file)).includes(unindented(excerpt)));
-  });
+test('the code on the page is an excerpt of pay.py', () => {
+  const excerpts = [...read('README.md').matchAll(/^```(?:python|go|java)\n([\s\S]+?)^```/gm)];
+  assert.ok(excerpts.length > 0);
+  for (const [, excerpt = ''] of excerpts) assert.ok(read('pay.py').includes(excerpt));
+});
 
+for (const { file, skip } of PROGRAMS) {
   test(`${file} pays once despite a lost response and a rerun, and reports an unknown outcome`, { skip }, async (context) => {
-    const printed = /^\$ .*\n([\s\S]+?)^```/m.exec(read(page))?.[1] ?? assert.fail('no output');
-    assert.deepEqual(await exercise(context, commandsIn(read(page)).join('\n'), '0'), {
+    const page = read('README.md');
+    const command = new RegExp(`\\| \`(.* ${file})\``).exec(page)?.[1] ?? assert.fail('no command');
+    const printed = /^```text\n([\s\S]+?)^```/m.exec(page)?.[1] ?? assert.fail('no output');
+    assert.deepEqual(await exercise(context, command, '0'), {
       first: printed.replace(`${INVOICE}: paid`, `${INVOICE}: already paid`),
       second: printed.replaceAll(': paid', ': already paid'),
     });
