@@ -29,11 +29,12 @@ export async function openPayments(ledger: Ledgerline) {
 
   return {
     /** The first deposit opens the account. */
-    async deposit(key: string, { to, cents }: Omit<Payment, 'from'>) {
-      const transaction = ledger.begin({ type: 'deposit.v1', key }).open({ id: accountOf(to), asset: ASSET });
-      await transaction.transfer({ from: 'bank', to: accountOf(to), amount: cents }).commit();
-      return 'paid';
-    },
+    deposit: (key: string, request: Omit<Payment, 'from'>) =>
+      decide('deposit.v1', key, request, async (decision) => {
+        const to = accountOf(request.to);
+        decision.open({ id: to, asset: ASSET }).transfer({ from: 'bank', to, amount: request.cents });
+        return 'paid';
+      }),
 
     /** Between two users: free of charge, and not refundable. */
     async transfer(key: string, { from, to, cents }: Payment) {

@@ -16,9 +16,10 @@ export function convert(amount: bigint, rate: { readonly sell: bigint; readonly 
 
 /** Rejects with DECLINED if either side has insufficient funds, and with TOO_LATE if the quote has expired. */
 export async function exchange(ledger: Ledgerline, { id, user, sell, buy, expiresAt }: Quote): Promise<void> {
-  await ledger
-    .begin({ type: 'exchange.v1', key: `exchange:${id}`, commitBefore: expiresAt })
-    .transfer({ from: `wallets:${user}:${sell.currency}`, to: `liquidity:${sell.currency}`, amount: sell.amount })
-    .transfer({ from: `liquidity:${buy.currency}`, to: `wallets:${user}:${buy.currency}`, amount: buy.amount })
-    .commit();
+  await ledger.transact({ type: 'exchange.v1', key: `exchange:${id}`, request: { user, sell, buy } }, (decision) => {
+    decision
+      .commitBefore(expiresAt)
+      .transfer({ from: `wallets:${user}:${sell.currency}`, to: `liquidity:${sell.currency}`, amount: sell.amount })
+      .transfer({ from: `liquidity:${buy.currency}`, to: `wallets:${user}:${buy.currency}`, amount: buy.amount });
+  });
 }

@@ -15,6 +15,8 @@ import { FakeCluster } from '../../support/fake-server.ts';
 import { until } from '../../support/until.ts';
 
 const ROOT = join(import.meta.dirname, '../../../..');
+/** The program of docs/transfers.md, relative to the examples. It uses a deprecated API, so it is not one of them. */
+const SAGA_PROGRAM = '../../test/unit/client-sdk/transfers/saga-program';
 
 describe('examples', () => {
   let cluster: FakeCluster;
@@ -131,8 +133,8 @@ describe('examples', () => {
 
   test('transfers pays from one partition to another, once', async () => {
     cluster.partitions = 2;
-    assert.equal(await run('transfers'), 'paid\n');
-    assert.equal(await run('transfers'), 'paid\n');
+    assert.equal(await run(SAGA_PROGRAM), 'paid\n');
+    assert.equal(await run(SAGA_PROGRAM), 'paid\n');
     const text = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? '').toString();
     await using ledger = await Ledgerline.connect(cluster.url);
     assert.equal(text((await ledger.state({ partition: 1 }).get('alice')).value), '400');
@@ -141,7 +143,7 @@ describe('examples', () => {
 
   test('the page on transfers shows the example as it is run', () => {
     const page = readFileSync(join(ROOT, 'docs/transfers.md'), 'utf8');
-    const example = readFileSync(join(ROOT, 'client-sdk/examples/transfers.ts'), 'utf8');
+    const example = readFileSync(join(ROOT, 'test/unit/client-sdk/transfers/saga-program.ts'), 'utf8');
     assert.ok(page.includes(example.slice(example.indexOf('const transfers'), example.indexOf('\n\nawait transfers.close'))));
   });
 
