@@ -2,7 +2,7 @@
 
 import type { KeyInput, SnapshotPosition } from '@ledgerline/client';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
-import { bytesMember } from '../../rpc/http/forms/bytes-text.ts';
+import { bytesMember } from '../../rpc/formats/bytes-text.ts';
 import { redacted } from './redact.ts';
 
 /** Scripts may depend on these. 130 is the shell's code for "interrupted". */

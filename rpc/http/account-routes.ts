@@ -3,6 +3,8 @@
 import type { Account, AccountStatementLine, Accounts, CallOptions } from '@ledgerline/client';
 import { z } from 'zod';
 import { ACCOUNT_TREE_CHILDREN_MAX } from '#protocol';
+import { csvHeader, csvRow, statementColumns } from '../formats/statement-csv.ts';
+import { jsonText, keyJson } from '../formats/transaction-json.ts';
 import {
   accountId,
   booleanParameter,
@@ -13,8 +15,6 @@ import {
   segmentOr,
   shown,
 } from './fields.ts';
-import { csvHeader, csvRow, statementColumns } from './forms/statement-csv.ts';
-import { jsonText, keyJson } from './forms/transaction-json.ts';
 import { Problem } from './problem.ts';
 import { nameCursor, nameOfCursor, Page } from './response-json.ts';
 import * as schemas from './response-schemas.ts';

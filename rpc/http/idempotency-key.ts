@@ -1,7 +1,7 @@
 // Reads the `Idempotency-Key` header. The result must equal the key that an SDK caller would pass for the same text,
 // or a payment that is retried by the other route would be made twice.
 import type { IncomingMessage } from 'node:http';
-import { maybeText } from './forms/bytes-text.ts';
+import { maybeText } from '../formats/bytes-text.ts';
 import { Problem } from './problem.ts';
 
 const HEADER = 'idempotency-key';

@@ -1,6 +1,7 @@
 // The routes that look up an idempotency key, a transaction, its inclusion proof, or the key-value state.
 import type { StateEntry } from '@ledgerline/client';
 import { z } from 'zod';
+import { bytesMember } from '../formats/bytes-text.ts';
 import {
   base64,
   bytesField,
@@ -13,7 +14,6 @@ import {
   partitionQuery,
   segmentOr,
 } from './fields.ts';
-import { bytesMember } from './forms/bytes-text.ts';
 import { parsePlace } from './log-range.ts';
 import { Problem } from './problem.ts';
 import { nameCursor, nameOfCursor, Page, transactionText } from './response-json.ts';

@@ -2,7 +2,7 @@
 // a caller sees: a 4xx never hides a write that may have committed, and a 5xx never claims that a write did not.
 import { type ErrorCode, LedgerlineError } from '@ledgerline/client';
 import type { z } from 'zod';
-import { bytesMember } from './forms/bytes-text.ts';
+import { bytesMember } from '../formats/bytes-text.ts';
 import { CORRECT_REQUEST, httpHint, RETRY_READ, RETRY_WRITE } from './hints.ts';
 import type { ProblemDocument } from './response-schemas.ts';
 

@@ -1,8 +1,8 @@
 // Serializes the results of the SDK for responses, and collects the items of a list into a bounded page.
 import type { CommittedTransaction, SubmitReceipt } from '@ledgerline/client';
-import { bytesMember } from './forms/bytes-text.ts';
-import { deltaJson } from './forms/delta-json.ts';
-import { jsonText, keyJson, transactionFields } from './forms/transaction-json.ts';
+import { bytesMember } from '../formats/bytes-text.ts';
+import { deltaJson } from '../formats/delta-json.ts';
+import { jsonText, keyJson, transactionFields } from '../formats/transaction-json.ts';
 import { Problem } from './problem.ts';
 
 /** A page ends with the item that reaches this size, which bounds the memory of a request. */

@@ -4,6 +4,7 @@ import type { AccountKey, AccountTransfer, DeltaInput, Lock } from '@ledgerline/
 import { z } from 'zod';
 import { DELTAS_MAX } from '#protocol';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import { parseDeltas } from '../formats/delta-json.ts';
 import {
   accountId,
   amount,
@@ -24,7 +25,6 @@ import {
   text,
   uint32,
 } from './fields.ts';
-import { parseDeltas } from './forms/delta-json.ts';
 import { Problem } from './problem.ts';
 import { receiptText } from './response-json.ts';
 import { AccountStatus, KeyResolution, LockMode, Receipt } from './response-schemas.ts';

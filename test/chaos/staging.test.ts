@@ -11,7 +11,7 @@ import { stringify } from 'yaml';
 import { readCommandsFile } from '../../cmd/chaos/targets/commands-file.ts';
 import { connectExternalTarget } from '../../cmd/chaos/targets/external-target.ts';
 import type { DevCluster } from '../../cmd/testkit/dev-cluster.ts';
-import { keyJson } from '../../rpc/http/forms/transaction-json.ts';
+import { keyJson } from '../../rpc/formats/transaction-json.ts';
 import {
   Cleanups,
   commandInProcess,

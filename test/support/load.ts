@@ -10,7 +10,7 @@ import type { RunEvent } from '../../cmd/chaos/record/run-record.ts';
 import { Driver } from '../../cmd/chaos/workloads/driver.ts';
 import { type Client, type HistoryKey, Recorder, receiptFields } from '../../cmd/chaos/workloads/recorder.ts';
 import type { DevCluster } from '../../cmd/testkit/dev-cluster.ts';
-import { transactionJson } from '../../rpc/http/forms/transaction-json.ts';
+import { transactionJson } from '../../rpc/formats/transaction-json.ts';
 import { commandsOf, SETTLE_MS, timeoutSignal, until } from './processes.ts';
 
 const TYPE = 'load.v1';

@@ -1,6 +1,6 @@
 // Compares a committed transaction with the request and the receipt of a call.
 import { isDeepStrictEqual } from 'node:util';
-import { withoutWhiteSpace } from '../../../rpc/http/forms/transaction-json.ts';
+import { withoutWhiteSpace } from '../../../rpc/formats/transaction-json.ts';
 import type { WriteCall } from '../record/calls.ts';
 import { type Leg, parseList, type Transaction } from './log-lines.ts';
 

@@ -1,6 +1,6 @@
 // Compares the logs of the replicas of one partition line by line, and selects the log against which the history is
 // checked. A log that ends early is inconclusive. A log that differs, or skips an offset, is a violation.
-import { withoutWhiteSpace } from '../../../rpc/http/forms/transaction-json.ts';
+import { withoutWhiteSpace } from '../../../rpc/formats/transaction-json.ts';
 import { readFailure } from '../record/read-run.ts';
 import type { Replica } from '../record/run-record.ts';
 import type { Evidence } from './evidence.ts';

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type CallOptions, type CommittedTransaction, Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
-import { keyJson, transactionJson } from '../../../rpc/http/forms/transaction-json.ts';
+import { keyJson, transactionJson } from '../../../rpc/formats/transaction-json.ts';
 import { type Call, isWrite } from '../record/calls.ts';
 import { readHistory } from '../record/read-run.ts';
 import type { RunFiles } from '../record/run-files.ts';

@@ -1,7 +1,7 @@
 // The `log` workload: submits transactions with data, and tails the log, recording every transaction received.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type CommittedTransaction, LedgerlineError } from '@ledgerline/client';
-import { keyJson } from '../../../rpc/http/forms/transaction-json.ts';
+import { keyJson } from '../../../rpc/formats/transaction-json.ts';
 import type { Random } from '../../shared/random.ts';
 import { LOG_WORKLOAD_TYPE } from '../record/calls.ts';
 import { type Client, receiptFields } from './recorder.ts';

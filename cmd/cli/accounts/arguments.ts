@@ -1,6 +1,6 @@
 // Parses the arguments that several account commands share: ids, amounts, limits, metadata and positions in the log.
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
-import { AmountError, decimalText, parseDecimal, parseUnits, unitsOf } from '../../../rpc/http/forms/amounts.ts';
+import { AmountError, decimalText, parseDecimal, parseUnits, unitsOf } from '../../../rpc/formats/amounts.ts';
 import { usageError } from '../../shared/exit.ts';
 import { type ClientFlags, parseInteger } from '../common/client-settings.ts';
 import { parseTime } from '../common/parse-time.ts';

@@ -1,6 +1,6 @@
 // `ledgerline hold`, `ledgerline capture` and `ledgerline release`.
 import { LedgerlineError } from '@ledgerline/client';
-import { decimalsOf } from '../../../rpc/http/forms/amounts.ts';
+import { decimalsOf } from '../../../rpc/formats/amounts.ts';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
 import { parseMilliseconds } from '../../shared/units.ts';
 import type { CommandHost } from '../common/flags.ts';

@@ -1,5 +1,5 @@
 // Prints any number of records in bounded memory: as JSON, or as a table with a header and right-aligned numbers.
-import { jsonText } from '../../../rpc/http/forms/transaction-json.ts';
+import { jsonText } from '../../../rpc/formats/transaction-json.ts';
 import { escapedLine } from '../common/printable.ts';
 import type { Renderer } from '../common/render.ts';
 

@@ -1,7 +1,7 @@
 // `ledgerline accounts show`, `list` and `totals`.
 import type { Account, AccountAssetTotals, AccountBalance, AccountHold, Accounts } from '@ledgerline/client';
-import { decimalText } from '../../../rpc/http/forms/amounts.ts';
-import { jsonText } from '../../../rpc/http/forms/transaction-json.ts';
+import { decimalText } from '../../../rpc/formats/amounts.ts';
+import { jsonText } from '../../../rpc/formats/transaction-json.ts';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
 import { parsePartition } from '../common/flags.ts';

@@ -1,7 +1,7 @@
 // `ledgerline accounts statement`: the posted legs of one account as a table, as JSON or as CSV.
 import type { AccountStatementLine } from '@ledgerline/client';
-import { csvHeader, csvRow, type StatementColumn, statementColumns, textCell } from '../../../rpc/http/forms/statement-csv.ts';
-import { keyJson } from '../../../rpc/http/forms/transaction-json.ts';
+import { csvHeader, csvRow, type StatementColumn, statementColumns, textCell } from '../../../rpc/formats/statement-csv.ts';
+import { keyJson } from '../../../rpc/formats/transaction-json.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { parseInteger } from '../common/client-settings.ts';
 import { type Context, withClient } from '../common/context.ts';

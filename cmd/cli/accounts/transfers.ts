@@ -1,7 +1,7 @@
 // `ledgerline transfer` and `ledgerline reverse`.
 import type { AccountLegInput } from '@ledgerline/client';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
-import { parseWithNumbersAsText } from '../../../rpc/http/forms/amounts.ts';
+import { parseWithNumbersAsText } from '../../../rpc/formats/amounts.ts';
 import { type CommandError, type ExitCode, usageError } from '../../shared/exit.ts';
 import type { CommandHost } from '../common/flags.ts';
 import { either, inUnits, requiredAmount, type TypedAmount } from './arguments.ts';

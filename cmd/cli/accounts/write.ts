@@ -1,8 +1,8 @@
 // Shared code of the account write commands: the connection, the printed receipt, and the command that retries a write
 // whose outcome is unknown.
 import { type AccountHoldChange, type AccountReceipt, type Accounts, LedgerlineError } from '@ledgerline/client';
-import { decimalText } from '../../../rpc/http/forms/amounts.ts';
-import { jsonText, keyJson } from '../../../rpc/http/forms/transaction-json.ts';
+import { decimalText } from '../../../rpc/formats/amounts.ts';
+import { jsonText, keyJson } from '../../../rpc/formats/transaction-json.ts';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { receiptText } from '../client/submit.ts';
 import { type ClientContext, withClient } from '../common/context.ts';

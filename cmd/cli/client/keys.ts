@@ -1,7 +1,7 @@
 // `ledgerline lookup` and `ledgerline resolve`: report whether a key is committed, in one partition or in any.
 
 import type { KeyCommit } from '@ledgerline/client';
-import { keyJson } from '../../../rpc/http/forms/transaction-json.ts';
+import { keyJson } from '../../../rpc/formats/transaction-json.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import type { ClientFlags } from '../common/client-settings.ts';
 import { type Context, withClient } from '../common/context.ts';

@@ -1,6 +1,6 @@
 // `ledgerline state`: reads the key-value state by key or by range, from any node or from a specific one.
 import type { ReadAt, StateEntry } from '@ledgerline/client';
-import { bytesMember, bytesText } from '../../../rpc/http/forms/bytes-text.ts';
+import { bytesMember, bytesText } from '../../../rpc/formats/bytes-text.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { type ClientFlags, parseInteger } from '../common/client-settings.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';

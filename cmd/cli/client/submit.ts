@@ -2,9 +2,9 @@
 
 import type { DeltaInput, KeyInput, LedgerlineError, SubmitReceipt, TransactionInput } from '@ledgerline/client';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
-import { maybeText } from '../../../rpc/http/forms/bytes-text.ts';
-import { parseDeltas } from '../../../rpc/http/forms/delta-json.ts';
-import { keyJson, keyText } from '../../../rpc/http/forms/transaction-json.ts';
+import { maybeText } from '../../../rpc/formats/bytes-text.ts';
+import { parseDeltas } from '../../../rpc/formats/delta-json.ts';
+import { keyJson, keyText } from '../../../rpc/formats/transaction-json.ts';
 import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { isPasteable, shellLine } from '../../shared/shell.ts';
 import { type ClientFlags, parseInteger } from '../common/client-settings.ts';

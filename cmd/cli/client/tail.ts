@@ -3,7 +3,7 @@
 import type { CommittedTransaction, TailState } from '@ledgerline/client';
 import { parseCursor } from '@ledgerline/client/internal';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
-import { transactionJson } from '../../../rpc/http/forms/transaction-json.ts';
+import { transactionJson } from '../../../rpc/formats/transaction-json.ts';
 import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { type ClientFlags, parseInteger } from '../common/client-settings.ts';

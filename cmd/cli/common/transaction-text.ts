@@ -1,8 +1,8 @@
 // Formats a committed transaction for display.
 import type { AccountHoldChange, CommittedTransaction } from '@ledgerline/client';
-import { maybeText } from '../../../rpc/http/forms/bytes-text.ts';
-import { deltaText } from '../../../rpc/http/forms/delta-json.ts';
-import { dataText, keyText } from '../../../rpc/http/forms/transaction-json.ts';
+import { maybeText } from '../../../rpc/formats/bytes-text.ts';
+import { deltaText } from '../../../rpc/formats/delta-json.ts';
+import { dataText, keyText } from '../../../rpc/formats/transaction-json.ts';
 import { tableText } from './table.ts';
 
 /** Options for truncating long data, and for suggesting the command that prints it in full. */

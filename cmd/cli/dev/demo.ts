@@ -4,7 +4,7 @@ import { randomInt } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { decimalText } from '../../../rpc/http/forms/amounts.ts';
+import { decimalText } from '../../../rpc/formats/amounts.ts';
 import { parseLogLine } from '../../chaos/check/log-lines.ts';
 import { type Call, isWrite } from '../../chaos/record/calls.ts';
 import { readLines } from '../../chaos/record/read-run.ts';

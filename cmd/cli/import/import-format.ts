@@ -1,7 +1,7 @@
 // Determines a file's encoding, format, separator and header before anything is sent. Explicit flags take precedence,
 // and the rest is detected. If something is ambiguous, the import fails with a message that names the flag to use.
 
-import { isJson } from '../../../rpc/http/forms/transaction-json.ts';
+import { isJson } from '../../../rpc/formats/transaction-json.ts';
 import { usageError } from '../../shared/exit.ts';
 import { decoded, detectEncoding, encodingNamed, type TextEncoding, UTF_8 } from '../../shared/text-encoding.ts';
 import { type CsvLayout, findLayout } from './csv-layout.ts';

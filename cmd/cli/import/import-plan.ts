@@ -3,7 +3,7 @@
 import type { TransactionInput } from '@ledgerline/client';
 import { KEY_BYTES_MAX, TYPE_BYTES_MAX } from '../../../consensus/vocabulary/limits.ts';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
-import { parseDeltas } from '../../../rpc/http/forms/delta-json.ts';
+import { parseDeltas } from '../../../rpc/formats/delta-json.ts';
 import { usageError } from '../../shared/exit.ts';
 import { type ClientFlags, parseInteger } from '../common/client-settings.ts';
 import { parsePartition } from '../common/flags.ts';

@@ -1,7 +1,7 @@
 // Parses an import file into records: NDJSON lines verbatim, objects extracted from other JSON, and CSV rows as objects
 // keyed by column. Malformed input is yielded as bad lines.
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
-import { withoutWhiteSpace } from '../../../rpc/http/forms/transaction-json.ts';
+import { withoutWhiteSpace } from '../../../rpc/formats/transaction-json.ts';
 import { decoded, UTF_8 } from '../../shared/text-encoding.ts';
 import { type Column, type CsvLayout, isBlank } from './csv-layout.ts';
 import { BrokenRowError, type CsvRow, CsvRows } from './csv-rows.ts';

@@ -1,7 +1,7 @@
 // Turns a record of `import --transfers` into a transfer. Everything here throws a `RangeError` that explains why the
 // line is bad.
 import { KEY_BYTES_MAX } from '../../../consensus/vocabulary/limits.ts';
-import { AmountError, type Decimal, decimalsOf, parseUnits, parseWithNumbersAsText, unitsOf } from '../../../rpc/http/forms/amounts.ts';
+import { AmountError, type Decimal, decimalsOf, parseUnits, parseWithNumbersAsText, unitsOf } from '../../../rpc/formats/amounts.ts';
 import { type Field, fieldValues, parseField } from './field-path.ts';
 import { keyOf, keyParts, trimmed } from './import-key.ts';
 import type { ImportRecord } from './import-records.ts';

@@ -1,6 +1,6 @@
 // Parses decimal amounts as spreadsheets write them: with a decimal point or comma, and with thousands separators.
 // An amount that is ambiguous is refused unless the user declares the decimal separator.
-import { AmountError, type Decimal } from '../../../rpc/http/forms/amounts.ts';
+import { AmountError, type Decimal } from '../../../rpc/formats/amounts.ts';
 
 export type DecimalSeparator = 'point' | 'comma';
 

@@ -11,7 +11,7 @@ import { chainDigest } from '../../../log/format/chain-digest.ts';
 import type { SegmentInventory } from '../../../log/inspect/partition-inventory.ts';
 import type { WalkedDamage, WalkedFrame, WalkedWrite } from '../../../log/inspect/segment-walk.ts';
 import { type DirectoryRecord, isSupersededEntry, walkDirectory } from '../../../log/inspect/walk-directory.ts';
-import { transactionJson } from '../../../rpc/http/forms/transaction-json.ts';
+import { transactionJson } from '../../../rpc/formats/transaction-json.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { parseInteger } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';

@@ -5,7 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
-import { keyText } from '../../../rpc/http/forms/transaction-json.ts';
+import { keyText } from '../../../rpc/formats/transaction-json.ts';
 import {
   command,
   exitOf,

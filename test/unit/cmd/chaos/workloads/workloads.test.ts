@@ -5,7 +5,7 @@ import { memoryLedger } from '@ledgerline/client/testing';
 import { type Call, callSchema, isWrite } from '../../../../../cmd/chaos/record/calls.ts';
 import type { RunEvent } from '../../../../../cmd/chaos/record/run-record.ts';
 import { startWorkloads, WORKLOAD_NAMES } from '../../../../../cmd/chaos/workloads/workloads.ts';
-import { keyJson } from '../../../../../rpc/http/forms/transaction-json.ts';
+import { keyJson } from '../../../../../rpc/formats/transaction-json.ts';
 import { until } from '../../../../support/until.ts';
 
 const OPERATIONS = 'open transfer hold capture release reverse submit list-append read-lists read-balances tail'.split(' ');

@@ -1,8 +1,8 @@
 // Decimal amounts as they are typed and printed, and text cells of CSV.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decimalText, parseDecimal, parseUnits, parseWithNumbersAsText, unitsOf } from '../../../../../rpc/http/forms/amounts.ts';
-import { textCell } from '../../../../../rpc/http/forms/statement-csv.ts';
+import { decimalText, parseDecimal, parseUnits, parseWithNumbersAsText, unitsOf } from '../../../../../rpc/formats/amounts.ts';
+import { textCell } from '../../../../../rpc/formats/statement-csv.ts';
 
 const MAX = 2n ** 128n - 1n;
 

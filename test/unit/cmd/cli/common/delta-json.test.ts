@@ -1,7 +1,7 @@
 // Conversion of deltas to and from JSON.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { deltaJson, deltaText, parseDeltas } from '../../../../../rpc/http/forms/delta-json.ts';
+import { deltaJson, deltaText, parseDeltas } from '../../../../../rpc/formats/delta-json.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseKey, parseLock } from '../../../../../cmd/cli/client/key-arguments.ts';
 import { CommandError } from '../../../../../cmd/shared/exit.ts';
-import { keyJson, keyText, transactionJson } from '../../../../../rpc/http/forms/transaction-json.ts';
+import { keyJson, keyText, transactionJson } from '../../../../../rpc/formats/transaction-json.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const notText = Uint8Array.of(0xff, 0xfe);

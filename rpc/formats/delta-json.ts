@@ -2,7 +2,7 @@
 // `{"record": DATA}`. Bytes that are not UTF-8 are base64-encoded, and the member name gets the suffix `Base64`.
 
 import type { Delta, DeltaInput } from '@ledgerline/client';
-import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
+import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { bytesMember, bytesText } from './bytes-text.ts';
 
 export function deltaJson(delta: Delta): unknown {

@@ -1,6 +1,6 @@
 // Converts between decimal text and integer amounts in the smallest unit of an asset. It never rounds, and never uses
 // floating point.
-import { AMOUNT_MAX } from '../../../consensus/vocabulary/accounts.ts';
+import { AMOUNT_MAX } from '../../consensus/vocabulary/accounts.ts';
 
 /** An amount that cannot be converted. The message continues a sentence that begins with the amount. */
 export class AmountError extends RangeError {
