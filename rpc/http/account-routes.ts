@@ -21,7 +21,8 @@ import * as schemas from './response-schemas.ts';
 import type { ResponseStream } from './response-stream.ts';
 import { json, type Route, route } from './route.ts';
 
-const READ = { method: 'GET', role: 'reader', tag: 'Accounts' } as const;
+const COMPACTED = 'the retained log begins at `offset`: pass a later `since` or `asOf`, or restore a backup to read the earlier history';
+const READ = { method: 'GET', role: 'reader', tag: 'Accounts', hints: { COMPACTED } } as const;
 const ONE_ACCOUNT = { ...READ, params: z.object({ id: accountId }) } as const;
 const prefix = z.string().optional().describe('Selects the accounts whose ids start with this text. Default: all accounts.');
 

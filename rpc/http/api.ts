@@ -103,6 +103,7 @@ function addRoute(
   app.route({
     method: route.method,
     url: route.path.replace(/\{(\w+)\}/, ':$1'),
+    config: { hints: route.hints },
     // A HEAD request would hold a stream open without ever reading it.
     exposeHeadRoute: Object.keys(route.responses).every((type) => type === 'application/json'),
     onRequest: (request, _, done) => {

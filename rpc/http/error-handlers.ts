@@ -4,13 +4,31 @@ import { type ServerResponse, STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { shown } from './fields.ts';
+import type { FailedRequest, RouteHints } from './hints.ts';
+import { partitionOfPlace } from './log-range.ts';
 import { PROBLEM_TYPE, Problem, problemResponse } from './problem.ts';
 
 const METHODS = ['GET', 'HEAD', 'POST', 'PATCH'] as const;
 
+declare module 'fastify' {
+  interface FastifyContextConfig {
+    readonly hints?: RouteHints | undefined;
+  }
+}
+
+/** The request may be invalid, and may have matched no route. */
+function failedRequest({ method, headers, params, query, routeOptions }: FastifyRequest): FailedRequest {
+  const { cursor, after, partition } = Object(query);
+  const places: unknown[] = [headers['last-event-id'], cursor, after, Object(params).place];
+  return {
+    isWrite: method !== 'GET' && method !== 'HEAD',
+    partition: places.map(partitionOfPlace).find((found) => found !== undefined) ?? (Number(partition) || 1),
+    hints: routeOptions.config?.hints,
+  };
+}
+
 export function sendProblem(error: unknown, request: FastifyRequest, reply: FastifyReply): void {
-  const isWrite = request.method !== 'GET' && request.method !== 'HEAD';
-  const { headers, document } = problemResponse(maybeFrameworkProblem(error, request) ?? error, { isWrite });
+  const { headers, document } = problemResponse(maybeFrameworkProblem(error, request) ?? error, failedRequest(request));
   if (document.code === 'INTERNAL') request.log.error({ err: error }, 'a request failed unexpectedly');
   // Fastify would append a charset to the type of a string, and this media type has no such parameter.
   void reply

@@ -1,50 +1,103 @@
-// Rewords the hints of SDK errors for HTTP callers, who have routes and headers instead of methods and options.
-import type { ErrorCode, LedgerlineError } from '@ledgerline/client';
+// The hints of SDK errors for HTTP callers, who have routes and headers instead of methods and options. A hint follows
+// from the code and the fields of the error. The SDK's own hint is used where it names nothing of the SDK.
+import type { AccountDeclineReason, ErrorCode, LedgerlineError } from '@ledgerline/client';
 
 export const RETRY_WRITE =
   'the write may have committed: wait for `Retry-After`, then repeat the same request with the same Idempotency-Key, through any gateway. Do not use a new key';
 export const CORRECT_REQUEST = 'correct the request: /openapi.json describes it';
 export const RETRY_READ = 'wait for `Retry-After`, then repeat the request';
 
-/** The hints of these codes are replaced. */
-const BY_CODE: Partial<Record<ErrorCode, string>> = {
-  FORBIDDEN: 'use a token or a certificate with the role admin, or ask the operator to check the permissions of writers and of the gateway',
-  TOO_LATE: 'the time limit has passed: repeat the request with a later `commitBefore`',
-  NO_QUORUM: `${RETRY_READ}. A majority of the nodes must be up: see \`GET /v1/status\``,
-  UNREACHABLE: `${RETRY_READ}. If this persists, check that the nodes are running and that the gateway can reach them`,
-  WRONG_CLUSTER: 'the cluster was restored or replaced: restart the gateway, and check which recent transactions the new log has',
-  VERSION_SKEW: 'upgrade the older of the gateway and the nodes',
-  PROTOCOL: 'a node sent an invalid response: report this, and compare the digests in `GET /v1/status`',
-  DEADLINE: RETRY_READ,
-  OVERLOADED: RETRY_READ,
-  ABORTED: RETRY_READ,
-  CLOSED: RETRY_READ,
+/** A route's own hints, for the codes that have a specific cause there. `undefined` selects the general hint. */
+export type RouteHints = Partial<Record<ErrorCode, string | ((error: LedgerlineError) => string | undefined)>>;
+
+export interface FailedRequest {
+  readonly isWrite: boolean;
+  /** The partition that the request names. The key of an error takes precedence. */
+  readonly partition?: number | undefined;
+  readonly hints?: RouteHints | undefined;
+}
+
+/** For the routes that search all partitions for a key. Only a key that is in several of them is part of the error. */
+export const KEY_HINTS: RouteHints = {
+  INVALID: ({ key }) => key && 'specify the partition. Do not submit the transaction again under another key',
 };
 
-/** In the other hints, these references to the SDK are replaced. */
-const PHRASES: readonly (readonly [RegExp, string])[] = [
-  [/`update\(\{ status: 'open' \}\)`/g, '`PATCH /v1/accounts/{id}` and {"status": "open"}'],
-  [/^correct the arguments$/g, CORRECT_REQUEST],
-  [/`update`/g, '`PATCH /v1/accounts/{id}`'],
-  [/`(?:ledger\.)?accounts\(\{ partition[^`]*`/g, '`partition`'],
-  [/`get\((\d+)\)`/g, '`GET /v1/transactions/$1`'],
-  [/`get\((\d+), \{ partition: (\d+) \}\)`/g, '`GET /v1/transactions/$1?partition=$2`'],
-  [/`state\(\{ partition: (\d+) \}\)[^`]*`/g, '`GET /v1/state?partition=$1`'],
-  [/`state\([^`]*`/g, '`GET /v1/state`'],
-  [/`status\(\)`|`ledgerline status -o json`/g, '`GET /v1/status`'],
-  [/`transfer`/g, '`POST /v1/transfers`'],
-  [/`reverse` the capture/g, 'reverse the capture with `POST /v1/reversals`,'],
-  [/the `hold` call/g, 'the request that placed it'],
-  [/`transact`/g, 'other transaction'],
-];
+const UPDATE = '`PATCH /v1/accounts/{id}`';
+const TRANSFER = '`POST /v1/transfers`';
+
+function declineAdvice(reason: AccountDeclineReason | undefined, partition: number): string | undefined {
+  switch (reason) {
+    case 'UNKNOWN_ACCOUNT':
+      return `partition ${partition} has no such account: open it there, or select its partition with \`partition\``;
+    case 'ACCOUNT_CLOSED':
+      return `reopen the account with ${UPDATE} and {"status": "open"}, or use another`;
+    case 'ACCOUNT_FROZEN':
+      return `unfreeze the account with ${UPDATE} and {"status": "open"}`;
+    case 'ACCOUNT_EXISTS':
+      return `open it with its original asset and limits, and change limits with ${UPDATE}`;
+    case 'UNKNOWN_HOLD':
+      return `partition ${partition} has no such hold: pass its \`id\`, which defaults to the key of the request that placed it`;
+    case 'HOLD_CAPTURED':
+      return 'to return the money, reverse the capture with `POST /v1/reversals`, or transfer it back';
+    case 'HOLD_RELEASED':
+      return `place a new hold, or use ${TRANSFER}`;
+    case 'HOLD_EXPIRED':
+      return `its funds are freed automatically: place a new hold, or use ${TRANSFER}`;
+    case 'UNKNOWN_TRANSFER':
+      return `\`of\` must be the key of a transfer, capture or other transaction that posted legs in partition ${partition}`;
+    case 'ALREADY_REVERSED':
+      return `a transaction can be reversed only once: for a further refund use ${TRANSFER}`;
+    default:
+      return undefined;
+  }
+}
+
+function generalHint({ code, reason, declined, offset }: LedgerlineError, partition: number): string | undefined {
+  const query = partition === 1 ? '' : `?partition=${partition}`;
+  switch (code) {
+    case 'DECLINED': {
+      const advice = declineAdvice(reason, partition);
+      return advice && `${advice}. No money moved. Every retry under this key is declined again, so a new attempt needs a new key`;
+    }
+    case 'KEY_REUSED':
+      if (declined !== undefined) return undefined;
+      return `another transaction has this key: compare with \`GET /v1/transactions/${offset}${query}\`. If it is the same payment, it is done; if not, use another key`;
+    case 'COMPACTED':
+      return `the log begins at \`offset\` on this node: start from the state, \`GET /v1/state${query}\`, and read the log after it`;
+    case 'INVALID':
+      return CORRECT_REQUEST;
+    case 'FORBIDDEN':
+      return 'use a token or a certificate with the role admin, or ask the operator to check the permissions of writers and of the gateway';
+    case 'TOO_LATE':
+      return 'the time limit has passed: repeat the request with a later `commitBefore`';
+    case 'NO_QUORUM':
+      return `${RETRY_READ}. A majority of the nodes must be up: see \`GET /v1/status\``;
+    case 'UNREACHABLE':
+      return `${RETRY_READ}. If this persists, check that the nodes are running and that the gateway can reach them`;
+    case 'WRONG_CLUSTER':
+      return 'the cluster was restored or replaced: restart the gateway, and check which recent transactions the new log has';
+    case 'VERSION_SKEW':
+      return 'upgrade the older of the gateway and the nodes';
+    case 'PROTOCOL':
+      return 'a node sent an invalid response: report this, and compare the digests in `GET /v1/status`';
+    case 'DEADLINE':
+    case 'OVERLOADED':
+    case 'ABORTED':
+    case 'CLOSED':
+      return RETRY_READ;
+    default:
+      return undefined;
+  }
+}
 
 /** These codes describe the key itself. Any other refusal describes only one attempt. */
 const KEY_CODES: readonly ErrorCode[] = ['DECLINED', 'VOID', 'KEY_REUSED', 'KEY_EXPIRED'];
 const EARLIER_ATTEMPT =
   'An earlier attempt with this Idempotency-Key may still commit: keep the key, or call `POST /v1/keys/{key}/resolve` before you give up or use another';
 
-export function httpHint({ code, hint, outcome }: LedgerlineError, { isWrite }: { readonly isWrite: boolean }): string {
-  if (outcome === 'unknown') return `a write under this key is in doubt: ${RETRY_READ}`;
-  const reworded = BY_CODE[code] ?? PHRASES.reduce((text, [phrase, replacement]) => text.replace(phrase, replacement), hint);
-  return isWrite && !KEY_CODES.includes(code) ? `${reworded}. ${EARLIER_ATTEMPT}` : reworded;
+export function httpHint(error: LedgerlineError, { isWrite, partition = 1, hints }: FailedRequest): string {
+  if (error.outcome === 'unknown') return `a write under this key is in doubt: ${RETRY_READ}`;
+  const own = hints?.[error.code];
+  const hint = (typeof own === 'function' ? own(error) : own) ?? generalHint(error, error.key?.partition ?? partition) ?? error.hint;
+  return isWrite && !KEY_CODES.includes(error.code) ? `${hint}. ${EARLIER_ATTEMPT}` : hint;
 }

@@ -23,6 +23,12 @@ export interface LogRange {
   readonly committed: number;
 }
 
+/** Returns `undefined` if the value is not a place. */
+export function partitionOfPlace(value: unknown): number | undefined {
+  const found = typeof value === 'string' ? PLACE.exec(value) : null;
+  return found === null ? undefined : Number(found[1]);
+}
+
 /** Throws INVALID, also if the place is not in `expected`, the partition that the request names. */
 export function parsePlace(place: string, expected: number | undefined): { readonly partition: number; readonly offset: number } {
   const found = PLACE.exec(place);

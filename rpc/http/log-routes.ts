@@ -91,7 +91,7 @@ async function sendEvents(ledger: Ledgerline, call: Call<unknown, z.infer<typeof
     stream.end();
   } catch (error) {
     if (!stream.hasBegun) throw error;
-    const { document } = problemResponse(stream.causeOf(error), { isWrite: false });
+    const { document } = problemResponse(stream.causeOf(error), { isWrite: false, partition: range.start.partition });
     if (document.code === 'INTERNAL') request.log.error({ err: error }, 'an event stream failed unexpectedly');
     stream.end(`event: problem\ndata: ${JSON.stringify(document)}\n\n`);
   } finally {

@@ -14,6 +14,7 @@ import {
   partitionQuery,
   segmentOr,
 } from './fields.ts';
+import { KEY_HINTS } from './hints.ts';
 import { parsePlace } from './log-range.ts';
 import { Problem } from './problem.ts';
 import { nameCursor, nameOfCursor, Page, transactionText } from './response-json.ts';
@@ -63,6 +64,7 @@ export const LOOKUP_ROUTES: readonly Route[] = [
     params: z.object({ key: z.string().describe('The idempotency key.') }),
     query: keyQuery,
     responses: json(schemas.KeyLookup),
+    hints: KEY_HINTS,
     handle: async (ledger, { params, query, options }) => {
       const answer = await ledger.lookup(keyOfUrl(params.key, query), { ...options, partition: query.partition, linearizable: true });
       return JSON.stringify(answer.kind === 'committed' ? { ...answer, partition: answer.partition ?? query.partition ?? 1 } : answer);
@@ -94,6 +96,7 @@ export const LOOKUP_ROUTES: readonly Route[] = [
     params: z.object({ place: z.string().describe('The `place` of the transaction.') }),
     query: z.strictObject({ upTo: z.string().optional().describe('The chain digest or the `place` that the auditor trusts.'), partition }),
     responses: { 'text/plain': z.string() },
+    hints: { INVALID: '`upTo` is a later `place` of the same partition, or a chain digest: `GET /v1/status` shows all digits of a digest' },
     handle: async (ledger, { params: { place }, query, options, reply }) => {
       const { partition, offset } = parsePlace(place, query.partition);
       const receipt = await ledger.receipt(place, { ...options, upTo: query.upTo });

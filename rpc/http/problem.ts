@@ -3,7 +3,7 @@
 import { type ErrorCode, LedgerlineError } from '@ledgerline/client';
 import type { z } from 'zod';
 import { bytesMember } from '../formats/bytes-text.ts';
-import { CORRECT_REQUEST, httpHint, RETRY_READ, RETRY_WRITE } from './hints.ts';
+import { CORRECT_REQUEST, type FailedRequest, httpHint, RETRY_READ, RETRY_WRITE } from './hints.ts';
 import type { ProblemDocument } from './response-schemas.ts';
 
 export const PROBLEM_TYPE = 'application/problem+json';
@@ -84,12 +84,13 @@ export interface ProblemResponse {
 }
 
 /** Converts any thrown value. The message of an unexpected exception is not disclosed. */
-export function problemResponse(thrown: unknown, { isWrite }: { readonly isWrite: boolean }): ProblemResponse {
+export function problemResponse(thrown: unknown, request: FailedRequest): ProblemResponse {
+  const { isWrite } = request;
   const error = reportable(thrown);
   const { code, message, offset } = error;
   const status = error instanceof Problem ? error.status : sdkStatus(error);
   const isUnknown = isWrite ? status >= 500 : !(error instanceof Problem) && error.outcome === 'unknown';
-  const ownHint = error instanceof Problem ? error.hint : httpHint(error, { isWrite });
+  const ownHint = error instanceof Problem ? error.hint : httpHint(error, request);
   const document = {
     type: `urn:ledgerline:error:${code}`,
     title: code.charAt(0) + code.slice(1).toLowerCase().replaceAll('_', ' '),

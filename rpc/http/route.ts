@@ -3,6 +3,7 @@ import type { Ledgerline } from '@ledgerline/client';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { z } from 'zod';
 import type { HttpCaller } from './api-context.ts';
+import type { RouteHints } from './hints.ts';
 import type { ResponseStream } from './response-stream.ts';
 
 /** A request that is authenticated, authorized and valid. */
@@ -38,6 +39,7 @@ interface RouteFields<Params, Query, Body> {
   readonly body?: z.ZodType<Body>;
   /** The schema of the 200 response for each media type. */
   readonly responses: Readonly<Record<string, z.ZodType>>;
+  readonly hints?: RouteHints;
 }
 
 /** The body of a 200 response, which is JSON unless the handler set another type. `undefined` if it was streamed. */

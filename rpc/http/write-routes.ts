@@ -25,6 +25,7 @@ import {
   text,
   uint32,
 } from './fields.ts';
+import { KEY_HINTS } from './hints.ts';
 import { Problem } from './problem.ts';
 import { receiptText } from './response-json.ts';
 import { AccountStatus, KeyResolution, LockMode, Receipt } from './response-schemas.ts';
@@ -271,6 +272,7 @@ export const WRITE_ROUTES: readonly Route[] = [
     summary: 'Reverse a transaction',
     description: 'Posts the legs of an earlier transaction in the opposite direction. A transaction can be reversed only once.',
     body: ReversalRequest,
+    hints: { COMPACTED: 'post the opposite legs with `POST /v1/transfers`, under the same key: a new key could refund twice' },
     handle: async (ledger, { query, body, key, options }) => {
       const input = { of: keyOf(body.of), key, type: body.type, data: bytesField(body, 'data') };
       return receiptText(await ledger.accounts(partitionOf(query, body)).reverse(input, options));
@@ -304,6 +306,7 @@ export const WRITE_ROUTES: readonly Route[] = [
       .strictObject({ partition: partitionField.describe('The partition. Default: the query parameter, or all partitions.') })
       .optional(),
     responses: json(KeyResolution),
+    hints: KEY_HINTS,
     handle: async (ledger, { params, query, body = {}, options }) => {
       const { partition } = partitionOf(query, body);
       const answer = await ledger.resolve(keyOfUrl(params.key, query), { ...options, partition });

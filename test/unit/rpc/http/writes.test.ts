@@ -5,11 +5,13 @@ import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { after, test } from 'node:test';
 import { type ErrorCode, Ledgerline, LedgerlineError } from '@ledgerline/client';
+import { DECLINE_REASONS } from '@ledgerline/client/internal';
+import { declinedError } from '#client-sdk/dist/src/submit/account-errors.js';
 import { memoryLedger } from '../../../../cmd/testkit/index.ts';
 import { problemResponse } from '../../../../rpc/http/problem.ts';
 import { assertProblem, type Received, serveApi } from './served-api.ts';
 
-const memory = await memoryLedger({ partitions: 2 });
+const memory = await memoryLedger({ partitions: 3 });
 const api = await serveApi(memory);
 after(async () => {
   await api.close();
@@ -73,9 +75,28 @@ test('the hints of a refused refund and of an invalid digest name routes', async
   assertProblem(await api.get(`/v1/receipts/${place}?upTo=abc`), INVALID, /GET \/v1\/status/);
 });
 
-test('the hint of COMPACTED keeps the partition of the state that it names', () => {
-  const error = new LedgerlineError('COMPACTED', '', { hint: 'start from the state, `state({ partition: 2 }).range()`' });
-  assert.equal(problemResponse(error, { isWrite: false }).document.hint, 'start from the state, `GET /v1/state?partition=2`');
+test('the hint of COMPACTED names the state of the partition that was read', async (t) => {
+  const { place } = (await api.post('/v1/transfers?partition=2', 'compacted', PAYMENT)).json;
+  t.mock.method(Ledgerline.prototype, 'committedOffset', () => Promise.reject(new LedgerlineError('COMPACTED', 'compacted')));
+  for (const query of ['partition=2', `after=${place}`, `cursor=${place}`])
+    assertProblem(await api.get(`/v1/log?${query}`), [410, 'COMPACTED'], /start from the state, `GET \/v1\/state\?partition=2`/);
+  assertProblem(await api.get('/v1/log'), [410, 'COMPACTED'], /start from the state, `GET \/v1\/state`/);
+});
+
+test('a key that is committed in several partitions has another hint than a malformed key', async () => {
+  for (const partition of [2, 3]) await api.post('/v1/transactions', 'twice', { type: 't', data: 'x', partition });
+  assertProblem(await api.get('/v1/keys/twice'), INVALID, /specify the partition\. Do not submit/);
+  assertProblem(await api.post('/v1/keys/twice/resolve', 'unused', {}), INVALID, /specify the partition\. Do not submit/);
+  assertProblem(await api.get(`/v1/keys/${'k'.repeat(65)}`), INVALID, /openapi\.json/);
+});
+
+test('no hint of a decline names a call of the SDK', () => {
+  for (const reason of DECLINE_REASONS.filter((name) => name !== undefined)) {
+    const error = declinedError({ reason, leg: 0, account: 'a' }, { partition: 1, duplicate: false });
+    const { hint } = problemResponse(error, { isWrite: true }).document;
+    assert.doesNotMatch(hint, /`(open|update|transfer|hold|capture|release|reverse|transact)`|\w\(/);
+    assert.match(hint, /No money moved/);
+  }
 });
 
 test('a hold is captured, reversed and released', async () => {
@@ -161,7 +182,7 @@ test('a payment with an unusable key, amount or partition is refused, and nothin
   ] as const;
   for (const [rest, pattern] of amounts)
     assertProblem(await api.post('/v1/transfers?partition=1', 'k', `{"from":"bank","to":"shop","amount":${rest}}`), INVALID, pattern);
-  assertProblem(await api.post('/v1/transfers?partition=3', 'k', PAYMENT), [400, 'UNKNOWN_PARTITION']);
+  assertProblem(await api.post('/v1/transfers?partition=4', 'k', PAYMENT), [400, 'UNKNOWN_PARTITION']);
   assertProblem(await open('{"id":"m","asset":"X","metadata":{"n":[12345678901234567890]}}'), INVALID, /rounded.*string/);
   assert.equal(await memory.ledger.committedOffset(), before);
 });
