@@ -16,6 +16,7 @@ import { createApplication } from '../../cmd/chaos/service/user-application.ts';
 import { Random } from '../../cmd/shared/random.ts';
 import { shellLine } from '../../cmd/shared/shell.ts';
 import { commandOf, serveFunctions } from '../../cmd/testkit/chaos-functions.ts';
+import { has } from '../support/prerequisites.ts';
 import { temporaryDirectory, until } from '../support/processes.ts';
 
 const WAIT_MS = 60_000;
@@ -84,7 +85,7 @@ function untilExited(lines: readonly string[]): Promise<void> {
   const pids = lines.flatMap((line) => line.split(' '));
   assert.ok(pids.length > 0);
   const stateOf = (pid: string): string => {
-    if (process.platform !== 'linux') return spawnSync('ps', ['-o', 'state=', '-p', pid], { encoding: 'utf8' }).stdout.trim();
+    if (!has('Linux')) return spawnSync('ps', ['-o', 'state=', '-p', pid], { encoding: 'utf8' }).stdout.trim();
     try {
       return /^State:\s+(\w)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? '';
     } catch {

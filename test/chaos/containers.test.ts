@@ -18,9 +18,10 @@ import type { CommandName, NodeCommands } from '../../cmd/chaos/targets/node-com
 import { WORKLOAD_NAMES } from '../../cmd/chaos/workloads/workloads.ts';
 import { waitForLeaders } from '../../cmd/cli/common/cluster-ready.ts';
 import { freePorts } from '../../cmd/testkit/dev-cluster.ts';
-import { buildImage, engine, IMAGE, removeImages } from '../support/container-image.ts';
+import { buildImage, IMAGE, removeImages } from '../support/container-image.ts';
 import { RUN_NAME, removeLeftovers } from '../support/container-leftovers.ts';
 import { checkPayment } from '../support/deployed-gateway.ts';
+import { containerEngine } from '../support/prerequisites.ts';
 import { Cleanups, temporaryDirectory, until } from '../support/processes.ts';
 
 const NODES = ['n1', 'n2', 'n3'] as const;
@@ -32,7 +33,7 @@ const FOUND_MS = 15_000;
 const RUN = `${RUN_NAME}${process.pid}`;
 const CERTIFICATES = '/etc/ledgerline/certs';
 
-const found = await engine();
+const found = await containerEngine();
 const skip = typeof found === 'string' ? found : false;
 const cleanups = new Cleanups();
 let client: ContainerRuntimeClient;

@@ -12,14 +12,13 @@ import { Monitor } from '../../cmd/chaos/faults/monitor.ts';
 import type { FaultEvent, RunEvent } from '../../cmd/chaos/record/run-record.ts';
 import { startLocalTarget } from '../../cmd/chaos/targets/local-target.ts';
 import type { Controls, Target } from '../../cmd/chaos/targets/target.ts';
-import { reasonAgainst } from '../processes/real-disk/loop-disk.ts';
 import { Load } from '../support/load.ts';
+import { has, needs } from '../support/prerequisites.ts';
 import { Cleanups, READY_MS, until } from '../support/processes.ts';
 
 /** A fault without effect ends early, so a long hold costs nothing and gives a slow node time to respond. */
 const LONG_HOLD_MS = 60_000;
 
-const noVolumes = await reasonAgainst('ext4');
 const { signal } = new AbortController();
 const cleanups = new Cleanups();
 const events: RunEvent[] = [];
@@ -33,7 +32,7 @@ let load: Load;
 before(async () => {
   directory = await mkdtemp(join(tmpdir(), 'ledgerline-test-'));
   cleanups.after(() => rm(directory, { recursive: true, force: true }));
-  target = await startLocalTarget({ directory, nodes: 3, partitions: 1, isTls: false, withVolumes: noVolumes === undefined, record });
+  target = await startLocalTarget({ directory, nodes: 3, partitions: 1, isTls: false, withVolumes: has('ext4 on a loop device'), record });
   cleanups.after(() => target.close());
   monitor = new Monitor(target, record);
   cleanups.after(async () => monitor.close());
@@ -92,7 +91,7 @@ test('lost-disk replaces the node, and the monitor follows the new membership', 
   await until('the removal is recorded', () => rolesOf(victims[0]).at(-1) === 'removed');
 });
 
-test('full-disk makes the node report a full disk', { skip: noVolumes ?? false }, async () => {
+test('full-disk makes the node report a full disk', { skip: needs('ext4 on a loop device') }, async () => {
   const { tookEffect, evidence } = await inject('full-disk');
   assert.ok(tookEffect, evidence);
 });
@@ -115,7 +114,7 @@ test('the monitor names the node that keeps the cluster from recovering', async 
   await assert.rejects(impatient.recovered(signal), { name: 'RecoveryError', message: /n1 does not respond/ });
 });
 
-test('closing the target unmounts the volumes and keeps their data', { skip: noVolumes ?? false }, async () => {
+test('closing the target unmounts the volumes and keeps their data', { skip: needs('ext4 on a loop device') }, async () => {
   await target.close();
   assert.ok(!(await readFile('/proc/mounts', 'utf8')).includes(directory));
   assert.ok(existsSync(join(directory, 'n1', 'data', 'partition-0001')));

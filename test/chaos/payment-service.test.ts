@@ -11,7 +11,8 @@ import { memoryLedger, runChaos } from '@ledgerline/client/testing';
 import { shellLine } from '../../cmd/shared/shell.ts';
 import { seeded } from '../support/log-fixture.ts';
 import { audit, booksOf, Clients, Endpoint, SERVICE_DIRECTORY, serviceWithNewKeys, startService } from '../support/payment-service.ts';
-import { NO_POSTGRES, TestPostgres } from '../support/postgres.ts';
+import { TestPostgres } from '../support/postgres.ts';
+import { has, needs } from '../support/prerequisites.ts';
 import { type CleanupScope, Cleanups, temporaryDirectory, until } from '../support/processes.ts';
 
 const ROUTES = ['deposits', 'transfers', 'payments', 'holds', 'captures', 'releases', 'refunds'];
@@ -48,7 +49,10 @@ describe('the payment service under faults', { concurrency: true }, () => {
   after(() => cleanups.run());
 
   test('keeps every cent while nodes and instances are killed', async (context) => {
-    const [directory, webhooks] = await Promise.all([temporaryDirectory(cleanups), NO_POSTGRES ? undefined : startWebhooks(cleanups)]);
+    const [directory, webhooks] = await Promise.all([
+      temporaryDirectory(cleanups),
+      has('PostgreSQL') ? startWebhooks(cleanups) : undefined,
+    ]);
     let clients: Clients | undefined;
     const result = await runChaos({
       seed: 15,
@@ -75,12 +79,14 @@ describe('the payment service under faults', { concurrency: true }, () => {
         for (const { route, key, body, answer } of clients.records.filter(({ route }, at) => route !== 'retry' && at % 10 === 0)) {
           assert.deepEqual(await clients.answerOf((service) => service.post(route, key, body)), answer);
         }
-        if (webhooks === undefined) return context.diagnostic(`webhooks were not checked: ${NO_POSTGRES}`);
-        const expected = booksOf(clients)
-          .movements.filter(({ from, to }) => from !== 'bank' && from !== 'fees' && to !== 'fees')
-          .map(({ route, from, to, cents }) => JSON.stringify({ type: `${route.slice(0, -1)}.v1`, from, to, cents: `${cents}` }));
-        await until('every webhook is delivered', () => webhooks.keyCount() >= expected.length, 120_000);
-        assert.deepEqual(webhooks.received(), expected.sort());
+        await context.test('every movement has one webhook', { skip: needs('PostgreSQL') }, async () => {
+          assert.ok(webhooks !== undefined && clients !== undefined);
+          const expected = booksOf(clients)
+            .movements.filter(({ from, to }) => from !== 'bank' && from !== 'fees' && to !== 'fees')
+            .map(({ route, from, to, cents }) => JSON.stringify({ type: `${route.slice(0, -1)}.v1`, from, to, cents: `${cents}` }));
+          await until('every webhook is delivered', () => webhooks.keyCount() >= expected.length, 120_000);
+          assert.deepEqual(webhooks.received(), expected.sort());
+        });
       },
     });
     assert.equal(result.verdict, 'PASS', `${result.summary} Missing outcomes: ${clients && missingOutcomes(clients)}`);
@@ -110,7 +116,7 @@ describe('the payment service under faults', { concurrency: true }, () => {
     assert.deepEqual((await service.fetch('/balances/carol')).body, { balance: '100', available: '100' });
   });
 
-  test('takes payments while PostgreSQL is down, and delivers their webhooks afterwards', { skip: NO_POSTGRES }, async () => {
+  test('takes payments while PostgreSQL is down, and delivers their webhooks afterwards', { skip: needs('PostgreSQL') }, async () => {
     const [testing, { postgres, environment, keyCount }] = await Promise.all([memoryLedger(), startWebhooks(cleanups)]);
     cleanups.after(() => testing.close());
     const service = await startService(cleanups, { LEDGERLINE_URL: testing.url, ...environment });

@@ -8,7 +8,8 @@ import { after, before, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { readRun } from '../../cmd/chaos/record/read-run.ts';
 import type { RunResult } from '../../cmd/chaos/record/result.ts';
-import { accessibilityViolations, openBrowser, SKIP_WITHOUT_BROWSER } from '../support/browser.ts';
+import { accessibilityViolations, openBrowser } from '../support/browser.ts';
+import { needs } from '../support/prerequisites.ts';
 import { Cleanups, commandInProcess, exitOf, startCommand, temporaryDirectory } from '../support/processes.ts';
 
 /** The machine may be overloaded, so these runs do not judge how fast the cluster recovers. */
@@ -75,7 +76,7 @@ test('check gives the same result from the kept files, and exits with 1 once the
   assert.match(failed.out, /lost-write: .*\n +call: \{.*VERDICT FAIL/s);
 });
 
-test('the report works offline, and keeps the text of a history as text', { skip: SKIP_WITHOUT_BROWSER }, async (context) => {
+test('the report works offline, and keeps the text of a history as text', { skip: needs('Chromium') }, async (context) => {
   const { page, problems } = await openBrowser(context);
   await page.goto(pathToFileURL(passed.result.report).href);
   assert.match((await page.textContent('h1')) ?? '', /^Passed/);

@@ -9,6 +9,7 @@ import { nodeDisk } from '../../log/disk/node-disk.ts';
 import { overlayDisk } from '../../log/inspect/overlay-disk.ts';
 import { memoryDisk } from '../../log/memory/memory-disk.ts';
 import { MemoryDisk } from '../support/memory-disk.ts';
+import { needs } from '../support/prerequisites.ts';
 import { diskSuite } from './disk-suite.ts';
 
 diskSuite('node', async () => {
@@ -81,7 +82,7 @@ async function flagsOf(path: string): Promise<number[]> {
 }
 
 test('on Linux, the real disk uses O_DSYNC only for handles with synced writes', {
-  skip: process.platform === 'linux' ? false : 'the flags of a handle are read from /proc',
+  skip: needs('Linux'),
 }, async () => {
   const directory = await mkdtemp(join(tmpdir(), 'ledgerline-disk-'));
   const disk = nodeDisk();

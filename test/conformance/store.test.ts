@@ -10,8 +10,8 @@ import { describe, test } from 'node:test';
 import { compileFunction } from 'node:vm';
 import { type MemoryTable, memoryStore } from '@ledgerline/client/memory';
 import { type SqliteDatabase, type SqliteStatement, sqliteStore } from '@ledgerline/client/sqlite';
+import { needs } from '../support/prerequisites.ts';
 import { temporaryDirectory } from '../support/processes.ts';
-import { NO_SQLITE } from '../support/sqlite.ts';
 import { collectWarnings } from '../support/warnings.ts';
 import { storeSuite, tableOf } from './store-suite.ts';
 
@@ -26,7 +26,7 @@ storeSuite('memory', async () => {
   return { port, reopen: async () => port, dispose: async () => undefined };
 });
 
-describe('SQLite', { skip: NO_SQLITE }, () => {
+describe('SQLite', { skip: needs('SQLite') }, () => {
   const table = tableOf<SqliteDatabase>({
     make: (db) => db.exec('CREATE TABLE texts (key TEXT PRIMARY KEY, value TEXT)'),
     put: (db, key, value) => db.prepare('INSERT OR REPLACE INTO texts VALUES (?, ?)').run(key, value),

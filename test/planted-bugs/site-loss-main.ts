@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { NO_S3 } from '../support/s3.ts';
+import { has } from '../support/prerequisites.ts';
 import { caughtBy } from './bank.ts';
 import { withBuggyCommand } from './plant.ts';
 
@@ -22,8 +22,8 @@ if (unknown !== undefined) {
 }
 
 for (const bug of bank.filter(({ name }) => values.only?.includes(name) ?? true)) {
-  if (NO_S3) {
-    console.log(`${bug.name}: skipped: ${NO_S3}`);
+  if (!has('SeaweedFS')) {
+    console.log(`${bug.name}: skipped: needs SeaweedFS`);
     continue;
   }
   const { test, message } = bug.siteLoss;

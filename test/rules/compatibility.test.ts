@@ -4,11 +4,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { runCommandLine } from '../../cmd/cli/command-line.ts';
+import { needs } from '../support/prerequisites.ts';
 import { RELEASES, releasedVersion } from '../support/released.ts';
 import { surfaceOf } from './public-surface.ts';
 import { typeBreaksSince } from './released-types.ts';
-
-const NO_HISTORY = 'the history of this checkout lacks the release';
 
 test('every command, flag, configuration key, protocol field, metric and event of the releases still exists', async () => {
   const help = async (words: readonly string[]): Promise<string> => {
@@ -29,16 +28,16 @@ test('every command, flag, configuration key, protocol field, metric and event o
 });
 
 for (const commit of RELEASES) {
-  test(`the client's exports, arguments and results fit the declarations of ${commit}`, async (context) => {
+  test(`the client's exports, arguments and results fit the declarations of ${commit}`, {
+    skip: needs('the release history'),
+  }, async () => {
     const released = await releasedVersion(commit);
-    if (released === undefined) return context.skip(NO_HISTORY);
     assert.deepEqual(await typeBreaksSince(join(released.directory, 'source')), []);
   });
 }
 
-test('a result that loses a field is detected', async (context) => {
+test('a result that loses a field is detected', { skip: needs('the release history') }, async () => {
   const released = await releasedVersion('5da6cc2');
-  if (released === undefined) return context.skip(NO_HISTORY);
   const breaks = await typeBreaksSince(join(released.directory, 'source'), (text) =>
     text.replace('readonly duplicate:', 'readonly repeated:'),
   );

@@ -47,16 +47,18 @@ test(`${SEEDS} random histories violate no guarantee, and the cluster recovers w
   });
   context.diagnostic(`${SEEDS} seeds from ${FIRST} on, ${committed} transactions committed`);
   assert.equal(failed.map(describeResult).join('\n\n'), '');
-  if (SEEDS < SEEDS_FOR_COVERAGE) return;
-  const unknown = [...counts.keys()].filter(
-    (what) => what.startsWith('message: ') && !MESSAGE_KINDS.some((kind) => what === `message: ${kind}`),
-  );
-  assert.deepEqual(unknown, [], 'message kinds that are missing from coverage.ts');
-  // An event that never occurs is untested, such as a fault that is never injected or a recovery branch that never
-  // runs.
-  const missing = missingOf(counts);
-  context.diagnostic(`did not happen: ${missing.join('; ') || 'nothing'}`);
-  assert.ok(missing.length <= MISSING_MAX, missing.join('; '));
+  const skip = SEEDS < SEEDS_FOR_COVERAGE && `long form: SIM_SEEDS=${SEEDS_FOR_COVERAGE}`;
+  await context.test('the histories reach the listed events', { skip }, () => {
+    const unknown = [...counts.keys()].filter(
+      (what) => what.startsWith('message: ') && !MESSAGE_KINDS.some((kind) => what === `message: ${kind}`),
+    );
+    assert.deepEqual(unknown, [], 'message kinds that are missing from coverage.ts');
+    // An event that never occurs is untested, such as a fault that is never injected or a recovery branch that
+    // never runs.
+    const missing = missingOf(counts);
+    context.diagnostic(`did not happen: ${missing.join('; ') || 'nothing'}`);
+    assert.ok(missing.length <= MISSING_MAX, missing.join('; '));
+  });
 });
 
 test(`${KEY_RUNS_SEEDS} random histories violate no guarantee with the key index in sorted runs`, async () => {

@@ -6,8 +6,10 @@ import { readFileSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import type { TestContext } from 'node:test';
 import { parse, stringify } from 'yaml';
 import type { DevCluster } from '../../cmd/testkit/dev-cluster.ts';
+import { needs } from './prerequisites.ts';
 import { until } from './processes.ts';
 
 const RULES = resolve('deploy/monitoring/alerts.yaml');
@@ -48,10 +50,14 @@ export class Alerts {
   }
 
   /**
-   * Waits until exactly these alerts fire, because some metrics lag behind the event. Nodes without a metrics port are
-   * not scraped. Checks nothing if promtool is not installed.
+   * Waits in a subtest until exactly these alerts fire, because some metrics lag behind the event. Nodes without a
+   * metrics port are not scraped.
    */
-  async fire(...alerts: readonly string[]): Promise<void> {
+  async fire(context: TestContext, ...alerts: readonly string[]): Promise<void> {
+    await context.test(`alerts fire: ${alerts.join(', ')}`, { skip: needs('promtool') }, () => this.#waitFor(alerts));
+  }
+
+  async #waitFor(alerts: readonly string[]): Promise<void> {
     let mismatch = '';
     const matches = async () => {
       const samples = await this.#scrape();
@@ -112,7 +118,7 @@ async function differences(series: readonly Series[], alerts: readonly string[])
     await writeFile(file, stringify({ rule_files: [RULES], evaluation_interval: interval, tests }));
     return await new Promise((done) => {
       execFile('promtool', ['test', 'rules', file], (error, out, err) => {
-        done(error === null || error.code === 'ENOENT' ? '' : `${out}${err}`);
+        done(error === null ? '' : `${error.message}\n${out}${err}`);
       });
     });
   } finally {

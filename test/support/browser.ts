@@ -1,18 +1,11 @@
 // Opens pages in the machine's Chromium, and checks their accessibility with axe-core.
-import { existsSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
 import axe from 'axe-core';
 import { chromium, type Page } from 'playwright-core';
+import { chromiumPath } from './prerequisites.ts';
 import type { CleanupScope } from './processes.ts';
 
-const EXECUTABLE = ['chromium', 'chromium-browser', 'google-chrome']
-  .flatMap((name) => (process.env.PATH ?? '').split(delimiter).map((directory) => join(directory, name)))
-  .find((path) => existsSync(path));
 /** Long enough for Chromium to start on a loaded machine. */
 const TIMEOUT_MS = 180_000;
-
-/** The `skip` option of a test that needs a browser. */
-export const SKIP_WITHOUT_BROWSER = EXECUTABLE === undefined && 'Chromium is not installed';
 
 /**
  * Matches the failed requests that the console retries and that a test cannot prevent: a deadline that passes on a
@@ -28,7 +21,7 @@ export interface BrowserPage {
 
 /** Opens an empty page that may use these origins. Without any, the browser is offline. */
 export async function openBrowser(scope: CleanupScope, origins: readonly string[] = []): Promise<BrowserPage> {
-  const browser = await chromium.launch({ executablePath: EXECUTABLE ?? 'chromium', timeout: TIMEOUT_MS });
+  const browser = await chromium.launch({ executablePath: chromiumPath() ?? 'chromium', timeout: TIMEOUT_MS });
   scope.after(() => browser.close());
   const page = await browser.newPage({ offline: origins.length === 0, viewport: { width: 1200, height: 900 } });
   page.setDefaultTimeout(TIMEOUT_MS);

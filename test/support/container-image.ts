@@ -4,7 +4,7 @@ import { execFile, execFileSync } from 'node:child_process';
 import { cpSync, createReadStream, mkdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { type ContainerRuntimeClient, GenericContainer, getContainerRuntimeClient } from 'testcontainers';
+import { type ContainerRuntimeClient, GenericContainer } from 'testcontainers';
 
 const execute = promisify(execFile);
 const ROOT = process.cwd();
@@ -18,17 +18,6 @@ const PULL_MS = 15_000;
 
 /** The linter is over a third of the installed packages by size, and the image build does not need it. */
 const LINTER = 'node_modules/@biomejs/';
-
-/** Returns the container engine, or the reason why none is available. */
-export async function engine(): Promise<ContainerRuntimeClient | string> {
-  // Disables the reaper container, which would have to be pulled. The suite cleans up after itself.
-  process.env.TESTCONTAINERS_RYUK_DISABLED = 'true';
-  try {
-    return await getContainerRuntimeClient();
-  } catch (error) {
-    return `no container engine: ${error instanceof Error ? error.message : String(error)}`;
-  }
-}
 
 /** Builds `IMAGE`; `directory` is scratch space. */
 export async function buildImage(client: ContainerRuntimeClient, directory: string): Promise<void> {

@@ -1,24 +1,17 @@
 // A real Kubernetes control plane on loopback, without kubelets: pods are only objects, and the test sets their status.
-import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '../../cmd/testkit/dev-cluster.ts';
+import { Authority } from './certificates.ts';
 import { type CleanupScope, SETTLE_MS, temporaryDirectory, until } from './processes.ts';
-
-const PROGRAMS = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl', 'openssl'];
 
 export interface ControlPlane {
   readonly directory: string;
   /** Runs a program with the kubeconfig of this control plane. */
   run(program: string, args: readonly string[], env?: NodeJS.ProcessEnv): Promise<{ readonly code: number; readonly text: string }>;
-}
-
-/** The reason to skip a test, or false. */
-export function missingControlPlane(): string | false {
-  const missing = PROGRAMS.filter((program) => spawnSync('sh', ['-c', `command -v ${program}`]).status !== 0);
-  return missing.length > 0 && `not in the PATH: ${missing.join(', ')}`;
 }
 
 /** With the StatefulSet, Deployment and disruption controllers. */
@@ -43,8 +36,9 @@ export async function startControlPlane(scope: CleanupScope): Promise<ControlPla
     });
 
   const [client, peer, api] = await freePorts(3);
-  const request = 'req -x509 -newkey rsa:2048 -nodes -subj /CN=api -addext subjectAltName=IP:127.0.0.1 -keyout api.key -out api.crt';
-  execFileSync('openssl', request.split(' '), { cwd: directory, stdio: 'ignore' });
+  const { cert, key } = await (await Authority.make(scope)).issueForLoopback();
+  writeFileSync(join(directory, 'api.crt'), cert);
+  writeFileSync(join(directory, 'api.key'), key);
   const token = randomUUID();
   writeFileSync(join(directory, 'tokens.csv'), `${token},admin,1,system:masters\n`);
   const kubeconfig = {

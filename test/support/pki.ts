@@ -4,9 +4,8 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TlsOptions } from '@ledgerline/client';
+import { DAY_MS } from './certificates.ts';
 import { temporaryDirectory } from './processes.ts';
-
-export const DAY_MS = 86_400_000;
 
 export const KEY_TYPES = {
   p256: '-algorithm EC -pkeyopt ec_paramgen_curve:P-256',

@@ -2,37 +2,28 @@
 // directory, and stops when the test or the test process ends.
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { appendFile, chown, mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Pool, type PoolConfig } from 'pg';
+import { has, postgresDirectory } from './prerequisites.ts';
 import type { CleanupScope } from './processes.ts';
 
-const DEBIAN = '/usr/lib/postgresql';
 /** The uid and gid of `nobody`. PostgreSQL refuses to run as root. */
 const NOBODY = 65534;
 const execute = promisify(execFile);
 
-/** The bin directory of the newest installed version. */
-function programs(): string | undefined {
-  const versions = existsSync(DEBIAN) ? readdirSync(DEBIAN).sort((left, right) => Number(right) - Number(left)) : [];
-  return versions.map((version) => join(DEBIAN, version, 'bin')).find((folder) => existsSync(join(folder, 'postgres')));
-}
-
-/** For `{ skip: NO_POSTGRES }`: the reason why PostgreSQL is unavailable, or `false`. */
-export const NO_POSTGRES: string | false = programs() === undefined ? `no PostgreSQL in ${DEBIAN}: install postgresql` : false;
-
 /** The command line that runs a PostgreSQL program without root privileges, and stops it when this process exits. */
 function commandOf(program: string, args: readonly string[]): [string, string[]] {
-  const user = process.getuid?.() === 0 ? [`--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups'] : [];
-  return ['setpriv', [...user, '--pdeathsig=QUIT', join(programs() ?? '', program), ...args]];
+  const user = has('root') ? [`--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups'] : [];
+  return ['setpriv', [...user, '--pdeathsig=QUIT', join(postgresDirectory() ?? '', program), ...args]];
 }
 
 /** Creates an empty database cluster. `initdb` takes a second, so its result is cached under build/. */
 async function makeData(data: string): Promise<void> {
-  const kept = join(process.cwd(), 'build', `postgres${(programs() ?? '').replaceAll('/', '-')}`);
+  const kept = join(process.cwd(), 'build', `postgres${(postgresDirectory() ?? '').replaceAll('/', '-')}`);
   if (existsSync(kept)) return void (await execute('cp', ['-a', kept, data]));
   const options = ['--username=postgres', '--auth=trust', '--no-locale', '--encoding=UTF8', '--wal-segsize=1', '--no-sync'];
   await execute(...commandOf('initdb', ['-D', data, ...options]), { cwd: '/' });
@@ -74,7 +65,7 @@ export class TestPostgres {
 
   static async #start(scope: CleanupScope, make: (data: string) => Promise<unknown>): Promise<TestPostgres> {
     const folder = await mkdtemp(join(tmpdir(), 'ledgerline-postgres-'));
-    if (process.getuid?.() === 0) await chown(folder, NOBODY, NOBODY);
+    if (has('root')) await chown(folder, NOBODY, NOBODY);
     const postgres = new TestPostgres(folder, scope);
     scope.after(async () => {
       await postgres.crash();

@@ -30,10 +30,10 @@ export interface Released {
   readonly directory: string;
 }
 
-/** Returns `undefined` if the commit is not in this checkout's history, as in a shallow clone. */
-export async function releasedVersion(commit: Release = '5da6cc2'): Promise<Released | undefined> {
+/** A shallow clone lacks the commit, so a test that calls this needs the release history. */
+export async function releasedVersion(commit: Release = '5da6cc2'): Promise<Released> {
   const directory = join(BUILD, `release-${commit}`);
-  if (!existsSync(directory) && !(await maybeBuild(commit, directory))) return undefined;
+  if (!existsSync(directory)) await buildRelease(commit, directory);
   const client = (await import(pathToFileURL(join(directory, 'client.js')).href)) as Pick<Released, 'Ledgerline'>;
   const nodeYaml = join(directory, 'source', 'deploy', 'node.yaml');
   return { main: join(directory, 'ledgerline.js'), version: VERSIONS[commit], Ledgerline: client.Ledgerline, nodeYaml, directory };
@@ -42,10 +42,10 @@ export async function releasedVersion(commit: Release = '5da6cc2'): Promise<Rele
 /** The releases whose codecs are compared with this build's. */
 export const PROTOCOL_RELEASES = [...RELEASES, '568f56a'] as const;
 
-/** The `/internal` module and the client.proto of a release, or `undefined` if the commit is not in the history. */
-export async function releasedProtocol(commit: string): Promise<{ readonly codec: object; readonly proto: string } | undefined> {
+/** The `/internal` module and the client.proto of a release. */
+export async function releasedProtocol(commit: string): Promise<{ readonly codec: object; readonly proto: string }> {
   const directory = join(BUILD, `release-protocol-${commit}`);
-  if (!existsSync(directory) && !(await maybeBuild(commit, directory, bundleProtocol))) return undefined;
+  if (!existsSync(directory)) await buildRelease(commit, directory, bundleProtocol);
   const codec = (await import(pathToFileURL(join(directory, 'internal.js')).href)) as object;
   return { codec, proto: await readFile(join(directory, 'source', 'client-sdk', 'client.proto'), 'utf8') };
 }
@@ -55,12 +55,7 @@ async function bundleProtocol(work: string): Promise<void> {
   await build({ entryPoints, outdir: work, bundle: true, format: 'esm', platform: 'node', packages: 'external', logLevel: 'error' });
 }
 
-async function maybeBuild(commit: string, directory: string, compile = bundle): Promise<boolean> {
-  try {
-    await run('git', ['cat-file', '-e', `${commit}^{tree}`]);
-  } catch {
-    return false;
-  }
+async function buildRelease(commit: string, directory: string, compile = bundle): Promise<void> {
   await mkdir(BUILD, { recursive: true });
   const work = await mkdtemp(join(BUILD, 'release-'));
   try {
@@ -73,7 +68,6 @@ async function maybeBuild(commit: string, directory: string, compile = bundle): 
   } finally {
     await rm(work, { recursive: true, force: true });
   }
-  return true;
 }
 
 /** Writes the commit's files to source/. A separate index file leaves the repository's index unchanged. */

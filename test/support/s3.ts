@@ -2,10 +2,9 @@
 // so it must not import node:test.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   CreateBucketCommand,
@@ -17,6 +16,7 @@ import {
   S3Client,
 } from '@aws-sdk/client-s3';
 import { freePorts } from '../../cmd/testkit/dev-cluster.ts';
+import { needs } from './prerequisites.ts';
 import type { CleanupScope } from './processes.ts';
 import { S3Proxy } from './s3-proxy.ts';
 
@@ -35,14 +35,6 @@ const IDENTITIES = [
   { name: 'writer', credentials: [WRITER], actions: ['Read', 'Write', 'List'] },
   { name: 'reader', credentials: [READER], actions: ['Read', 'List'] },
 ];
-
-const WEED = (process.env.PATH ?? '')
-  .split(delimiter)
-  .map((directory) => join(directory, 'weed'))
-  .find((path) => existsSync(path));
-
-/** For `{ skip: NO_S3 }`: the reason why the S3 server is unavailable, or `false`. */
-export const NO_S3: string | false = WEED === undefined ? 'weed is not on PATH: install SeaweedFS' : false;
 
 /** In all methods, `url` is an `s3://` URL: that of an archive, or of an object in it. */
 export class TestS3 {
@@ -85,11 +77,12 @@ export class TestS3 {
 
   /** Starts a server with one empty bucket. All tests of a file can share it. */
   static async start(scope: CleanupScope): Promise<TestS3> {
-    if (WEED === undefined) throw new Error(String(NO_S3));
+    const missing = needs('SeaweedFS');
+    if (missing) throw new Error(`an S3 server ${missing}`);
     const directory = await mkdtemp(join(tmpdir(), 'ledgerline-s3-'));
     await writeFile(join(directory, 's3.json'), JSON.stringify({ identities: IDENTITIES }));
     const ports = await freePorts(2 * SERVICES.length);
-    const server = spawn('setpriv', ['--pdeathsig=KILL', WEED, ...argumentsOf(directory, ports)], {
+    const server = spawn('setpriv', ['--pdeathsig=KILL', 'weed', ...argumentsOf(directory, ports)], {
       cwd: directory,
       // By default, it allocates seven volumes at once.
       env: { PATH: process.env.PATH, HOME: directory, TMPDIR: directory, WEED_MASTER_VOLUME_GROWTH_COPY_1: '1' },

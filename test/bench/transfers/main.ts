@@ -2,7 +2,7 @@
 // wrong balance or a failed call makes it exit with 1. A missed speed goal does not, because machines differ.
 import { parseArgs } from 'node:util';
 import { Ledgerline } from '@ledgerline/client';
-import { NO_POSTGRES } from '../../support/postgres.ts';
+import { has } from '../../support/prerequisites.ts';
 import { Cleanups, startCluster } from '../../support/processes.ts';
 import { Findings } from '../findings.ts';
 import { figure, markdownTable } from '../markdown-table.ts';
@@ -116,7 +116,7 @@ function findingsOf(cells: readonly Cell[]): Findings {
 }
 
 const rows = selectRows(values.only);
-if (NO_POSTGRES !== false) throw new Error(NO_POSTGRES);
+if (!has('PostgreSQL')) throw new Error('this benchmark needs PostgreSQL');
 // The servers exit with this process.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
 const cleanups = new Cleanups();

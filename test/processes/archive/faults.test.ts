@@ -5,8 +5,8 @@ import { after, before, describe, test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
 import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { linesLogged } from '../../support/file-damage.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandsOf, leaderOf, READY_MS, ready, until } from '../../support/processes.ts';
-import { NO_S3 } from '../../support/s3.ts';
 import { Payments } from './payments.ts';
 import { displace, fill, indexOf, MiB, untilArchived, untilCompacted, untilEveryNode, untilFailure } from './progress.ts';
 import { Site } from './site.ts';
@@ -34,7 +34,7 @@ async function checkRetentionWaits(client: Ledgerline, record: Payments): Promis
   await untilEveryNode(client, 'the unarchived entries are kept', ({ firstIndex }) => firstIndex <= index);
 }
 
-describe('archiving', { skip: NO_S3 }, () => {
+describe('archiving', { skip: needs('SeaweedFS') }, () => {
   before(async () => {
     site = await Site.start(cleanups);
     url = site.s3.newUrl();

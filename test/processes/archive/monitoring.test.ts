@@ -5,8 +5,9 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { metricsAddress } from '../../support/alerts.ts';
-import { accessibilityViolations, openBrowser, SKIP_WITHOUT_BROWSER } from '../../support/browser.ts';
+import { accessibilityViolations, openBrowser } from '../../support/browser.ts';
 import { startGateway } from '../../support/gateway.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { commandsOf, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
 
 const DEADLINE_MS = 60_000;
@@ -43,7 +44,7 @@ test('an archive outage and its end are visible to the operator', async (context
   assert.deepEqual([await metric('failing'), await metric('offset')], [1, 1]);
   assert.ok((await metric('failures_total')) > 0);
   assert.ok((await metric('lag_seconds')) > 0);
-  await context.test('the console shows the archive and the failure', { skip: SKIP_WITHOUT_BROWSER }, async (inner) => {
+  await context.test('the console shows the archive and the failure', { skip: needs('Chromium') }, async (inner) => {
     const gateway = await startGateway(inner, cluster);
     const { page } = await openBrowser(inner, [gateway.http]);
     await page.goto(`${gateway.http}/#/cluster`);

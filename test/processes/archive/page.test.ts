@@ -1,5 +1,5 @@
-// Runs the commands of the pages on the archive, backups and restores in a shell, against a node with the archive page's
-// configuration. restore-to.test.ts runs the section on point-in-time recovery.
+// Runs the commands of the pages on the archive, backups and restores in a shell, against a node with the archive
+// page's configuration. restore-to.test.ts runs the section on point-in-time recovery.
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,8 +8,8 @@ import { parse } from 'yaml';
 import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { emulateSystemctl, OperatorShell } from '../../support/operator-shell.ts';
 import { Page } from '../../support/page.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { temporaryDirectory, until } from '../../support/processes.ts';
-import { NO_S3 } from '../../support/s3.ts';
 import { type Payment, Payments } from './payments.ts';
 import { untilArchived } from './progress.ts';
 import { Site, startNodes } from './site.ts';
@@ -17,7 +17,9 @@ import { Site, startNodes } from './site.ts';
 const PATH = 'docs/operating/archive.md';
 const RESTORE = 'docs/operating/restore.md';
 
-test('the documented commands save, verify and restore an archive and a backup', { skip: NO_S3 }, async (context) => {
+test('the documented commands save, verify and restore an archive and a backup', {
+  skip: needs('SeaweedFS', 'OpenSSL'),
+}, async (context) => {
   const page = new Page(PATH);
   const example = parse(/^```yaml\n([\s\S]*?)^```$/m.exec(readFileSync(PATH, 'utf8'))?.[1] ?? '');
   const storage = parse(/`(retention: .*?)`/.exec(readFileSync(PATH, 'utf8'))?.[1] ?? assert.fail('no retention'));

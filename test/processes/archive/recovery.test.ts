@@ -5,8 +5,8 @@ import { after, before, describe, test } from 'node:test';
 import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { EXIT } from '../../../cmd/shared/exit.ts';
 import { listOf } from '../../support/account-history.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, until } from '../../support/processes.ts';
-import { NO_S3 } from '../../support/s3.ts';
 import { type Payment, Payments } from './payments.ts';
 import { displace, fill, MiB, untilArchived, untilEveryNode } from './progress.ts';
 import { enableArchive, Site, startNodes } from './site.ts';
@@ -73,7 +73,7 @@ async function checkVerifyFails(name: string): Promise<void> {
   assert.ok((out + err).includes(name), out + err);
 }
 
-describe('recovery from an archive', { skip: NO_S3 }, () => {
+describe('recovery from an archive', { skip: needs('SeaweedFS') }, () => {
   before(async () => {
     site = await Site.start(cleanups);
     url = site.s3.newUrl();

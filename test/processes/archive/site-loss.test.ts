@@ -12,8 +12,8 @@ import { type Ledgerline, verifyReceipt } from '@ledgerline/client';
 import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { KEY_ROW_BYTES } from '../../../consensus/vocabulary/key-rows.ts';
 import { ArchiveLag } from '../../support/archive-lag.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, SETTLE_MS, temporaryDirectory } from '../../support/processes.ts';
-import { NO_S3 } from '../../support/s3.ts';
 import { diskUseOf, sizesText, sizeText, staleSnapshots, withinLimit } from './disk-use.ts';
 import { type Payment, Payments, SECRET, transfer } from './payments.ts';
 import { indexOf, MiB, PACED_LIMIT_BYTES, payPaced, untilArchived } from './progress.ts';
@@ -109,7 +109,7 @@ async function checkOldPayments(from: Ledgerline, record: Payments): Promise<voi
   }
 }
 
-describe('a cluster with an archive', { skip: NO_S3 }, () => {
+describe('a cluster with an archive', { skip: needs('SeaweedFS') }, () => {
   before(async () => {
     site = await Site.start(cleanups);
     url = site.s3.newUrl();

@@ -3,13 +3,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
 import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
-import { accessibilityViolations, openBrowser, SKIP_WITHOUT_BROWSER, TRANSIENT_FAILURE } from '../../support/browser.ts';
+import { accessibilityViolations, openBrowser, TRANSIENT_FAILURE } from '../../support/browser.ts';
 import { startGateway } from '../../support/gateway.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { READY_MS, ready, startCluster, until } from '../../support/processes.ts';
 
 const CLIENT_NAME = '<img src=x>';
 
-test('the cluster view follows a failover, and never shows an old status as healthy', { skip: SKIP_WITHOUT_BROWSER }, async (context) => {
+test('the cluster view follows a failover, and never shows an old status as healthy', { skip: needs('Chromium') }, async (context) => {
   const cluster = await startCluster(context);
   const gateway = await startGateway(context, cluster, { listen: `127.0.0.1:${(await freePorts(1))[0]}` });
   const ledger = await Ledgerline.connect(cluster.url, { name: CLIENT_NAME, deadlineMs: READY_MS, defaultDeadlineMs: READY_MS });

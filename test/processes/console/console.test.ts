@@ -11,8 +11,9 @@ import { Ledgerline, verifyReceipt } from '@ledgerline/client';
 import { parse } from 'csv-parse/sync';
 import type { Download, Locator, Page, Request } from 'playwright-core';
 import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
-import { accessibilityViolations, openBrowser, SKIP_WITHOUT_BROWSER, TRANSIENT_FAILURE } from '../../support/browser.ts';
+import { accessibilityViolations, openBrowser, TRANSIENT_FAILURE } from '../../support/browser.ts';
 import { startGateway } from '../../support/gateway.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandInProcess, exitOf, firstLine, MAIN, READY_MS, temporaryDirectory, until } from '../../support/processes.ts';
 import { fillSampleLedger, type Post, poster } from './sample-ledger.ts';
 
@@ -85,7 +86,7 @@ test('the console is smaller than 150 kB when compressed', () => {
   assert.ok(bytes < 150_000, `${bytes} bytes`);
 });
 
-describe('the console', { skip: SKIP_WITHOUT_BROWSER }, () => {
+describe('the console', { skip: needs('Chromium', 'curl') }, () => {
   after(() => cleanups.run());
   before(async () => {
     const dev = spawn(process.execPath, [MAIN, 'dev', '--base-port', '0', '--partitions', '3', '-o', 'json'], {

@@ -11,6 +11,7 @@ import { issue } from '../../../cmd/shared/authority.ts';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { tlsFilesOf } from '../../../cmd/testkit/dev-tls.ts';
 import { metricsAddress } from '../../support/alerts.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandInProcess, enableMetrics, READY_MS, ready, temporaryDirectory } from '../../support/processes.ts';
 import { releasedVersion } from '../../support/released.ts';
 
@@ -158,7 +159,8 @@ test('the audit log records which client changed which account, and the released
     ],
   );
   assert.equal((await commandInProcess(['audit', 'verify', auditFile])).code, 0);
-  const released = await releasedVersion('3da0ee5');
-  if (released === undefined) t.diagnostic('the released commit is not in the history of this checkout');
-  else await promisify(execFile)(process.execPath, [released.main, 'audit', 'verify', auditFile]);
+  await t.test('the previous release verifies the audit log', { skip: needs('the release history') }, async () => {
+    const released = await releasedVersion('3da0ee5');
+    await promisify(execFile)(process.execPath, [released.main, 'audit', 'verify', auditFile]);
+  });
 });

@@ -6,10 +6,14 @@ import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { command, commandInProcess, ready, startCluster, temporaryDirectory } from '../../support/processes.ts';
-import { NO_S3, TestS3 } from '../../support/s3.ts';
+import { TestS3 } from '../../support/s3.ts';
 
-test('a cluster is saved to an encrypted archive, verified, and restored from it', { skip: NO_S3, timeout: 240_000 }, async (context) => {
+test('a cluster is saved to an encrypted archive, verified, and restored from it', {
+  skip: needs('SeaweedFS'),
+  timeout: 240_000,
+}, async (context) => {
   const [s3, cluster, directory] = [
     await TestS3.start(context),
     await startCluster(context, { nodes: 1 }),

@@ -6,14 +6,18 @@ import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
+import { needs } from '../../support/prerequisites.ts';
 import { commandInProcess, commandsOf, MAIN, temporaryDirectory, until } from '../../support/processes.ts';
 import { RELEASES, releasedVersion } from '../../support/released.ts';
 import { startUpgradedCluster } from '../../support/upgraded-cluster.ts';
 
-test('a save after compaction keeps the earlier generation and exits 1 once', { timeout: 240_000 }, async (context) => {
-  const releases = (await Promise.all(RELEASES.map((commit) => releasedVersion(commit)))).flatMap((found) => found?.main ?? []);
+test('a save after compaction keeps the earlier generation and exits 1 once', {
+  skip: needs('the release history'),
+  timeout: 240_000,
+}, async (context) => {
+  const releases = (await Promise.all(RELEASES.map((commit) => releasedVersion(commit)))).map(({ main }) => main);
   // The releases restore only backups of format 1.
-  const { cluster } = await startUpgradedCluster(context, releases[0] ?? MAIN, { nodes: 1, storage: { retention: 'snapshot' } });
+  const { cluster } = await startUpgradedCluster(context, releases[0] ?? assert.fail(), { nodes: 1, storage: { retention: 'snapshot' } });
   const commands = commandsOf(cluster);
   const directory = await temporaryDirectory(context);
   const run = (main: string, ...args: string[]) => spawnSync(process.execPath, [main, ...args], { encoding: 'utf8' });

@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
 import { open, readdir, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { basename, dirname, join } from 'node:path';
@@ -11,6 +10,7 @@ import { after, before, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { linesLogged } from '../../support/file-damage.ts';
+import { needs } from '../../support/prerequisites.ts';
 import {
   Cleanups,
   command,
@@ -263,7 +263,7 @@ test('a pipe that closes early is not an error', async () => {
 });
 
 test('a failed write to standard output is reported with exit code 1', {
-  skip: existsSync('/dev/full') ? false : 'there is no /dev/full',
+  skip: needs('/dev/full'),
 }, async () => {
   const full = await open('/dev/full', 'w');
   try {

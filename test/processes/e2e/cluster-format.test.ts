@@ -7,6 +7,7 @@ import { type TestContext, test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { linesSinceStart } from '../../support/file-damage.ts';
+import { needs } from '../../support/prerequisites.ts';
 import {
   Cleanups,
   commandInProcess,
@@ -23,7 +24,6 @@ import { RELEASES, releasedVersion } from '../../support/released.ts';
 import { digestsIn, runProgram } from '../../support/released-programs.ts';
 import { startUpgradedCluster } from '../../support/upgraded-cluster.ts';
 
-const NO_HISTORY = 'the history of this checkout lacks the release';
 const ACCOUNTS = [
   { id: 'bank', asset: 'EUR/2', min: null },
   { id: 'alice', asset: 'EUR/2' },
@@ -41,9 +41,8 @@ function untilLogged(cluster: DevCluster, id: string, words: RegExp): Promise<vo
   return until(`${id} logs ${words}`, async () => words.test(JSON.stringify(await linesSinceStart(cluster, id))), READY_MS);
 }
 
-test('finalize needs every member, survives failover, and locks out a release', async (context) => {
+test('finalize needs every member, survives failover, and locks out a release', { skip: needs('the release history') }, async (context) => {
   const released = await releasedVersion('3da0ee5');
-  if (released === undefined) return context.skip(NO_HISTORY);
   const { cluster, install, restart } = await startUpgradedCluster(context, released.main, { partitions: 2 });
   const commands = commandsOf(cluster);
   const scratch = await temporaryDirectory(context);
@@ -156,10 +155,11 @@ async function restored(context: TestContext, backup: string, restore?: (config:
   return connect(cluster);
 }
 
-test('released programs refuse data of format 2 by version, and never report damage', async (context) => {
+test('released programs refuse data of format 2 by version, and never report damage', {
+  skip: needs('the release history'),
+}, async (context) => {
   const releases = await Promise.all(RELEASES.map((commit) => releasedVersion(commit)));
-  const [first, second] = releases.map((found) => found?.main);
-  if (first === undefined || second === undefined) return context.skip(NO_HISTORY);
+  const [first = '', second = ''] = releases.map(({ main }) => main);
   const { cluster } = await startUpgradedCluster(context, first, { nodes: 1 });
   const commands = commandsOf(cluster);
   const scratch = await temporaryDirectory(context);

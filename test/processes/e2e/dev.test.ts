@@ -8,6 +8,7 @@ import { test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
 import type { DevNode } from '../../../cmd/testkit/dev-cluster.ts';
 import { HttpClient } from '../../support/http-client.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { commandInProcess, exitOf, firstLine, isAlive, startCommand, temporaryDirectory, until } from '../../support/processes.ts';
 
 interface Described {
@@ -164,8 +165,10 @@ test('with --tls a client needs the printed variables to connect, and --keep pre
   await assert.rejects(Ledgerline.connect(url, { deadlineMs: 500 }), { code: 'UNREACHABLE' });
 
   const [, http = '', curls = ''] = /^HTTP API: (https:\/\/127\.0\.0\.1:\d+);.*\n((?: {2}.*\n)+)/m.exec(text) ?? assert.fail(text);
-  execSync(curls, { env: { PATH: process.env.PATH }, stdio: 'pipe' });
-  assert.equal((await new HttpClient(http, tls).get('/v1/accounts/alice')).json.balance, '1200');
+  await context.test('the printed curl commands pay', { skip: needs('curl') }, async () => {
+    execSync(curls, { env: { PATH: process.env.PATH }, stdio: 'pipe' });
+    assert.equal((await new HttpClient(http, tls).get('/v1/accounts/alice')).json.balance, '1200');
+  });
   assert.equal((await new HttpClient(http, { ca: tls.ca }).get('/v1/caller')).status, 401);
   const byCertificate = await new HttpClient(http, tls).get('/v1/caller', { host: 'localhost' });
   assert.deepEqual(byCertificate.json, { name: 'operator', role: 'admin' });

@@ -5,10 +5,12 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { flip } from '../../../cmd/chaos/faults/segment-damage.ts';
 import { filesOf } from '../../support/file-damage.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { commandsOf, ready, startCluster, temporaryDirectory } from '../../support/processes.ts';
 
 const USER = 65_534;
-const skip = process.geteuid?.() === 0 ? false : 'only root can give files to another user';
+// Only root can give files to another user.
+const skip = needs('root');
 
 async function pathsIn(directory: string): Promise<string[]> {
   return [directory, ...(await readdir(directory, { recursive: true })).map((name) => join(directory, name))];

@@ -180,7 +180,7 @@ test("when the leader's disk is full, another node leads, no submit fails, and t
   await load.more(50);
   assert.notEqual(await leaderOf(cluster), first);
   await readsGoOn();
-  await new Alerts(cluster).fire('LedgerlineDiskFull');
+  await new Alerts(cluster).fire(context, 'LedgerlineDiskFull');
   const page = new Page('docs/operating/full-disk.md');
   assert.match(await run(page.next('ledgerline status'), first), /! n1: disk full, read-only/);
   await run(page.next('df'), first);

@@ -12,11 +12,12 @@ import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { tlsFilesOf } from '../../../cmd/testkit/dev-tls.ts';
 import type { CallerRole } from '../../../rpc/http/api-context.ts';
 import type { Role } from '../../../rpc/roles.ts';
+import { Authority, DAY_MS } from '../../support/certificates.ts';
 import { startGateway, type TestGateway } from '../../support/gateway.ts';
 import { HttpClient } from '../../support/http-client.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
 import { Page } from '../../support/page.ts';
-import { DAY_MS, Pki } from '../../support/pki.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandInProcess, leaderOf, ready, SETTLE_MS, temporaryDirectory, until } from '../../support/processes.ts';
 
 const cleanups = new Cleanups();
@@ -68,7 +69,7 @@ before(async () => {
   assert.equal((await admin.post('/v1/accounts', accounts)).status, 200);
 });
 
-test('the commands of the page call the gateway with a token, and revoke it', async () => {
+test('the commands of the page call the gateway with a token, and revoke it', { skip: needs('curl') }, async () => {
   const curl = page.next('curl');
   const values = { $TOKEN: shopToken, 7400: new URL(gateway.http).port };
   assert.deepEqual(JSON.parse((await shell.run(curl, { values })).out), { name: 'shop', role: 'writer' });
@@ -147,10 +148,8 @@ test('a revoked token, a revoked certificate and an expired one lose their open 
 });
 
 test('a certificate from another CA is refused with the reason', async (t) => {
-  const pki = await Pki.make(t);
-  pki.issue('other');
-  pki.issue('operator', { by: 'other', role: 'admin' });
-  const foreign = new HttpClient(gateway.http, { ...pki.files('operator', { ca: ['other'] }), ca: at('certs/ca.crt') });
+  const files = await (await Authority.make(t)).issue('/O=ledgerline-admin/CN=operator');
+  const foreign = new HttpClient(gateway.http, { ...files, ca: at('certs/ca.crt') });
   const { status, json } = await foreign.get('/v1/caller');
   assert.equal(status, 401);
   assert.match(String(json.detail), /from a CA that the gateway does not trust/);

@@ -1,17 +1,16 @@
 // Checks reflection and SubmitOne on real nodes with independent tools: grpcurl runs the commands of docs/grpc.md, and
 // protoc checks the descriptors.
 import assert from 'node:assert/strict';
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { promisify } from 'node:util';
 import { issue } from '../../../cmd/shared/authority.ts';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, READY_MS, ready, temporaryDirectory } from '../../support/processes.ts';
 
-const NO_GRPCURL = spawnSync('grpcurl', ['-version']).status !== 0 && 'install grpcurl';
-const NO_PROTOC = spawnSync('protoc', ['--version']).status !== 0 && 'install protobuf-compiler';
 const SERVICES = 'grpc.health.v1.Health\nledgerline.client.v1.Ledger\n';
 
 /** A command starts at the beginning of a line, and ends at the next command or at the end of its block. */
@@ -35,7 +34,7 @@ async function startNode(isTls: boolean) {
   return { directory, address, run };
 }
 
-test('the commands of docs/grpc.md list and describe the services, and pay once', { skip: NO_GRPCURL }, async (t) => {
+test('the commands of docs/grpc.md list and describe the services, and pay once', { skip: needs('grpcurl') }, async (t) => {
   const { directory, address, run } = await startNode(false);
   assert.deepEqual(untested, []);
   assert.equal(await run(list), SERVICES);
@@ -55,7 +54,7 @@ test('the commands of docs/grpc.md list and describe the services, and pay once'
   assert.match(await run(read), /"credits": "2500"/);
   assert.equal(JSON.parse(await run(members)).members[0].clientAddress, address);
 
-  await t.test('the served descriptors equal those that protoc compiles', { skip: NO_PROTOC }, async () => {
+  await t.test('the served descriptors equal those that protoc compiles', { skip: needs('protoc') }, async () => {
     const compiled = join(directory, 'compiled.protoset');
     await execute('protoc', ['-I', 'client-sdk', `--descriptor_set_out=${compiled}`, 'client.proto']);
     await run(`grpcurl -plaintext -protoset-out served.protoset ${address} describe ledgerline.client.v1.Ledger`);
@@ -63,7 +62,7 @@ test('the commands of docs/grpc.md list and describe the services, and pay once'
   });
 });
 
-test('with TLS, a reader may use reflection, and SubmitOne checks the role', { skip: NO_GRPCURL }, async () => {
+test('with TLS, a reader may use reflection, and SubmitOne checks the role', { skip: needs('grpcurl') }, async () => {
   const { directory, run } = await startNode(true);
   for (const role of ['reader', 'writer'] as const) await issue(join(directory, 'certs'), { name: role, role, days: 1 }, { isNew: true });
   const flags = /-cacert .* -authority n1/.exec(listWithTls)?.[0] ?? assert.fail();
@@ -77,7 +76,7 @@ test('with TLS, a reader may use reflection, and SubmitOne checks the role', { s
   assert.equal(JSON.parse(await as('writer', pay)).result.offset, '2');
 });
 
-test('the embedded descriptors are up to date, and protoc accepts the Java options', { skip: NO_PROTOC }, async (t) => {
+test('the embedded descriptors are up to date, and protoc accepts the Java options', { skip: needs('protoc') }, async (t) => {
   const { stdout } = await execute('sh', ['rpc/reflection/descriptors.sh']);
   assert.ok(stdout === readFileSync('rpc/reflection/gen/descriptors.ts', 'utf8'), 'run make proto');
   const directory = await temporaryDirectory(t);

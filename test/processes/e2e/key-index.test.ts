@@ -7,12 +7,14 @@ import { test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
 import { metricsAddress } from '../../support/alerts.ts';
 import { linesSinceStart } from '../../support/file-damage.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { commandInProcess, enableMetrics, MAIN, READY_MS, ready, startCluster, until } from '../../support/processes.ts';
 import { releasedVersion } from '../../support/released.ts';
 
-test('named keys survive the migration, a kill, and the rebuilding of a damaged index', async (context) => {
+test('named keys survive the migration, a kill, and the rebuilding of a damaged index', {
+  skip: needs('the release history'),
+}, async (context) => {
   const released = await releasedVersion('3da0ee5');
-  if (released === undefined) return context.skip('the history of this checkout lacks the release');
   let program = released.main;
   const cluster = await startCluster(context, { nodes: 1, program: () => program });
   await using ledger = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS, defaultDeadlineMs: READY_MS });

@@ -110,7 +110,7 @@ test('after two of three machines are lost under load, the documented steps yiel
   const directory = await temporaryDirectory(context);
   const backup = join(directory, 'left');
   const { cluster, payments, data, lost } = await loseMajority(context, directory);
-  await new Alerts(cluster).fire('LedgerlineNodeDown', 'LedgerlineNoLeader');
+  await new Alerts(cluster).fire(context, 'LedgerlineNodeDown', 'LedgerlineNoLeader');
 
   await context.test('an ordinary save names the way back, which waits until the last node has stopped', async () => {
     const ordinary = await commandInProcess(['backup', 'save', backup, '--timeout', '2s'], { env: variablesFor(cluster) });

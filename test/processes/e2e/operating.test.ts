@@ -239,7 +239,7 @@ test('doctor.md: the cluster and machine checks pass, and one bundle has everyth
   page.end();
 });
 
-test('members.md: a node joins and is promoted, and each command is idempotent', async () => {
+test('members.md: a node joins and is promoted, and each command is idempotent', async (context) => {
   assert.match((await shell.run(members.next('ledgerline members list'))).out, /n3 +voter/);
   await issue(members.next('ledgerline certs issue n4'));
   n4 = await cluster.startJoining('n4');
@@ -265,7 +265,7 @@ test('members.md: a node joins and is promoted, and each command is idempotent',
   await shell.run(promote);
   assert.deepEqual(await commands.json('members', 'promote', 'n4'), done(false, [...voters, 'n4']));
   assert.equal((await shell.run(promote)).out, 'nothing to change: voters n1, n2, n3, n4\nthe partition has converged\n');
-  await alerts.fire('LedgerlineEvenVoters');
+  await alerts.fire(context, 'LedgerlineEvenVoters');
   const table = await commands.run('members', 'list');
   assert.match(table.out, new RegExp(`n4 +voter +[0-9a-f]{8} +${n4.peer} +${n4.client} +1/1 +\\d+ +yes`));
   await ready(cluster, { everyNode: true });
@@ -316,7 +316,7 @@ test('members.md: a removed leader transfers leadership and exits cleanly, also 
   await more();
 });
 
-test('damage.md: a node repairs a corrupt entry, and the repair is reported', async () => {
+test('damage.md: a node repairs a corrupt entry, and the repair is reported', async (context) => {
   const page = new Page('docs/operating/damage.md');
   const [{ id } = assert.fail('something was acknowledged')] = load.acknowledged;
   await cluster.kill('n1');
@@ -329,7 +329,7 @@ test('damage.md: a node repairs a corrupt entry, and the repair is reported', as
   const { err } = await shell.run(page.next('ledgerline status --check --max-repaired 0'), { exit: 1 });
   assert.match(err, /n1, partition 1: repaired 1 damaged ranges since it started/);
   assert.match((await concerns()).join(), /^WARN log: n1 has repaired 1 damaged ranges/);
-  await alerts.fire('LedgerlineDamage');
+  await alerts.fire(context, 'LedgerlineDamage');
   await shell.run(page.next('sudo -u ledgerline ledgerline log verify'), {
     values: { '/var/lib/ledgerline': cluster.dataDirectory('n1') },
   });
@@ -337,7 +337,7 @@ test('damage.md: a node repairs a corrupt entry, and the repair is reported', as
   await more();
 });
 
-test('clocks.md: a leader clock that is hours ahead does not affect the timestamps in the log', async () => {
+test('clocks.md: a leader clock that is hours ahead does not affect the timestamps in the log', async (context) => {
   const page = new Page('docs/operating/clocks.md');
   const node = await leaderOf(cluster);
   await cluster.kill(node, 'SIGTERM');
@@ -347,7 +347,7 @@ test('clocks.md: a leader clock that is hours ahead does not affect the timestam
   await until(`${node} is named`, async () => (await ledger.status()).clocks?.differences.some((found) => found.node === node) === true);
   assert.match((await commands.run('status')).out, new RegExp(`! ${node}: its clock is 2.0 h ahead`));
   assert.match((await concerns()).join(), new RegExp(`WARN clocks: ${node}: its clock is 2.0 h ahead`));
-  await alerts.fire('LedgerlineClock');
+  await alerts.fire(context, 'LedgerlineClock');
   await more();
   await shell.run(page.next('timedatectl'), { on: node });
   await shell.run(page.next('sudo timedatectl set-ntp true'), { on: node });
@@ -410,12 +410,12 @@ function byName(address: string): string {
   return address.replace('127.0.0.1', 'localhost');
 }
 
-test('lost-disk.md: a node whose disk is lost is replaced by another one', async () => {
+test('lost-disk.md: a node whose disk is lost is replaced by another one', async (context) => {
   const page = new Page('docs/operating/lost-disk.md');
   await cluster.kill('n3');
   await rm(cluster.dataDirectory('n3'), { recursive: true });
   assert.match((await shell.run(page.next('ledgerline status --check'), { exit: 1 })).out, /! n3: unreachable/);
-  await alerts.fire('LedgerlineNodeDown', 'LedgerlineFollowerBehind');
+  await alerts.fire(context, 'LedgerlineNodeDown', 'LedgerlineFollowerBehind');
   const { peer = '', client = '' } = cluster.nodes().find(({ id }) => id === 'n3') ?? {};
   cluster.forget('n3');
   await issue(page.next('ledgerline certs issue n3-b'));

@@ -1,7 +1,7 @@
 // Checks the protocol against independent implementations: Google's protobuf for Python, and the Python code of
 // docs/protocol.md.
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,25 +9,21 @@ import { test } from 'node:test';
 import { decodeSubmitRequest, parseEnvelope } from '@ledgerline/client/internal';
 import fc from 'fast-check';
 import { Random } from '../../../cmd/shared/random.ts';
+import { needs, SYSTEM_PYTHON } from '../../support/prerequisites.ts';
 import { PYTHON_REQUEST_HASH, REQUEST_VECTORS } from '../../support/protocol-page.ts';
 import { reencode } from '../../support/reencode.ts';
 import { admissibleTransaction } from '../../unit/client-sdk/codec/arbitraries.ts';
 
-/** Debian's interpreter, which can import Debian's packages. */
-const PYTHON = '/usr/bin/python3';
-const works = (program: string, ...args: string[]): boolean => spawnSync(program, args).status === 0;
-const NO_PYTHON = !works(PYTHON, '--version') && 'install python3';
-const NO_PROTOBUF =
-  !(works('protoc', '--version') && works(PYTHON, '-c', 'import google.protobuf')) && 'install protobuf-compiler and python3-protobuf';
-
 /** Runs `code`, then prints `expression` for each `line`. */
-function python(code: string, options: { expression: string; lines: readonly string[]; cwd?: string }): string[] {
+function python(code: string, options: { expression: string; lines: readonly string[]; cwd?: string; interpreter?: string }): string[] {
   const program = `${code}\nimport sys\nfor line in sys.stdin: print(${options.expression})`;
   const input = options.lines.join('\n');
-  return execFileSync(PYTHON, ['-c', program], { input, cwd: options.cwd, encoding: 'utf8' }).trim().split('\n');
+  return execFileSync(options.interpreter ?? 'python3', ['-c', program], { input, cwd: options.cwd, encoding: 'utf8' })
+    .trim()
+    .split('\n');
 }
 
-test("the leader reads a re-encoded transaction as Google's protobuf does", { skip: NO_PROTOBUF }, (t) => {
+test("the leader reads a re-encoded transaction as Google's protobuf does", { skip: needs('protoc', 'protobuf for Python') }, (t) => {
   const cwd = mkdtempSync(join(tmpdir(), 'ledgerline-protobuf-'));
   t.after(() => rmSync(cwd, { recursive: true }));
   execFileSync('protoc', ['-I', 'client-sdk', `--python_out=${cwd}`, 'client.proto']);
@@ -38,10 +34,13 @@ test("the leader reads a re-encoded transaction as Google's protobuf does", { sk
   });
   const expression = 'Request(transactions=Request.FromString(bytes.fromhex(line)).transactions).SerializeToString().hex()';
   const lines = requests.map((request) => request.toString('hex'));
-  assert.deepEqual(logged, python('from client_pb2 import SubmitRequest as Request', { expression, lines, cwd }));
+  assert.deepEqual(
+    logged,
+    python('from client_pb2 import SubmitRequest as Request', { expression, lines, cwd, interpreter: SYSTEM_PYTHON }),
+  );
 });
 
-test('the Python code of docs/protocol.md computes the request hashes of its test vectors', { skip: NO_PYTHON }, () => {
+test('the Python code of docs/protocol.md computes the request hashes of its test vectors', { skip: needs('Python') }, () => {
   const lines = REQUEST_VECTORS.map(({ json }) => json);
   const expected = REQUEST_VECTORS.map(({ hash }) => hash);
   assert.deepEqual(python(PYTHON_REQUEST_HASH, { expression: 'request_hash(json.loads(line))', lines }), expected);

@@ -288,7 +288,7 @@ async function checkJournal(server: string): Promise<void> {
 
 test('the packed server and client work together when installed in separate folders', async (context) => {
   const service = await installed('service', tarball('ledgerline-client-'));
-  if (trouble !== undefined) return context.skip(`no registry: ${trouble}`);
+  if (trouble !== undefined) return context.skip(`needs the npm registry: ${trouble}`);
 
   await installByPage();
   const url = await startDev();
@@ -315,7 +315,7 @@ test('the packed server and client work together when installed in separate fold
 });
 
 test('the packages include their licence, omit development files, and depend only on published packages', (context) => {
-  if (trouble !== undefined) return context.skip(`no registry: ${trouble}`);
+  if (trouble !== undefined) return context.skip(`needs the npm registry: ${trouble}`);
   const packages = [
     { path: 'global/lib/node_modules/ledgerline', needs: Object.keys(MANIFEST.dependencies).sort() },
     { path: 'service/node_modules/@ledgerline/client', needs: ['@grpc/grpc-js', 'protobufjs'] },
@@ -333,12 +333,12 @@ test('the packages include their licence, omit development files, and depend onl
   }
 });
 
-test('the server installs from a git URL without a C compiler', { skip: IS_LONG ? false : 'make packages runs it' }, async (context) => {
+test('the server installs from a git URL without a C compiler', { skip: IS_LONG ? false : 'long form: make packages' }, async (context) => {
   const compiler = join(scratch, 'compiler');
   writeFileSync(compiler, '#!/bin/sh\ntouch "$0.called"\nexit 1\n', { mode: 0o755 });
   Object.assign(NPM_ENVIRONMENT, { CC: compiler, CXX: compiler });
   const directory = await installed('from-git', `git+file://${clone}`);
-  if (trouble !== undefined) return context.skip(`no registry: ${trouble}`);
+  if (trouble !== undefined) return context.skip(`needs the npm registry: ${trouble}`);
   assert.equal(existsSync(`${compiler}.called`), false, 'the compiler was not called');
   const { stdout } = await execute('npx', ['--no-install', 'ledgerline', '--version'], { cwd: directory, timeout: 60_000 });
   assert.match(stdout, /^\d+\.\d+\.\d+$/m);

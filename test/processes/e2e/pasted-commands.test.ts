@@ -9,6 +9,7 @@ import { withResolveHint } from '../../../cmd/cli/client/submit.ts';
 import { escapedText } from '../../../cmd/cli/common/printable.ts';
 import { describeError } from '../../../cmd/shared/exit.ts';
 import { shellLine } from '../../../cmd/shared/shell.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { command, commandInProcess, MAIN, programInProcess, startCluster } from '../../support/processes.ts';
 
 const run = promisify(execFile);
@@ -72,14 +73,16 @@ test('printed commands reach the same key, partition and cluster', { timeout: 12
     assert.ok(missing.err.includes(`ledgerline tail --from 999 -f --partition 2 ${shellLine(typed)} waits`), missing.err);
   });
 
-  await context.test('- is standard input, and bytes that are not UTF-8 are refused', async () => {
+  await context.test('- is standard input', async () => {
     const submit = (input: string, ...args: string[]) => command(['submit', ...typed, '--key', 'piped', ...args], { input });
     assert.match((await submit('', '-')).err, /standard input is empty/);
     assert.equal((await submit('{"cents":100}', '-')).code, 0);
     assert.equal((await command(['submit', ...typed, '--deltas', '-'], { input: '[{"put":"a","value":"1"}]' })).code, 0);
     assert.equal((await commandInProcess(['submit', ...typed, '--', '-'])).code, 0);
     assert.match((await commandInProcess(['tail', ...typed])).out, /\{"cents":100\} +key piped\n.*put a.*\n.*transaction {2}- {3}key/);
-    if (process.platform !== 'linux') return;
+  });
+
+  await context.test('bytes that are not UTF-8 are refused', { skip: needs('Linux') }, async () => {
     const line = `${shellLine([process.execPath, MAIN, 'submit', 'x', ...typed])} --key "$(printf '\\377')"`;
     await assert.rejects(run('sh', ['-c', line]), { code: 2, stderr: /not valid UTF-8/ });
   });

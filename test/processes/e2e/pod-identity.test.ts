@@ -8,13 +8,15 @@ import { after, test } from 'node:test';
 import { type ClusterMembers, Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
 import { Load } from '../../support/load.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, exitOf, READY_MS, startCommand, temporaryDirectory, timeoutSignal, until } from '../../support/processes.ts';
 
 const cleanups = new Cleanups();
 after(() => cleanups.run());
 
 /** Each identity has its own loopback address, which requires Linux. */
-const skip = process.platform === 'linux' ? false : 'needs the addresses 127.0.1.0 to 127.0.1.6';
+// Only Linux routes the addresses 127.0.1.0 to 127.0.1.6 by default.
+const skip = needs('Linux');
 
 /** `members` queries each node once, and on a loaded machine all of them can miss that timeout. */
 async function membersOf(ledger: Ledgerline): Promise<ClusterMembers> {

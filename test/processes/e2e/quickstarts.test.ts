@@ -1,13 +1,14 @@
 // Runs the commands of docs/quickstarts as printed, against `ledgerline dev --tls`: through a proxy that loses and
 // refuses responses, and then again directly. A language that is not installed is skipped.
 import assert from 'node:assert/strict';
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { request } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
+import { needs } from '../../support/prerequisites.ts';
 import { type CleanupScope, exitOf, firstLine, startCommand } from '../../support/processes.ts';
 
 const FOLDER = 'docs/quickstarts';
@@ -29,15 +30,10 @@ interface Dev {
 type Fault = 'lose-response' | number | undefined;
 
 const PROGRAMS = [
-  { file: 'pay.py', skip: missing(['python3', '--version'], /Python 3\.(9|\d\d)/, 'Python 3.9') },
-  { file: 'pay.go', skip: missing(['go', 'version'], /go1\.(2[1-9]|[3-9]\d)/, 'Go 1.21') },
-  { file: 'Pay.java', skip: missing(['javac', '--version'], /javac (1[7-9]|[2-9]\d)/, 'JDK 17') },
+  { file: 'pay.py', skip: needs('Python') },
+  { file: 'pay.go', skip: needs('Go') },
+  { file: 'Pay.java', skip: needs('Java') },
 ];
-
-function missing([program = '', ...args]: readonly string[], version: RegExp, name: string): string | false {
-  const { stdout } = spawnSync(program, args, { encoding: 'utf8', env: { ...process.env, ...OFFLINE } });
-  return !version.test(stdout ?? '') && `install ${name} or later`;
-}
 
 function read(name: string): string {
   return readFileSync(`${FOLDER}/${name}`, 'utf8');
@@ -127,10 +123,8 @@ for (const { file, skip } of PROGRAMS) {
   });
 }
 
-const NO_CURL = missing(['curl', '--version'], /^curl (7\.(7[1-9]|[89]\d)|[89]\.)/, 'curl 7.71');
-
 test('the commands of curl.md pay once despite a lost response and a rerun, and report an unknown outcome', {
-  skip: NO_CURL,
+  skip: needs('curl'),
 }, async (context) => {
   const script = [...read('curl.md').matchAll(/^```sh\n([\s\S]+?)^```/gm)].map(([, block]) => block).join('');
   // curl ignores a Retry-After of 0, and would back off for 15 s.

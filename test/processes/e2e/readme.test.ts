@@ -8,6 +8,7 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { Ledgerline } from '@ledgerline/client';
 import { startGateway } from '../../support/gateway.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { MAIN, programInProcess, startCluster, temporaryDirectory } from '../../support/processes.ts';
 
 const ROOT = process.cwd();
@@ -35,7 +36,7 @@ test('the SDK example compiles under strict types, pays once when it is run twic
   const cluster = await startCluster(context);
   const env = { ...process.env, LEDGERLINE_URL: cluster.url };
   await runCommands(env, await programInProcess(context));
-  await runCurl((await startGateway(context, cluster)).http);
+  await context.test('the curl command pays', { skip: needs('curl') }, async (inner) => runCurl((await startGateway(inner, cluster)).http));
   for (let time = 1; time <= 2; time++) {
     const { stdout } = await execute(process.execPath, [join(directory, 'quickstart.js')], { env, timeout: 60_000 });
     assert.equal(stdout, '5000n 5000n\n-1200n 3800n\n');

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
-import { BALANCES, JOURNAL, skip } from '../../support/journal-data.ts';
+import { JOURNAL, JOURNAL_BALANCES, needs } from '../../support/prerequisites.ts';
 import { commandInProcess, leaderOf, startCluster, timeoutSignal } from '../../support/processes.ts';
 
 /** The leader is killed once this many lines are committed. */
@@ -42,7 +42,7 @@ function balancesOf(lines: readonly Line[]): Map<string, bigint> {
 }
 
 function expectedBalances(): Map<string, bigint> {
-  const [, ...rows] = readFileSync(BALANCES, 'utf8').trimEnd().split(/\r?\n/);
+  const [, ...rows] = readFileSync(JOURNAL_BALANCES, 'utf8').trimEnd().split(/\r?\n/);
   return new Map(
     rows.map((row) => {
       const [account = '', commodity = '', balance = ''] = row.split(',');
@@ -52,7 +52,7 @@ function expectedBalances(): Map<string, bigint> {
 }
 
 test('a journal imported while the leader is killed gives the balances that hledger computed, to the last digit', {
-  skip,
+  skip: needs('the sample journal'),
 }, async (context) => {
   const cluster = await startCluster(context);
   const leader = await leaderOf(cluster);

@@ -10,8 +10,9 @@ import { type CommittedTransaction, Ledgerline, type SubmitReceipt, verifyReceip
 import type { MemoryTable, memoryStore } from '@ledgerline/client/memory';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { checkHistory, listOf, writeHistory } from '../../support/account-history.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandInProcess, READY_MS, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
-import { RELEASES, releasedVersion } from '../../support/released.ts';
+import { RELEASES, type Released, releasedVersion } from '../../support/released.ts';
 
 const DECLINED = { named: 'late:declined' };
 const ORDER = { type: 'order.v1', from: 'shared:bank', to: 'shared:shop', data: 'goods' };
@@ -75,13 +76,13 @@ async function restored(context: TestContext, restore: (config: string) => Promi
 }
 
 for (const commit of RELEASES) {
-  const released = await releasedVersion(commit);
   const isSecond = commit !== '5da6cc2';
 
-  describe(`the release ${commit}`, { skip: released === undefined && 'this checkout does not have the released commit' }, () => {
-    if (released === undefined) return;
+  describe(`the release ${commit}`, { skip: needs('the release history') }, () => {
+    let released: Released;
     let old: Ledgerline;
     before(async () => {
+      released = await releasedVersion(commit);
       old = await released.Ledgerline.connect(cluster.url, { deadlineMs: READY_MS });
     });
     after(() => old.close());

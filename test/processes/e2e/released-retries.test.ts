@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
 import { z } from 'zod';
+import { needs } from '../../support/prerequisites.ts';
 import { releasedVersion } from '../../support/released.ts';
 import { failureOf } from '../../support/sdk-world.ts';
 
@@ -13,9 +14,8 @@ const types = {
   'payout.v1': z.object({ cents: z.bigint(), reference: z.string().default(randomUUID) }),
 };
 
-test('retries between this client and that of 3da0ee5', async (context) => {
+test('retries between this client and that of 3da0ee5', { skip: needs('the release history') }, async (context) => {
   const released = await releasedVersion('3da0ee5');
-  if (released === undefined) return context.skip('this checkout does not have the released commit');
   await using testing = await memoryLedger();
   await using old = await released.Ledgerline.connect(testing.url, { types });
   await using current = await Ledgerline.connect(testing.url, { types });

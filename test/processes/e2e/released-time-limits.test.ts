@@ -2,15 +2,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Decision, Ledgerline } from '@ledgerline/client';
+import { needs } from '../../support/prerequisites.ts';
 import { READY_MS, ready } from '../../support/processes.ts';
 import { RELEASES, releasedVersion } from '../../support/released.ts';
 import { failureOf } from '../../support/sdk-world.ts';
 import { startUpgradedCluster } from '../../support/upgraded-cluster.ts';
 
 for (const release of RELEASES) {
-  test(`a leader of ${release} fails calls that depend on the time, and still answers retries of a decision`, async (t) => {
+  test(`a leader of ${release} fails calls that depend on the time, and still answers retries of a decision`, {
+    skip: needs('the release history'),
+  }, async (t) => {
     const released = await releasedVersion(release);
-    if (released === undefined) return t.skip('this checkout does not have the released commit');
     const { cluster, restart } = await startUpgradedCluster(t, released.main, { nodes: 1 });
     await using ledger = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS });
     const limit = Date.now() + 3_600_000;

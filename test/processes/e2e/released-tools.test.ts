@@ -6,13 +6,14 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { commandInProcess, commandsOf, READY_MS, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
 import { RELEASES, releasedVersion } from '../../support/released.ts';
 import { digestsIn, runProgram } from '../../support/released-programs.ts';
 
-const [first, second] = (await Promise.all(RELEASES.map((commit) => releasedVersion(commit)))).map((found) => found?.main);
-const skip = (first === undefined || second === undefined) && 'the history of this checkout lacks the releases';
-const [FIRST, SECOND] = [first ?? '', second ?? ''];
+const skip = needs('the release history');
+const releases = skip ? [] : await Promise.all(RELEASES.map((commit) => releasedVersion(commit)));
+const [FIRST = '', SECOND = ''] = releases.map(({ main }) => main);
 const DAMAGE = /corrupt|damage/i;
 const BANK = { id: 'bank', asset: 'EUR/2', min: null };
 const ALICE = { id: 'alice', asset: 'EUR/2' };

@@ -60,7 +60,7 @@ async function putBack(truth: string): Promise<void> {
   await ready(cluster, { everyNode: true });
 }
 
-test('a node on a stale data directory exits before it is trusted, and rejoins with the current one', async () => {
+test('a node on a stale data directory exits before it is trusted, and rejoins with the current one', async (context) => {
   const data = cluster.dataDirectory(VICTIM);
   await load.more(BETWEEN);
   await cluster.kill(VICTIM);
@@ -79,7 +79,7 @@ test('a node on a stale data directory exits before it is trusted, and rejoins w
     assert.match(text, /ends at entry \d+, but it acknowledged committed entries to n[12], up to index \d+/);
     assert.match(text, /members replace/);
   }
-  await alerts.fire('LedgerlineRolledBack', 'LedgerlineNodeDown', 'LedgerlineFollowerBehind');
+  await alerts.fire(context, 'LedgerlineRolledBack', 'LedgerlineNodeDown', 'LedgerlineFollowerBehind');
   await load.more(BETWEEN);
   // For the next test.
   await cp(`${data}-truth`, `${data}-old`, { recursive: true });
@@ -103,7 +103,7 @@ test('a stale data directory is also detected after all other nodes have restart
   await load.more(BETWEEN);
 });
 
-test('a node with a divergent history at the same index and term exits with that position, and rejoins with its own history', async () => {
+test('a node with a divergent history at the same index and term exits with that position, and rejoins with its own history', async (context) => {
   const data = cluster.dataDirectory(VICTIM);
   await cluster.kill(VICTIM);
   await cp(data, `${data}-truth`, { recursive: true });
@@ -119,7 +119,7 @@ test('a node with a divergent history at the same index and term exits with that
     assert.match(text, /DIVERGENCE/);
     assert.match(text, /give it its most recent data directory, never an older copy, or replace this node .*members replace/);
   }
-  await alerts.fire('LedgerlineNodeDown', 'LedgerlineFollowerBehind');
+  await alerts.fire(context, 'LedgerlineNodeDown', 'LedgerlineFollowerBehind');
   await load.more(BETWEEN);
   await putBack(`${data}-truth`);
   await load.stop();

@@ -1,6 +1,6 @@
 // An orchestrator must not kill a node that takes long to open its storage.
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { appendFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -13,7 +13,7 @@ test('/livez answers while the node opens its storage', async (context) => {
   // LevelDB blocks when it reads this file, because nothing writes to the pipe.
   const current = join(cluster.dataDirectory('n1'), 'state', 'CURRENT');
   await rm(current);
-  if (spawnSync('mkfifo', [current]).status !== 0) return context.skip('mkfifo is not available');
+  execFileSync('mkfifo', [current]);
   const [port] = await freePorts(1);
   await appendFile(cluster.configFile('n1'), `metrics: { listen: ${port} }\n`);
   cluster.startNode('n1');

@@ -7,6 +7,7 @@ import { after, before, test } from 'node:test';
 import { promisify } from 'node:util';
 import { Ledgerline } from '@ledgerline/client';
 import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandInProcess, READY_MS, ready, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
 import { RELEASES, releasedVersion } from '../../support/released.ts';
 
@@ -51,13 +52,11 @@ async function succeeds(...words: string[]): Promise<string> {
 }
 
 for (const commit of RELEASES) {
-  const released = await releasedVersion(commit);
-  const skip = released === undefined && 'this checkout does not have the released commit';
-
-  test(`the release ${commit} saves a backup from a node with thin snapshots`, { skip }, async (context) => {
+  test(`the release ${commit} saves a backup from a node with thin snapshots`, { skip: needs('the release history') }, async (context) => {
+    const released = await releasedVersion(commit);
     const backup = join(await temporaryDirectory(context), 'backup');
     const env = { PATH: process.env.PATH, LEDGERLINE_URL: cluster.url };
-    await promisify(execFile)(process.execPath, [released?.main ?? '', 'backup', 'save', backup, '--snapshot'], { env, timeout: READY_MS });
+    await promisify(execFile)(process.execPath, [released.main, 'backup', 'save', backup, '--snapshot'], { env, timeout: READY_MS });
     assert.match(await succeeds('backup', 'verify', backup), /^sound: /m);
   });
 }

@@ -8,12 +8,14 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandInProcess, READY_MS, temporaryDirectory } from '../../support/processes.ts';
 import { releasedVersion } from '../../support/released.ts';
 
-test('released and current nodes and clients accept each other’s certificates and CRLs', async (t) => {
+test('released and current nodes and clients accept each other’s certificates and CRLs', {
+  skip: needs('the release history'),
+}, async (t) => {
   const released = await releasedVersion('3da0ee5');
-  if (released === undefined) return t.skip('the release is not in the history of this checkout');
   const cleanups = new Cleanups();
   t.after(() => cleanups.run());
   const directory = await temporaryDirectory(cleanups);

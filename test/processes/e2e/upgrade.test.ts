@@ -15,6 +15,7 @@ import { linesLogged } from '../../support/file-damage.ts';
 import { checkHealthy, checkKeptLogs, checkNamedKeys, checkSnapshots, checkStates, Load, type LoadOptions } from '../../support/load.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
 import { Page } from '../../support/page.ts';
+import { needs } from '../../support/prerequisites.ts';
 import {
   disableMetrics,
   enableMetrics,
@@ -53,7 +54,7 @@ const SNAPSHOTS: Variant = {
   takesSnapshots: true,
 };
 const EVERYTHING: Variant = { storage: {}, load: { writers: 3, valueBytes: 100, thinkTimeMs: 20 }, takesSnapshots: false };
-const VARIANTS = { 'snapshots replace the log': SNAPSHOTS, ...(SECONDS > 0 ? { 'the whole log is kept': EVERYTHING } : {}) };
+const VARIANTS = { 'snapshots replace the log': SNAPSHOTS, 'the whole log is kept': EVERYTHING };
 
 /** Tracks the build of each node. The initial nodes start on the release, and new nodes on either build. */
 class Programs {
@@ -86,6 +87,7 @@ class Programs {
 }
 
 interface World {
+  readonly context: TestContext;
   readonly variant: Variant;
   readonly cluster: DevCluster;
   readonly programs: Programs;
@@ -120,7 +122,7 @@ async function changeAll(world: World, ledger: Ledgerline, to: string): Promise<
     ]);
     await ready(cluster, { everyNode: true });
     await checkVersions(world, ledger);
-    if (to === MAIN && left.length === 2) await new Alerts(cluster).fire('LedgerlineVersionsDiffer');
+    if (to === MAIN && left.length === 2) await new Alerts(cluster).fire(world.context, 'LedgerlineVersionsDiffer');
     // At this point, both builds write snapshots.
     if (left.length === 1 && !variant.takesSnapshots) await checkSnapshots(cluster);
   }
@@ -211,12 +213,9 @@ async function prepareByPage(context: TestContext, cluster: DevCluster): Promise
   return async (exit) => (await shell.repeat(finalize, { exit })).err;
 }
 
-const NO_HISTORY = 'the history of this checkout lacks the release';
-
 for (const commit of RELEASES) {
-  test(`the configuration file of ${commit} keeps its meaning`, async (context) => {
+  test(`the configuration file of ${commit} keeps its meaning`, { skip: needs('the release history') }, async () => {
     const released = await releasedVersion(commit);
-    if (released === undefined) return context.skip(NO_HISTORY);
     const now = await loadConfig(join('deploy', 'node.yaml'), {});
     const then = await loadConfig(released.nodeYaml, {});
     assert.deepEqual({ ...then, file: now.file }, now);
@@ -224,9 +223,11 @@ for (const commit of RELEASES) {
 }
 
 for (const [commit, name, variant] of RELEASES.flatMap((commit) => Object.entries(VARIANTS).map((entry) => [commit, ...entry] as const))) {
-  test(`where ${name}, a cluster of ${commit} is upgraded, rolled back, upgraded again and finalized, and no acknowledged transaction is lost or duplicated`, async (context) => {
+  const skip = variant === EVERYTHING && SECONDS === 0 ? 'long form: make upgrade-test' : needs('the release history');
+  test(`where ${name}, a cluster of ${commit} is upgraded, rolled back, upgraded again and finalized, and no acknowledged transaction is lost or duplicated`, {
+    skip,
+  }, async (context) => {
     const released = await releasedVersion(commit);
-    if (released === undefined) return context.skip(NO_HISTORY);
     const say = (words: string): void => context.diagnostic(words);
     say(`seed ${SEED}`);
     const random = new Random(SEED).fork(name);
@@ -243,7 +244,7 @@ for (const [commit, name, variant] of RELEASES.flatMap((commit) => Object.entrie
         say(`${exit.id} ended by itself with exit status ${exit.code}`);
       },
     });
-    const world = { variant, cluster, programs, released, exits, random, say, finalize: await prepareByPage(context, cluster) };
+    const world = { context, variant, cluster, programs, released, exits, random, say, finalize: await prepareByPage(context, cluster) };
     await keptOnFailure(context, cluster, () => play(world));
   });
 }

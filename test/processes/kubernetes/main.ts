@@ -10,8 +10,8 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { parseArgs } from 'node:util';
 import { type ContainerRuntimeClient, GenericContainer } from 'testcontainers';
-import { buildImage, engine, IMAGE, removeImages } from '../../support/container-image.ts';
-import { findPrograms } from './programs.ts';
+import { buildImage, IMAGE, removeImages } from '../../support/container-image.ts';
+import { cniDirectory, containerEngine, needs } from '../../support/prerequisites.ts';
 
 /** The pod sandbox image, which replaces the pause image that Kubernetes would pull. */
 const PAUSE = IMAGE.replace('ledgerline:', 'ledgerline-pause:');
@@ -25,17 +25,13 @@ const { values } = parseArgs({ options: { only: { type: 'string' } } });
 process.exitCode = await main();
 
 async function main(): Promise<number> {
-  const plugins = findPrograms();
-  const client = await engine();
-  const lacks = [
-    typeof plugins === 'string' ? '' : `these programs are missing: ${plugins.join(', ')}`,
-    typeof client === 'string' ? client : '',
-    process.getuid?.() === 0 ? '' : 'only root can start containers here',
-  ].filter((text) => text !== '');
-  if (typeof plugins !== 'string' || typeof client === 'string' || lacks.length > 0) {
-    console.log(`skipped: ${lacks.join('; ')}`);
+  const missing = needs('root', 'OpenSSL', 'a Kubernetes control plane', 'a Kubernetes node');
+  const client = missing || (await containerEngine());
+  if (typeof client === 'string') {
+    console.log(`skipped: ${client}. deploy/README.md lists the programs.`);
     return 0;
   }
+  const plugins = cniDirectory() ?? '';
   const before = new Set(await controlGroups());
   const directory = await mkdtemp(join(tmpdir(), 'ledgerline-kubernetes-'));
   try {

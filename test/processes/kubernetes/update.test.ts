@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { appendFileSync, cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { missingControlPlane, startControlPlane } from '../../support/control-plane.ts';
+import { startControlPlane } from '../../support/control-plane.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { SETTLE_MS, until } from '../../support/processes.ts';
 
 interface Pod {
@@ -16,7 +17,7 @@ patches:
   - { target: { kind: StatefulSet }, patch: '[{ "op": "remove", "path": "/spec/updateStrategy" }]' }
 `;
 
-test('an update never stops a ready pod while another one is not ready', { skip: missingControlPlane() }, async (t) => {
+test('an update never stops a ready pod while another one is not ready', { skip: needs('a Kubernetes control plane') }, async (t) => {
   const { directory, run } = await startControlPlane(t);
   const kubectl = async (...args: string[]): Promise<string> => {
     const { code, text } = await run('kubectl', args);

@@ -10,9 +10,10 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { fileFailure } from '../../../log/archive/stores/file-store.ts';
 import { assertHolds, bytesOf, openFor, streamed, testObjectStore } from '../../support/object-store-contract.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { temporaryDirectory } from '../../support/processes.ts';
 
-const LINUX_ONLY = { skip: process.platform !== 'linux' && 'needs /proc and /dev/full' };
+const LINUX_ONLY = { skip: needs('Linux', '/dev/full') };
 
 async function newRoot(t: TestContext): Promise<{ root: string; url: string }> {
   const root = join(await realpath(await temporaryDirectory(t)), 'new', 'an archive 100%');

@@ -11,10 +11,11 @@ import { defined } from '../../../consensus/vocabulary/assert.ts';
 import type { ObjectStore } from '../../../log/archive/stores/object-store.ts';
 import { parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
 import { S3Store } from '../../../log/archive/stores/s3-store.ts';
+import { Authority } from '../../support/certificates.ts';
 import { assertHolds, bytesOf, LARGE_BYTES, openFor, streamed, testObjectStore } from '../../support/object-store-contract.ts';
-import { Pki } from '../../support/pki.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, temporaryDirectory, until } from '../../support/processes.ts';
-import { NO_S3, TestS3 } from '../../support/s3.ts';
+import { TestS3 } from '../../support/s3.ts';
 import type { S3Fault, S3Proxy, S3Request } from '../../support/s3-proxy.ts';
 
 const cleanups = new Cleanups();
@@ -30,14 +31,16 @@ function s3Test(
   title: string,
   body: (given: { t: TestContext; s3: TestS3; proxy: S3Proxy; store: ObjectStore; url: string }) => Promise<void>,
 ): void {
-  test(title, { skip: NO_S3 }, async (t) => {
+  test(title, { skip: needs('SeaweedFS') }, async (t) => {
     const s3 = await server();
     const [proxy, url] = [await s3.proxy(t), s3.newUrl()];
     await body({ t, s3, proxy, url, store: await openFor(t, { url, endpoint: proxy.endpoint }, s3) });
   });
 }
 
-testObjectStore('S3', async () => ({ url: `${(await server()).newUrl()}/a b+ü%20&`, env: (await server()).env }), { skip: NO_S3 });
+testObjectStore('S3', async () => ({ url: `${(await server()).newUrl()}/a b+ü%20&`, env: (await server()).env }), {
+  skip: needs('SeaweedFS'),
+});
 
 s3Test('an upload is conditional, is hashed once, and reuses its connection', async ({ proxy, store }) => {
   for (let at = 0; at < 5; at += 1) await store.create(`object-${at}`, ONE);
@@ -229,12 +232,10 @@ s3Test('the bundled store prints no warning, and uses container credentials only
 });
 
 s3Test('HTTPS requires a trusted certificate, and AWS_CA_BUNDLE names the CA', async ({ t, s3, url }) => {
-  const pki = await Pki.make(t);
-  pki.issue('ca');
-  pki.issue('store', { by: 'ca', role: 'node', extensions: 'subjectAltName=IP:127.0.0.1' });
-  const { endpoint } = await s3.proxy(t, { cert: pki.read('store.crt'), key: pki.read('store.key') });
+  const authority = await Authority.make(t);
+  const { endpoint } = await s3.proxy(t, await authority.issueForLoopback());
   await assert.rejects((await openFor(t, { url, endpoint }, s3)).get('one', 1), /set AWS_CA_BUNDLE/);
-  const store = await openFor(t, { url, endpoint }, { env: { ...s3.env, AWS_CA_BUNDLE: pki.at('ca.crt') } });
+  const store = await openFor(t, { url, endpoint }, { env: { ...s3.env, AWS_CA_BUNDLE: authority.ca } });
   await store.create('one', ONE);
   await assertHolds(store, 'one', ONE);
 });

@@ -7,13 +7,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fill } from '../../../cmd/chaos/targets/volumes.ts';
 import { openLevelStateStore } from '../../../log/level/level-state-store.ts';
 import { bytesOf, pairOf } from '../../conformance/state-store-suite.ts';
-import { LoopDisk, reasonAgainst } from './loop-disk.ts';
+import { needs } from '../../support/prerequisites.ts';
+import { LoopDisk } from './loop-disk.ts';
 
 const WRITES = 40;
 const VALUE = 'x'.repeat(50_000);
 
 test('a store on a full disk resumes automatically when space is freed, and loses no write', {
-  skip: (await reasonAgainst('ext4')) ?? false,
+  skip: needs('ext4 on a loop device'),
 }, async (context) => {
   const disk = await LoopDisk.make('ext4');
   context.after(() => disk.remove());

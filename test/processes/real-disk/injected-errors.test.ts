@@ -6,9 +6,10 @@ import { cp, open, rm, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { hasCode } from '../../../log/format/errors.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, temporaryDirectory } from '../../support/processes.ts';
 import { ENDED_BY_DISK, ENDED_BY_REPORT } from './exit-codes.ts';
-import { LoopDisk, reasonAgainst, reasonAgainstStrace } from './loop-disk.ts';
+import { LoopDisk } from './loop-disk.ts';
 import { type Ended, LogProcess, type RunOptions, type Site, siteIn, siteOf } from './processes.ts';
 
 const IS_LONG = process.env.LEDGERLINE_POWER_CUTS !== undefined;
@@ -63,8 +64,8 @@ async function workWith(site: Site, options: Pick<RunOptions, 'inject' | 'seed'>
   return new LogProcess(site, { ...options, changes: CHANGES }).ended;
 }
 
-describe('a failed system call', async () => {
-  const skip = (await reasonAgainstStrace()) ?? false;
+describe('a failed system call', () => {
+  const skip = needs('strace');
   const failures = [
     'fdatasync:error=EIO',
     'fsync:error=EIO',
@@ -111,8 +112,8 @@ describe('a failed system call', async () => {
   });
 });
 
-describe('data that is only in the page cache', async () => {
-  const skip = (await reasonAgainst('ext4')) ?? (await reasonAgainstStrace()) ?? false;
+describe('data that is only in the page cache', () => {
+  const skip = needs('ext4 on a loop device', 'strace');
 
   test('is rewritten after a failed fdatasync, so a power cut after the next start loses nothing', {
     skip,
@@ -135,8 +136,8 @@ describe('data that is only in the page cache', async () => {
   });
 });
 
-describe('a full disk', async () => {
-  const skip = (await reasonAgainst('ext4')) ?? false;
+describe('a full disk', () => {
+  const skip = needs('ext4 on a loop device');
 
   test('terminates the process without losing an acknowledged change, and work resumes once space is freed', { skip }, async (context) => {
     const disk = await LoopDisk.make('ext4');

@@ -1,7 +1,6 @@
-// A real file system on a loop device, with a power cut simulated by FS_IOC_SHUTDOWN without a journal flush. It
-// requires root, mkfs and loop devices, and reports which is missing. It is always unmounted, even if the test process
-// is terminated.
-import { type ExecFileException, execFile, execFileSync, spawn } from 'node:child_process';
+// A real file system on a loop device, with a power cut simulated by FS_IOC_SHUTDOWN without a journal flush.
+// It is always unmounted, even if the test process is terminated.
+import { execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, mkdtemp, rm, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -25,37 +24,6 @@ print('ready', flush=True)
 sys.stdin.readline()
 fcntl.ioctl(fd, 0x8004587D, struct.pack('I', 2))
 `;
-
-async function isThere(command: string, args: readonly string[]): Promise<boolean> {
-  try {
-    await run(command, [...args]);
-    return true;
-  } catch (error) {
-    return (error as ExecFileException).code !== 'ENOENT';
-  }
-}
-
-/** Returns why this machine cannot provide such a disk, or `undefined` if it can. */
-export async function reasonAgainst(fileSystem: FileSystem): Promise<string | undefined> {
-  if (process.platform !== 'linux') return 'loop devices are of Linux';
-  if (process.getuid?.() !== 0) return 'mounting needs root';
-  if (!(await isThere(`mkfs.${fileSystem}`, ['-V']))) return `mkfs.${fileSystem} is not installed`;
-  if (!(await isThere('python3', ['-V']))) return 'python3, which has the ioctl that Node lacks, is not installed';
-  const disk = await LoopDisk.make(fileSystem).catch((error: unknown) => error as Error);
-  if (disk instanceof Error) return `no loop device can be mounted: ${disk.message.split('\n').at(-2) ?? disk.message}`;
-  await disk.remove();
-  return undefined;
-}
-
-/** Returns why strace cannot inject failures on this machine, or `undefined` if it can. */
-export async function reasonAgainstStrace(): Promise<string | undefined> {
-  try {
-    await run('strace', ['-qq', '-o', '/dev/null', '-e', 'inject=fdatasync:error=EIO', 'true']);
-    return undefined;
-  } catch (error) {
-    return (error as ExecFileException).code === 'ENOENT' ? 'strace is not installed' : 'strace may not trace here';
-  }
-}
 
 export class LoopDisk {
   /** Where the file system is mounted. */

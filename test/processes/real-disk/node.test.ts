@@ -12,8 +12,9 @@ import { Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { fill } from '../../../cmd/chaos/targets/volumes.ts';
 import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { bySdk, checkHealthy, checkLogs, checkStates, Load } from '../../support/load.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandsOf, READY_MS, ready, startCluster, until } from '../../support/processes.ts';
-import { LoopDisk, reasonAgainst, reasonAgainstStrace } from './loop-disk.ts';
+import { LoopDisk } from './loop-disk.ts';
 
 const IS_LONG = process.env.LEDGERLINE_POWER_CUTS !== undefined;
 const VICTIM = 'n3';
@@ -56,8 +57,8 @@ async function runInjected(cluster: DevCluster, node: string, inject: string): P
   return { code, err };
 }
 
-describe('a failed fdatasync or write', async () => {
-  const skip = (await reasonAgainstStrace()) ?? false;
+describe('a failed fdatasync or write', () => {
+  const skip = needs('strace');
 
   test('stops the node immediately with an error, the others continue, and it recovers every acknowledged transaction', {
     skip,
@@ -115,8 +116,8 @@ async function isRefused(ledger: Ledgerline): Promise<boolean> {
   return error instanceof LedgerlineError && error.outcome === 'none';
 }
 
-describe('a small disk', async () => {
-  const skip = (await reasonAgainst('ext4')) ?? false;
+describe('a small disk', () => {
+  const skip = needs('ext4 on a loop device');
 
   test('that the load and then other files fill completely stops no node: all reject writes in time, and resume once space is freed', {
     skip,

@@ -3,8 +3,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { Random } from '../../../cmd/shared/random.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { ENDED_BY_DISK, ENDED_BY_REPORT, ENDED_BY_VIOLATION } from './exit-codes.ts';
-import { type FileSystem, LoopDisk, reasonAgainst } from './loop-disk.ts';
+import { type FileSystem, LoopDisk } from './loop-disk.ts';
 import { readNotes } from './notes.ts';
 import { LogProcess, type Site, siteOf } from './processes.ts';
 
@@ -35,10 +36,9 @@ function changesIn(site: Site): number {
   return readNotes(site.notes).filter(({ kind }) => kind === 'end').length;
 }
 
-for (const fileSystem of ['ext4', 'xfs'] satisfies FileSystem[]) {
-  describe(`a power cut on ${fileSystem}`, async () => {
-    const reason = await reasonAgainst(fileSystem);
-    const skip = reason ?? false;
+for (const fileSystem of ['ext4', 'xfs'] as const satisfies FileSystem[]) {
+  describe(`a power cut on ${fileSystem}`, () => {
+    const skip = needs(`${fileSystem} on a loop device`, 'Python');
 
     for (const hasStores of [false, true]) {
       const beside = hasStores ? 'of the log or of the state and key index beside it' : 'of a log that is cut, too';

@@ -9,7 +9,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { memoryLedger } from '@ledgerline/client/testing';
 import { HandlerLog } from '../../support/handler-log.ts';
-import { NO_POSTGRES, TestPostgres } from '../../support/postgres.ts';
+import { TestPostgres } from '../../support/postgres.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { until } from '../../support/until.ts';
 
 const PARTITIONS = 2;
@@ -18,7 +19,7 @@ const INSTANCES = 2;
 /** Posts between two kills. */
 const LIFE_POSTS = 40;
 
-test('a consumer that is killed repeatedly handles every transaction in order', { skip: NO_POSTGRES }, async (context) => {
+test('a consumer that is killed repeatedly handles every transaction in order', { skip: needs('PostgreSQL') }, async (context) => {
   const postgres = await TestPostgres.start(context);
   const testing = await memoryLedger({ partitions: PARTITIONS });
   context.after(() => testing.close());

@@ -5,7 +5,8 @@ import type { FollowState, View, ViewOptions } from '@ledgerline/client';
 import { type PostgresStoreOptions, postgresStore } from '@ledgerline/client/postgres';
 import type { Pool, PoolClient } from 'pg';
 import { controlOf, statementsOf } from '#client-sdk/dist/src/stores/sql-statements.js';
-import { NO_POSTGRES, TestPostgres } from '../../support/postgres.ts';
+import { TestPostgres } from '../../support/postgres.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { Cleanups } from '../../support/processes.ts';
 import { eachWithCluster, type SdkWorld } from '../../support/sdk-world.ts';
 import { until } from '../../support/until.ts';
@@ -45,7 +46,7 @@ function atSecond(run: (db: PoolClient) => unknown): ViewOptions<PoolClient>['ap
   };
 }
 
-describe('a view in PostgreSQL', { skip: NO_POSTGRES }, () => {
+describe('a view in PostgreSQL', { skip: needs('PostgreSQL') }, () => {
   before(async () => {
     postgres = await TestPostgres.start(cleanups);
     pool = postgres.pool();

@@ -7,7 +7,8 @@ import { after, before, describe, type TestContext, test } from 'node:test';
 import type { FollowState, Store, View, ViewOptions } from '@ledgerline/client';
 import { postgresStore } from '@ledgerline/client/postgres';
 import type { PoolClient } from 'pg';
-import { NO_POSTGRES, TestPostgres } from '../../support/postgres.ts';
+import { TestPostgres } from '../../support/postgres.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, temporaryDirectory, until } from '../../support/processes.ts';
 import { eachWithCluster, type SdkWorld } from '../../support/sdk-world.ts';
 import { LONG_DEADLINE } from '../../support/view-checks.ts';
@@ -65,7 +66,7 @@ async function submitAndRead(view: View<PoolClient>): Promise<number[]> {
   return view.read(async (db) => (await db.query('SELECT at FROM seen ORDER BY at')).rows.map(({ at }) => at), LONG_DEADLINE);
 }
 
-describe('PostgreSQL outages', { skip: NO_POSTGRES }, () => {
+describe('PostgreSQL outages', { skip: needs('PostgreSQL') }, () => {
   before(async () => {
     postgres = await TestPostgres.start(cleanups);
   });

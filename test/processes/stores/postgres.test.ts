@@ -5,12 +5,13 @@ import { postgresStore } from '@ledgerline/client/postgres';
 import type { Pool, PoolClient } from 'pg';
 import type { Store } from '#client-sdk/dist/src/api/api-store.js';
 import { storeSuite, tableOf } from '../../conformance/store-suite.ts';
-import { NO_POSTGRES, TestPostgres } from '../../support/postgres.ts';
+import { TestPostgres } from '../../support/postgres.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { Cleanups } from '../../support/processes.ts';
 import { checkKilledWriters } from './kill-writers.ts';
 import { addNext, openTarget } from './writer.ts';
 
-describe('PostgreSQL', { skip: NO_POSTGRES }, () => {
+describe('PostgreSQL', { skip: needs('PostgreSQL') }, () => {
   const cleanups = new Cleanups();
   let postgres: TestPostgres;
   before(async () => {

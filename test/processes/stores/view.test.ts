@@ -8,9 +8,9 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { memoryLedger } from '@ledgerline/client/testing';
 import { Random } from '../../../cmd/shared/random.ts';
-import { NO_POSTGRES, TestPostgres } from '../../support/postgres.ts';
+import { TestPostgres } from '../../support/postgres.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { type CleanupScope, Cleanups, firstLine, temporaryDirectory } from '../../support/processes.ts';
-import { NO_SQLITE } from '../../support/sqlite.ts';
 import { type Added, openSums, PATIENT, type ServiceTarget, type Sums } from './view-service.ts';
 
 const KILLS = Number(process.env.LEDGERLINE_VIEW_KILLS ?? 3);
@@ -36,8 +36,8 @@ async function kill(service: ChildProcess): Promise<void> {
 }
 
 const DATABASES: readonly (readonly [string, string | false, (scope: CleanupScope) => Promise<ServiceTarget['database']>])[] = [
-  ['PostgreSQL', NO_POSTGRES, async (scope) => ({ host: (await TestPostgres.start(scope)).address.host })],
-  ['SQLite', NO_SQLITE, async (scope) => ({ file: join(await temporaryDirectory(scope), 'views.db') })],
+  ['PostgreSQL', needs('PostgreSQL'), async (scope) => ({ host: (await TestPostgres.start(scope)).address.host })],
+  ['SQLite', needs('SQLite'), async (scope) => ({ file: join(await temporaryDirectory(scope), 'views.db') })],
 ];
 
 for (const [name, skip, start] of DATABASES) {

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { parse, stringify } from 'yaml';
+import { needs } from '../../support/prerequisites.ts';
 import { mistakesIn } from './expressions.ts';
 
 const FILE = 'deploy/monitoring/alerts.yaml';
@@ -96,12 +97,11 @@ test('the documentation has a row for each alert, with its metrics and the page 
   assert.deepEqual([...told].sort(), alerts.map(({ alert }) => alert).sort());
 });
 
-test('each alert fires when it should, and only then', (t) => {
+test('each alert has a test case', () => {
   assert.deepEqual(alerts.map(({ alert }) => alert).sort(), Object.keys(CASES).sort());
-  if (spawnSync('promtool', ['--version']).error !== undefined) {
-    t.skip('promtool is not installed: Debian has it in the package prometheus');
-    return;
-  }
+});
+
+test('each alert fires when it should, and only then', { skip: needs('promtool') }, (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'alerts-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const tests = Object.entries(CASES).flatMap(([alert, [metric, well, ill, ...steady]]) =>

@@ -4,8 +4,9 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { parse, stringify } from 'yaml';
+import { needs } from '../../support/prerequisites.ts';
 import { mistakesIn } from './expressions.ts';
 
 interface Panel {
@@ -18,13 +19,12 @@ const { panels } = JSON.parse(readFileSync('deploy/monitoring/dashboard.json', '
 const targets = panels.flatMap((panel) => panel.targets ?? []);
 
 /** Returns the errors that promtool reports for a file, if any. */
-function promtool(t: TestContext, ...args: string[]): string {
+function promtool(...args: string[]): string {
   const { error, status, stdout, stderr } = spawnSync('promtool', args, { encoding: 'utf8' });
-  if (error !== undefined) t.diagnostic('promtool is not installed: Debian has it in the package prometheus');
-  return error !== undefined || status === 0 ? '' : `${stdout}${stderr}`;
+  return status === 0 ? '' : `${error ?? ''}${stdout}${stderr}`;
 }
 
-test('the dashboard queries existing metrics, each according to its type', (t) => {
+test('the dashboard queries existing metrics, each according to its type', () => {
   assert.ok(targets.length > 0);
   assert.deepEqual(
     targets.flatMap(({ expr }) => mistakesIn(expr)),
@@ -38,15 +38,17 @@ test('the dashboard queries existing metrics, each according to its type', (t) =
   // A legend may use only labels that the expression preserves.
   for (const { expr, legendFormat } of targets)
     for (const [, label = ''] of legendFormat.matchAll(/\{\{(\w+)\}\}/g)) assert.ok(!expr.includes(' by ') || expr.includes(label), expr);
+});
 
+test('the queries of the dashboard are valid PromQL', { skip: needs('promtool') }, (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'dashboard-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const rules = targets.map(({ expr }, at) => ({ record: `panel:${at}`, expr: expr.replaceAll('$__rate_interval', '1m') }));
   writeFileSync(join(directory, 'rules.yaml'), stringify({ groups: [{ name: 'dashboard', rules }] }));
-  assert.equal(promtool(t, 'check', 'rules', join(directory, 'rules.yaml')), '');
+  assert.equal(promtool('check', 'rules', join(directory, 'rules.yaml')), '');
 });
 
-test('the tiles count nodes that are down or have vanished, and their partitions', (t) => {
+test('the tiles count nodes that are down or have vanished, and their partitions', { skip: needs('promtool') }, (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'dashboard-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const [runs, vanishes] = ['1x30', '1x10 stale'];
@@ -73,7 +75,7 @@ test('the tiles count nodes that are down or have vanished, and their partitions
     scenario(Array(3).fill('1x10 0x20'), [2, 3]),
   ];
   writeFileSync(join(directory, 'tests.yaml'), stringify({ tests }));
-  assert.equal(promtool(t, 'test', 'rules', join(directory, 'tests.yaml')), '');
+  assert.equal(promtool('test', 'rules', join(directory, 'tests.yaml')), '');
 });
 
 test('no panels overlap', () => {
@@ -84,7 +86,7 @@ test('no panels overlap', () => {
   assert.equal(new Set(panels.map(({ id }) => id)).size, panels.length);
 });
 
-test('in the Compose file, Prometheus scrapes all nodes and every mounted file exists', (t) => {
+test('in the Compose file, Prometheus scrapes all nodes and every mounted file exists', () => {
   const { services } = parse(readFileSync('deploy/compose.yaml', 'utf8'), { merge: true }) as {
     services: Record<string, { volumes: readonly string[]; environment?: Readonly<Record<string, string>> }>;
   };
@@ -103,5 +105,8 @@ test('in the Compose file, Prometheus scrapes all nodes and every mounted file e
     scrape_configs.flatMap((one) => one.static_configs.flatMap((some) => some.targets)),
     nodes,
   );
-  assert.equal(promtool(t, 'check', 'config', 'deploy/monitoring/prometheus.yaml'), '');
+});
+
+test('the Prometheus configuration is valid', { skip: needs('promtool') }, () => {
+  assert.equal(promtool('check', 'config', 'deploy/monitoring/prometheus.yaml'), '');
 });

@@ -5,11 +5,11 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import protobuf from 'protobufjs';
 import * as current from '#protocol';
+import { needs } from '../../../support/prerequisites.ts';
 import { PROTOCOL_RELEASES, releasedProtocol } from '../../../support/released.ts';
 import { bytes, key, maybe, record, text, transaction, uint, uint32 } from './arbitraries.ts';
 
 const SAMPLES = { seed: 1, numRuns: 150 };
-const NO_HISTORY = 'the history of this checkout lacks the release';
 /** This release has every field of this build, so both must accept the same messages and decode equal values. */
 const LATEST = PROTOCOL_RELEASES.at(-1) ?? '';
 
@@ -70,9 +70,8 @@ function compareMessage(commit: string, codecs: { readonly own: object; readonly
 }
 
 for (const commit of PROTOCOL_RELEASES) {
-  test(`every message has the same bytes as in ${commit}`, async (context) => {
+  test(`every message has the same bytes as in ${commit}`, { skip: needs('the release history') }, async () => {
     const released = await releasedProtocol(commit);
-    if (released === undefined) return context.skip(NO_HISTORY);
     const { root } = protobuf.parse(released.proto);
     // SubmitOne has no codec of its own: a node translates it to the messages of Submit.
     const methods = root
@@ -102,9 +101,10 @@ const operation: fc.Arbitrary<current.WireAccountOperation> = fc.oneof(
   record({ kind: kind('reverse'), of: key }),
 );
 
-test('transactions with account operations have the same bytes as in the release that introduced them', async (context) => {
+test('transactions with account operations have the same bytes as in the release that introduced them', {
+  skip: needs('the release history'),
+}, async () => {
   const released = await releasedProtocol('568f56a');
-  if (released === undefined) return context.skip(NO_HISTORY);
   for (const [fields, accountOperations] of fc.sample(
     fc.tuple(transaction, fc.array(operation, { minLength: 1, maxLength: 4 })),
     SAMPLES,
@@ -114,9 +114,8 @@ test('transactions with account operations have the same bytes as in the release
   }
 });
 
-test('a planted difference in an encoder is detected', async (context) => {
+test('a planted difference in an encoder is detected', { skip: needs('the release history') }, async () => {
   const released = await releasedProtocol(LATEST);
-  if (released === undefined) return context.skip(NO_HISTORY);
   const type = protobuf.parse(released.proto).root.resolveAll().lookupType('DigestAtRequest');
   const encodeDigestAtRequest = (request: current.DigestAtRequest) =>
     Buffer.concat([current.encodeDigestAtRequest(request), Buffer.of(0x78, 0)]);

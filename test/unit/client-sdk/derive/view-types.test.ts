@@ -5,6 +5,7 @@ import { describe, test } from 'node:test';
 import { Ledgerline, type Store, type View, type ViewOptions } from '@ledgerline/client';
 import { type MemoryTable, memoryStore } from '@ledgerline/client/memory';
 import { assertTimesOut } from '../../../support/deadline-error.ts';
+import { needs } from '../../../support/prerequisites.ts';
 import { releasedVersion } from '../../../support/released.ts';
 import { eachWithCluster, type SdkWorld } from '../../../support/sdk-world.ts';
 import { until } from '../../../support/until.ts';
@@ -12,7 +13,6 @@ import { collectWarnings } from '../../../support/warnings.ts';
 
 type Table = MemoryTable<string>;
 
-const previous = await releasedVersion('3da0ee5');
 const OLD = ['v1'];
 const NEW = ['v1', 'v2'];
 const LACKS_V2 = { code: 'DEADLINE', message: /without the type v2/ };
@@ -51,11 +51,11 @@ function delegate(store: Store<Table>): Store<Table> {
   };
 }
 
-for (const [release, client] of [
-  ['this release', Ledgerline],
-  ['the previous release', previous?.Ledgerline],
+for (const [release, skip, clientOf] of [
+  ['this release', false, async () => Ledgerline],
+  ['the previous release', needs('the release history'), async () => (await releasedVersion('3da0ee5')).Ledgerline],
 ] as const) {
-  describe(`a view next to an instance of ${release}`, { skip: client === undefined && 'the release is not in this clone' }, () => {
+  describe(`a view next to an instance of ${release}`, { skip }, () => {
     let world: SdkWorld;
     eachWithCluster(
       (next) => {
@@ -65,7 +65,7 @@ for (const [release, client] of [
     );
 
     const submit = (type: string) => world.ledger.submit({ type, data: 'x' });
-    const connect = (): Promise<Ledgerline> => (client ?? Ledgerline).connect(world.cluster.url);
+    const connect = async (): Promise<Ledgerline> => (await clientOf()).connect(world.cluster.url);
     /** An instance that holds the lease, and has applied the log. */
     const holding = async (ledger: Ledgerline, store: Store<Table>, types: readonly string[] | undefined): Promise<View<Table>> => {
       const view = open(ledger, store, types);

@@ -8,6 +8,7 @@ import { type MemoryTable, memoryStore } from '@ledgerline/client/memory';
 import { type MemoryLedger, memoryLedger } from '@ledgerline/client/testing';
 import { z } from 'zod';
 import { listOf } from '../../../support/account-history.ts';
+import { needs } from '../../../support/prerequisites.ts';
 import { commandInProcess, temporaryDirectory, until } from '../../../support/processes.ts';
 import { releasedVersion } from '../../../support/released.ts';
 
@@ -176,9 +177,8 @@ test('a view selects by account, and a reader with more accounts waits for the r
   assert.deepEqual(await third.read(applied), UNFILTERED);
 });
 
-test('a released instance rebuilds a view that was filtered by account', async (context) => {
+test('a released instance rebuilds a view that was filtered by account', { skip: needs('the release history') }, async () => {
   const released = await releasedVersion('3da0ee5');
-  if (released === undefined) return context.skip('this checkout does not have the released commit');
   const store = memoryStore<number>();
   const filtered = openView(ledger, store, ['café']);
   await filtered.read(applied);

@@ -6,9 +6,9 @@ import { describe, type TestContext, test } from 'node:test';
 import type { FollowState, View, ViewOptions } from '@ledgerline/client';
 import { type MemoryTable, memoryStore } from '@ledgerline/client/memory';
 import { type SqliteDatabase, type SqliteStatement, sqliteStore } from '@ledgerline/client/sqlite';
+import { needs } from '../../../support/prerequisites.ts';
 import { temporaryDirectory } from '../../../support/processes.ts';
 import { eachWithCluster, type SdkWorld } from '../../../support/sdk-world.ts';
-import { NO_SQLITE } from '../../../support/sqlite.ts';
 import { until } from '../../../support/until.ts';
 import { LONG_DEADLINE, reasonOf, stoppedBy, warningsOf } from '../../../support/view-checks.ts';
 
@@ -22,7 +22,7 @@ describe('a view function that leaves its transaction', () => {
     for (let count = 0; count < 3; count++) await world.ledger.submit({ type: 'credit', data: '100' });
   }
 
-  describe('a view in SQLite', { skip: NO_SQLITE }, () => {
+  describe('a view in SQLite', { skip: needs('SQLite') }, () => {
     const CREDIT = 'UPDATE balances SET cents = cents + 100';
     const credit = (db: SqliteDatabase): void => void db.exec(CREDIT);
     const balance = (view: View<SqliteDatabase>) =>
@@ -94,11 +94,11 @@ describe('a view function that leaves its transaction', () => {
         assert.equal(await balance(corrected), 300 - 100 * (await corrected.setAside()).length);
       });
 
-      test(`keeps the rest of a failed call out of the next transaction, in ${file ?? 'a file'}`, async (context) => {
+      test(`keeps the rest of a failed call out of the next transaction, in ${file ?? 'a file'}`, {
+        skip: file !== undefined && needs('SQLite with serialization'),
+      }, async (context) => {
         let resume = (): void => undefined;
-        let isCopyable = true;
         const apply: ViewOptions<SqliteDatabase>['apply'] = async ({ offset }, db) => {
-          isCopyable = 'serialize' in db;
           if (offset === 2) {
             const rest = new Promise<void>((resolve) => (resume = resolve)).then(() => credit(db));
             await Promise.all([rest, Promise.reject(new Error('declined'))]);
@@ -108,7 +108,6 @@ describe('a view function that leaves its transaction', () => {
         };
         await using view = (await opener(context, file))({ apply, onFailure: 'set aside' });
         const cents = await balance(view);
-        if (file !== undefined && !isCopyable) return context.skip('this version of node:sqlite cannot copy a database');
         assert.equal(cents, 200);
       });
     }

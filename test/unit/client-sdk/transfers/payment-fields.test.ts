@@ -6,6 +6,7 @@ import type { Ledgerline, Post, TransfersOptions } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
 import { transactionId } from '#client-sdk/dist/src/read/committed-transaction.js';
 import { LedgerTransfers } from '#client-sdk/dist/src/transfers/transfers.js';
+import { needs } from '../../../support/prerequisites.ts';
 import { until } from '../../../support/processes.ts';
 import { releasedVersion } from '../../../support/released.ts';
 import { failureOf } from '../../../support/sdk-world.ts';
@@ -107,9 +108,10 @@ test('a field that cannot be stored is omitted with a warning', async (context) 
   assert.match((await failureOf(transfers.pay({ ...PAYOUT, toRoute: '' }))).message, /^toRoute: expected/);
 });
 
-test('payments of the released client match their retries, and complete without the fields it dropped', async (context) => {
+test('payments of the released client match their retries, and complete without the fields it dropped', {
+  skip: needs('the release history'),
+}, async (context) => {
   const released = await releasedVersion('3da0ee5');
-  if (released === undefined) return context.skip('the history of this checkout lacks the release');
   const { ledger, url } = await open(context);
   await using old = await released.Ledgerline.connect(url);
   const payout = { ...PAYOUT, currency: 'USD' };

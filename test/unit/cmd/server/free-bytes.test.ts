@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { test } from 'node:test';
 import { FreeSpace } from '../../../../cmd/server/free-bytes.ts';
+import { needs } from '../../../support/prerequisites.ts';
 
 const MiB = 1024 * 1024;
 
@@ -35,7 +36,7 @@ test('an unknown fragment size defaults to the block size', async () => {
   assert.equal(await space.bytes(), 40_960);
 });
 
-test('the result for the real file system matches df', { skip: process.platform === 'linux' ? false : 'df differs' }, async () => {
+test('the result for the real file system matches df', { skip: needs('Linux') }, async () => {
   const path = tmpdir();
   const dfBytes = (): number => Number(execFileSync('df', ['-B1', '--output=avail', path], { encoding: 'utf8' }).split('\n')[1]);
   const [before, bytes, after] = [dfBytes(), await new FreeSpace(path).bytes(), dfBytes()];

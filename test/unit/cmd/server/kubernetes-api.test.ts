@@ -1,13 +1,13 @@
 // A stopping node queries the Kubernetes API about its StatefulSet. The call must resolve or reject, whatever the API
 // does.
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { replicasOf } from '../../../../cmd/server/pod-scale-down.ts';
+import { Authority } from '../../../support/certificates.ts';
 
 const FAILURES: Readonly<Record<string, readonly [respond: (response: ServerResponse) => unknown, error: RegExp]>> = {
   'the set is being deleted': [(response) => response.end('{"metadata":{"deletionTimestamp":"x"},"spec":{"replicas":3}}'), /being deleted/],
@@ -25,14 +25,12 @@ const FAILURES: Readonly<Record<string, readonly [respond: (response: ServerResp
 };
 
 test('no failure of the Kubernetes API escapes as an uncaught exception', async (t) => {
-  const request =
-    'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=api -addext subjectAltName=IP:127.0.0.1 -keyout -';
-  const pem = execFileSync('openssl', request.split(' '), { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
+  const { cert, key } = await (await Authority.make(t)).issueForLoopback();
   let respond = (response: ServerResponse): unknown => response.end('{"spec":{"replicas":5}}');
-  const server = createServer({ cert: pem, key: pem }, (_, response) => respond(response));
+  const server = createServer({ cert, key }, (_, response) => respond(response));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close().closeAllConnections());
-  const api = { host: '127.0.0.1', port: String((server.address() as AddressInfo).port), token: 'x\n', ca: pem, namespace: 'default' };
+  const api = { host: '127.0.0.1', port: String((server.address() as AddressInfo).port), token: 'x\n', ca: cert, namespace: 'default' };
   assert.equal(await replicasOf('ledgerline', api), 5);
   await assert.rejects(replicasOf('ledgerline', { ...api, ca: '' }), /self.signed/);
   for (const [name, [failing, error]] of Object.entries(FAILURES)) {

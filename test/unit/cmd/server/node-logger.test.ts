@@ -1,13 +1,14 @@
 // The node's logger: a failed write never terminates the node.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { closeSync, constants, existsSync, openSync, readSync } from 'node:fs';
+import { closeSync, constants, openSync, readSync } from 'node:fs';
 import { mkdtemp, readFile, rename, rm } from 'node:fs/promises';
 import { devNull, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { lineWriter, openLog } from '../../../../cmd/server/node-logger.ts';
 import type { ServerConfig } from '../../../../cmd/server/server-config.ts';
+import { needs } from '../../../support/prerequisites.ts';
 
 test('a rotated log is reopened, optionally with another level or destination', async (context) => {
   const folder = await mkdtemp(join(tmpdir(), 'ledgerline-lines-'));
@@ -40,7 +41,7 @@ test('lines are in the file when the call returns', async (context) => {
 
 // Regression test: the data and the log shared a full disk. The node should have become read-only, but crashed when it
 // logged that.
-test('logging to a full disk does not throw', { skip: existsSync(FULL) ? false : `there is no ${FULL}` }, (context) => {
+test('logging to a full disk does not throw', { skip: needs('/dev/full') }, (context) => {
   const fd = openSync(FULL, 'w');
   const to = lineWriter(fd);
   // The writer retries later. By then the descriptor could belong to a file of another test.

@@ -1,11 +1,11 @@
 // The trace file: synchronous writes, consecutive runs, and write failures.
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { appendFile, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { openTraceFile, TraceFile } from '../../../../cmd/server/trace-file.ts';
+import { needs } from '../../../support/prerequisites.ts';
 
 const FULL = '/dev/full';
 const STEP = [{ number: 1 }, { number: 2 }];
@@ -58,7 +58,7 @@ test('the next run has a higher number than the last one in the file, regardless
   second.close();
 });
 
-test('a write failure is reported once, and does not throw', { skip: existsSync(FULL) ? false : `there is no ${FULL}` }, () => {
+test('a write failure is reported once, and does not throw', { skip: needs('/dev/full') }, () => {
   const failures: unknown[] = [];
   const file = new TraceFile({ path: FULL, onFailure: (error) => failures.push(error) });
   for (let count = 0; count < 3; count++) file.write(STEP);

@@ -21,6 +21,7 @@ import {
   seeded,
 } from '../../../support/log-fixture.ts';
 import type { MemoryDisk } from '../../../support/memory-disk.ts';
+import { needs } from '../../../support/prerequisites.ts';
 import { appendAll, directoryOf, filesOf, fullDirectory, snapshotAt, verify } from './directory.ts';
 
 function flipped(at: number, bit = 0): (bytes: Uint8Array) => Uint8Array {
@@ -406,7 +407,7 @@ async function outsideOf(disk: MemoryDisk): Promise<(path: string, at: number) =
   };
 }
 
-test('the read-only disk of the tools rejects every modification', async () => {
+test('the read-only disk of the tools rejects every modification', { skip: needs('Linux') }, async () => {
   const disk = readOnlyDisk();
   for (const call of [
     () => disk.open('/tmp/never-made', { create: true }),

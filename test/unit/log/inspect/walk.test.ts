@@ -11,6 +11,7 @@ import { PartitionStats } from '../../../../log/inspect/stats.ts';
 import { walkDirectory } from '../../../../log/inspect/walk-directory.ts';
 import { damage, entriesAfter, FIRST_SEGMENT, INCARNATION, layoutOf, ROOT } from '../../../support/log-fixture.ts';
 import type { MemoryDisk } from '../../../support/memory-disk.ts';
+import { needs } from '../../../support/prerequisites.ts';
 import { directoryOf, fullDirectory } from './directory.ts';
 
 const SEED = segmentSeed({ incarnation: INCARNATION, partition: 1, sequence: 1 });
@@ -143,7 +144,7 @@ describe('the holder of a lock', () => {
     assert.deepEqual(holdersOf('garbage\n', file), []);
   });
 
-  test('is found among open files although another one is closed meanwhile', { skip: process.platform !== 'linux' }, async () => {
+  test('is found among open files although another one is closed meanwhile', { skip: needs('Linux') }, async () => {
     const path = realpathSync(import.meta.filename);
     const [lower, held] = [openSync(devNull, 'r'), openSync(path, 'r')];
     // The listing of this process's descriptors uses the lower one, and closes it before it is examined.

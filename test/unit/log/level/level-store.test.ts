@@ -11,6 +11,7 @@ import { openLevelStateStore } from '../../../../log/level/level-state-store.ts'
 import { bytesOf, pairOf } from '../../../conformance/state-store-suite.ts';
 import { type NamedKey, packKeys } from '../../../support/key-rows.ts';
 import { rejectsWith } from '../../../support/log-fixture.ts';
+import { needs } from '../../../support/prerequisites.ts';
 
 const KEY: NamedKey = { id: new Uint8Array(16).fill(9), record: { offset: 1, content: new Uint8Array(16), isVoid: false } };
 const ALL = { from: new Uint8Array(0), to: undefined, limit: 10_000, bytesMax: 1_000_000 };
@@ -56,7 +57,7 @@ describe('a LevelDB store', () => {
 
   // Regression: LevelDB memory-maps its tables, so an unreadable page killed the node with SIGBUS on every start,
   // without a message.
-  test('names the directory to remove, instead of mapping a table that is unreadable after a crash', async () => {
+  test('names the directory to remove, instead of mapping a table that is unreadable after a crash', { skip: needs('Linux') }, async () => {
     const path = `${directory}/unreadable`;
     const store = await openLevelStateStore(path);
     await store.apply(1, [pairOf('a', '1')], { index: 1, offset: 1 });
@@ -93,7 +94,7 @@ describe('a LevelDB store', () => {
     assert.match(error.message, /Remove this directory/);
   });
 
-  test('opens without reading all its tables after a clean shutdown', async () => {
+  test('opens without reading all its tables after a clean shutdown', { skip: needs('Linux') }, async () => {
     const path = `${directory}/closed`;
     await (await openLevelStateStore(path)).close();
     await symlink('/proc/self/mem', join(path, '000099.ldb'));

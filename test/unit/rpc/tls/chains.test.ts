@@ -11,9 +11,11 @@ import { dialCredentials, loadTls, TlsIdentity } from '@ledgerline/client/intern
 import { frameLength, preambleOf } from '../../../../rpc/peers/pipe-format.ts';
 import { receiverAt, startFrame } from '../../../support/peer-world.ts';
 import { type KEY_TYPES, Pki, stamp } from '../../../support/pki.ts';
+import { needs } from '../../../support/prerequisites.ts';
 import { Cleanups, until } from '../../../support/processes.ts';
 import { pay, type TlsNode, tlsNode } from '../../../support/tls-node.ts';
 
+const skip = needs('OpenSSL');
 const cleanups = new Cleanups();
 let pki: Pki;
 let revoked: string;
@@ -23,6 +25,7 @@ const servers = new Map<string, TlsNode>();
 // root ─┬─ policy ── issuing ── good, stolen, old, n2
 //       └─ sibling, lost (revoked), lapsed (expired), web (serverAuth only), each with one certificate
 before(async () => {
+  if (skip) return;
   pki = await Pki.make(cleanups);
   pki.issue('root');
   for (const name of ['policy', 'sibling', 'lost']) pki.issue(name, { by: 'root' });
@@ -91,7 +94,7 @@ async function dials(credentials: ChannelCredentials, port: number): Promise<boo
 }
 
 for (const { ca, isPartial } of LAYOUTS) {
-  test(`with ${ca.join(', ')} in ca, both ports, the peer dialler and the SDK agree with openssl verify`, async (t) => {
+  test(`with ${ca.join(', ')} in ca, both ports, the peer dialler and the SDK agree with openssl verify`, { skip }, async (t) => {
     const node = await tlsNode(t, { ...pki.files('n2', { ca, chain: FULL }), revoked }, { id: 'n2' });
     const peerPort = (await receiverAt(t, { credentials: node.tls.peerPort })).server.port;
     const client = await TlsIdentity.open(pki.files('good', { ca }));
@@ -136,7 +139,7 @@ const ALGORITHMS: readonly (readonly [key: keyof typeof KEY_TYPES, signing: stri
 ];
 
 for (const [key, signing] of ALGORITHMS) {
-  test(`an intermediate with a key of type ${key} ${signing} revokes what openssl verify finds revoked`, async (t) => {
+  test(`an intermediate with a key of type ${key} ${signing} revokes what openssl verify finds revoked`, { skip }, async (t) => {
     pki.issue('typed', { by: 'root', key, signing });
     // Node.js 20 cannot sign a handshake with Ed448.
     pki.issue('kept', { by: 'typed', role: 'node', cn: 'n1', ...(key === 'ed448' ? {} : { keyOf: 'typed' }) });
@@ -162,7 +165,7 @@ function nodeWith(t: TestContext, crls: string | Buffer, { reloadIntervalMs = 60
   return tlsNode(t, { ...rootedFiles('good'), revoked: pki.write('node.crl', crls) }, { reloadIntervalMs });
 }
 
-test('a CRL applies with any hash, as DER, and after its next update', async (t) => {
+test('a CRL applies with any hash, as DER, and after its next update', { skip }, async (t) => {
   const outdated = `-crl_lastupdate ${stamp(-9)} -crl_nextupdate ${stamp(-2)}`;
   const forms = ['-md sha1', '-md sha224', outdated].map((options): string | Buffer => pki.crl('issuing', { options }));
   for (const crl of [...forms, pki.openssl('crl -in issuing.crl -outform DER')]) {
@@ -174,7 +177,7 @@ test('a CRL applies with any hash, as DER, and after its next update', async (t)
   assert.match(lines.join(), /^crl-warning .*CN=issuing was due for an update/);
 });
 
-test('a CRL of 100,000 entries revokes an open connection, and the node starts with it', async (t) => {
+test('a CRL of 100,000 entries revokes an open connection, and the node starts with it', { skip }, async (t) => {
   pki.issue('busy', { by: 'root' });
   for (const name of ['shop', 'bank']) pki.issue(name, { by: 'busy', role: 'writer' });
   const [shop, bank] = [rootedFiles('shop', ['busy']), rootedFiles('bank', ['busy'])];
@@ -190,7 +193,7 @@ test('a CRL of 100,000 entries revokes an open connection, and the node starts w
   assert.equal(await pay(restarted.url, bank), 'paid');
 });
 
-test('a damaged or wrongly signed CRL is an error, and lifts no revocation', async (t) => {
+test('a damaged or wrongly signed CRL is an error, and lifts no revocation', { skip }, async (t) => {
   pki.issue('namesake', { by: 'root', cn: 'issuing' });
   const [root, issuing] = [pki.crl('root'), pki.crl('issuing')];
   const { url, lines, tls } = await nodeWith(t, root + issuing, { reloadIntervalMs: 50 });
@@ -208,7 +211,7 @@ test('a damaged or wrongly signed CRL is an error, and lifts no revocation', asy
   await until('the error clears', () => !tls.hasCrlFault());
 });
 
-test('a revoked intermediate is found although an expired certificate with its key precedes it', async (t) => {
+test('a revoked intermediate is found although an expired certificate with its key precedes it', { skip }, async (t) => {
   pki.issue('lost-before', { by: 'root', cn: 'lost', keyOf: 'lost', days: -1 });
   pki.issue('sibling-before', { by: 'root', cn: 'sibling', keyOf: 'sibling', days: -1 });
   const { url } = await nodeWith(t, pki.crl('root'));
@@ -216,7 +219,7 @@ test('a revoked intermediate is found although an expired certificate with its k
   assert.equal(await pay(url, rootedFiles('of-sibling', ['sibling-before', 'sibling'])), 'paid');
 });
 
-test('a renewed CA certificate that is not valid yet does not displace the current one', async (t) => {
+test('a renewed CA certificate that is not valid yet does not displace the current one', { skip }, async (t) => {
   pki.issue('issuing-next', { by: 'policy', cn: 'issuing', keyOf: 'issuing', from: 1, days: 900 });
   pki.issue('issuing-ending', { by: 'policy', cn: 'issuing', keyOf: 'issuing', days: 2 });
   const files = pki.files('good', { ca: ['issuing-next', 'issuing-ending'] });
@@ -225,13 +228,13 @@ test('a renewed CA certificate that is not valid yet does not displace the curre
   assert.equal(await pay(url, files), 'paid');
 });
 
-test('a revoked intermediate is found although a certificate with its key that is not valid yet precedes it', async (t) => {
+test('a revoked intermediate is found although a certificate with its key that is not valid yet precedes it', { skip }, async (t) => {
   pki.issue('lost-next', { by: 'root', cn: 'lost', keyOf: 'lost', from: 1, days: 900 });
   const { url } = await nodeWith(t, pki.crl('root'));
   assert.match(await pay(url, rootedFiles('of-lost', ['lost-next', 'lost'])), /is from the CA 'lost', which was revoked/);
 });
 
-test('a damaged CRL lifts no revocation although the file has another CRL with the same issuer name', async (t) => {
+test('a damaged CRL lifts no revocation although the file has another CRL with the same issuer name', { skip }, async (t) => {
   pki.issue('rekeyed', { by: 'root', cn: 'issuing' });
   pki.issue('split', { by: 'root' });
   pki.issue('of-split', { by: 'split', role: 'writer' });
@@ -252,7 +255,7 @@ test('a damaged CRL lifts no revocation although the file has another CRL with t
   }
 });
 
-test('a session is never resumed, so each connection presents its chain', async (t) => {
+test('a session is never resumed, so each connection presents its chain', { skip }, async (t) => {
   const { port } = await nodeWith(t, pki.crl('root'));
   const options = { ...(await loadTls(rootedFiles('good'))), host: '127.0.0.1', port, ALPNProtocols: ['h2'], rejectUnauthorized: false };
   const first = connectTls(options).resume();
@@ -264,12 +267,12 @@ test('a session is never resumed, so each connection presents its chain', async 
   assert.equal(isResumed, false);
 });
 
-test('the CRL of a root that is not in ca revokes an intermediate trust anchor', async (t) => {
+test('the CRL of a root that is not in ca revokes an intermediate trust anchor', { skip }, async (t) => {
   const { url } = await tlsNode(t, { ...pki.files('good', { ca: ['issuing', 'lost'] }), revoked });
   assert.match(await pay(url, pki.files('of-lost', { ca: ['issuing'] })), /is from the CA 'lost', which was revoked/);
 });
 
-test('without tls.revoked a node applies crl.pem beside its ca, also if the file appears later', async (t) => {
+test('without tls.revoked a node applies crl.pem beside its ca, also if the file appears later', { skip }, async (t) => {
   const own = await Pki.make(t);
   const ca = own.write('ca.crt', pki.read('root.crt'));
   const { url, lines } = await tlsNode(t, { ...rootedFiles('good'), ca }, { reloadIntervalMs: 50 });

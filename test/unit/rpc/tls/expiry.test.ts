@@ -6,15 +6,19 @@ import { Ledgerline } from '@ledgerline/client';
 import { clusterCertificateFindings } from '../../../../cmd/cli/doctor/certificates.ts';
 import { NodeMetrics } from '../../../../cmd/server/metrics/node-metrics.ts';
 import { ClientCertificates } from '../../../../rpc/tls/client-certificates.ts';
-import { DAY_MS, Pki } from '../../../support/pki.ts';
+import { DAY_MS } from '../../../support/certificates.ts';
+import { Pki } from '../../../support/pki.ts';
+import { needs } from '../../../support/prerequisites.ts';
 import { Cleanups, until } from '../../../support/processes.ts';
 import { pay, tlsNode } from '../../../support/tls-node.ts';
 
+const skip = needs('OpenSSL');
 const cleanups = new Cleanups();
 let pki: Pki;
 
 // Each CA has a second certificate with the same name and key, which expires in two days.
 before(async () => {
+  if (skip) return;
   pki = await Pki.make(cleanups);
   pki.issue('root');
   pki.issue('root-soon', { cn: 'root', keyOf: 'root', days: 2 });
@@ -28,7 +32,7 @@ after(() => cleanups.run());
 const certificateOf = (name: string): X509Certificate => new X509Certificate(pki.read(`${name}.crt`));
 const expiryOf = (name: string): number => Date.parse(certificateOf(name).validTo);
 
-test('a node reports the earliest expiry of its chain, wherever that certificate is', async (t) => {
+test('a node reports the earliest expiry of its chain, wherever that certificate is', { skip }, async (t) => {
   const cases = [
     { ca: ['root'], chain: ['issuing'], first: 'n1' },
     { ca: ['root'], chain: ['issuing-soon'], first: 'issuing-soon' },
@@ -47,7 +51,7 @@ test('a node reports the earliest expiry of its chain, wherever that certificate
   }
 });
 
-test('log, metrics and doctor name a client whose chain expires soon, and refusals are counted', async (t) => {
+test('log, metrics and doctor name a client whose chain expires soon, and refusals are counted', { skip }, async (t) => {
   const filesOf = (name: string, ...chain: string[]) => pki.files(name, { ca: ['root'], chain });
   const { url, tls, lines } = await tlsNode(t, filesOf('n1', 'issuing'), { reloadIntervalMs: 50 });
   assert.equal(await pay(url, filesOf('shop', 'issuing-soon')), 'paid');
@@ -78,7 +82,7 @@ test('log, metrics and doctor name a client whose chain expires soon, and refusa
   assert.ok(text.includes(`{client="shop",node="n1"} ${expiryOf('issuing-soon') / 1000}\n`));
 });
 
-test('of the connections of one client the earliest expiry counts, until a day after they have closed', () => {
+test('of the connections of one client the earliest expiry counts, until a day after they have closed', { skip }, () => {
   const clients = new ClientCertificates();
   const connectionVia = (issuer: string) => ({ name: 'shop', path: [certificateOf('shop'), certificateOf(issuer)] as const });
   const now = Date.now();

@@ -6,14 +6,17 @@ import { loadTls } from '@ledgerline/client/internal';
 import { clientSettings } from '../../../../cmd/cli/common/client-settings.ts';
 import { ownFault } from '../../../../rpc/tls/own-handshake.ts';
 import { Pki } from '../../../support/pki.ts';
+import { needs } from '../../../support/prerequisites.ts';
 import { Cleanups, commandInProcess } from '../../../support/processes.ts';
 
+const skip = needs('OpenSSL');
 const cleanups = new Cleanups();
 let pki: Pki;
 let good: TlsOptions;
 let passphraseFile: string;
 
 before(async () => {
+  if (skip) return;
   pki = await Pki.make(cleanups);
   for (const name of ['root', 'other']) pki.issue(name);
   pki.issue('issuing', { by: 'root' });
@@ -26,7 +29,7 @@ after(() => cleanups.run());
 const made = (file: string, command: string): string => pki.write(file, pki.openssl(command));
 const encrypted = (): string => made('encrypted.key', 'pkey -in n1.key -aes256 -passout file:passphrase');
 
-test('common encodings of certificates and keys are accepted', async () => {
+test('common encodings of certificates and keys are accepted', { skip }, async () => {
   const [leaf = '', issuing = '', key = ''] = ['n1.crt', 'issuing.crt', 'n1.key'].map((file) => pki.read(file));
   const combined = pki.write('combined.pem', `Bag Attributes\n    friendlyName: ENCRYPTED\n${key}${leaf}${issuing}`);
   const forms: Readonly<Record<string, Partial<TlsOptions>>> = {
@@ -45,12 +48,12 @@ test('common encodings of certificates and keys are accepted', async () => {
   for (const [name, form] of Object.entries(forms)) assert.equal(await ownFault(await loadTls({ ...good, ...form })), undefined, name);
 });
 
-test('the trust settings of a TRUSTED CERTIFICATE are kept', async () => {
+test('the trust settings of a TRUSTED CERTIFICATE are kept', { skip }, async () => {
   const ca = made('rejected.pem', 'x509 -in issuing.crt -addtrust serverAuth -addreject clientAuth');
   assert.match((await ownFault(await loadTls({ ...good, ca }))) ?? '', /is not for clients/);
 });
 
-test('files that cannot be used are refused with their cause', async () => {
+test('files that cannot be used are refused with their cause', { skip }, async () => {
   pki.issue('edwards', { key: 'ed25519' });
   const forms: readonly (readonly [Partial<TlsOptions>, RegExp])[] = [
     [{ key: pki.at('edwards.key') }, /cannot be used together: tls\.key: .*edwards\.key is not the key of tls\.certificate/],
@@ -69,13 +72,13 @@ test('files that cannot be used are refused with their cause', async () => {
   for (const [form, message] of forms) await assert.rejects(loadTls({ ...good, ...form }), { code: 'INVALID', message });
 });
 
-test('commands take a passphrase file, and PEM text in a variable', async () => {
+test('commands take a passphrase file, and PEM text in a variable', { skip }, async () => {
   const key = pki.read('n1.key').replace('\n', '\n//');
   const env = { LEDGERLINE_TLS_CA: good.ca, LEDGERLINE_TLS_KEY: key, LEDGERLINE_TLS_PASSPHRASE_FILE: passphraseFile };
   assert.deepEqual((await clientSettings({ tlsCertificate: good.certificate }, env)).tls, { ...good, key, passphraseFile });
 });
 
-test('--check-config fails on files that other nodes would refuse, and warns before they expire', async () => {
+test('--check-config fails on files that other nodes would refuse, and warns before they expire', { skip }, async () => {
   const check = async (tls: object): Promise<string> => {
     const cluster = { initialMembers: [{ id: 'n1', client: '127.0.0.1:1', peer: '127.0.0.1:2' }] };
     const config = pki.write('node.json', JSON.stringify({ node: { id: 'n1', data: 'data' }, cluster, tls: { ...good, ...tls } }));

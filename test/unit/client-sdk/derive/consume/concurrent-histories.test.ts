@@ -18,6 +18,7 @@ import { offsetOf } from '#client-sdk/dist/src/derive/consume/consumer-records.j
 import { Random } from '../../../../../cmd/shared/random.ts';
 import { FakeCluster } from '../../../../support/fake-server.ts';
 import { FaultyStore } from '../../../../support/faulty-store.ts';
+import { has, needs } from '../../../../support/prerequisites.ts';
 import { releasedVersion } from '../../../../support/released.ts';
 import { until } from '../../../../support/until.ts';
 
@@ -30,7 +31,7 @@ const TRANSACTIONS = 100;
 const INSTANCES = 3;
 const PREFIX = 'consumer/webhooks';
 
-const previous = await releasedVersion('3da0ee5');
+const previous = has('the release history') ? await releasedVersion('3da0ee5') : undefined;
 
 /** A bug in what the consumer stores. */
 type Plant = (records: Records) => Records;
@@ -200,7 +201,9 @@ async function violationsOf(seed: number, plant?: Plant): Promise<readonly strin
   return history.violations;
 }
 
-test('whatever fails, keys stay in order and the records never skip an unhandled transaction', async () => {
+test('whatever fails, keys stay in order and the records never skip an unhandled transaction', {
+  skip: needs('the release history'),
+}, async () => {
   let next = FIRST_SEED;
   const runNext = async (): Promise<void> => {
     while (next < FIRST_SEED + SEEDS) {

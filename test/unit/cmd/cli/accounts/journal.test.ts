@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
 import type { AccountOpen } from '@ledgerline/client';
 import { parse } from 'csv-parse/sync';
-import { BALANCES, JOURNAL, skip } from '../../../../support/journal-data.ts';
+import { JOURNAL, JOURNAL_BALANCES, needs } from '../../../../support/prerequisites.ts';
 import { openBank } from './bank.ts';
 
 const CLEARING = 'clearing';
@@ -90,12 +90,12 @@ test('a generated journal gives the balances of its closed formulas', async (con
   assert.deepEqual(await post(context, journal), new Map(Object.entries(expected)));
 });
 
-test('a real journal gives the balances that hledger computes', { skip }, async (context) => {
+test('a real journal gives the balances that hledger computes', { skip: needs('the sample journal') }, async (context) => {
   const journal = (await readFile(JOURNAL, 'utf8'))
     .trim()
     .split('\n')
     .map((line) => JSON.parse(line) as Entry);
-  const rows = parse<{ account: string; commodity: string; balance: string }>(await readFile(BALANCES), { columns: true });
+  const rows = parse<{ account: string; commodity: string; balance: string }>(await readFile(JOURNAL_BALANCES), { columns: true });
   const expected = new Map(rows.map(({ account, commodity, balance }) => [`${account}/${commodity}`, withoutTrailingZeros(balance)]));
   assert.ok(expected.size > 0);
   assert.deepEqual(await post(context, journal), expected);

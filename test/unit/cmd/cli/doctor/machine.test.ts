@@ -24,6 +24,7 @@ import { freePorts } from '../../../../../cmd/testkit/dev-cluster.ts';
 import type { Disk } from '../../../../../consensus/ports/disk.ts';
 import { nodeDisk } from '../../../../../log/disk/node-disk.ts';
 import { ClientServer } from '../../../../../rpc/clients/client-server.ts';
+import { has, needs } from '../../../../support/prerequisites.ts';
 import { temporaryDirectory } from '../../../../support/processes.ts';
 
 const DAY_MS = 86_400_000;
@@ -100,7 +101,7 @@ test('a directory of another user is reported', async (context) => {
   const { file } = await configure(directory);
   await chmod(directory, 0o755);
   await mkdir(join(directory, 'data'), { mode: 0o000 });
-  const isRoot = process.geteuid?.() === 0;
+  const isRoot = has('root');
   // Root bypasses file permissions.
   if (isRoot) process.seteuid?.(65_534);
   try {
@@ -236,7 +237,7 @@ test('a missing part of the log and an unusable destination for log messages are
   assert.match(summary(await logFileFindings({ config: { ...config, log: here } })), /^OK .*can be written/);
 });
 
-test('a low open-file limit and an unsupported Node.js version are reported', async (context) => {
+test('a low open-file limit and an unsupported Node.js version are reported', { skip: needs('Linux') }, async (context) => {
   const child = spawn('sh', ['-c', 'ulimit -n 100; echo ready; exec sleep 60'], { stdio: ['ignore', 'pipe', 'ignore'] });
   context.after(() => void child.kill());
   await new Promise((resolve) => child.stdout.once('data', resolve));

@@ -10,6 +10,7 @@ import { promisify } from 'node:util';
 import { memoryLedger } from '@ledgerline/client/testing';
 import fc from 'fast-check';
 import { runImport } from '../../../../../cmd/cli/import/import.ts';
+import { needs } from '../../../../support/prerequisites.ts';
 import { releasedVersion } from '../../../../support/released.ts';
 import { type ImportFlags, imported } from './imported.ts';
 
@@ -253,9 +254,8 @@ test('summary rows are named, the payments around them commit, and the import fa
   assert.deepEqual(await run(statement, { summaryRows: 'keep' }), { committed: 2, duplicates: 1 });
 });
 
-test('files that the released version imported are recognised', async (context) => {
+test('files that the released version imported are recognised', { skip: needs('the release history') }, async (context) => {
   const released = await releasedVersion('3da0ee5');
-  if (released === undefined) return context.skip('the history of this checkout lacks the release');
   const { run, runReleased } = await open(context);
   await runReleased(released.main, PADDED);
   assert.deepEqual(await run(`${PADDED}p-3 ,1.00\n`), { committed: 1, duplicates: 2 });

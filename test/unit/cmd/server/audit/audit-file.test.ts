@@ -1,13 +1,14 @@
 // The audit log file on a real file system: continuation after a crash and after rotation, and full or hung disks.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { closeSync, constants, existsSync, openSync, readSync } from 'node:fs';
+import { closeSync, constants, openSync, readSync } from 'node:fs';
 import { appendFile, readFile, rename, symlink, truncate, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { AuditFile } from '../../../../../cmd/server/audit/audit-file.ts';
 import { readLine } from '../../../../../cmd/server/audit/audit-line.ts';
 import { verifyAudit } from '../../../../../cmd/server/audit/verify-chain.ts';
+import { needs } from '../../../../support/prerequisites.ts';
 import { temporaryDirectory } from '../../../../support/processes.ts';
 import { until } from '../../../../support/until.ts';
 
@@ -79,8 +80,7 @@ test('a rotated file is followed by a new one, which the next start continues', 
   assert.deepEqual(await eventsIn(`${path}.1`, path), ['start', 'continued', 'start']);
 });
 
-test('on a full disk, lines are queued and counted, and are written once space is freed', async (t) => {
-  if (!existsSync('/dev/full')) return t.skip('there is no /dev/full');
+test('on a full disk, lines are queued and counted, and are written once space is freed', { skip: needs('/dev/full') }, async (t) => {
   const path = await pathIn(t);
   await symlink('/dev/full', path);
   const { file, reported } = openAt(path);

@@ -8,6 +8,7 @@ import { memoryDisk } from '../../../../../log/memory/memory-disk.ts';
 import { ListenError } from '../../../../../rpc/server-options.ts';
 import { VERSION } from '../../../../../rpc/version.ts';
 import { FakeNode } from '../../../../support/fake-node.ts';
+import { needs } from '../../../../support/prerequisites.ts';
 
 type Ask = (path: string, method?: string) => Promise<readonly [number, string]>;
 
@@ -204,7 +205,8 @@ test('metric names follow the Prometheus conventions', async (t) => {
     assert.match(name, /^ledgerline_[a-z_]+$/);
     assert.equal(name.endsWith('_total'), String(type) === 'counter', name);
   }
-  const checked = spawnSync('promtool', ['check', 'metrics'], { input: await metrics.text(), encoding: 'utf8' });
-  if (checked.error !== undefined) t.diagnostic('promtool is not installed: Debian has it in the package prometheus');
-  else assert.deepEqual([checked.status, checked.stderr], [0, '']);
+  await t.test('promtool accepts them', { skip: needs('promtool') }, async () => {
+    const checked = spawnSync('promtool', ['check', 'metrics'], { input: await metrics.text(), encoding: 'utf8' });
+    assert.deepEqual([checked.status, checked.stderr], [0, '']);
+  });
 });
