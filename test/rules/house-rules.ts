@@ -95,7 +95,7 @@ export const citesNothingOutside: Rule = ({ text }) => {
 
 /** The pure folders use no clock, randomness, I/O or asynchronous code. */
 export const isPure: Rule = ({ path, text }) => {
-  if (!path.startsWith('consensus/core/') && !path.startsWith('consensus/ledger/')) return [];
+  if (!/^consensus\/(core|ledger|accounts)\//.test(path)) return [];
   const banned: readonly (readonly [RegExp, string])[] = [
     [/\bMath\.random\b/, 'Math.random'],
     [/\bDate\b(?=[.(])/, 'Date'],

@@ -2,7 +2,7 @@
 // planted violation.
 import assert from 'node:assert/strict';
 import { execFile, execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
@@ -100,6 +100,7 @@ test('each rule accepts a good file and finds the planted mistake', () => {
     [hasNarrowComments, 'cmd/a.ts', `const a = '${'a'.repeat(120)}';\n`, `  // ${'a'.repeat(116)}\n`],
     [isPure, 'consensus/core/a.ts', '// no Date.now() here\n', 'const t = Date.now();\n'],
     [isPure, 'consensus/ledger/a.ts', 'const update = 1;\n', 'const r = Math.random();\n'],
+    [isPure, 'consensus/accounts/a.ts', 'const t = entry.timestamp;\n', 'const t = Date.now();\n'],
     [isPure, 'cmd/a.ts', 'const t = Date.now();\n', ''],
     [
       hasShortFunctions,
@@ -118,6 +119,21 @@ test('each rule accepts a good file and finds the planted mistake', () => {
     assert.deepEqual(rule({ path, text: good }), [], `${path} is good`);
     if (bad !== '') assert.equal(rule({ path, text: bad }).length, 1, `the mistake in ${path} is found: ${bad.slice(0, 40)}`);
   }
+});
+
+test('the linter rejects a clock in each pure folder', async () => {
+  const copy = temporaryDirectory();
+  cpSync(join(ROOT, 'biome.json'), join(copy, 'biome.json'));
+  const pure = ['consensus/accounts', 'consensus/core', 'consensus/ledger'];
+  for (const folder of [...pure, 'consensus/node']) {
+    mkdirSync(join(copy, folder), { recursive: true });
+    writeFileSync(join(copy, folder, 'planted.ts'), 'export const planted = Date.now();\n');
+  }
+  await assert.rejects(execute(join(ROOT, 'node_modules/.bin/biome'), ['lint', '--colors=off', '.'], { cwd: copy }), (error: Error) => {
+    const reported = [...error.message.matchAll(/^(\S+)\/planted\.ts\S* lint\/style\/noRestrictedGlobals/gm)];
+    assert.deepEqual(reported.map(([, folder]) => folder).sort(), pure);
+    return true;
+  });
 });
 
 test('test files that share a process have no top-level hook that affects the others', () => {
