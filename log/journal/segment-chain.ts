@@ -163,10 +163,10 @@ export class SegmentChain {
       }
       const window = new FileWindow(segment.file, segment.endPosition);
       while (at.position < window.size && at.end.lastIndex < to) {
-        const write = await readJournalWrite({ segment, window, position: at.position, end: at.end });
+        const write = await readJournalWrite(segment, { window, position: at.position, end: at.end });
         if (write.kind !== 'whole') throw damaged(segment, at);
         at = { sequence: at.sequence, position: at.position + write.bytes, end: write.end };
-        yield { transactions: write.transactions.filter(({ offset }) => offset > applied), bytes: write.bytes, next: at };
+        yield { transactions: write.items.filter(({ offset }) => offset > applied), bytes: write.bytes, next: at };
       }
     }
   }

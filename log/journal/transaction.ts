@@ -77,7 +77,7 @@ export class OpenTransaction {
 }
 
 /** Builds the entry that follows `end`. Its index and first offset both equal the transaction's offset. */
-export function entryAfter(end: LogEnd, payload: Uint8Array): Entry {
+export function entryAfter(end: Pick<LogEnd, 'lastIndex' | 'lastDigest'>, payload: Uint8Array): Entry {
   const index = end.lastIndex + 1;
   const body = { term: JOURNAL_TERM, type: 'batch', timestamp: 0, firstOffset: index, count: 1, payload } as const;
   return { index, ...body, previousDigest: end.lastDigest, digest: chainDigest(end.lastDigest, index, body) };

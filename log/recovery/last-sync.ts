@@ -1,11 +1,10 @@
 // Classifies an invalid last write of the newest segment: absent (the log ends here), torn by a crash, or unclear.
-// RECOVERY.md ("Classifying invalid data") gives the rules and their rationale.
+// torn-write.ts has the rules that the journal shares. See RECOVERY.md ("Classifying invalid data").
 import type { LogPosition } from '../../consensus/vocabulary/types.ts';
 import type { FileWindow } from '../disk/file-window.ts';
 import type { SegmentHeader } from '../format/segment-header.ts';
-import { countZeroParts, hasMark } from '../format/write-unit.ts';
 import { zeroedTo } from '../segments/segment.ts';
-import type { ReadWrite } from '../segments/write-reader.ts';
+import { damageOf, hasDataAfterWrite, type InvalidTail, looksTorn } from './torn-write.ts';
 
 /** A range of bytes of one segment. */
 export interface ByteRange {
@@ -35,47 +34,14 @@ export interface LastWriteOutcome {
   readonly unclear: UnclearWrite | undefined;
 }
 
-type BadWrite = Exclude<ReadWrite, { readonly kind: 'whole' }>;
-
-/** Classifies the write at `position`. The caller has found no proof that anything after that position was fsynced. */
-export async function classifyInvalidWrite(options: {
-  readonly source: NewestSource;
-  readonly position: number;
-  readonly write: BadWrite;
-}): Promise<LastWriteOutcome> {
-  const { source, position, write } = options;
-  const dataEnd = await source.window.endOfData(position);
+/** The caller has found no proof that anything after the start of the write was fsynced. */
+export async function classifyInvalidWrite(source: NewestSource, tail: InvalidTail): Promise<LastWriteOutcome> {
+  const { position, dataEnd } = tail;
   if (!isTruncated(source, position)) {
     if (dataEnd === position) return { torn: undefined, unclear: undefined };
-    if (await looksTorn(options, dataEnd)) return { torn: { position, bytes: dataEnd - position }, unclear: undefined };
+    if (await looksTorn(tail)) return { torn: { position, bytes: dataEnd - position }, unclear: undefined };
   }
-  const badPosition = write.kind === 'bad' ? write.position : position;
-  return { torn: undefined, unclear: { position: badPosition, why: describe(write), claim: claimOf({ position, write, dataEnd }) } };
-}
-
-async function looksTorn(
-  options: { readonly source: NewestSource; readonly position: number; readonly write: BadWrite },
-  dataEnd: number,
-): Promise<boolean> {
-  const { source, position, write } = options;
-  // The header is still zero but later bytes are not, so part of the write never reached the disk.
-  if (write.kind === 'no-header') return !hasMark(write.bytes);
-  const { header } = write;
-  const writeEnd = position + header.bytes;
-  // The extra data belongs to a later write, which can only have started after this one was fsynced.
-  if (dataEnd > writeEnd) return false;
-  // The last byte of the end mark is zero, or the file ends before it.
-  if (dataEnd < writeEnd) return true;
-  return (await zeroPartsOf(source, position, writeEnd)) > header.zeroParts;
-}
-
-/** Counts the all-zero 512-byte parts of a write, whether they were written as zeros or never written. */
-async function zeroPartsOf({ window }: NewestSource, position: number, end: number): Promise<number> {
-  let zeroParts = 0;
-  await window.forEachChunk(position, end, (chunk, at) => {
-    zeroParts += countZeroParts(chunk, at);
-  });
-  return zeroParts;
+  return { torn: undefined, unclear: { ...damageOf(tail), claim: claimOf(tail) } };
 }
 
 /** Whether the file is shorter than preallocation guarantees for a log ending at `position`. No crash causes that. */
@@ -87,13 +53,9 @@ function isTruncated({ window, header, capacity }: NewestSource, position: numbe
  * The last log position that the write may have contained. `undefined` if its header is invalid, or if an unknown write
  * followed it.
  */
-function claimOf(bad: { readonly position: number; readonly write: BadWrite; readonly dataEnd: number }): LogPosition | undefined {
-  const { position, write, dataEnd } = bad;
-  if (write.kind === 'no-header' || dataEnd > position + write.header.bytes) return undefined;
+function claimOf(tail: InvalidTail): LogPosition | undefined {
+  const { write } = tail;
+  if (write.kind === 'no-header' || hasDataAfterWrite(tail)) return undefined;
   const { lastTerm, firstIndex, frames } = write.header;
   return { term: lastTerm, index: firstIndex + frames - 1 };
-}
-
-function describe(write: BadWrite): string {
-  return write.kind === 'bad' ? write.why : 'the header of a write is damaged';
 }

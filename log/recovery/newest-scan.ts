@@ -6,17 +6,19 @@ import type { DiskFile } from '../../consensus/ports/disk.ts';
 import { RECOVERY_READ_BYTES } from '../../consensus/vocabulary/limits.ts';
 import type { DamagedRange } from '../../consensus/vocabulary/types.ts';
 import { FileWindow } from '../disk/file-window.ts';
-import { alignUp } from '../format/bytes.ts';
-import { decodeFrameHeader, FRAME_HEADER_BYTES } from '../format/frame.ts';
-import type { LogEnd } from '../format/log-end.ts';
+import { entryOf } from '../format/chain-digest.ts';
+import { corrupt, unknownVersion } from '../format/errors.ts';
+import { decodeFrameHeader, FRAME_HEADER_BYTES, frameBytes } from '../format/frame.ts';
+import { type LogEnd, logEndAfter } from '../format/log-end.ts';
 import { SEGMENT_HEADER_BYTES, type SegmentHeader, segmentSeed, startOf } from '../format/segment-header.ts';
-import { decodeWriteHeader, WRITE_ALIGNMENT, WRITE_HEADER_BYTES, type WriteHeader } from '../format/write-unit.ts';
+import { WRITE_HEADER_BYTES, type WriteHeader } from '../format/write-unit.ts';
 import type { SyncedPosition } from '../identity/hard-state-file.ts';
 import { addValidFrames, type OpenDamage, scanFrames } from '../segments/frame-scan.ts';
 import { closeAt } from '../segments/sealing.ts';
-import { SegmentIndex } from '../segments/segment-index.ts';
-import { readWrite } from '../segments/write-reader.ts';
+import { type LocatedEntry, SegmentIndex } from '../segments/segment-index.ts';
+import { type FrameContent, readWrite } from '../segments/write-reader.ts';
 import { type ByteRange, classifyInvalidWrite, type NewestSource, type UnclearWrite } from './last-sync.ts';
+import { forEachLaterHeader, type InvalidTail } from './torn-write.ts';
 
 export interface NewestScan {
   readonly index: SegmentIndex;
@@ -45,6 +47,19 @@ type Proof = {
   | { readonly by: 'write'; readonly write: WriteHeader }
 );
 
+const ENTRIES: FrameContent<LocatedEntry> = {
+  name: 'an entry',
+  inconsistentHeader: corrupt,
+  unknownType: (code, location) => unknownVersion(`an entry has the unknown type ${code}`, location),
+  // The log accepts every frame of a known type.
+  checkVersion() {},
+  decode(header, payload, { position }) {
+    const { index, type, firstOffset, timestamp } = header;
+    const end = logEndAfter(entryOf(header, payload));
+    return { item: { index, type, position, endPosition: position + frameBytes(payload.length), firstOffset, timestamp, end }, end };
+  },
+};
+
 /** Throws `CORRUPT` for data that neither a crash nor bit rot explains, and `VERSION` for an unknown entry type. */
 export async function scanNewest(options: {
   readonly file: DiskFile;
@@ -62,17 +77,18 @@ export async function scanNewest(options: {
   let position = SEGMENT_HEADER_BYTES;
   let lastWrite: ByteRange | undefined;
   for (;;) {
-    const write = await readWrite({ ...source, position, end: index.end });
+    const write = await readWrite({ ...source, position, positionMax: Number.POSITIVE_INFINITY, end: index.end }, ENTRIES);
     if (write.kind === 'whole') {
-      for (const entry of write.entries) index.add(entry);
+      for (const entry of write.items) index.add(entry);
       lastWrite = { position, bytes: write.bytes };
       position += write.bytes;
       continue;
     }
-    const proof = await furthestProof(source, position, synced);
+    const tail = { window, seed: source.seed, write, position, dataEnd: await window.endOfData(position) };
+    const proof = await furthestProof(tail, synced);
     const found = { index, endPosition: position, wholeEnd: index.end, ranges };
     if (proof === undefined) {
-      const classified = await classifyInvalidWrite({ source, position, write });
+      const classified = await classifyInvalidWrite(source, tail);
       const unsynced = classified.unclear === undefined ? lastWrite : await keepValidPrefix({ source, position, index, lastWrite });
       return { ...found, ...classified, unsynced, bytesRead: window.bytesRead };
     }
@@ -100,23 +116,16 @@ async function keepValidPrefix(options: {
   return index.endPosition <= position ? lastWrite : { position: from, bytes: index.endPosition - from };
 }
 
-/** Finds the furthest position after `position` below which everything is proven to have been fsynced. */
-async function furthestProof(
-  { window, seed }: NewestSource,
-  position: number,
-  synced: SyncedPosition | undefined,
-): Promise<Proof | undefined> {
+/** Finds the furthest position after the invalid write below which everything is proven to have been fsynced. */
+async function furthestProof(tail: InvalidTail, synced: SyncedPosition | undefined): Promise<Proof | undefined> {
+  const { position } = tail;
   let proof: Proof | undefined;
   if (synced !== undefined && synced.position > position) {
     proof = { position: synced.position, firstIndex: synced.end.lastIndex + 1, by: 'hard-state', end: synced.end };
   }
-  const dataEnd = await window.endOfData(position);
-  await window.forEachChunk(position + WRITE_ALIGNMENT, alignUp(dataEnd, WRITE_ALIGNMENT), (chunk, chunkAt) => {
-    for (let at = 0; at < chunk.length; at += WRITE_ALIGNMENT) {
-      const write = decodeWriteHeader(chunk.subarray(at, at + WRITE_HEADER_BYTES), { seed, position: chunkAt + at });
-      if (write === undefined || write.syncedTo !== write.position || write.position <= (proof?.position ?? position)) continue;
-      proof = { position: write.position, firstIndex: write.firstIndex, by: 'write', write };
-    }
+  await forEachLaterHeader(tail, (write) => {
+    if (write.syncedTo !== write.position || write.position <= (proof?.position ?? position)) return;
+    proof = { position: write.position, firstIndex: write.firstIndex, by: 'write', write };
   });
   return proof;
 }

@@ -163,21 +163,21 @@ export const LOG_BUGS = {
   },
   'torn-tail-refused': {
     story: 'A truncated last write prevents startup (etcd had this bug).',
-    file: 'log/recovery/last-sync.js',
+    file: 'log/recovery/torn-write.js',
     find: 'if (dataEnd < writeEnd)',
     replace: 'if (false)',
     crashStates: ['append-one-by-one'],
   },
   'torn-header-refused': {
     story: 'A write of which only later sectors reached the disk prevents startup (etcd had this bug).',
-    file: 'log/recovery/last-sync.js',
+    file: 'log/recovery/torn-write.js',
     find: '!hasMark(write.bytes)',
     replace: 'false',
     crashStates: ['append-one-by-one'],
   },
   'sectors-of-zeros-not-counted': {
     story: 'A write whose middle sector is still old is classified as corrupt instead of torn.',
-    file: 'log/recovery/last-sync.js',
+    file: 'log/recovery/torn-write.js',
     find: '> header.zeroParts',
     replace: '> header.zeroParts + 1',
     crashStates: ['append-one-by-one'],
@@ -353,9 +353,9 @@ export const LOG_BUGS = {
   },
   'membership-lost-by-recovery': {
     story: 'Recovery does not recognize a membership entry in the newest segment.',
-    file: 'log/segments/write-reader.js',
-    find: 'entries.push({ index, type,',
-    replace: "entries.push({ index, type: 'no-op',",
+    file: 'log/recovery/newest-scan.js',
+    find: 'item: { index, type,',
+    replace: "item: { index, type: 'no-op',",
     crashStates: ['append-batches'],
   },
   'snapshot-received-not-durable': {
