@@ -10,12 +10,21 @@ import {
 import { type PlannedHistory, plannedHistory } from '../../../log/archive/restore/restore-archive.ts';
 import { historyDigest } from '../../../log/backup/manifest.ts';
 import { toHex } from '../../../log/format/bytes.ts';
-import { CommandError, EXIT } from '../../shared/exit.ts';
-import { shellLine } from '../../shared/shell.ts';
+import type { CommandError } from '../../shared/exit.ts';
 import { parseInteger } from '../common/client-settings.ts';
 import { tableText } from '../common/table.ts';
-import { type CutArguments, parseEnd, recoveryTargetsOf, withIsoTime } from './backup-cut.ts';
 import { holdsText, rangeJson } from './backup-open.ts';
+import {
+  type CutArguments,
+  cutEndOf,
+  endText,
+  notInBackup,
+  parseEnd,
+  type RestorePlan,
+  recoveryTargetsOf,
+  toFlags,
+  withIsoTime,
+} from './restore-plan.ts';
 
 /** The target of each partition, in order. A value of `--to` may end with `@INDEX`. Throws a usage error. */
 export function archiveTargetsOf({ to = [], until }: CutArguments, partitions: number): PartitionTarget[] {
@@ -30,7 +39,7 @@ export function archiveTargetsOf({ to = [], until }: CutArguments, partitions: n
 }
 
 /** Throws `NOT_IN_BACKUP` if the archive does not reach a target, and `ArchiveError`. */
-export async function planHistory(archive: Archive, targets: readonly PartitionTarget[], options: PlanOptions): Promise<PlannedHistory> {
+export async function archivePlan(archive: Archive, targets: readonly PartitionTarget[], options: PlanOptions): Promise<RestorePlan> {
   const partitions: PlannedPartition[] = [];
   for (const [at, target] of targets.entries()) {
     const plan = await planPartition(archive, at + 1, { ...target, ...options });
@@ -40,7 +49,15 @@ export async function planHistory(archive: Archive, targets: readonly PartitionT
   const history = plannedHistory(archive, partitions);
   checkCoversTime(history);
   checkCoversEarlierRestore(history, { earlier: archive.identity.earlier[0], targets });
-  return history;
+  const hasTarget = targets.some(({ point }) => point !== undefined);
+  const ends = hasTarget ? partitions.map((partition) => cutEndOf(partition, partition.leftOut)) : [];
+  return {
+    history,
+    marks: partitions.map(({ info }) => info),
+    to: toValues(history),
+    json: { ...historyJson(history), ...(hasTarget ? { ends } : {}) },
+    text: [historyText(history), ...ends.filter(({ leftOut }) => leftOut !== null).map(endText)].join('\n'),
+  };
 }
 
 /** A restored cluster uploads the restored log again. Until it finishes, only the earlier archive has all of it. */
@@ -56,13 +73,13 @@ function checkCoversEarlierRestore(
   if (short.length === 0) return;
   throw notInBackup(
     `${history.location} lacks transactions that its cluster was restored with: ${short.join(', ')}`,
-    `if the cluster still runs, retry when more is archived; or ${repeatRestoreHint(earlier)}; or accept what is archived with ${toFlags(history)}`,
+    `if the cluster still runs, retry when more is archived; or ${repeatRestoreHint(earlier)}; or accept what is archived with ${toFlags(toValues(history))}`,
   );
 }
 
 /** The offsets matter, because the earlier archive may continue with transactions that the restore excluded. */
 function repeatRestoreHint({ url, restoredOffsets }: EarlierArchive): string {
-  const flags = shellLine(restoredOffsets.flatMap((offset, at) => ['--to', `${at + 1}:${offset}`]));
+  const flags = toFlags(restoredOffsets.map((offset, at) => `${at + 1}:${offset}`));
   return `restore from the earlier archive ${url} with ${flags}, which omits everything committed since that restore`;
 }
 
@@ -76,7 +93,7 @@ function checkCoversTime(history: PlannedHistory): void {
   const ends = unproven.map((partition) => `partition ${partition.partition} (last transaction: ${lastTimeText(partition)})`);
   throw notInBackup(
     `${history.location} may lack transactions from before --until: it has no entry from that time or later in ${ends.join(', ')}`,
-    `if the cluster still runs, run ledgerline snapshot take on each of them and retry; or accept what is archived with ${toFlags(history)}`,
+    `if the cluster still runs, run ledgerline snapshot take on each of them and retry; or accept what is archived with ${toFlags(toValues(history))}`,
   );
 }
 
@@ -110,20 +127,12 @@ function notInArchive(
   );
 }
 
-function notInBackup(message: string, hint: string): CommandError {
-  return new CommandError(message, { exit: EXIT.failed, code: 'NOT_IN_BACKUP', hint });
-}
-
 /** The values of `--to` that select this history, even after the archive has gained entries or snapshots. */
 function toValues({ partitions }: PlannedHistory): string[] {
   return partitions.map(({ partition, base, last }) => `${partition}:${last.nextOffset - 1}@${base.index}`);
 }
 
-export function toFlags(history: PlannedHistory): string {
-  return shellLine(toValues(history).flatMap((value) => ['--to', value]));
-}
-
-export function historyJson(history: PlannedHistory): Record<string, unknown> {
+function historyJson(history: PlannedHistory): Record<string, unknown> {
   return {
     digest: historyDigest(history),
     cluster: history.cluster,
@@ -136,7 +145,7 @@ export function historyJson(history: PlannedHistory): Record<string, unknown> {
   };
 }
 
-export function historyText({ partitions }: PlannedHistory): string {
+function historyText({ partitions }: PlannedHistory): string {
   return tableText({
     columns: ['partition', 'holds', 'last offset', 'last transaction', 'last index', 'chain digest'],
     rows: partitions.map((plan) => {

@@ -1,4 +1,4 @@
-// Shared code of the backup commands: opening a backup, locking a data directory, and formatting a manifest.
+// Shared code of the backup commands: opening a backup, locking a data directory, and reporting progress and manifests.
 
 import { stat } from 'node:fs/promises';
 import type { LogBase } from '../../../consensus/vocabulary/types.ts';
@@ -15,6 +15,7 @@ import { pathOf } from '../../shared/paths.ts';
 import { bytesAmount } from '../../shared/units.ts';
 import type { Context } from '../common/context.ts';
 import { asCommandError } from '../common/log-errors.ts';
+import { maybeProgress } from '../common/progress.ts';
 import type { Renderer } from '../common/render.ts';
 import { tableText } from '../common/table.ts';
 
@@ -25,6 +26,29 @@ export interface OutputContext {
 
 /** Printed when a resumable command is interrupted. */
 export const RESUME_NOTE = 'interrupted: run the same command again to resume';
+
+/**
+ * Runs `work` with a progress bar. It reports the bytes that it has processed to `onProgress`, which throws after
+ * Ctrl-C. If the unit of the bar is not bytes, `done` returns its position.
+ */
+export async function withProgress<T>(
+  { context, render }: OutputContext,
+  bar: { readonly label: string; readonly total: number; readonly unit: string; readonly done?: () => number },
+  work: (onProgress: (bytes: number) => void) => Promise<T>,
+): Promise<T> {
+  const progress = await maybeProgress({ ...context, render }, bar);
+  let bytes = 0;
+  try {
+    return await work((added) => {
+      context.signal.throwIfAborted();
+      bytes += added;
+      if (bar.done === undefined) progress.update(bytes);
+      else progress.update(bar.done(), bytesAmount(bytes));
+    });
+  } finally {
+    progress.stop();
+  }
+}
 
 /** Opens a backup, or one generation of it. Locks nothing. Throws if the manifest is missing or damaged. */
 export async function openBackup(directory: string): Promise<BackupSource> {

@@ -1,20 +1,21 @@
-// `ledgerline backup verify`: checks every file of a backup against the manifest, then restores the backup into a
-// temporary directory and starts a real node on it. The node's history and state must match the source cluster's. The
-// backup is not modified.
-import { backupHistory } from '../../../log/backup/history-source.ts';
+// `ledgerline backup verify`: checks every file of a backup or every object of an archive, and then tests the restore
+// of its newest state (trial-restore.ts). The source is not modified.
+import type { Archive } from '../../../log/archive/archive-types.ts';
+import { checkPartition, type PartitionCheck } from '../../../log/archive/restore/archive-check.ts';
 import { type BackedUpPartition, historyDigest } from '../../../log/backup/manifest.ts';
 import { type BackupSource, checkBackupFile, readBackupEntries } from '../../../log/backup/reading.ts';
 import { LogError } from '../../../log/format/errors.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
+import { bytesAmount } from '../../shared/units.ts';
 import { outputFormat } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';
-import { maybeProgress } from '../common/progress.ts';
 import { Renderer } from '../common/render.ts';
-import { type ArchiveFlags, locationToRead } from './archive-access.ts';
-import { verifyArchive } from './archive-verify.ts';
-import { generationsOf } from './backup-generations.ts';
-import { bytesOf, manifestJson, manifestText, type OutputContext, openBackup } from './backup-open.ts';
-import { isSound, trialRestore, verdictLines } from './trial-restore.ts';
+import { type ArchiveFlags, accessOf, locationToRead, withArchive } from './archive-access.ts';
+import { archivePlan, archiveTargetsOf } from './archive-plan.ts';
+import { backupPlan } from './backup-cut.ts';
+import { gapText, generationsOf } from './backup-generations.ts';
+import { bytesOf, type OutputContext, openBackup, withProgress } from './backup-open.ts';
+import { isSound, type Trial, trialRestore, verdictLines } from './trial-restore.ts';
 
 export interface BackupVerifyArguments extends ArchiveFlags {
   readonly dir: string;
@@ -31,51 +32,109 @@ interface BackupFinding {
   readonly what: string;
 }
 
+/** The result of reading every byte of the source. */
+interface SourceCheck {
+  readonly findings: readonly BackupFinding[];
+  /** The findings as text. */
+  readonly damage: readonly string[];
+  /** What was checked, for the JSON result and for the text of an undamaged source. */
+  readonly json: Record<string, unknown>;
+  readonly lines: readonly string[];
+  /** Called only if there are no findings. */
+  planTrial(): Promise<Trial>;
+}
+
 export async function runBackupVerify(args: BackupVerifyArguments, context: Context): Promise<ExitCode> {
-  const render = new Renderer(outputFormat(args.output, context.env), context.streams);
+  const output = { context, render: new Renderer(outputFormat(args.output, context.env), context.streams), parent: args.scratch };
   const location = locationToRead(args);
-  if (location.kind === 'archive') return verifyArchive(location.url, args, { context, render });
-  const source = await openBackup(location.directory);
-  const { earlier, json, lines: generations } = await generationsOf(source);
-  const findings: BackupFinding[] = [];
-  for (const manifest of [...earlier, source.manifest]) findings.push(...(await checkFiles({ ...source, manifest }, { context, render })));
+  if (location.kind === 'backup') return conclude(await checkBackup(await openBackup(location.directory), output), output);
+  return withArchive(accessOf(location.url, args), context, async (archive) => conclude(await checkArchive(archive, output), output));
+}
+
+/** Reports the damage. If there is none, tests the restore and reports its verdicts. */
+async function conclude(check: SourceCheck, output: OutputContext & { readonly parent: string | undefined }): Promise<ExitCode> {
+  const { findings, damage, json, lines } = check;
+  const { render } = output;
   if (findings.length > 0) {
-    render.document({ sound: false, findings, ...manifestJson(source.manifest), ...json }, () => findings.map(findingText).join('\n'));
+    render.document({ sound: false, findings, ...json }, () => damage.map((text) => `damage: ${text}`).join('\n'));
     return EXIT.damage;
   }
-  const { manifest } = source;
-  const trial = { history: backupHistory(source), marks: manifest.partitions.map(({ state }) => state), bytes: bytesOf(manifest) };
-  const verdicts = await trialRestore(trial, { parent: args.scratch, context, render });
-  render.document({ sound: isSound(verdicts), findings: [], verdicts, ...manifestJson(manifest), ...json }, () =>
-    [manifestText(manifest), ...generations, ...verdictLines(verdicts, historyDigest(manifest))].join('\n'),
+  const trial = await check.planTrial();
+  const { plan } = trial;
+  const verdicts = await trialRestore(trial, output);
+  render.document({ sound: isSound(verdicts), findings, verdicts, ...json, ...plan.json }, () =>
+    [plan.text, ...lines, ...verdictLines(verdicts, historyDigest(plan.history))].join('\n'),
   );
   return isSound(verdicts) ? EXIT.ok : EXIT.damage;
 }
 
-/** Checks every file against its digest. On a mismatch, reads the partition's entries to locate the corruption. */
-async function checkFiles(source: BackupSource, { context, render }: OutputContext): Promise<BackupFinding[]> {
-  const { manifest } = source;
-  const progress = await maybeProgress({ ...context, render }, { label: 'checking', total: bytesOf(manifest), unit: 'bytes' });
+async function checkArchive(archive: Archive, output: OutputContext): Promise<SourceCheck> {
+  const { cluster, partitions, earlier } = archive.identity;
+  const onNote = (text: string): void => output.render.note(text);
+  const checks: PartitionCheck[] = [];
+  await withProgress(
+    output,
+    { label: 'checking', total: partitions, unit: 'partitions', done: () => checks.length },
+    async (onProgress) => {
+      for (let partition = 1; partition <= partitions; partition++) checks.push(await checkPartition(archive, partition, onProgress));
+    },
+  );
+  const checked = checks.map(({ partition, chunks, snapshots, bytes }) => ({ partition, chunks, snapshots, bytes }));
+  const findings = checks
+    .flatMap((check) => check.findings)
+    .map(({ object, what }) => ({ file: object, position: null, index: null, what }));
+  const gaps = checks.flatMap(({ gap }) => gap ?? []);
+  for (const gap of gaps) onNote(`WARNING: ${gapText(gap)} lie between the earlier archive and this one, and cannot be read`);
+  return {
+    findings,
+    damage: findings.map(({ what }) => what),
+    json: { cluster, archive: archive.url, checked, gaps, earlierArchives: earlier.map(({ url }) => url) },
+    lines: [
+      ...checked.map(
+        ({ partition, chunks, snapshots, bytes }) =>
+          `partition ${partition}: checked ${chunks} chunks and ${snapshots} snapshots, ${bytesAmount(bytes)}`,
+      ),
+      ...earlier.map(({ url }) => `not checked: the earlier history in ${url}`),
+    ],
+    planTrial: async () => ({
+      plan: await archivePlan(archive, archiveTargetsOf({}, partitions), { damaged: new Set(), onNote }),
+      bytes: checks.reduce((sum, { restoreBytes }) => sum + restoreBytes, 0),
+    }),
+  };
+}
+
+async function checkBackup(source: BackupSource, output: OutputContext): Promise<SourceCheck> {
+  const { earlier, json, lines } = await generationsOf(source);
   const findings: BackupFinding[] = [];
-  let done = 0;
-  try {
+  for (const manifest of [...earlier, source.manifest]) findings.push(...(await checkFiles({ ...source, manifest }, output)));
+  const plan = backupPlan(source);
+  return {
+    findings,
+    damage: findings.map(findingText),
+    json: { ...plan.json, ...json },
+    lines,
+    planTrial: async () => ({ plan, bytes: bytesOf(source.manifest) }),
+  };
+}
+
+/** Checks every file against its digest. On a mismatch, reads the partition's entries to locate the corruption. */
+function checkFiles(source: BackupSource, output: OutputContext): Promise<BackupFinding[]> {
+  const { manifest } = source;
+  return withProgress(output, { label: 'checking', total: bytesOf(manifest), unit: 'bytes' }, async (onProgress) => {
+    const findings: BackupFinding[] = [];
     for (const partition of manifest.partitions) {
       let isDamaged = false;
       for (const file of partition.files) {
-        context.signal.throwIfAborted();
         const found = await damageIn(() => checkBackupFile(source, file));
         if (found !== undefined) findings.push(found);
         isDamaged ||= found !== undefined;
-        done += file.bytes;
-        progress.update(done);
+        onProgress(file.bytes);
       }
       const located = isDamaged ? await damageIn(() => readAll(source, partition)) : undefined;
       if (located !== undefined) findings.push(located);
     }
-  } finally {
-    progress.stop();
-  }
-  return findings;
+    return findings;
+  });
 }
 
 async function readAll(source: BackupSource, partition: BackedUpPartition): Promise<void> {
@@ -93,5 +152,5 @@ async function damageIn(check: () => Promise<void>): Promise<BackupFinding | und
 }
 
 function findingText({ file, position, index, what }: BackupFinding): string {
-  return `damage: ${what} (${file}${position === null ? '' : `, byte ${position}`}${index === null ? '' : `, entry ${index}`})`;
+  return `${what} (${file}${position === null ? '' : `, byte ${position}`}${index === null ? '' : `, entry ${index}`})`;
 }

@@ -1,77 +1,145 @@
 // `ledgerline restore`: creates one node's data directory from a backup or an archive. When all initial members are
 // restored to the same history, they bootstrap a new cluster with it.
 
+import { DamagedSnapshotError, fallbackNote } from '../../../log/archive/restore/partition-plan.ts';
 import { restoreArchive } from '../../../log/archive/restore/restore-archive.ts';
-import { backupHistory } from '../../../log/backup/history-source.ts';
+import type { ArchiveUrl } from '../../../log/archive/stores/open-store.ts';
+import type { HistorySource } from '../../../log/backup/history-source.ts';
 import { historyDigest } from '../../../log/backup/manifest.ts';
-import { restoreBackup } from '../../../log/backup/restoring.ts';
-import { loadConfig } from '../../server/server-config.ts';
+import { type RestoreObserver, restoreBackup } from '../../../log/backup/restoring.ts';
+import type { ArchiveSource } from '../../../log/identity/archive-source-file.ts';
+import { loadConfig, type ServerConfig } from '../../server/server-config.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
-import { shellLine } from '../../shared/shell.ts';
 import { outputFormat } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';
-import { maybeProgress } from '../common/progress.ts';
 import { Renderer } from '../common/render.ts';
-import { type ArchiveFlags, locationToRead } from './archive-access.ts';
-import { restoreFromArchive, warnAboutArchiveSettings } from './archive-restore.ts';
-import { cutBackup, endText } from './backup-cut.ts';
+import { type ArchiveFlags, accessOf, effectiveSettings, isConfigured, locationToRead, withArchive } from './archive-access.ts';
+import { archivePlan, archiveTargetsOf } from './archive-plan.ts';
+import { backupPlan, cutBackup } from './backup-cut.ts';
 import { unevenPartitionsWarning } from './backup-generations.ts';
-import { bytesOf, manifestJson, manifestText, openBackup, RESUME_NOTE } from './backup-open.ts';
+import { bytesOf, type OutputContext, openBackup, RESUME_NOTE, withProgress } from './backup-open.ts';
+import { type CutArguments, type RestorePlan, toFlags } from './restore-plan.ts';
 import { checkTarget, nextStepsText, restoreInto, rootWarning } from './restore-target.ts';
 
-export interface RestoreArguments extends ArchiveFlags {
+export interface RestoreArguments extends ArchiveFlags, CutArguments {
   readonly dir: string;
   /** The configuration file of the node to restore. */
   readonly config: string;
   readonly output?: string | undefined;
-  /** The last offset to restore, as `OFFSET` or `PARTITION:OFFSET`. */
-  readonly to?: readonly string[] | undefined;
-  /** Alternative to `to`: omit everything that committed at or after this time. */
-  readonly until?: string | undefined;
+}
+
+interface Restore {
+  readonly config: ServerConfig;
+  /** The ids of the other initial members. */
+  readonly others: readonly string[];
+  readonly plan: RestorePlan;
+  /** The archive that has the history before the restored log. */
+  readonly archive: ArchiveSource | undefined;
+  /** The size of a backup. A plan for an archive has no size, so its progress is counted in transactions. */
+  readonly bytes: number | undefined;
 }
 
 export async function runRestore(args: RestoreArguments, context: Context): Promise<ExitCode> {
   const render = new Renderer(outputFormat(args.output, context.env), context.streams);
+  const output = { context, render };
   const location = locationToRead(args);
-  if (location.kind === 'archive') return restoreFromArchive(location.url, args, { context, render });
-  const backup = await openBackup(location.directory);
-  const config = await loadConfig(args.config, context.env);
-  const partitions = backup.manifest.partitions.length;
-  const others = await checkTarget(config, { location: backup.path, partitions, limits: backup.manifest.limits });
-  const { id, data } = config.node;
+  const { config, others, plan, archive } = await (location.kind === 'archive'
+    ? restoreFromArchive(location.url, args, output)
+    : restoreFromBackup(location.directory, args, output));
+  if (archive !== undefined) warnAboutArchiveSettings(archive.settings.url, config, output);
+  const nextSteps = nextStepsText(config, { others, digest: historyDigest(plan.history), flags: toFlags(plan.to) });
+  render.document({ node: config.node.id, data: config.node.data, ...plan.json }, () => `${plan.text}\n${nextSteps}`);
+  return EXIT.ok;
+}
+
+async function restoreFromBackup(directory: string, args: RestoreArguments, output: OutputContext): Promise<Restore> {
+  const backup = await openBackup(directory);
+  const { partitions, limits, archive } = backup.manifest;
+  const config = await loadConfig(args.config, output.context.env);
+  const others = await checkTarget(config, { location: backup.path, partitions: partitions.length, limits });
   const { source, ends } = await cutBackup(backup, args);
   const uneven = ends.length === 0 ? await unevenPartitionsWarning(backup) : undefined;
-  if (uneven !== undefined) render.note(uneven);
-  const progress = await maybeProgress({ ...context, render }, { label: 'restoring', total: bytesOf(source.manifest), unit: 'bytes' });
-  const { archive } = source.manifest;
-  const history = backupHistory(source);
-  let done = 0;
-  const onProgress = (bytes: number): void => {
-    context.signal.throwIfAborted();
-    done += bytes;
-    progress.update(done);
+  if (uneven !== undefined) output.render.note(uneven);
+  const restore = { config, others, plan: backupPlan(source, ends), archive, bytes: bytesOf(source.manifest) };
+  await execute(restore, output);
+  return restore;
+}
+
+/** Damage inside a snapshot shows only during its download. The restore then continues with a new plan. */
+async function restoreFromArchive(url: ArchiveUrl, args: RestoreArguments, output: OutputContext): Promise<Restore> {
+  const { context, render } = output;
+  const config = await loadConfig(args.config, context.env);
+  const access = accessOf(url, args, config.archive);
+  const damaged = new Set<string>();
+  const notes = new Set<string>();
+  const onNote = (text: string): void => {
+    if (!notes.has(text)) render.note(text);
+    notes.add(text);
   };
+  return withArchive(access, context, async (archive) => {
+    const others = await checkTarget(config, { ...archive.identity, location: archive.url });
+    const targets = archiveTargetsOf(args, archive.identity.partitions);
+    const source = {
+      earlier: archive.identity.earlier,
+      settings: await effectiveSettings(access.settings, context.env),
+      keyFile: archive.isEncrypted ? access.keyFile : undefined,
+    };
+    for (;;) {
+      const restore = { config, others, plan: await archivePlan(archive, targets, { damaged, onNote }), archive: source, bytes: undefined };
+      try {
+        await execute(restore, output);
+        return restore;
+      } catch (error) {
+        if (!(error instanceof DamagedSnapshotError)) throw error;
+        damaged.add(error.object);
+        onNote(fallbackNote(error.message));
+      }
+    }
+  });
+}
+
+async function execute({ config, plan: { history }, archive, bytes }: Restore, output: OutputContext): Promise<void> {
+  const { context, render } = output;
+  const directory = { ...config.node, partitions: history.partitions.length, segmentBytes: config.segmentBytes };
+  let transactions = 0;
+  const onEntry: RestoreObserver['onEntry'] = async (_, { count }) => {
+    transactions += count;
+  };
+  const size =
+    bytes === undefined
+      ? { total: transactionsOf(history), unit: 'transactions', done: () => transactions }
+      : { total: bytes, unit: 'bytes' };
   try {
-    const ownerWarning = await restoreInto({ id, data, partitions, segmentBytes: config.segmentBytes }, (target) =>
-      archive === undefined
-        ? restoreBackup(history, target, { onProgress })
-        : restoreArchive({ ...archive, history }, target, { onProgress }),
+    const ownerWarning = await withProgress(output, { label: 'restoring', ...size }, (onProgress) =>
+      restoreInto(directory, (target) =>
+        archive === undefined
+          ? restoreBackup(history, target, { onProgress })
+          : restoreArchive({ ...archive, history }, target, { onProgress, onEntry }),
+      ),
     );
-    const warning = ownerWarning ?? (await rootWarning(data));
-    progress.stop();
+    const warning = ownerWarning ?? (await rootWarning(directory.data));
     if (warning !== undefined) render.note(warning);
   } finally {
-    progress.stop();
     if (context.signal.aborted) render.note(RESUME_NOTE);
   }
-  if (archive !== undefined) warnAboutArchiveSettings(archive.settings.url, config, { context, render });
-  const { manifest } = source;
-  render.document({ node: id, data, ...manifestJson(manifest), ...(ends.length === 0 ? {} : { ends }) }, () => {
-    // A time argument can resolve differently on the next node, so suggest offsets instead.
-    const flags = shellLine(ends.flatMap(({ partition, lastOffset }) => ['--to', `${partition}:${lastOffset}`]));
-    return [manifestText(manifest), ...ends.map(endText), nextStepsText(config, { others, digest: historyDigest(manifest), flags })].join(
-      '\n',
+}
+
+function transactionsOf({ partitions }: HistorySource): number {
+  return partitions.reduce((sum, { base, last }) => sum + last.nextOffset - base.nextOffset, 0);
+}
+
+/** Warns if the configuration would not let the new cluster archive, or keep reading the history at `url`. */
+function warnAboutArchiveSettings(url: string, config: ServerConfig, { render }: OutputContext): void {
+  if (isConfigured(url, config.archive)) {
+    render.note(
+      `WARNING: archive.url in ${config.file} is the archive of the old cluster, and the new cluster never writes there. ` +
+        'Set it to a new, empty location on all nodes: until then, nothing is archived and the log is not compacted',
     );
-  });
-  return EXIT.ok;
+  }
+  if (config.archive === undefined && config.storage.retention.keep !== 'everything') {
+    render.note(
+      `WARNING: ${config.file} sets storage.retention without an archive. After its first compaction, the new cluster cannot read ` +
+        `the history in ${url}. Before you start the nodes, set archive.url to a new, empty location on all of them`,
+    );
+  }
 }

@@ -1,21 +1,18 @@
 // The last step of `backup verify`: restores a history into a scratch directory, starts a real node on it, and compares
 // the node's history and state with an independent replay. The node gets no reference to an archive.
-import type { HistorySource } from '../../../log/backup/history-source.ts';
 import type { PartitionRange, StateMark } from '../../../log/backup/manifest.ts';
 import { type RestoreObserver, restoreBackup } from '../../../log/backup/restoring.ts';
 import { equalBytes, toHex } from '../../../log/format/bytes.ts';
 import { openLevelStateStore } from '../../../log/level/level-state-store.ts';
 import { CommandError, EXIT } from '../../shared/exit.ts';
-import { maybeProgress } from '../common/progress.ts';
-import type { OutputContext } from './backup-open.ts';
+import { type OutputContext, withProgress } from './backup-open.ts';
 import { type LivePartition, queryRestoredNode, type Scratch, withScratch } from './backup-scratch.ts';
 import { StateReplay } from './backup-state.ts';
+import type { RestorePlan } from './restore-plan.ts';
 import { restoreInto } from './restore-target.ts';
 
 export interface Trial {
-  readonly history: HistorySource;
-  /** For each partition in order, the state that the source cluster reported for a snapshot. */
-  readonly marks: readonly (StateMark | undefined)[];
+  readonly plan: RestorePlan;
   /** The size of what is restored. */
   readonly bytes: number;
 }
@@ -53,31 +50,24 @@ export function verdictLines(verdicts: readonly Verdict[], digest: string): stri
 }
 
 async function restoreAndCompare(
-  { history, marks, bytes }: Trial,
+  { plan: { history, marks }, bytes }: Trial,
   { scratch, context, render }: OutputContext & { readonly scratch: Scratch },
 ): Promise<Verdict[]> {
   const { partitions } = history;
   const store = await openLevelStateStore(`${scratch.directory}/replay`);
-  const progress = await maybeProgress({ ...context, render }, { label: 'restoring', total: bytes, unit: 'bytes' });
   try {
     const replays = partitions.map(({ partition }, at) => new StateReplay(store, { partition, markIndex: marks[at]?.index }));
-    let done = 0;
-    const observer: RestoreObserver = {
-      onProgress(count) {
-        context.signal.throwIfAborted();
-        done += count;
-        progress.update(done);
-      },
+    const observer: Omit<RestoreObserver, 'onProgress'> = {
       onSnapshot: async ({ partition, base }, records) => replays[partition - 1]?.load(base, records),
       onEntry: async (partition, entry) => replays[partition - 1]?.add(entry),
     };
-    await restoreInto({ ...scratch, partitions: partitions.length }, (target) => restoreBackup(history, target, observer));
-    progress.stop();
+    await withProgress({ context, render }, { label: 'restoring', total: bytes, unit: 'bytes' }, (onProgress) =>
+      restoreInto({ ...scratch, partitions: partitions.length }, (target) => restoreBackup(history, target, { ...observer, onProgress })),
+    );
     render.note('restored; starting a node on the data');
     const live = await queryRestoredNode(scratch, { history, signal: context.signal });
     return await Promise.all(partitions.map((range, at) => verdictOf({ ...range, state: marks[at] }, { live, replay: replays[at] })));
   } finally {
-    progress.stop();
     await store.close();
   }
 }

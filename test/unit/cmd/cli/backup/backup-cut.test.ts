@@ -1,7 +1,8 @@
 // How `restore --to` and `--until` are interpreted, and which values they reject.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type CutArguments, cutBackup } from '../../../../../cmd/cli/backup/backup-cut.ts';
+import { cutBackup } from '../../../../../cmd/cli/backup/backup-cut.ts';
+import type { CutArguments } from '../../../../../cmd/cli/backup/restore-plan.ts';
 import type { BackupSource } from '../../../../../log/backup/reading.ts';
 import { MemoryDisk } from '../../../../support/memory-disk.ts';
 import { FakeCluster, save, sourceOf } from '../../../log/backup/fake-cluster.ts';
