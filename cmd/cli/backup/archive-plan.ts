@@ -93,7 +93,7 @@ function checkCoversTime(history: PlannedHistory): void {
   const ends = unproven.map((partition) => `partition ${partition.partition} (last transaction: ${lastTimeText(partition)})`);
   throw notInBackup(
     `${history.location} may lack transactions from before --until: it has no entry from that time or later in ${ends.join(', ')}`,
-    `if the cluster still runs, run ledgerline snapshot take on each of them and retry; or accept what is archived with ${toFlags(toValues(history))}`,
+    `if the cluster still runs, run ledgerline snapshot now on each of them and retry; or accept what is archived with ${toFlags(toValues(history))}`,
   );
 }
 
