@@ -1,5 +1,5 @@
-// Decides when a periodic snapshot is thin, and when a thin one must be completed (docs/internals/storage.md,
-// "Snapshots"). snapshot-taker.ts and snapshot-completer.ts write the files.
+// Decides when a periodic snapshot is thin, and when a thin one must be completed (docs/internals/snapshots.md,
+// "Thin snapshots"). snapshot-taker.ts and snapshot-completer.ts write the files.
 
 import { allSnapshots } from '../../ports/snapshot-store.ts';
 import { KEY_ROW_BYTES } from '../../vocabulary/key-rows.ts';
