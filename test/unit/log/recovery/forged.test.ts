@@ -275,3 +275,16 @@ test('the layout that the tests compute is the one on disk', async () => {
   assert.equal(cache[(second?.end ?? 0) - 1], 0xa5);
   assert.equal(cache[second?.end ?? 0], 0);
 });
+
+test('a later write proves that damaged data was fsynced only if its header records an fsync up to its own position', async () => {
+  const second = START + encodeWrite([one], { seed: SEED, position: START }).bytes;
+  const openWithSyncedTo = async (syncedTo: number) => {
+    const disk = await holding([[one], [two]]);
+    damage(disk, FIRST_SEGMENT, (bytes) => bytes.fill(0x11, START + 200, START + 210));
+    forge(disk, { at: second, bytes: 64 }, (view) => view.setUint32(24, syncedTo, true));
+    const log = await openLog(disk);
+    return { lastIndex: log.lastIndex, damaged: log.damage.map(({ from }) => from), hasClaim: log.claim !== undefined };
+  };
+  assert.deepEqual(await openWithSyncedTo(second), { lastIndex: 2, damaged: [1], hasClaim: false });
+  assert.deepEqual(await openWithSyncedTo(second - 64), { lastIndex: 0, damaged: [], hasClaim: true });
+});
