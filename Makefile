@@ -19,13 +19,10 @@ export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 comma := ,
 INSTALLED := node_modules/.installed
 
-.PHONY: build demo dev test test-long sim shrink model bank crash crash-states exhaustive bit-sweep power-cuts chaos chaos-run chaos-bank views soak replacement upgrade-test strangers console-million archive-test bench bench-peers bench-transfers bench-archive bench-growth bench-log bench-storage coverage packages kubernetes-test proto pages verify fix clean
+.PHONY: build demo dev test test-slow test-all test-long sim shrink model bank crash crash-states exhaustive bit-sweep power-cuts chaos chaos-run chaos-bank views soak replacement upgrade-test strangers console-million archive-test bench bench-peers bench-transfers bench-archive bench-growth bench-log bench-storage coverage packages kubernetes-test proto pages verify lint fix clean
 
 build: $(INSTALLED)
-	@tsc -b
-	@$(NODE) client-sdk/commonjs.mjs
-	@$(NODE) client-sdk/testing.mjs
-	@$(NODE) deploy/bundle.mjs
+	@$(NODE) deploy/build.mjs --all
 
 # Dependencies need no install scripts: every binary that the project uses ships inside its package.
 $(INSTALLED): package.json package-lock.json client-sdk/package.json
@@ -40,12 +37,22 @@ demo: build
 dev: build
 	@$(NODE) build/bin/ledgerline.js dev
 
-# The default test suite (docs/internals/testing.md). It includes all checks of `make verify`.
-test: build
-	@biome check --error-on-warnings .
+# The tests (docs/internals/testing.md). `test` runs the quick tier, `test-slow` the others, and `test-all` both.
+# ONLY is a list of files or folders: make test ONLY=test/unit/log. `test` then runs them all, whatever their tier.
+# STRICT=1 fails on an unexpected skip.
+RUN_TESTS = $(NODE) build/test/run-all.js $(if $(STRICT),--strict)
+ONLY_PATHS = $(subst $(comma), ,$(ONLY))
+
+test: build $(if $(ONLY),,lint)
+	@$(RUN_TESTS) $(or $(ONLY_PATHS),--tier quick)
+
+test-slow: build $(if $(ONLY),,coverage)
+	@$(RUN_TESTS) --tier slow $(ONLY_PATHS)
+
+test-all: build $(if $(ONLY),,lint)
 	@rm -rf build/coverage
-	@LEDGERLINE_COVERAGE=$(CURDIR)/build/coverage $(NODE) build/test/run-all.js
-	@c8 report
+	@$(RUN_TESTS) $(or $(ONLY_PATHS),--coverage build/coverage)
+	@$(if $(ONLY),,c8 report)
 
 # Runs the long form of every suite in turn, for a scheduled job. It continues after a failure, and fails at the end.
 LONG_FORMS := sim model bank exhaustive crash-states bit-sweep power-cuts crash chaos chaos-run chaos-bank views soak replacement upgrade-test strangers console-million archive-test packages
@@ -184,7 +191,7 @@ bench-storage: build
 # Checks that unit tests cover every branch of frame parsing and log recovery. Part of make verify.
 coverage: build
 	@rm -rf build/coverage
-	@LEDGERLINE_COVERAGE=$(CURDIR)/build/coverage $(NODE) build/test/run-all.js --coverage-only
+	@$(RUN_TESTS) --coverage build/coverage --coverage-only
 	@c8 report
 
 # Packs the packages in a fresh clone, and installs them from it and from git.
@@ -206,9 +213,11 @@ pages: build
 	@$(NODE) build/test/rules/pages/pages.js
 
 # Checks formatting, lint, types, house rules, generated code and branch coverage. Modifies no tracked file.
-verify: coverage
+verify: lint coverage
+	@$(RUN_TESTS) rules
+
+lint: $(INSTALLED)
 	@biome check --error-on-warnings .
-	@$(NODE) build/test/run-all.js rules
 
 fix: $(INSTALLED)
 	biome check --write .

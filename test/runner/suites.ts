@@ -1,0 +1,91 @@
+// Lists the test files, and defines their order and which may run concurrently. The list comes from the sources, so that
+// the stale build output of a deleted file never runs.
+import { readdirSync } from 'node:fs';
+import type { Job } from './test-process.ts';
+import { isAt } from './tiers.ts';
+
+export interface Phase {
+  readonly folders: readonly string[];
+  /** The number of concurrent processes. */
+  readonly concurrency: number;
+  /** The timeout of a process. Even on a slow machine, only a hung one reaches it. */
+  readonly timeoutMs: number;
+  /** The number of files of a folder that share a process. */
+  readonly together?: number;
+}
+
+const MINUTE_MS = 60_000;
+
+/** These phases run one after another, the fastest first. They are tuned for two cores. */
+export const FOREGROUND: readonly Phase[] = [
+  // Most of these files take less time to run than to load their imports.
+  { folders: ['unit', 'conformance'], concurrency: 3, together: 12, timeoutMs: 10 * MINUTE_MS },
+  // Process tests wait more than they compute.
+  { folders: ['processes'], concurrency: 4, timeoutMs: 20 * MINUTE_MS },
+  // A chaos run keeps a core busy, and an overloaded cluster holds elections without any fault.
+  { folders: ['chaos'], concurrency: 1, timeoutMs: 30 * MINUTE_MS },
+];
+/**
+ * These suites are CPU-bound and independent of real time. They run beside the others with the lowest priority, on the
+ * CPU time that is left, which may be very little on a loaded machine.
+ */
+export const BACKGROUND: Phase = {
+  folders: ['golden', 'rules', 'simulation', 'checking', 'planted-bugs'],
+  concurrency: 2,
+  timeoutMs: 40 * MINUTE_MS,
+};
+
+/** The slowest files. They start first in their phase, in this order, so that none of them runs alone at its end. */
+const LONG = [
+  'checking/crash-states/crash-states.test.ts',
+  'simulation/simulation.test.ts',
+  'planted-bugs/bank.test.ts',
+  'processes/e2e/package.test.ts',
+  'processes/archive/site-loss.test.ts',
+  'processes/console/console.test.ts',
+  'processes/e2e/rolling-replacement.test.ts',
+  'processes/e2e/upgrade.test.ts',
+  'processes/e2e/operating.test.ts',
+  'processes/e2e/cli.test.ts',
+  'processes/real-disk/injected-errors.test.ts',
+  'processes/e2e/damage.test.ts',
+  'processes/kill/kill-points.test.ts',
+];
+
+/** The slow unit tests of the log, which are not needed for branch coverage. */
+const BESIDE_BRANCHES = /^unit\/log\/(level|backup|archive|inspect|journal|recovery\/(bit-sweep|crash-property))/;
+
+/** The tests that together cover every branch of recovery and frames: see .c8rc.json. */
+export function takesBranches(source: string): boolean {
+  return (source.startsWith('unit/log/') && !BESIDE_BRANCHES.test(source)) || source === 'conformance/partition-storage.test.ts';
+}
+
+/** Every `*.test.ts` under `test/`, as sorted relative paths. */
+export function testSources(testFolder: string): string[] {
+  return readdirSync(testFolder, { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.test.ts'))
+    .sort();
+}
+
+/** The processes that run the phase's share of these files, in the order in which they start. */
+export function jobsOf(phase: Phase, sources: readonly string[], coverage: string | undefined): Job[] {
+  const { folders, timeoutMs, together = 1 } = phase;
+  const ofPhase = folders.flatMap((folder) => sources.filter((source) => isAt(source, folder)));
+  const ordered = new Set([...LONG.filter((source) => ofPhase.includes(source)), ...ofPhase]);
+  const jobs: Job[] = [];
+  const open = new Map<string, [string, ...string[]]>();
+  for (const source of ordered) {
+    const measured = takesBranches(source) ? coverage : undefined;
+    // A group has files of one folder, such as `unit/log`.
+    const key = [...source.split('/').slice(0, 2), measured].join();
+    const group = open.get(key);
+    if (group !== undefined && group.length < together) {
+      group.push(source);
+      continue;
+    }
+    const first: [string, ...string[]] = [source];
+    open.set(key, first);
+    jobs.push({ sources: first, isSeeded: together > 1, isBackground: phase === BACKGROUND, timeoutMs, coverage: measured });
+  }
+  return jobs;
+}

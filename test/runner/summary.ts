@@ -1,0 +1,71 @@
+// Formats the progress lines and the final summary of a test run, and decides whether the run passed.
+import type { Job, JobOutcome, Result } from './test-process.ts';
+
+const SLOWEST_COUNT = 10;
+
+/** A skip that is acceptable although every optional program is installed. */
+export interface ExpectedSkip {
+  readonly source: string;
+  readonly reason: string;
+}
+
+export interface Summary {
+  readonly text: string;
+  readonly hasPassed: boolean;
+}
+
+export function hasFailed({ results }: JobOutcome): boolean {
+  return results.some(({ kind }) => kind === 'failed');
+}
+
+export function progressLine(job: Job, outcome: JobOutcome, { done, total }: { done: number; total: number }): string {
+  const [first, ...others] = job.sources;
+  const position = `[${String(done).padStart(String(total).length)}/${total}]`;
+  const files = others.length === 0 ? first : `${first} and ${others.length} more`;
+  return `${position} ${hasFailed(outcome) ? 'FAIL' : 'ok  '} ${seconds(outcome.elapsedMs)}  ${files}`;
+}
+
+/** With `expectedSkips`, every other skip counts as a failure. */
+export function summarize(outcomes: readonly JobOutcome[], elapsedMs: number, expectedSkips?: readonly ExpectedSkip[]): Summary {
+  const isUnexpected = ({ kind, source, detail }: Result): boolean =>
+    kind === 'skipped' && expectedSkips?.some((skip) => skip.source === source && skip.reason === detail) === false;
+  const results = outcomes
+    .flatMap((outcome) => outcome.results)
+    .map((result): Result => (isUnexpected(result) ? { ...result, kind: 'failed', detail: `unexpected skip: ${result.detail}` } : result));
+  const ofKind = (kind: Result['kind']): Result[] => results.filter((result) => result.kind === kind);
+  const [passed, failed, skipped] = [ofKind('passed'), ofKind('failed'), ofKind('skipped')];
+  const slowest = outcomes.flatMap(({ durationsMs }) => [...durationsMs]).sort(([, a], [, b]) => b - a);
+  const lines = [
+    ...section(
+      'Slowest files',
+      slowest.slice(0, SLOWEST_COUNT).map(([source, ms]) => `${seconds(ms)}  ${source}`),
+    ),
+    ...section('Skipped', skipLines(skipped)),
+    ...section(
+      'Failed',
+      failed.map(({ source, name, detail }) => `${source}: ${name}: ${detail}`),
+    ),
+    '',
+    `Finished in ${Math.floor(elapsedMs / 60_000)} min ${Math.floor(elapsedMs / 1000) % 60} s`,
+    `${passed.length} passed, ${failed.length} failed, ${skipped.length} skipped`,
+  ];
+  return { text: lines.join('\n'), hasPassed: failed.length === 0 };
+}
+
+/** One line for each file and reason. */
+function skipLines(skipped: readonly Result[]): string[] {
+  const counts = new Map<string, number>();
+  for (const { source, detail } of skipped) {
+    const line = `${source}: ${detail}`;
+    counts.set(line, (counts.get(line) ?? 0) + 1);
+  }
+  return [...counts].map(([line, count]) => `${line} (${count} ${count === 1 ? 'test' : 'tests'})`).sort();
+}
+
+function section(title: string, lines: readonly string[]): string[] {
+  return lines.length === 0 ? [] : ['', `${title}:`, ...lines.map((line) => `  ${line}`)];
+}
+
+function seconds(ms: number): string {
+  return `${(ms / 1000).toFixed(1).padStart(6)} s`;
+}

@@ -1,0 +1,108 @@
+// Runs test files in a child process, and returns their results. A process that crashes, hangs or runs no test counts
+// as a failure.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { constants, setPriority } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { ReportLine, TestResult } from './reporter.ts';
+
+const REPORTER = new URL('./reporter.js', import.meta.url).href;
+const PROPERTY_SEED = new URL('../support/property-seed.js', import.meta.url).href;
+
+export interface Job {
+  /** The files that share the process, such as `unit/log/frame.test.ts`. */
+  readonly sources: readonly [string, ...string[]];
+  /** Whether to fix the seed of the property tests, which loads fast-check. */
+  readonly isSeeded: boolean;
+  readonly isBackground: boolean;
+  readonly timeoutMs: number;
+  /** The folder to which the process writes V8's coverage data. */
+  readonly coverage: string | undefined;
+}
+
+export interface Folders {
+  /** Contains the compiled test files. */
+  readonly compiled: string;
+  /** Receives the output of each process. */
+  readonly logs: string;
+}
+
+export type Result = Omit<TestResult, 'declaredIn'> & { readonly source: string };
+
+export interface JobOutcome {
+  readonly results: readonly Result[];
+  /** The elapsed time of each source. */
+  readonly durationsMs: ReadonlyMap<string, number>;
+  readonly elapsedMs: number;
+  /** The file with the output of the process. */
+  readonly log: string;
+}
+
+export function compiledOf(source: string, { compiled }: Pick<Folders, 'compiled'>): string {
+  return join(compiled, source.replace(/\.ts$/, '.js'));
+}
+
+export async function runJob(job: Job, folders: Folders): Promise<JobOutcome> {
+  const stem = join(folders.logs, job.sources[0].replace(/\.test\.ts$/, '').replaceAll('/', '-'));
+  const files = { entry: `${stem}.mjs`, report: `${stem}.ndjson`, log: `${stem}.log` };
+  mkdirSync(folders.logs, { recursive: true });
+  rmSync(files.report, { force: true });
+  const imports = [...(job.isSeeded ? [PROPERTY_SEED] : []), ...job.sources.map((one) => pathToFileURL(compiledOf(one, folders)).href)];
+  writeFileSync(files.entry, imports.map((url) => `import ${JSON.stringify(url)};\n`).join(''));
+
+  const startMs = performance.now();
+  const exitProblem = await execute(job, files);
+  const elapsedMs = performance.now() - startMs;
+
+  const lines = readReport(files.report);
+  const { results, durationsMs } = bySource(lines, job, folders);
+  if (job.sources.length === 1) durationsMs.set(job.sources[0], elapsedMs);
+  const isComplete = lines.at(-1)?.kind === 'end';
+  const isExplained = isComplete && results.some(({ kind }) => kind === 'failed');
+  const detail = exitProblem ?? (isComplete && results.length > 0 ? undefined : 'exited without running all of its tests');
+  if (detail !== undefined && !isExplained) results.push({ kind: 'failed', source: job.sources.join(', '), name: 'the process', detail });
+  return { results, durationsMs, elapsedMs, log: files.log };
+}
+
+/** Returns why the process failed, if it did. */
+async function execute(job: Job, files: Readonly<Record<'entry' | 'report' | 'log', string>>): Promise<string | undefined> {
+  const reporters = [
+    ...['--test-reporter=spec', '--test-reporter-destination=stdout'],
+    ...[`--test-reporter=${REPORTER}`, `--test-reporter-destination=${files.report}`],
+  ];
+  // The output goes to a file, because a leftover child of the test would keep a pipe open.
+  const output = openSync(files.log, 'w');
+  const child = spawn(process.execPath, [...reporters, files.entry], {
+    stdio: ['ignore', output, output],
+    env: { ...process.env, NODE_TEST_CONTEXT: undefined, NODE_V8_COVERAGE: job.coverage },
+    timeout: job.timeoutMs,
+    killSignal: 'SIGKILL',
+  });
+  closeSync(output);
+  if (job.isBackground && child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_LOW);
+  const [code, signal] = (await once(child, 'exit')) as [number | null, string | null];
+  if (child.killed) return `timed out after ${job.timeoutMs / 1000} s`;
+  return code === 0 ? undefined : `exited with ${signal ?? `code ${code}`}`;
+}
+
+/** Ignores an incomplete last line. */
+function readReport(path: string): ReportLine[] {
+  const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
+  return lines.map((line) => JSON.parse(line) as ReportLine);
+}
+
+/** Files run in order, so a test that a shared helper declares is attributed to the file of the test before it. */
+function bySource(lines: readonly ReportLine[], job: Job, folders: Folders): { results: Result[]; durationsMs: Map<string, number> } {
+  const results: Result[] = [];
+  const durationsMs = new Map<string, number>();
+  let source = job.sources[0];
+  for (const line of lines) {
+    if (line.kind === 'end') break;
+    source = job.sources.find((one) => line.declaredIn.endsWith(compiledOf(one, folders))) ?? source;
+    if (line.kind === 'duration') durationsMs.set(source, (durationsMs.get(source) ?? 0) + line.ms);
+    else results.push({ kind: line.kind, source, name: line.name, detail: line.detail });
+  }
+  return { results, durationsMs };
+}

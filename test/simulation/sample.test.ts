@@ -1,0 +1,25 @@
+// Two simulated histories of each kind, as a quick check of the whole node. simulation.test.ts runs many more.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { describeResult } from './describe.ts';
+import { FIRST_ACCOUNTS_SEED, FIRST_ARCHIVE_SEED, FIRST_KEY_RUNS_SEED } from './plan.ts';
+import { runSeeds } from './seeds.ts';
+import type { SimulationResult } from './simulation.ts';
+
+/** One seed has the usual limits, and the other has small limits. */
+const SEEDS = 2;
+const FIRST_SEEDS = {
+  'plain transactions': 1,
+  accounts: FIRST_ACCOUNTS_SEED,
+  'the key index in sorted runs': FIRST_KEY_RUNS_SEED + 100,
+  'an archive': FIRST_ARCHIVE_SEED,
+};
+
+for (const [kind, first] of Object.entries(FIRST_SEEDS)) {
+  test(`random histories with ${kind} violate no guarantee`, async () => {
+    const results: SimulationResult[] = [];
+    await runSeeds({ first, count: SEEDS, jobs: 1 }, (result) => results.push(result));
+    assert.deepEqual(results.filter(({ violation }) => violation !== undefined).map(describeResult), []);
+    assert.equal(results.filter(({ committed }) => committed > 0).length, SEEDS);
+  });
+}

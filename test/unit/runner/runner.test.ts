@@ -1,0 +1,81 @@
+// The test runner reports every way in which a test file can fail, and in CI a skip that is not expected.
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, test } from 'node:test';
+import { BACKGROUND, FOREGROUND, jobsOf, testSources } from '../../runner/suites.ts';
+import { summarize } from '../../runner/summary.ts';
+import { type JobOutcome, runJob } from '../../runner/test-process.ts';
+
+/** Runs the given bodies as a.test.ts and b.test.ts, in one process. */
+async function outcomeOf(bodies: readonly string[], timeoutMs = 120_000): Promise<JobOutcome> {
+  const folder = mkdtempSync(join(tmpdir(), 'runner-'));
+  try {
+    for (const [at, body] of bodies.entries())
+      writeFileSync(join(folder, `${'ab'[at]}.test.js`), `const { describe, test } = require('node:test');\n${body}\n`);
+    const sources = bodies.length === 1 ? (['a.test.ts'] as const) : (['a.test.ts', 'b.test.ts'] as const);
+    const job = { sources, isSeeded: false, isBackground: false, timeoutMs, coverage: undefined };
+    return await runJob(job, { compiled: folder, logs: folder });
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+describe('the test runner', { concurrency: true }, () => {
+  test('attributes passes, failures and skips to their files, and counts no suite as a test', async () => {
+    const { results, durationsMs } = await outcomeOf([
+      "describe('suite', () => { test('passes', () => {}); test('fails', () => { throw new Error('first\\nsecond'); }); });",
+      "describe('suite', { skip: 'needs x' }, () => {}); test('skips', (t) => t.skip());",
+    ]);
+    assert.deepEqual(results, [
+      { kind: 'passed', source: 'a.test.ts', name: 'passes', detail: '' },
+      { kind: 'failed', source: 'a.test.ts', name: 'fails', detail: 'first' },
+      { kind: 'skipped', source: 'b.test.ts', name: 'suite', detail: 'needs x' },
+      { kind: 'skipped', source: 'b.test.ts', name: 'skips', detail: 'no reason given' },
+    ]);
+    assert.deepEqual([...durationsMs.keys()], ['a.test.ts', 'b.test.ts']);
+  });
+
+  const failures = {
+    'throws while it loads': "throw new Error('no');",
+    'declares no test': '',
+    'exits with 0 during a test': "test('a', () => {}); test('b', () => process.exit(0));",
+    'is killed': "test('a', () => process.kill(process.pid, 'SIGKILL'));",
+    'leaves a test pending': "test('a', () => new Promise(() => {}));",
+    'throws after its last test': "test('a', () => { setTimeout(() => { throw new Error('late'); }, 20); });",
+    'has a failing hook': "describe('suite', () => { test.after(() => { throw new Error('no'); }); test('a', () => {}); });",
+    'fails and then skips': "test('a', (t) => { t.skip('needs x'); throw new Error('no'); });",
+  };
+  for (const [what, body] of Object.entries(failures)) {
+    test(`fails a file that ${what}`, async () => {
+      const { text, hasPassed } = summarize([await outcomeOf([body])], 0);
+      assert.equal(hasPassed, false, text);
+    });
+  }
+
+  test('kills and fails a file that hangs', async () => {
+    const { results } = await outcomeOf(['setInterval(() => {}, 1000);'], 100);
+    assert.deepEqual(results, [{ kind: 'failed', source: 'a.test.ts', name: 'the process', detail: 'timed out after 0.1 s' }]);
+  });
+
+  test('lists a skip, and in CI fails unless its file and reason are expected', async () => {
+    const outcomes = [await outcomeOf(["test('a', () => {}); test('b', { skip: 'needs x' }, () => {});"])];
+    const local = summarize(outcomes, 61_000);
+    assert.equal(local.hasPassed, true);
+    assert.match(local.text, /Skipped:\n {2}a.test.ts: needs x \(1 test\)\n\nFinished in 1 min 1 s\n1 passed, 0 failed, 1 skipped$/);
+    assert.equal(summarize(outcomes, 0, [{ source: 'a.test.ts', reason: 'needs x' }]).hasPassed, true);
+    const strict = summarize(outcomes, 0, [
+      { source: 'a.test.ts', reason: 'needs y' },
+      { source: 'b.test.ts', reason: 'needs x' },
+    ]);
+    assert.equal(strict.hasPassed, false);
+    assert.match(strict.text, /Failed:\n {2}a.test.ts: b: unexpected skip: needs x\n/);
+  });
+
+  test('schedules every test file exactly once', () => {
+    const sources = testSources('test');
+    const jobs = [...FOREGROUND, BACKGROUND].flatMap((phase) => jobsOf(phase, sources, 'coverage'));
+    assert.deepEqual(jobs.flatMap((job) => job.sources).sort(), sources);
+  });
+});
