@@ -1,12 +1,10 @@
 // Runs the automatically checkable rules of CONTRIBUTING.md on the whole repository, and checks that each detects a
 // planted violation.
 import assert from 'node:assert/strict';
-import { execFile, execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { execFileSync } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { after, test } from 'node:test';
-import { promisify } from 'node:util';
+import { test } from 'node:test';
 import { LINE_TABLES, LOG_LINES } from '../../cmd/server/log-lines.ts';
 import { VERSION } from '../../rpc/version.ts';
 import {
@@ -24,34 +22,9 @@ import {
   usesStandardTerms,
 } from './house-rules.ts';
 import { importsInCycles } from './import-cycles.ts';
+import { execute, files, ROOT, read, temporaryDirectory } from './repository.ts';
 
-const ROOT = process.cwd();
 const PROMISES = ['P1', 'P2', 'P3', 'P4', 'P5', 'P6', 'P7', 'P8', 'P9'];
-const execute = promisify(execFile);
-
-const temporary: string[] = [];
-after(() => {
-  for (const directory of temporary) rmSync(directory, { recursive: true, force: true });
-});
-
-function temporaryDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'tidy-'));
-  temporary.push(directory);
-  return directory;
-}
-
-/** Tracked and untracked files, except those that git ignores. */
-function files(...patterns: readonly string[]): string[] {
-  const listed = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard', '--', ...patterns], {
-    cwd: ROOT,
-    encoding: 'utf8',
-  });
-  return listed.split('\n').filter((path) => path !== '' && existsSync(join(ROOT, path)));
-}
-
-function read(path: string): string {
-  return readFileSync(join(ROOT, path), 'utf8');
-}
 
 test('every source file follows the house rules', () => {
   const found: string[] = [];
@@ -172,54 +145,6 @@ test('no files and no folders import from each other, not even types', () => {
     assert.deepEqual(closedBy(importOf('a/y.ts'), 'files'), [], form);
     assert.deepEqual(closedBy(importOf('a/y.ts'), 'folders'), form.startsWith('await') ? [] : [...cycle, 'c/x.ts imports a/y.ts'], form);
     assert.deepEqual(closedBy(importOf('y.ts'), 'folders'), [], form);
-  }
-});
-
-test('a wrong import does not compile', async () => {
-  const copy = temporaryDirectory();
-  for (const folder of ['consensus', 'log', 'rpc', 'client-sdk', 'cmd', 'package.json', 'tsconfig.base.json'])
-    cpSync(join(ROOT, folder), join(copy, folder), { recursive: true });
-  symlinkSync(join(ROOT, 'node_modules'), join(copy, 'node_modules'));
-  const planted = [
-    ['consensus/core', "import { readFileSync } from 'node:fs';\nexport const planted = readFileSync;\n"],
-    ['consensus/core', 'export const planted = Date.now() + setTimeout(() => {}, 1);\n'],
-    ['consensus/core', "export { isNodeId } from '../ports/genesis.ts';\n"],
-    ['consensus/ledger', "export { Raft } from '../core/raft.ts';\n"],
-    ['client-sdk/protocol', "export { Ledgerline } from '../src/ledgerline.ts';\n"],
-    ['log', "export { Node } from '../consensus/node/node.ts';\n"],
-    ['log', "export { openJournal } from './journal/index.ts';\n"],
-    ['cmd/server', "export { openJournal } from '../../log/journal/index.ts';\n"],
-    ['cmd/server', "export { Renderer } from '../cli/common/render.ts';\n"],
-    ['cmd/server', "export { DevCluster } from '../testkit/dev-cluster.ts';\n"],
-    ['cmd/testkit', "export { Renderer } from '../cli/common/render.ts';\n"],
-  ] as const;
-  await execute(join(ROOT, 'node_modules/.bin/tsc'), ['-b', 'consensus/core', 'consensus/ledger', 'log', 'cmd/testkit'], { cwd: copy });
-  for (const [folder, text] of planted) {
-    const file = join(copy, folder, 'planted.ts');
-    writeFileSync(file, text);
-    await assert.rejects(
-      execute(join(ROOT, 'node_modules/.bin/tsc'), ['-b', folder], { cwd: copy }),
-      (error: Error & { stdout?: string }) => /planted\.ts.*error TS(?!2307)/.test(error.stdout ?? ''),
-      `${folder}: ${text}`,
-    );
-    rmSync(file);
-  }
-});
-
-test('generated code matches the .proto files', async () => {
-  for (const script of files('*proto.sh')) {
-    const folder = dirname(script);
-    const copy = temporaryDirectory();
-    symlinkSync(join(ROOT, 'node_modules'), join(copy, 'node_modules'));
-    cpSync(join(ROOT, folder), join(copy, folder), {
-      recursive: true,
-      filter: (source) => !source.includes('node_modules') && !source.endsWith('dist'),
-    });
-    const generated = files(`${folder}/gen/*`);
-    assert.ok(generated.length > 0, `${folder} has generated code`);
-    for (const path of generated) rmSync(join(copy, path));
-    await execute('sh', [join(copy, script)], { cwd: copy });
-    for (const path of generated) assert.equal(readFileSync(join(copy, path), 'utf8'), read(path), `${path} is up to date; run make proto`);
   }
 });
 

@@ -1,0 +1,54 @@
+// The slow rules, which run the compiler or the code generator on a copy of the sources.
+import assert from 'node:assert/strict';
+import { cpSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { test } from 'node:test';
+import { execute, files, ROOT, read, temporaryDirectory } from './repository.ts';
+
+test('a wrong import does not compile', async () => {
+  const copy = temporaryDirectory();
+  for (const folder of ['consensus', 'log', 'rpc', 'client-sdk', 'cmd', 'package.json', 'tsconfig.base.json'])
+    cpSync(join(ROOT, folder), join(copy, folder), { recursive: true });
+  symlinkSync(join(ROOT, 'node_modules'), join(copy, 'node_modules'));
+  const planted = [
+    ['consensus/core', "import { readFileSync } from 'node:fs';\nexport const planted = readFileSync;\n"],
+    ['consensus/core', 'export const planted = Date.now() + setTimeout(() => {}, 1);\n'],
+    ['consensus/core', "export { isNodeId } from '../ports/genesis.ts';\n"],
+    ['consensus/ledger', "export { Raft } from '../core/raft.ts';\n"],
+    ['client-sdk/protocol', "export { Ledgerline } from '../src/ledgerline.ts';\n"],
+    ['log', "export { Node } from '../consensus/node/node.ts';\n"],
+    ['log', "export { openJournal } from './journal/index.ts';\n"],
+    ['cmd/server', "export { openJournal } from '../../log/journal/index.ts';\n"],
+    ['cmd/server', "export { Renderer } from '../cli/common/render.ts';\n"],
+    ['cmd/server', "export { DevCluster } from '../testkit/dev-cluster.ts';\n"],
+    ['cmd/testkit', "export { Renderer } from '../cli/common/render.ts';\n"],
+  ] as const;
+  await execute(join(ROOT, 'node_modules/.bin/tsc'), ['-b', 'consensus/core', 'consensus/ledger', 'log', 'cmd/testkit'], { cwd: copy });
+  for (const [folder, text] of planted) {
+    const file = join(copy, folder, 'planted.ts');
+    writeFileSync(file, text);
+    await assert.rejects(
+      execute(join(ROOT, 'node_modules/.bin/tsc'), ['-b', folder], { cwd: copy }),
+      (error: Error & { stdout?: string }) => /planted\.ts.*error TS(?!2307)/.test(error.stdout ?? ''),
+      `${folder}: ${text}`,
+    );
+    rmSync(file);
+  }
+});
+
+test('generated code matches the .proto files', async () => {
+  for (const script of files('*proto.sh')) {
+    const folder = dirname(script);
+    const copy = temporaryDirectory();
+    symlinkSync(join(ROOT, 'node_modules'), join(copy, 'node_modules'));
+    cpSync(join(ROOT, folder), join(copy, folder), {
+      recursive: true,
+      filter: (source) => !source.includes('node_modules') && !source.endsWith('dist'),
+    });
+    const generated = files(`${folder}/gen/*`);
+    assert.ok(generated.length > 0, `${folder} has generated code`);
+    for (const path of generated) rmSync(join(copy, path));
+    await execute('sh', [join(copy, script)], { cwd: copy });
+    for (const path of generated) assert.equal(readFileSync(join(copy, path), 'utf8'), read(path), `${path} is up to date; run make proto`);
+  }
+});
