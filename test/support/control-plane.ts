@@ -71,7 +71,7 @@ export async function startControlPlane(scope: CleanupScope): Promise<ControlPla
     '--token-auth-file=tokens.csv',
     '--service-cluster-ip-range=10.98.0.0/24',
     '--service-account-issuer=test',
-    '--service-account-key-file=api.key',
+    '--service-account-key-file=api.crt',
     '--service-account-signing-key-file=api.key',
   ]);
   await until('the API server answers', async () => (await run('kubectl', ['get', 'namespace', 'default'])).code === 0, SETTLE_MS);
