@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { runCommandLine } from '../../cmd/cli/command-line.ts';
 import { needs } from '../support/prerequisites.ts';
-import { RELEASES, releasedVersion } from '../support/released.ts';
+import { ALL_RELEASES, releasedVersion } from '../support/released.ts';
 import { surfaceOf } from './public-surface.ts';
 import { typeBreaksSince } from './released-types.ts';
 
-test('every command, flag, configuration key, protocol field, metric and event of the releases still exists', async () => {
+test('every command, flag, configuration key, protocol field, route, metric and event of the releases still exists', async () => {
   const help = async (words: readonly string[]): Promise<string> => {
     let text = '';
     const streams = { out: (part: string) => (text += part), err: () => undefined };
@@ -17,7 +17,7 @@ test('every command, flag, configuration key, protocol field, metric and event o
     return text;
   };
   const missingIn = (surface: readonly string[]): string[] =>
-    RELEASES.flatMap((commit) => readFileSync(`test/fixtures/public-surface/${commit}.txt`, 'utf8').trimEnd().split('\n')).filter(
+    ALL_RELEASES.flatMap((commit) => readFileSync(`test/fixtures/public-surface/${commit}.txt`, 'utf8').trimEnd().split('\n')).filter(
       (line) => !surface.includes(line),
     );
   const root = process.cwd();
@@ -27,7 +27,7 @@ test('every command, flag, configuration key, protocol field, metric and event o
   assert.deepEqual([...new Set(missingIn(await surfaceOf({ root, help: renamed })))], ['command ledgerline import --skip-bad']);
 });
 
-for (const commit of RELEASES) {
+for (const commit of ALL_RELEASES) {
   test(`the client's exports, arguments and results fit the declarations of ${commit}`, {
     skip: needs('the release history'),
   }, async () => {

@@ -8,7 +8,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
 import protobuf from 'protobufjs';
 import * as z from 'zod';
-import { RELEASES, releasedVersion } from '../support/released.ts';
+import { ALL_RELEASES, releasedVersion } from '../support/released.ts';
 
 export interface Version {
   readonly root: string;
@@ -16,10 +16,11 @@ export interface Version {
   help(words: readonly string[]): string | Promise<string>;
 }
 
-/** Kind, file, and a pattern whose first group is the name. Rules keep both pages equal to the code. */
+/** Kind, file, and a pattern whose first group is the name. Tests keep the pages equal to the code. */
 const NAMES_IN_FILES = [
   ['metric', 'docs/operating/metrics.md', /\*\*`(ledgerline_\w+)/g],
   ['log event', 'docs/operating/logs.md', /\*\*`([\w-]+)`\*\*/g],
+  ['route', 'docs/http-api.md', /^\| `([A-Z]+ \/[^`]*)`/gm],
   ['alert', 'deploy/monitoring/alerts.yaml', /alert: (\w+)/g],
   ['diagnostics channel', 'client-sdk/src/api/api-events.ts', /'(ledgerline:[\w-]+)'/g],
 ] as const;
@@ -109,9 +110,9 @@ function protocolOf(node: protobuf.ReflectionObject): string[] {
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  const commit = RELEASES.find((release) => release === process.argv[2]);
+  const commit = ALL_RELEASES.find((release) => release === process.argv[2]);
   const released = commit && (await releasedVersion(commit));
-  if (released === undefined) throw new Error(`name a release that is in this checkout's history: ${RELEASES.join(' or ')}`);
+  if (released === undefined) throw new Error(`name a release that is in this checkout's history: ${ALL_RELEASES.join(', ')}`);
   const help = (words: readonly string[]): string =>
     execFileSync(process.execPath, [released.main, ...words, '--help'], { encoding: 'utf8' });
   console.log((await surfaceOf({ root: join(released.directory, 'source'), help })).join('\n'));

@@ -9,11 +9,13 @@ import { promisify } from 'node:util';
 import type { Ledgerline } from '@ledgerline/client';
 import { build } from 'esbuild';
 
-/** The released commits, oldest first. */
+/** The releases that the process tests run beside this build, oldest first. They predate accounts. */
 export const RELEASES = ['5da6cc2', '3da0ee5'] as const;
-export type Release = (typeof RELEASES)[number];
+/** Every released commit, oldest first. Public names, types and message bytes are compared with each. */
+export const ALL_RELEASES = [...RELEASES, '568f56a'] as const;
+export type Release = (typeof ALL_RELEASES)[number];
 
-const VERSIONS: Readonly<Record<Release, string | undefined>> = { '5da6cc2': undefined, '3da0ee5': '0.1.0' };
+const VERSIONS: Readonly<Record<Release, string | undefined>> = { '5da6cc2': undefined, '3da0ee5': '0.1.0', '568f56a': '0.2.0' };
 const BUILD = join(process.cwd(), 'build');
 const run = promisify(execFile);
 
@@ -38,9 +40,6 @@ export async function releasedVersion(commit: Release = '5da6cc2'): Promise<Rele
   const nodeYaml = join(directory, 'source', 'deploy', 'node.yaml');
   return { main: join(directory, 'ledgerline.js'), version: VERSIONS[commit], Ledgerline: client.Ledgerline, nodeYaml, directory };
 }
-
-/** The releases whose codecs are compared with this build's. */
-export const PROTOCOL_RELEASES = [...RELEASES, '568f56a'] as const;
 
 /** The `/internal` module and the client.proto of a release. */
 export async function releasedProtocol(commit: string): Promise<{ readonly codec: object; readonly proto: string }> {
@@ -81,10 +80,11 @@ async function checkOut(commit: string, work: string): Promise<void> {
 async function bundle(work: string): Promise<void> {
   const source = join(work, 'source');
   const sdk = join(source, 'client-sdk', 'src');
+  const main = join(source, 'cmd', 'cli', 'main.ts');
   const stores = ['memory', 'postgres', 'sqlite'].map((name) => [name, join(sdk, 'stores', `${name}.ts`)] as const);
   await build({
     entryPoints: {
-      ledgerline: join(source, 'cmd', 'main.ts'),
+      ledgerline: existsSync(main) ? main : join(source, 'cmd', 'main.ts'),
       client: join(sdk, 'index.ts'),
       ...Object.fromEntries(stores.filter(([, path]) => existsSync(path))),
     },
@@ -94,7 +94,7 @@ async function bundle(work: string): Promise<void> {
     format: 'esm',
     platform: 'node',
     target: 'node20',
-    external: ['level', 'classic-level', 'pg', 'better-sqlite3'],
+    external: ['level', '@grpc/reflection', 'classic-level', 'pg', 'better-sqlite3'],
     alias: { '@ledgerline/client': join(sdk, 'index.ts'), '@ledgerline/client/internal': join(sdk, 'internal.ts') },
     banner: { js: "import { createRequire as requireFrom } from 'node:module';\nconst require = requireFrom(import.meta.url);" },
     logLevel: 'error',

@@ -6,12 +6,12 @@ import fc from 'fast-check';
 import protobuf from 'protobufjs';
 import * as current from '#protocol';
 import { needs } from '../../../support/prerequisites.ts';
-import { PROTOCOL_RELEASES, releasedProtocol } from '../../../support/released.ts';
+import { ALL_RELEASES, releasedProtocol } from '../../../support/released.ts';
 import { bytes, key, maybe, record, text, transaction, uint, uint32 } from './arbitraries.ts';
 
 const SAMPLES = { seed: 1, numRuns: 150 };
 /** This release has every field of this build, so both must accept the same messages and decode equal values. */
-const LATEST = PROTOCOL_RELEASES.at(-1) ?? '';
+const LATEST = ALL_RELEASES.at(-1) ?? '';
 
 /** Mostly values that pass validation, so that deeply nested messages are often valid as a whole. */
 function mostly(usual: fc.Arbitrary<unknown>, rare: fc.Arbitrary<unknown>): fc.Arbitrary<unknown> {
@@ -63,13 +63,13 @@ function compareMessage(commit: string, codecs: { readonly own: object; readonly
     const resent = call(own, encode, call(own, decode, sent));
     assert.deepEqual(call(released, decode, resent), call(released, decode, sent), `${name} is read differently`);
     // This build fills in the fields of Describe that the first release does not have.
-    if (name !== 'DescribeResponse' || commit !== PROTOCOL_RELEASES[0]) assert.deepEqual(resent, sent, `${name} has other bytes`);
+    if (name !== 'DescribeResponse' || commit !== ALL_RELEASES[0]) assert.deepEqual(resent, sent, `${name} has other bytes`);
     compared++;
   }
   assert.ok(compared >= 5, `${name} has only ${compared} valid samples`);
 }
 
-for (const commit of PROTOCOL_RELEASES) {
+for (const commit of ALL_RELEASES) {
   test(`every message has the same bytes as in ${commit}`, { skip: needs('the release history') }, async () => {
     const released = await releasedProtocol(commit);
     const { root } = protobuf.parse(released.proto);
