@@ -1,15 +1,21 @@
 // Reads a partition's log across its segments, and records the corruption that it finds. Read-only: repairs are in
 // segment-log.ts.
 
+import type { DiskFile } from '../../consensus/ports/disk.ts';
 import { DamagedEntriesError } from '../../consensus/ports/errors.ts';
 import { assert, checkInteger, defined } from '../../consensus/vocabulary/assert.ts';
+import { DAMAGED_COPY_BYTES_MAX, SEAL_INDEX_STEP_BYTES } from '../../consensus/vocabulary/limits.ts';
 import type { DamagedCopy, DamagedRange, Entry } from '../../consensus/vocabulary/types.ts';
+import { FileWindow } from '../disk/file-window.ts';
+import { readWithFiller } from '../disk/unreadable.ts';
 import { corrupt, ioFailed, LogError } from '../format/errors.ts';
+import { FRAME_HEADER_BYTES, frameBytes } from '../format/frame.ts';
 import { logEndAfter, mismatch } from '../format/log-end.ts';
-import { encodeSegmentHeader } from '../format/segment-header.ts';
-import { readDamagedCopy } from '../repair/damaged-copy.ts';
+import { encodeSegmentHeader, SEGMENT_HEADER_BYTES } from '../format/segment-header.ts';
+import { WRITE_ALIGNMENT, WRITE_HEADER_BYTES } from '../format/write-unit.ts';
 import { mergeRanges, RangeProof } from '../repair/segment-repair.ts';
 import { closeRange } from '../segments/frame-scan.ts';
+import { FrameWalk } from '../segments/frame-walk.ts';
 import type { LiveSegment, LiveSegments } from '../segments/live-segments.ts';
 import type { ReadAheads } from '../segments/read-aheads.ts';
 import { SealDigest } from '../segments/seal-digest.ts';
@@ -26,6 +32,12 @@ interface ReadInOptions {
   /** Whether this is the first segment of the read. Only then is damage reported as an error. */
   readonly isFirst: boolean;
 }
+
+/**
+ * How far to read past the entry to include the next frame header, which holds this entry's digest. At most the end of
+ * a write and the next write header lie in between.
+ */
+const TRAILING_BYTES = 2 * WRITE_ALIGNMENT + WRITE_HEADER_BYTES + FRAME_HEADER_BYTES;
 
 export class LogReads {
   readonly damage: DamageList;
@@ -239,4 +251,34 @@ function checkContinues(last: Entry | undefined, first: Entry, file: string): vo
   if (last === undefined) return;
   const problem = mismatch(logEndAfter(last), first);
   if (problem !== undefined) throw corrupt(problem, { file, index: defined(first, 'an entry').index });
+}
+
+/**
+ * Reads the raw bytes that contain a damaged entry. Its frame header gives the byte range if it is valid. Otherwise the
+ * range lies between the valid frames before and after the entry.
+ */
+async function readDamagedCopy(segment: LiveSegment, file: DiskFile, index: number): Promise<DamagedCopy> {
+  const { path, seed } = segment;
+  const position = segment.index.locationBefore(index)?.position ?? SEGMENT_HEADER_BYTES;
+  const window = new FileWindow(file, await file.size(), SEAL_INDEX_STEP_BYTES);
+  const { from, to } = await byteRangeOf(new FrameWalk({ window, path, seed, position }), window, { index, from: position });
+  const length = Math.min(to + TRAILING_BYTES - from, DAMAGED_COPY_BYTES_MAX);
+  return { seed, bytes: await readWithFiller(file, from, length) };
+}
+
+async function byteRangeOf(
+  walk: FrameWalk,
+  window: FileWindow,
+  wanted: { readonly index: number; readonly from: number },
+): Promise<{ readonly from: number; readonly to: number }> {
+  let { from } = wanted;
+  for (;;) {
+    const step = await walk.next({ payload: false });
+    if (step.kind === 'no-frame') {
+      if (!(await walk.resync(step.position, window.size))) return { from, to: await window.endOfData(from) };
+    } else if (step.header.index === wanted.index) {
+      return { from: step.position, to: step.position + frameBytes(step.header.payloadBytes) };
+    } else if (step.header.index > wanted.index) return { from, to: step.position };
+    else from = walk.position;
+  }
 }

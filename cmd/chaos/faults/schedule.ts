@@ -1,7 +1,6 @@
 // Plans which faults occur when, as a pure function of the seed. injector.ts runs the plan.
 import { Random } from '../../shared/random.ts';
 import type { Step } from '../record/run-record.ts';
-import { canAccompany } from './combinations.ts';
 import type { Fault } from './fault.ts';
 
 /** The load runs without faults for this long, which gives the report a baseline. */
@@ -27,6 +26,23 @@ export interface ScheduleOptions {
 type Occurrence = Step['faults'][number] & { readonly lengthMs: number };
 /** The faults of one step, in the order of their injection. */
 type Group = readonly Occurrence[];
+
+const SERVICE_FAULTS = ['kill-service', 'pause-service'];
+/** `kill-all-gateways` is missing, because it stops the load, which the proofs of other faults need. */
+const GATEWAY_FAULTS = ['kill-gateway', 'pause-gateway', 'restart-gateway'];
+const PARTITIONS = ['partition', 'partition-one-way', 'partition-partial', 'partition-flapping'];
+
+/**
+ * Faults that leave every node in service, each with the faults that it can accompany. A pair is omitted if one would
+ * mask the other's effect. For example, a node that is down cannot report its skewed clock.
+ */
+const COMPANIONS: Readonly<Record<string, readonly string[]>> = {
+  delay: ['kill-leader', 'kill-minority', 'pause', 'rolling-restart', 'bit-rot', 'lost-disk', 'full-disk', 'clock-skew', ...PARTITIONS],
+  // While a node is out of service, every commit would depend on the throttled one.
+  throttle: ['clock-skew'],
+  reset: ['kill-leader', 'kill-minority', 'rolling-restart', 'bit-rot', 'lost-disk', 'clock-skew'],
+  'clock-skew': ['lost-acks', 'half-open', ...PARTITIONS],
+};
 
 /**
  * The schedule consists of rounds, in each of which every fault occurs once. It omits the steps that do not fit into
@@ -79,4 +95,16 @@ function combine(occurrences: readonly Occurrence[], options: { random: Random; 
   merge(() => random.chance(chance) || (groups.size === occurrences.length && groups.size > 2));
   merge(() => [...groups].reduce((sum, group) => sum + lengthOf(group), 0) > budgetMs);
   return [...groups];
+}
+
+/**
+ * Whether `companion` can be injected first, and stay in effect while `other` is injected. Faults choose their victims
+ * independently, so a step has at most one fault that takes nodes out of service. Two of them could remove the quorum,
+ * or compete for one process.
+ */
+function canAccompany(companion: string, other: string): boolean {
+  if (SERVICE_FAULTS.includes(companion)) return !SERVICE_FAULTS.includes(other);
+  // A lost response of a gateway would pass for the proof of `lost-acks`.
+  if (GATEWAY_FAULTS.includes(companion)) return ![...GATEWAY_FAULTS, 'kill-all-gateways', 'lost-acks'].includes(other);
+  return COMPANIONS[companion]?.includes(other) ?? false;
 }

@@ -8,7 +8,6 @@ import type { CheckResult, RunResult, Violation } from '../record/result.ts';
 import { runFiles } from '../record/run-files.ts';
 import type { Run } from '../record/run-record.ts';
 import { type Analysis, analyze, type FaultRecovery, GAP_MS_MIN } from './analysis.ts';
-import { Html, html } from './html.ts';
 
 const VERDICTS = {
   PASS: { style: 'passed', heading: 'Passed: every guarantee held' },
@@ -18,6 +17,17 @@ const VERDICTS = {
 const STATUS_TEXTS = { passed: '✓ Passed', failed: '✗ Failed', inconclusive: '? Inconclusive', skipped: '– Not exercised' } as const;
 /** A run with more faults shows one row for each kind, and the full list on request. */
 const FAULT_ROWS_MAX = 30;
+
+class Html {
+  readonly text: string;
+
+  /** `text` is trusted markup. */
+  constructor(text: string) {
+    this.text = text;
+  }
+}
+
+type Value = Html | string | number | false | undefined | readonly Value[];
 
 export async function writeReport(directory: string, result: RunResult): Promise<void> {
   const asset = (name: string): Promise<string> => readFile(new URL(import.meta.resolve(`#bin/${name}`)), 'utf8');
@@ -153,4 +163,16 @@ function latencyText(ms: number | null): string {
 
 function count(value: number): string {
   return value.toLocaleString('en-US');
+}
+
+/** A template tag that escapes every value, so that account names and command output stay text. */
+function html(parts: TemplateStringsArray, ...values: readonly Value[]): Html {
+  return new Html(parts.reduce((text, part, at) => text + markupOf(values[at - 1]) + part));
+}
+
+function markupOf(value: Value): string {
+  if (value instanceof Html) return value.text;
+  if (value === undefined || value === false) return '';
+  if (typeof value === 'object') return value.map(markupOf).join('');
+  return String(value).replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 }

@@ -3,7 +3,7 @@
 import { FAULTS } from '../../chaos/faults/catalog.ts';
 import { type ChaosSettings, isDefault, REQUIREMENTS, selectFaults } from '../../chaos/plan.ts';
 import { readRunFile } from '../../chaos/record/read-run.ts';
-import type { RunResult } from '../../chaos/record/result.ts';
+import type { CheckResult, RunResult, Violation } from '../../chaos/record/result.ts';
 import { runFiles } from '../../chaos/record/run-files.ts';
 import { judgeRun, runChaos } from '../../chaos/run.ts';
 import { localControls } from '../../chaos/targets/local-target.ts';
@@ -14,13 +14,17 @@ import { type ClientFlags, outputFormat } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';
 import { Renderer } from '../common/render.ts';
 import { createRunDirectory, parseRunFlags, type RunFlags } from './chaos-settings.ts';
-import { resultText } from './result-text.ts';
 import { prepareStaging } from './staging.ts';
 import { StatusLine } from './status-line.ts';
 
 const EXIT_OF_VERDICT = { PASS: EXIT.ok, FAIL: EXIT.failed, INCONCLUSIVE: EXIT.inconclusive } as const;
 
 type CommonFlags = ClientFlags & Pick<RunFlags, 'confirm' | 'commands'> & { readonly out?: string | undefined };
+
+const MARKS = { passed: 'ok', failed: 'FAILED', inconclusive: 'UNSURE', skipped: 'skipped' } as const;
+const INDENT = ' '.repeat(11);
+/** Longer lines are truncated. The report contains the full call or transaction. */
+const EVIDENCE_COLUMNS_MAX = 240;
 
 export function runCommand(flags: RunFlags & CommonFlags, context: Context): Promise<ExitCode> {
   return withErrorsAsInconclusive(() => execute(parseRunFlags(flags), flags, context));
@@ -102,4 +106,30 @@ async function withErrorsAsInconclusive(command: () => Promise<ExitCode>): Promi
     const { code, message, hint, exit } = describeError(cause);
     throw new CommandError(message, { code, hint, cause, exit: exit === EXIT.usage ? exit : EXIT.inconclusive });
   }
+}
+
+/** Formats the result of a run for a terminal. */
+function resultText(result: RunResult & { readonly report: string; readonly command: string }): string {
+  return [
+    '',
+    ...result.checks.filter(({ status }) => status !== 'skipped').flatMap(checkLines),
+    '',
+    `VERDICT ${result.verdict}: ${result.summary}`,
+    `  report  ${result.report}`,
+    `  repeat  ${result.command}`,
+  ].join('\n');
+}
+
+function checkLines({ status, title, detail, violations }: CheckResult): string[] {
+  const details = detail === '' ? [] : detail.split('\n').map((line) => `${INDENT}${line}`);
+  return [`  ${MARKS[status].padEnd(9)}${title}`, ...details, ...violations.slice(0, 1).flatMap(violationLines)];
+}
+
+function violationLines({ anomaly, message, calls, transactions }: Violation): string[] {
+  const evidence = [
+    ...calls.map((call) => `call: ${JSON.stringify(call)}`),
+    ...transactions.map(({ node, transaction }) => `log of ${node}: ${JSON.stringify(transaction)}`),
+  ];
+  const shortened = evidence.map((line) => (line.length > EVIDENCE_COLUMNS_MAX ? `${line.slice(0, EVIDENCE_COLUMNS_MAX)}…` : line));
+  return [`${INDENT}${anomaly}: ${message}`, ...shortened.map((line) => `${INDENT}  ${line}`)];
 }

@@ -7,15 +7,51 @@ import { type ClientFlags, clientSettings, outputFormat } from '../common/client
 import { type Context, withClient } from '../common/context.ts';
 import { Renderer } from '../common/render.ts';
 import { tableText } from '../common/table.ts';
-import { CLUSTER_CHECKS, MACHINE_CHECKS } from './checks.ts';
-import { configurationFindings } from './configuration.ts';
+import { clusterArchiveFindings } from './archive.ts';
+import { machineArchiveFindings } from './archive-store.ts';
+import { certificateFindings, clusterCertificateFindings } from './certificates.ts';
+import { clusterClockFindings, machineClockFindings } from './clocks.ts';
+import { clusterVersionFindings, configurationFindings, machineVersionFindings } from './configuration.ts';
+import { openFilesFindings, spaceFindings, syncFindings } from './disk.ts';
 import { type Check, type Diagnosis, diagnosisJson, type Finding, fail } from './finding.ts';
-import { type Cluster, clusterOf, machineOf } from './subjects.ts';
+import { clusterLogFindings, logFileFindings, machineLogFindings } from './log.ts';
+import { lagFindings, leaderFindings, reachabilityFindings, votersFindings } from './nodes.ts';
+import { clusterProtectionFindings, portFindings, protectionFindings } from './ports.ts';
+import { type Cluster, clusterOf, type Machine, machineOf } from './subjects.ts';
 
 export interface DoctorArguments extends ClientFlags {
   /** A node's configuration file, not a client's. */
   readonly config?: string | undefined;
 }
+
+/** The checks of a node's machine, in order. */
+export const MACHINE_CHECKS: readonly Check<Machine>[] = [
+  { name: 'versions', run: () => machineVersionFindings(process.version) },
+  { name: 'free space', run: spaceFindings },
+  { name: 'disk speed', run: syncFindings },
+  { name: 'log', run: machineLogFindings },
+  { name: 'archive', run: machineArchiveFindings },
+  { name: 'messages', run: logFileFindings },
+  { name: 'open files', run: openFilesFindings },
+  { name: 'ports', run: portFindings },
+  { name: 'protection', run: protectionFindings },
+  { name: 'certificates', run: certificateFindings },
+  { name: 'clock', run: machineClockFindings },
+];
+
+/** The checks of a running cluster, in order. */
+const CLUSTER_CHECKS: readonly Check<Cluster>[] = [
+  { name: 'nodes', run: reachabilityFindings },
+  { name: 'leaders', run: leaderFindings },
+  { name: 'voters', run: votersFindings },
+  { name: 'versions', run: clusterVersionFindings },
+  { name: 'lag', run: lagFindings },
+  { name: 'log', run: clusterLogFindings },
+  { name: 'archive', run: clusterArchiveFindings },
+  { name: 'clocks', run: clusterClockFindings },
+  { name: 'protection', run: clusterProtectionFindings },
+  { name: 'certificates', run: clusterCertificateFindings },
+];
 
 /** Checks the machine with `config`, the cluster without it, and both with `config` and `url`. Exits with 1 on FAIL. */
 export async function runDoctor(args: DoctorArguments, context: Context): Promise<ExitCode> {

@@ -1,4 +1,4 @@
-// The result types of the `ledgerline doctor` checks. The checks themselves are listed in checks.ts.
+// The result types of the `ledgerline doctor` checks. The checks themselves are listed in doctor.ts.
 
 export type Finding =
   | { readonly result: 'OK'; readonly message: string }

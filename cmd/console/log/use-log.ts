@@ -4,7 +4,6 @@ import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { ApiError, isTransient, type Parameters, type ProblemDocument, problemOf, request, withQuery } from '../api/http.ts';
 import type { Transaction } from '../api/ledger.ts';
 import { retryDelayMs } from '../api/use-resource.ts';
-import { readEvents } from './events.ts';
 
 const RENDER_INTERVAL_MS = 400;
 /** A filter starts this many transactions before the end. An unfiltered view that is further behind skips ahead. */
@@ -36,6 +35,12 @@ interface Feed {
   firstOffset: number;
   isConnected: boolean;
   problem: ProblemDocument | undefined;
+}
+
+interface ServerEvent {
+  readonly name: string;
+  readonly id: string | undefined;
+  readonly data: string;
 }
 
 export function useLog(options: LogOptions): Log {
@@ -126,4 +131,25 @@ function useIsVisible(): boolean {
     return () => document.removeEventListener('visibilitychange', update);
   }, []);
   return isVisible;
+}
+
+/**
+ * Yields the complete server-sent events of each chunk. Comments, such as heartbeats, yield an empty list.
+ * `EventSource` is not used, because it cannot send a bearer token.
+ */
+async function* readEvents(response: Response): AsyncGenerator<ServerEvent[]> {
+  const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
+  let rest = '';
+  for (let chunk = await reader?.read(); chunk?.done === false; chunk = await reader?.read()) {
+    const blocks = (rest + chunk.value).split('\n\n');
+    rest = blocks.pop() ?? '';
+    yield blocks.map(parseEvent).filter(({ id, data }) => id !== undefined || data !== '');
+  }
+}
+
+function parseEvent(block: string): ServerEvent {
+  const lines = block.split('\n');
+  const values = (field: string): string[] =>
+    lines.filter((line) => line.startsWith(field)).map((line) => line.slice(field.length).trimStart());
+  return { name: values('event:')[0] ?? 'message', id: values('id:')[0], data: values('data:').join('\n') };
 }

@@ -4,14 +4,14 @@
 import { type EventLoopUtilization, performance } from 'node:perf_hooks';
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import type { NodeEvent, Outage } from '../../../consensus/node/background/events.ts';
+import type { ArchiveStatus } from '../../../consensus/ports/archive.ts';
 import type { Disk } from '../../../consensus/ports/disk.ts';
 import type { NodeService } from '../../../consensus/ports/service.ts';
+import { DECLINE_REASONS } from '../../../consensus/vocabulary/accounts.ts';
 import type { KeyIndexStats } from '../../../log/keys/node-key-index.ts';
 import type { ClientMeter, RpcEvent } from '../../../rpc/events.ts';
 import { isCaughtUp, partitionsWithoutLeader } from '../../../rpc/health/health.ts';
 import { VERSION } from '../../../rpc/version.ts';
-import { accountMetrics } from './account-metrics.ts';
-import { archiveMetrics } from './archive-metrics.ts';
 import { EVENT_COUNTERS, metricFactory, PARTITION_GAUGES, type PartitionReading } from './metric-tables.ts';
 import { timedDisk } from './timed-disk.ts';
 import { type TlsMetricSource, tlsMetrics } from './tls-metrics.ts';
@@ -29,6 +29,13 @@ export interface MetricSources {
   readonly audit?: { readonly waiting: number; readonly missing: number };
   /** The version of each connected peer. Nodes of the first release do not report one. */
   readonly peerVersions?: () => readonly (string | undefined)[];
+}
+
+interface ArchiveMetrics {
+  /** Removes all series. */
+  reset(): void;
+  /** Adds the series of a partition. Call it at most once after each `reset`. */
+  record(partition: number, status: ArchiveStatus): void;
 }
 
 export class NodeMetrics {
@@ -253,5 +260,81 @@ function keyIndexMetrics(registry: Registry): (stats: KeyIndexStats | undefined)
       if (stats === undefined) metric.remove();
       else metric.set(stats[field]);
     }
+  };
+}
+
+/**
+ * Registers the metrics of accounts, and returns the function that updates them. There are no series until the node is
+ * serving. Every node counts what it has applied, so the nodes of a cluster report the same transfers.
+ */
+function accountMetrics(registry: Registry): (node: NodeService | undefined) => void {
+  const { gauge, counter } = metricFactory(registry);
+  const accounts = gauge('ledgerline_accounts', 'Accounts, including frozen and closed ones.', 'partition');
+  const holds = gauge('ledgerline_account_open_holds', 'Holds that are not yet captured, released or expired.', 'partition');
+  const memory = gauge('ledgerline_account_memory_bytes', 'Estimated memory of the accounts and open holds.', 'partition');
+  const limit = gauge(
+    'ledgerline_account_memory_limit_bytes',
+    'The setting accounts.memory: the limit for the account memory of all partitions together.',
+  );
+  const transfers = counter(
+    'ledgerline_account_transfers_total',
+    'Applied transactions with at least one posted leg. Every node counts them, including during log replay at startup.',
+    'partition',
+  );
+  const legs = counter('ledgerline_account_legs_total', 'Posted legs of the applied transactions.', 'partition');
+  const declines = counter('ledgerline_account_declines_total', 'Applied declines. Retries are not counted.', 'partition', 'reason');
+  return (node) => {
+    for (const metric of [accounts, holds, memory, transfers, legs, declines]) metric.reset();
+    limit.remove();
+    for (let partition = 1; node !== undefined && partition <= node.genesis.partitions; partition++) {
+      const stats = node.partition(partition)?.accountStats();
+      if (stats === undefined) continue;
+      accounts.set({ partition }, stats.accounts);
+      holds.set({ partition }, stats.openHolds);
+      memory.set({ partition }, stats.memoryBytes);
+      limit.set(stats.memoryBytesMax);
+      transfers.inc({ partition }, stats.transfers);
+      legs.inc({ partition }, stats.legs);
+      // Initialize every series to 0, because Prometheus misses the first increase of a new series.
+      for (const reason of DECLINE_REASONS) if (reason !== undefined) declines.inc({ partition, reason }, stats.declines.get(reason) ?? 0);
+    }
+  };
+}
+
+/**
+ * Registers the metrics of the archive. A node without an archive has no series. Every node reports what it has
+ * verified itself, so followers trail the leader.
+ */
+function archiveMetrics(registry: Registry): ArchiveMetrics {
+  const { gauge, counter } = metricFactory(registry);
+  const lag = gauge(
+    'ledgerline_archive_lag_seconds',
+    'How long the oldest transaction that this node does not know to be archived has waited; 0 if there is none. ' +
+      'Like all archive metrics, it is absent without an archive.',
+    'partition',
+  );
+  const offset = gauge(
+    'ledgerline_archive_offset',
+    'Last offset that this node knows to be archived; 0 until the store has responded.',
+    'partition',
+  );
+  const failing = gauge(
+    'ledgerline_archive_failing',
+    '1 from a failed attempt to archive until an attempt succeeds, else 0. Meanwhile, the log grows on disk.',
+    'partition',
+  );
+  const failures = counter('ledgerline_archive_failures_total', 'Failed attempts to archive. The node retries automatically.', 'partition');
+  const uploaded = counter('ledgerline_archive_uploaded_bytes_total', 'Bytes that this node uploaded to the archive.', 'partition');
+  return {
+    reset() {
+      for (const metric of [lag, offset, failing, failures, uploaded]) metric.reset();
+    },
+    record(partition, status) {
+      lag.set({ partition }, status.lagMs / 1000);
+      offset.set({ partition }, status.offset ?? 0);
+      failing.set({ partition }, Number(status.failure !== undefined));
+      failures.inc({ partition }, status.failures);
+      uploaded.inc({ partition }, status.uploadedBytes);
+    },
   };
 }

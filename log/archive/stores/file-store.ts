@@ -7,7 +7,6 @@ import { dirname, join } from 'node:path';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { hasCode } from '../../format/errors.ts';
 import { FileCalls } from './file-calls.ts';
-import { type FileType, FileTypeCache } from './file-type-cache.ts';
 import { type Listing, type ObjectStore, StoreError, type StreamedContent } from './object-store.ts';
 import { checkName, listingOf, piecesOf } from './objects.ts';
 
@@ -28,6 +27,46 @@ const NEXT_STEPS: readonly (readonly [codes: readonly string[], next: string])[]
   [['ENOTDIR', 'EISDIR', 'EEXIST'], 'Check the URL, and move away the file or directory that has the same name'],
 ];
 const NO_HARD_LINKS = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EXDEV'];
+
+/** About 20 MB, which holds the newest directories of more than a hundred partitions. */
+const NAMES_MAX = 1 << 18;
+
+export type FileType = 'file' | 'directory';
+
+/**
+ * Remembers the file types in recent listings. An archiver lists the same directories every few seconds, and would
+ * otherwise make a call for each of their thousand names every time.
+ */
+export class FileTypeCache {
+  /** In the order in which they were last listed. */
+  readonly #directories = new Map<string, ReadonlyMap<string, FileType>>();
+  readonly #namesMax: number;
+  #names = 0;
+
+  constructor(namesMax = NAMES_MAX) {
+    this.#namesMax = namesMax;
+  }
+
+  get(directory: string): ReadonlyMap<string, FileType> | undefined {
+    return this.#directories.get(directory);
+  }
+
+  /** Replaces the types of a directory, so that a name that has disappeared is forgotten. */
+  set(directory: string, types: ReadonlyMap<string, FileType>): void {
+    this.#delete(directory);
+    if (types.size > 0) this.#directories.set(directory, types);
+    this.#names += types.size;
+    for (const oldest of this.#directories.keys()) {
+      if (this.#names <= this.#namesMax) break;
+      this.#delete(oldest);
+    }
+  }
+
+  #delete(directory: string): void {
+    this.#names -= this.#directories.get(directory)?.size ?? 0;
+    this.#directories.delete(directory);
+  }
+}
 
 /** Describes a failed file system call. `action` is, for example, "create file:///archive/archive.json". */
 export function fileFailure(action: string, cause: unknown): StoreError {
