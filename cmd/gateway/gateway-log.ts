@@ -1,6 +1,6 @@
 // The gateway's log: JSON lines in the format of a node's log. Successful requests are not logged.
 import { type Logger, pino } from 'pino';
-import { lineWriter } from '../server/node-logger.ts';
+import { lineWriter } from '../shared/line-writer.ts';
 import { redacted } from '../shared/redact.ts';
 import { TOKEN_PATTERN } from './token-file.ts';
 

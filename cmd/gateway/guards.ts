@@ -5,7 +5,7 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Logger } from 'pino';
 import type { HttpCaller } from '../../rpc/http/api-context.ts';
 import { Problem } from '../../rpc/http/problem.ts';
-import { RepeatSuppressor } from '../server/node-logger.ts';
+import { RepeatSuppressor } from '../shared/repeat-suppressor.ts';
 import { type HostRules, isAllowedHost, isSameOrigin } from './hosts.ts';
 import type { GatewayLimits } from './settings.ts';
 
@@ -101,7 +101,7 @@ function rateLimiter(app: FastifyInstance, { limits, authenticate }: GuardOption
 
 /** Logs the route instead of the path, which can contain an idempotency key. Repeats are counted for a minute. */
 function logRefusals(app: FastifyInstance, log: Logger): void {
-  const repeats = new RepeatSuppressor(() => performance.now());
+  const repeats = new RepeatSuppressor({ 'request-refused': ['remote', 'call', 'code'] }, () => performance.now());
   const errors = new WeakMap<FastifyRequest, Error>();
   app.addHook('onError', (request, _reply, error, done) => {
     errors.set(request, error);
@@ -113,7 +113,7 @@ function logRefusals(app: FastifyInstance, log: Logger): void {
       const call = `${request.method} ${request.routeOptions.url ?? '(unknown route)'}`;
       const detail = errors.get(request)?.message.slice(0, QUOTED_MAX);
       // The caller is part of the cause, so that callers which share an address are each logged.
-      const admitted = repeats.take('client-refused', { remote: `${request.ip} ${who}`, call, code: statusCode });
+      const admitted = repeats.take('request-refused', { remote: `${request.ip} ${who}`, call, code: statusCode });
       const fields = { event: 'request-refused', who, role, remote: request.ip, call, status: statusCode, detail };
       if (admitted !== undefined) log.warn({ ...fields, repeated: admitted.repeated }, 'refused a request');
     }

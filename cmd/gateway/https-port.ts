@@ -8,13 +8,11 @@ import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { certificatesIn, TlsIdentity } from '@ledgerline/client/internal';
 import type { Logger } from 'pino';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
-import { ownPath } from '../../rpc/tls/chain.ts';
+import { expiryWarning, ownPath } from '../../rpc/tls/chain.ts';
 import { type Caller, Connections } from '../../rpc/tls/connections.ts';
-import { expiryWarning } from '../server/certificate-watch.ts';
-import { crlSigners } from '../server/own-certificate.ts';
-import { RevokedList } from '../server/revoked-list.ts';
 import { REVOKED_FILE } from '../shared/certs-directory.ts';
 import { CommandError, EXIT } from '../shared/exit.ts';
+import { crlSigners, RevokedList } from '../shared/revoked-list.ts';
 import type { HttpsFiles } from './settings.ts';
 
 /** How often the files are reloaded and the open connections are checked. */

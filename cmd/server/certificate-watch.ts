@@ -2,16 +2,7 @@
 // node certificates expire together, the cluster stops, and these lines explain the outage.
 import type { SecureContextOptions } from 'node:tls';
 import type { TlsIdentity } from '@ledgerline/client/internal';
-import {
-  type Chain,
-  expiryOf,
-  firstToExpire,
-  type IsRevoked,
-  nameOf,
-  ownPath,
-  renewalTimeOf,
-  revocationFault,
-} from '../../rpc/tls/chain.ts';
+import { expiryOf, firstToExpire, type IsRevoked, nameOf, ownPath, renewalTimeOf, revocationFault } from '../../rpc/tls/chain.ts';
 import type { ClientCertificate } from '../../rpc/tls/client-certificates.ts';
 import { ownFault } from '../../rpc/tls/own-handshake.ts';
 import type { Log, LogFields } from './log-lines.ts';
@@ -20,7 +11,6 @@ import type { Log, LogFields } from './log-lines.ts';
 const VERIFY_INTERVAL_MS = 600_000;
 /** Warnings are repeated once a day. */
 const WARN_AGAIN_MS = 86_400_000;
-const DAY_MS = 86_400_000;
 
 type CertificateOptions = Pick<SecureContextOptions, 'ca' | 'cert'>;
 
@@ -47,24 +37,6 @@ export function isDueForRenewal(options: CertificateOptions, now: number): boole
 /** The earliest expiry in the chain, as Unix time in milliseconds. */
 export function certificateExpiry(options: CertificateOptions): number {
   return expiryOf(ownPath(options));
-}
-
-/** A warning for the CLI if a certificate of the path is due for renewal. It names the CA if that expires first. */
-export function expiryWarning(path: Chain, now: number): string | undefined {
-  if (now <= renewalTimeOf(path)) return undefined;
-  const first = firstToExpire(path);
-  const cause = first === path[0] ? '' : ` (the CA '${nameOf(first)}' expires first)`;
-  return `the certificate of '${nameOf(path[0])}', or its CA, ${expiresIn(expiryOf(path), now)}${cause}`;
-}
-
-export function expiresIn(expiresAt: number, now: number): string {
-  const days = daysUntil(expiresAt, now);
-  return days < 0 ? 'has expired' : `expires in ${days} ${days === 1 ? 'day' : 'days'}`;
-}
-
-/** Whole days, rounded down. */
-export function daysUntil(time: number, now: number): number {
-  return Math.floor((time - now) / DAY_MS);
 }
 
 /**

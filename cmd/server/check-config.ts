@@ -3,8 +3,7 @@
 import { readDataDirectory } from '../../log/data-directory.ts';
 import type { ArchiveSource } from '../../log/identity/archive-source-file.ts';
 import { readOnlyDisk } from '../../log/inspect/read-only-disk.ts';
-import { ownPath } from '../../rpc/tls/chain.ts';
-import { expiryWarning } from './certificate-watch.ts';
+import { expiryWarning, ownPath } from '../../rpc/tls/chain.ts';
 import { checkUsableDirectory } from './directory-guard.ts';
 import { inspectOwnTls } from './own-certificate.ts';
 import { clusterEntryOf } from './serve-cluster.ts';

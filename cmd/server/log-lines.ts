@@ -3,6 +3,7 @@
 import type { NodeEvent } from '../../consensus/node/background/events.ts';
 import type { FormingEvent } from '../../consensus/ports/forming-protocol.ts';
 import type { RpcEvent } from '../../rpc/events.ts';
+import { LINES_MISSING } from '../shared/line-writer.ts';
 
 type Level = 'debug' | 'info' | 'warn' | 'error' | 'fatal';
 /** A level and a message. If the message is omitted, the caller supplies one, from an error or from another node. */
@@ -18,7 +19,7 @@ const PROCESS_LINES = {
   stopped: ['info', 'stopped'],
   failed: ['fatal'],
   removed: ['warn'],
-  'lines-missing': ['warn', 'dropped log lines that could not be written'],
+  'lines-missing': LINES_MISSING,
   'log-settings-read': ['info', 'reloaded the log settings; other configuration changes need a restart'],
   'log-settings-refused': ['warn', 'cannot reload the configuration: keeping the current settings'],
   'signal-ignored': ['info', 'ignored this signal: use SIGHUP to reopen the log file'],

@@ -7,14 +7,11 @@ import type { FormingEvent } from '../../consensus/ports/forming-protocol.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { RpcEvent } from '../../rpc/events.ts';
 import { CommandError, EXIT } from '../shared/exit.ts';
+import { lineWriter } from '../shared/line-writer.ts';
 import { redacted } from '../shared/redact.ts';
-import { LineWriter } from './line-writer.ts';
-import { LOG_LINES, type Log, type LogEvent, type LogFields, REPEATED_BY } from './log-lines.ts';
+import { RepeatSuppressor } from '../shared/repeat-suppressor.ts';
+import { LOG_LINES, type Log, REPEATED_BY } from './log-lines.ts';
 import type { ServerConfig } from './server-config.ts';
-
-const REPEAT_MS = 60_000;
-/** Maximum number of tracked causes. On overflow the table is cleared, so any line may be logged again. */
-const CAUSES_MAX = 1_000;
 
 /** A node's logger, whose level and file can be changed at run time. */
 export interface NodeLog {
@@ -26,38 +23,6 @@ export interface NodeLog {
    * `CommandError` and keeps the current settings if the file cannot be opened.
    */
   reconfigure(settings: ServerConfig['log']): void;
-}
-
-/**
- * Rate-limits the node's log: suppresses and counts lines that repeat within a minute. log-lines.ts lists the affected
- * events and the fields that identify a repeat.
- */
-export class RepeatSuppressor {
-  /** The clock, in milliseconds. */
-  readonly #now: () => number;
-  readonly #lastLogged = new Map<string, { readonly at: number; suppressed: number }>();
-
-  constructor(now: () => number) {
-    this.#now = now;
-  }
-
-  /**
-   * Returns the fields to log, with the number of suppressed lines in `repeated`, or `undefined` to suppress this line.
-   */
-  take(event: LogEvent, fields: LogFields = {}): LogFields | undefined {
-    const by = REPEATED_BY[event];
-    if (by === undefined) return fields;
-    // Ignore the remote port, which differs for each connection.
-    const cause = [event, ...by.map((name) => String(fields[name]).replace(/:\d+$/, ''))].join(' ');
-    const previous = this.#lastLogged.get(cause);
-    if (previous !== undefined && this.#now() - previous.at < REPEAT_MS) {
-      previous.suppressed++;
-      return undefined;
-    }
-    if (this.#lastLogged.size >= CAUSES_MAX) this.#lastLogged.clear();
-    this.#lastLogged.set(cause, { at: this.#now(), suppressed: 0 });
-    return previous === undefined || previous.suppressed === 0 ? fields : { ...fields, repeated: previous.suppressed };
-  }
 }
 
 /** Throws `CommandError` if the log file cannot be opened. */
@@ -72,7 +37,7 @@ export function openLog(config: ServerConfig): NodeLog {
   const { file } = config.log;
   const writer = lineWriter(file === undefined ? STANDARD_OUTPUT : openLogFile(file), base);
   const logger = pino(options, { write: (line) => writer.write(redacted(line)) });
-  const repeats = new RepeatSuppressor(() => performance.now());
+  const repeats = new RepeatSuppressor(REPEATED_BY, () => performance.now());
   const reconfigure = ({ level, file: next }: ServerConfig['log']): void => {
     const before = writer.moveTo(next === undefined ? STANDARD_OUTPUT : openLogFile(next));
     if (before !== STANDARD_OUTPUT) closeSync(before);
@@ -105,15 +70,6 @@ function openLogFile(path: string): number {
       cause,
     });
   }
-}
-
-/** Creates a writer for a file or pipe that may be temporarily unwritable. `base` has the fields of every line. */
-export function lineWriter(fd: number, base: Readonly<Record<string, unknown>> = {}): LineWriter {
-  const event = 'lines-missing';
-  const [level, msg] = LOG_LINES[event];
-  const droppedLine = (lines: number): string =>
-    `${JSON.stringify({ level, time: new Date().toISOString(), ...base, event, lines, msg })}\n`;
-  return new LineWriter({ fd, droppedLine });
 }
 
 /** Logs an event of the driver. */

@@ -10,7 +10,7 @@ import { identifies } from '../../rpc/tls/node-name.ts';
 import { ownFault } from '../../rpc/tls/own-handshake.ts';
 import { AUTHORITY_NAME, REVOKED_FILE } from '../shared/certs-directory.ts';
 import { CommandError, EXIT } from '../shared/exit.ts';
-import { RevokedList, type RevokedOptions } from './revoked-list.ts';
+import { crlSigners, RevokedList, type RevokedOptions } from '../shared/revoked-list.ts';
 import type { ServerConfig } from './server-config.ts';
 
 type TlsSection = NonNullable<ServerConfig['tls']>;
@@ -67,11 +67,6 @@ export function openRevoked(
   return RevokedList.open(file, { ca: crlSigners(options), isOptional: tls.revoked === undefined, ...events }).catch((cause: unknown) => {
     throw tlsError(`tls.revoked: ${messageOf(cause)}`, CRL_HINT);
   });
-}
-
-/** The certificates that can verify a CRL: the trusted CAs and the intermediates of the node's own chain. */
-export function crlSigners({ ca, cert }: SecureContextOptions): string {
-  return `${ca}${cert}`;
 }
 
 /** Returns the reason why the certificate is not this node's, or `undefined` if it is. */

@@ -14,9 +14,10 @@ import { Connections } from '../../rpc/tls/connections.ts';
 import { peerCredentials } from '../../rpc/tls/node-name.ts';
 import { ownFault } from '../../rpc/tls/own-handshake.ts';
 import { tlsServerCredentials } from '../../rpc/tls/server-credentials.ts';
+import { crlSigners } from '../shared/revoked-list.ts';
 import { certificateChecker, certificateExpiry, dailyWarnings, isDueForRenewal } from './certificate-watch.ts';
 import type { Log } from './log-lines.ts';
-import { checkOwnTls, crlSigners, openRevoked, wrongOwner } from './own-certificate.ts';
+import { checkOwnTls, openRevoked, wrongOwner } from './own-certificate.ts';
 import type { ServerConfig } from './server-config.ts';
 
 export interface NodeTls {

@@ -5,6 +5,8 @@ import { X509Certificate } from 'node:crypto';
 import type { DetailedPeerCertificate, SecureContextOptions, TLSSocket } from 'node:tls';
 import { certificatesIn, commonNameOf, isIssuedBy } from '@ledgerline/client/internal';
 
+const DAY_MS = 86_400_000;
+
 /** A certificate followed by its issuers. */
 export type Chain = readonly [X509Certificate, ...X509Certificate[]];
 
@@ -114,4 +116,22 @@ export function authorityFault([, ...authorities]: Chain, now: number): string |
   const anchor = authorities.at(-1);
   const isEarly = anchor !== undefined && anchor.subject !== anchor.issuer && Date.parse(anchor.validFrom) > now;
   return isEarly ? 'is from a CA that is not valid yet: compare the clocks' : undefined;
+}
+
+/** A warning if a certificate of the path is due for renewal. It names the CA if that expires first. */
+export function expiryWarning(path: Chain, now: number): string | undefined {
+  if (now <= renewalTimeOf(path)) return undefined;
+  const first = firstToExpire(path);
+  const cause = first === path[0] ? '' : ` (the CA '${nameOf(first)}' expires first)`;
+  return `the certificate of '${nameOf(path[0])}', or its CA, ${expiresIn(expiryOf(path), now)}${cause}`;
+}
+
+export function expiresIn(expiresAt: number, now: number): string {
+  const days = daysUntil(expiresAt, now);
+  return days < 0 ? 'has expired' : `expires in ${days} ${days === 1 ? 'day' : 'days'}`;
+}
+
+/** Whole days, rounded down. */
+export function daysUntil(time: number, now: number): number {
+  return Math.floor((time - now) / DAY_MS);
 }

@@ -6,8 +6,9 @@ import { mkdtemp, readFile, rename, rm } from 'node:fs/promises';
 import { devNull, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { lineWriter, openLog } from '../../../../cmd/server/node-logger.ts';
+import { openLog } from '../../../../cmd/server/node-logger.ts';
 import type { ServerConfig } from '../../../../cmd/server/server-config.ts';
+import { lineWriter } from '../../../../cmd/shared/line-writer.ts';
 import { needs } from '../../../support/prerequisites.ts';
 
 test('a rotated log is reopened, optionally with another level or destination', async (context) => {

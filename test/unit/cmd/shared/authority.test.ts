@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { loadTls } from '@ledgerline/client/internal';
 import { runCommandLine } from '../../../../cmd/cli/command-line.ts';
-import { RevokedList } from '../../../../cmd/server/revoked-list.ts';
+import { RevokedList } from '../../../../cmd/shared/revoked-list.ts';
 import { ownFault } from '../../../../rpc/tls/own-handshake.ts';
 import { temporaryDirectory } from '../../../support/processes.ts';
 

@@ -5,8 +5,8 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { RevokedList } from '../../../../cmd/server/revoked-list.ts';
 import { ensureCertificates, issue, revoke } from '../../../../cmd/shared/authority.ts';
+import { RevokedList } from '../../../../cmd/shared/revoked-list.ts';
 
 async function authorityAt(t: TestContext): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'ledgerline-ca-'));

@@ -1,4 +1,4 @@
-// Writes a node's log lines synchronously, but without ever blocking. If the disk is full or the reader of a pipe has
+// Writes log lines synchronously, but without ever blocking. If the disk is full or the reader of a pipe has
 // stalled, lines wait in a bounded buffer. Pino's own writer would block the whole process instead.
 import { writeSync } from 'node:fs';
 import type { DestinationStream } from 'pino';
@@ -8,13 +8,16 @@ const BUFFER_BYTES_MAX = 1024 * 1024;
 /** The retry interval for buffered lines when no new line triggers a write. */
 const RETRY_MS = 1_000;
 
-export interface LineWriterOptions {
+/** The level and message of the event `lines-missing`. */
+export const LINES_MISSING = ['warn', 'dropped log lines that could not be written'] as const;
+
+interface LineWriterOptions {
   readonly fd: number;
   /** Builds the line that reports how many lines were dropped. */
   readonly droppedLine: (lines: number) => string;
 }
 
-export class LineWriter implements DestinationStream {
+class LineWriter implements DestinationStream {
   #fd: number;
   readonly #droppedLine: (lines: number) => string;
   readonly #buffer: Buffer[] = [];
@@ -72,4 +75,13 @@ export class LineWriter implements DestinationStream {
       else this.#buffer[0] = next.subarray(written);
     }
   }
+}
+
+/** Creates a writer for a file or pipe that may be temporarily unwritable. `base` has the fields of every line. */
+export function lineWriter(fd: number, base: Readonly<Record<string, unknown>> = {}): LineWriter {
+  const event = 'lines-missing';
+  const [level, msg] = LINES_MISSING;
+  const droppedLine = (lines: number): string =>
+    `${JSON.stringify({ level, time: new Date().toISOString(), ...base, event, lines, msg })}\n`;
+  return new LineWriter({ fd, droppedLine });
 }

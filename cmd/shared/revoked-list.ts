@@ -1,7 +1,8 @@
-// The CRL file of a node: loads and reloads it, matches each CRL with its CA, and reports those that cannot be used.
+// The CRL file of a node or gateway: loads and reloads it, matches each CRL with its CA, and reports unusable ones.
 // rpc/tls/crl.ts parses a CRL, and rpc/tls/connections.ts checks each certificate of a path against this list.
 import type { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import type { SecureContextOptions } from 'node:tls';
 import { certificatesIn, isDer, pemBlocks } from '@ledgerline/client/internal';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { hasCode } from '../../log/format/errors.ts';
@@ -151,4 +152,9 @@ export class RevokedList {
     if (named.length > 0) return named.some((authority) => list.isSignedBy(authority));
     return this.#authorities.some((authority) => list.covers(authority));
   }
+}
+
+/** The certificates that can verify a CRL: the trusted CAs and the intermediates of the node's own chain. */
+export function crlSigners({ ca, cert }: SecureContextOptions): string {
+  return `${ca}${cert}`;
 }
