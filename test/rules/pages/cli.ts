@@ -6,7 +6,7 @@ import { type CommandHost, SHARED } from '../../../cmd/cli/common/flags.ts';
 import { EXIT_MEANINGS } from '../../../cmd/shared/exit.ts';
 import { blocks, codeBlock, definition, item, link, wrapped } from './markdown.ts';
 
-class Command {
+export class Command {
   readonly name: string;
   readonly usage: string;
   readonly summary: string;
@@ -54,11 +54,16 @@ class Command {
 
 const CONNECTION: Readonly<Record<string, Options>> = SHARED;
 
-export function cliReference(): string {
+/** The root of all commands, as the CLI declares them. */
+export function commandTree(): Command {
   const root = new Command('ledgerline', '');
   // Only the handlers use the host, and none runs.
   addCommands(root as unknown as Argv, {} as CommandHost);
-  const groups = root.commands.toSorted((left, right) => (left.name < right.name ? -1 : 1));
+  return root;
+}
+
+export function cliReference(): string {
+  const groups = commandTree().commands.toSorted((left, right) => (left.name < right.name ? -1 : 1));
   const commands = groups.flatMap(runnable);
   return blocks(
     commands
