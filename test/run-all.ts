@@ -88,7 +88,7 @@ async function runQueue(queue: Iterable<Job>): Promise<void> {
   }
 }
 
-console.log(`Running ${sources.length} test files in ${total} processes. Their output is in ${relative('.', FOLDERS.logs)}.`);
+console.log(`Test files: ${sources.length}. Their output is kept in ${relative('.', FOLDERS.logs)}.`);
 for (const { foreground, background } of plans) await Promise.all([runPhases(foreground), runPhases([background])]);
 const { text, hasPassed } = summarize(outcomes, performance.now(), options.strict === true ? EXPECTED_SKIPS : undefined);
 console.log(text);

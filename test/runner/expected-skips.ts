@@ -1,4 +1,10 @@
 // The only skips that CI accepts. CI installs every optional program, so any other skip means that a test did not run.
 import type { ExpectedSkip } from './summary.ts';
 
-export const EXPECTED_SKIPS: readonly ExpectedSkip[] = [];
+export const EXPECTED_SKIPS: readonly ExpectedSkip[] = [
+  { source: 'processes/e2e/package.test.ts', reason: 'long form: make packages' },
+  { source: 'processes/e2e/upgrade.test.ts', reason: 'long form: make upgrade-test' },
+  // The journal is third-party data, which is not in the repository.
+  { source: 'processes/e2e/real-input.test.ts', reason: 'needs the sample journal' },
+  { source: 'unit/cmd/cli/accounts/journal.test.ts', reason: 'needs the sample journal' },
+];

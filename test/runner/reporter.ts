@@ -19,9 +19,9 @@ export type ReportLine =
 function* linesOf(event: TestEvent): Generator<ReportLine> {
   if (event.type !== 'test:pass' && event.type !== 'test:fail') return;
   const { file: declaredIn = '', name, nesting, details } = event.data;
-  // node:test does not fail the run for a test that is marked as to-do, so it counts as skipped.
   const skip = event.data.skip ?? event.data.todo ?? false;
-  if (event.type === 'test:fail' && skip === false) {
+  // Unlike in node:test, a failure also counts if the test is marked as skipped or as to-do.
+  if (event.type === 'test:fail') {
     const { failureType, message } = event.data.details.error as Error & { readonly failureType?: string };
     if (failureType !== 'subtestsFailed') yield { kind: 'failed', declaredIn, name, detail: message.split('\n', 1)[0] ?? '' };
   } else if (skip !== false) yield { kind: 'skipped', declaredIn, name, detail: skip === true ? 'no reason given' : skip };

@@ -21,12 +21,12 @@ export const FOREGROUND: readonly Phase[] = [
   // Most of these files take less time to run than to load their imports.
   { folders: ['unit', 'conformance'], concurrency: 3, together: 12, timeoutMs: 10 * MINUTE_MS },
   // Process tests wait more than they compute.
-  { folders: ['processes'], concurrency: 4, timeoutMs: 20 * MINUTE_MS },
+  { folders: ['processes'], concurrency: 3, timeoutMs: 20 * MINUTE_MS },
   // A chaos run keeps a core busy, and an overloaded cluster holds elections without any fault.
   { folders: ['chaos'], concurrency: 1, timeoutMs: 30 * MINUTE_MS },
 ];
 /**
- * These suites are CPU-bound and independent of real time. They run beside the others with the lowest priority, on the
+ * These suites are CPU-bound and independent of real time. They run beside the others with a lower priority, on the
  * CPU time that is left, which may be very little on a loaded machine.
  */
 export const BACKGROUND: Phase = {

@@ -81,7 +81,7 @@ async function execute(job: Job, files: Readonly<Record<'entry' | 'report' | 'lo
     killSignal: 'SIGKILL',
   });
   closeSync(output);
-  if (job.isBackground && child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_LOW);
+  if (job.isBackground && child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
   const [code, signal] = (await once(child, 'exit')) as [number | null, string | null];
   if (child.killed) return `timed out after ${job.timeoutMs / 1000} s`;
   return code === 0 ? undefined : `exited with ${signal ?? `code ${code}`}`;

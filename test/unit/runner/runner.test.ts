@@ -42,7 +42,7 @@ describe('the test runner', { concurrency: true }, () => {
     'declares no test': '',
     'exits with 0 during a test': "test('a', () => {}); test('b', () => process.exit(0));",
     'is killed': "test('a', () => process.kill(process.pid, 'SIGKILL'));",
-    'leaves a test pending': "test('a', () => new Promise(() => {}));",
+    'has a test that times out': "test('a', { timeout: 1 }, () => new Promise((resolve) => setTimeout(resolve, 50)));",
     'throws after its last test': "test('a', () => { setTimeout(() => { throw new Error('late'); }, 20); });",
     'has a failing hook': "describe('suite', () => { test.after(() => { throw new Error('no'); }); test('a', () => {}); });",
     'fails and then skips': "test('a', (t) => { t.skip('needs x'); throw new Error('no'); });",
