@@ -33,7 +33,7 @@ export const BANK: readonly PlantedBug[] = [
   COMPACTION_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 
-/** Whether each suite plants all of its bugs, instead of the sample of `make test`. */
+/** Whether each suite plants all of its bugs, instead of the sample of `make test-all`. */
 export const isWholeBank = process.env.BANK === 'all';
 
 /** The seed from which the simulator searches for this bug. */
@@ -47,7 +47,7 @@ export function caughtBy<By extends Catcher>(catcher: By): readonly PlantedBug<B
   return BANK.filter((bug): bug is PlantedBug<By> => bug[catcher] !== undefined);
 }
 
-/** One bug for each value of `shownBy`, for `make test`. With the whole bank, all bugs. */
+/** One bug for each value of `shownBy`, for `make test-all`. With the whole bank, all bugs. */
 export function oneOfEach<T>(bugs: readonly T[], shownBy: (bug: T) => unknown): readonly T[] {
   return isWholeBank ? bugs : bugs.filter((bug, at) => bugs.findIndex((other) => shownBy(other) === shownBy(bug)) === at);
 }

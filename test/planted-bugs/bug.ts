@@ -25,7 +25,7 @@ export interface Bug extends Change {
   readonly simulator?: readonly ViolationKind[];
   /** The unit test that fails, as `FILE: NAME`. The file is relative to `test`, without its suffix. */
   readonly unit?: string;
-  /** The crash states of each of these workloads expose it, within the sample of `make test`. */
+  /** The crash states of each of these workloads expose it, within the sample of `make test-all`. */
   readonly crashStates?: readonly string[];
   /** The exhaustive search of this scope finds one of these violations. */
   readonly exhaustive?: { readonly scope: string; readonly expects: readonly string[] };

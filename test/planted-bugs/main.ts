@@ -9,7 +9,7 @@ import { readSeeds, writeSeeds } from './seeds.ts';
 const SEEDS_MAX = 300;
 /**
  * After the first new seed that detects a bug, this many more are tried. The one with the shortest history is recorded,
- * because `make test` runs it every time.
+ * because `make test-all` runs it every time.
  */
 const SEEDS_MORE = 30;
 

@@ -241,7 +241,7 @@ export const MUST_HAPPEN_TO_ACCOUNTS: readonly string[] = [
   'refused: LEADERSHIP_LOST, unknown',
 ];
 
-/** The states that only compaction up to thin snapshots reaches. The seeds of `make test` must reach all of them. */
+/** The states that only compaction up to thin snapshots reaches. The seeds of `make test-all` must reach them. */
 export const MUST_HAPPEN_TO_THIN_LOGS: readonly string[] = [
   'archive: a node needs the keys of a peer',
   'archive: compacted past the last complete snapshot',

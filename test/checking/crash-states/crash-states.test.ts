@@ -1,4 +1,4 @@
-// Checks as many crash states of the log as fit into `make test`. `make crash-states N=1000000` checks more.
+// Checks as many crash states of the log as fit into `make test-all`. `make crash-states N=1000000` checks more.
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { Explorer, formatState, parseState } from './explorer.ts';

@@ -1,4 +1,4 @@
-// Checks that the explorer detects planted bugs within the states that `make test` tries for their workloads. Every
+// Checks that the explorer detects planted bugs within the states that `make test-all` tries for their workloads. Every
 // third bug is planted. `make bank` plants all of them.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';

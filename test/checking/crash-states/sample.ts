@@ -13,7 +13,7 @@ const PREFIX_SHARE = 0.35;
 /** The number of crashes that are tried in each recorded recovery. */
 const CRASHES_PER_RECOVERY = 4;
 
-/** The number of states that `make test` tries, over all workloads. */
+/** The number of states that `make test-all` tries, over all workloads. */
 export const CI_STATES = 6_000;
 /** The default of `failuresMax`. */
 const FAILURES_MAX = 3;
