@@ -14,7 +14,10 @@ import {
   omitted,
   oneof,
   optional,
+  type Table,
   type ValueOf,
+  type Values,
+  type Variants,
 } from './description.ts';
 import { bool, byteString, bytes, enumeration, openEnumeration, string, uint32, uint64 } from './fields.ts';
 import { type ClientHello, type ServerHello, versionField } from './hello.ts';
@@ -67,14 +70,19 @@ const serverHello: Field<ServerHello> = message({
 export const serverHelloCodec = codec(v1, 'ServerHello', serverHello);
 export const { encode: encodeServerHello, decode: decodeServerHello } = serverHelloCodec;
 
+// Generic functions declare their return types, because the inferred declarations do not compile in a user's project.
+type RequestTable<T> = { hello: Field<ValueOf<typeof clientHello> | undefined> } & T;
+type ResponseTable<T> = { hello: Field<ValueOf<typeof serverHello> | undefined> } & T;
+type AnswerTable<T> = { refused: typeof refused } & T;
+
 /** A message from a client, which starts with its hello. */
-export function request<T extends Parameters<typeof message>[0]>(table: T) {
-  return message({ hello: optional(clientHello), ...table });
+export function request<T extends Table>(table: T): Field<Values<RequestTable<T>>> {
+  return message<RequestTable<T>>({ hello: optional(clientHello), ...table });
 }
 
 /** A message from a node, which starts with its hello. */
-export function response<T extends Parameters<typeof message>[0]>(table: T) {
-  return message({ hello: optional(serverHello), ...table });
+export function response<T extends Table>(table: T): Field<Values<ResponseTable<T>>> {
+  return message<ResponseTable<T>>({ hello: optional(serverHello), ...table });
 }
 
 /** Collects the occurrences of the `hello` field for a hand-written decoder. */
@@ -111,8 +119,8 @@ export const refusalCodec = codec(
 export const { encode: encodeRefusal, decode: decodeRefusal } = refusalCodec;
 
 /** The result of a call: one of `variants`, or a refusal. */
-export function answer<T extends Parameters<typeof oneof>[0]>(variants: T, missing = 'the result is missing') {
-  return oneof({ refused, ...variants }, missing);
+export function answer<T extends Table>(variants: T, missing = 'the result is missing'): Field<Variants<AnswerTable<T>>> {
+  return oneof<AnswerTable<T>>({ refused, ...variants }, missing);
 }
 
 const generatedKey = checked(bytes, ({ length }) =>

@@ -23,13 +23,13 @@ export interface Field<T> {
 }
 
 type SomeField = Omit<Field<unknown>, 'encode'> & { readonly encode: (value: never, name: string) => unknown };
-type Table = Readonly<Record<string, SomeField>>;
+export type Table = Readonly<Record<string, SomeField>>;
 type Flat<T> = { [Key in keyof T]: T[Key] } & {};
 type OptionalKeys<T> = { [Key in keyof T]: T[Key] extends { readonly isOptional: true } ? Key : never }[keyof T];
-type Values<T extends Table> = Flat<
+export type Values<T extends Table> = Flat<
   { readonly [Key in Exclude<keyof T, OptionalKeys<T>>]: ValueOf<T[Key]> } & { readonly [Key in OptionalKeys<T>]?: ValueOf<T[Key]> }
 >;
-type Variants<T extends Table> = { [Kind in keyof T]: Flat<{ readonly kind: Kind } & ValueOf<T[Kind]>> }[keyof T];
+export type Variants<T extends Table> = { [Kind in keyof T]: Flat<{ readonly kind: Kind } & ValueOf<T[Kind]>> }[keyof T];
 
 /** The type that a description defines. */
 export type ValueOf<F extends { readonly decode: (...input: never) => unknown }> = ReturnType<F['decode']>;
