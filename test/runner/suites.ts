@@ -1,5 +1,5 @@
-// Lists the test files, and defines their order and which may run concurrently. The list comes from the sources, so that
-// the stale build output of a deleted file never runs.
+// Lists the test files, and defines their order and which may run concurrently. The list comes from the sources, so
+// that the stale build output of a deleted file never runs.
 import { readdirSync } from 'node:fs';
 import type { Job } from './test-process.ts';
 import { isAt } from './tiers.ts';
