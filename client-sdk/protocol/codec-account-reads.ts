@@ -17,9 +17,11 @@ import {
   optionalOneof,
   repeated,
   required,
+  unrolled,
   type ValueOf,
 } from './description.ts';
 import { amount, bool, byteString, digest, enumeration, integerOf, string, uint32, uint64 } from './fields.ts';
+import { textOfBytes } from './messages-accounts.ts';
 import { tag, WIRE_BYTES, WireError } from './wire.ts';
 
 /** The maximum number of ids in one ReadAccounts call, which a node serves in one event loop iteration. */
@@ -43,8 +45,9 @@ function ifFound<T>(field: Field<T>, marker: string): Field<T | undefined> {
 }
 
 const balanceLimit = convert(string, { decode: (text) => (text ? integerOf(text) : null), encode: (limit) => String(limit ?? '') });
+const status = enumeration([undefined, 'open', 'frozen', 'closed'], 'account status');
 /** An empty `metadata` stands for `{}`. */
-const account = message({
+const accountFields = message({
   id: byteString,
   asset: byteString,
   debits: amount,
@@ -53,8 +56,34 @@ const account = message({
   heldCredits: amount,
   min: balanceLimit,
   max: balanceLimit,
-  status: enumeration([undefined, 'open', 'frozen', 'closed'], 'account status'),
+  status,
   metadata: byteString,
+});
+const account = unrolled(accountFields, {
+  encode: (value) => ({
+    id: textOfBytes(value.id),
+    asset: textOfBytes(value.asset),
+    debits: String(value.debits),
+    credits: String(value.credits),
+    heldDebits: String(value.heldDebits),
+    heldCredits: String(value.heldCredits),
+    min: balanceLimit.encode(value.min, 'min'),
+    max: balanceLimit.encode(value.max, 'max'),
+    status: status.encode(value.status, 'status'),
+    metadata: textOfBytes(value.metadata),
+  }),
+  decode: (wire) => ({
+    id: byteString.decode(wire.id, 'id'),
+    asset: byteString.decode(wire.asset, 'asset'),
+    debits: amount.decode(wire.debits, 'debits'),
+    credits: amount.decode(wire.credits, 'credits'),
+    heldDebits: amount.decode(wire.heldDebits, 'held_debits'),
+    heldCredits: amount.decode(wire.heldCredits, 'held_credits'),
+    min: balanceLimit.decode(wire.min, 'min'),
+    max: balanceLimit.decode(wire.max, 'max'),
+    status: status.decode(wire.status, 'status'),
+    metadata: byteString.decode(wire.metadata, 'metadata'),
+  }),
 });
 export type WireAccountState = ValueOf<typeof account>;
 const accounts = repeated(ifFound(account, 'id'));
@@ -99,17 +128,48 @@ export type AccountsRequest<Query> = Omit<ValueOf<typeof readAccountsRequestCode
 
 const balance = message({ asset: byteString, balance: amount });
 export type WireBalance = ValueOf<typeof balance>;
-const line = message({
+const lineDigest = digest('the digest of a line');
+const entry = unrolled(message({ index: uint64, digest: lineDigest }), {
+  encode: (value) => ({ index: uint64.encode(value.index, 'index'), digest: value.digest }),
+  decode: (wire) => ({ index: uint64.decode(wire.index, 'index'), digest: lineDigest.decode(wire.digest, 'digest') }),
+});
+const lineFields = message({
   offset: uint64,
   leg: uint32,
   isLastOfTransaction: bool,
-  entry: message({ index: uint64, digest: digest('the digest of a line') }),
+  entry,
   timestamp: uint64,
   key,
   type: string,
   counterparty: byteString,
   amount,
   balance: amount,
+});
+const line = unrolled(lineFields, {
+  encode: (value) => ({
+    offset: uint64.encode(value.offset, 'offset'),
+    leg: uint32.encode(value.leg, 'leg'),
+    isLastOfTransaction: value.isLastOfTransaction,
+    entry: entry.encode(value.entry, 'entry'),
+    timestamp: uint64.encode(value.timestamp, 'timestamp'),
+    key: key.encode(value.key, 'key'),
+    type: value.type,
+    counterparty: textOfBytes(value.counterparty),
+    amount: String(value.amount),
+    balance: String(value.balance),
+  }),
+  decode: (wire) => ({
+    offset: uint64.decode(wire.offset, 'offset'),
+    leg: uint32.decode(wire.leg, 'leg'),
+    isLastOfTransaction: bool.decode(wire.isLastOfTransaction, 'is_last_of_transaction'),
+    entry: entry.decode(wire.entry ?? undefined, 'entry'),
+    timestamp: uint64.decode(wire.timestamp, 'timestamp'),
+    key: key.decode(wire.key ?? undefined, 'key'),
+    type: string.decode(wire.type, 'type'),
+    counterparty: byteString.decode(wire.counterparty, 'counterparty'),
+    amount: amount.decode(wire.amount, 'amount'),
+    balance: amount.decode(wire.balance, 'balance'),
+  }),
 });
 export type WireStatementLine = ValueOf<typeof line>;
 

@@ -1,7 +1,20 @@
 // The messages of ReadState.
 
 import { answer, hasMoreElements, request, response, v1 } from './codec-parts.ts';
-import { codec, convert, group, message, named, nonDefault, omitted, oneof, optional, repeated, type ValueOf } from './description.ts';
+import {
+  codec,
+  convert,
+  group,
+  message,
+  named,
+  nonDefault,
+  omitted,
+  oneof,
+  optional,
+  repeated,
+  unrolled,
+  type ValueOf,
+} from './description.ts';
 import { bool, bytes, uint32, uint64 } from './fields.ts';
 import { tag, WIRE_BYTES, WireError } from './wire.ts';
 
@@ -31,7 +44,10 @@ export function decodeReadStateRequest(
 
 export type ReadStateRequest = ValueOf<typeof readStateRequestCodec>;
 
-const pair = message({ key: bytes, value: bytes });
+const pair = unrolled(message({ key: bytes, value: bytes }), {
+  encode: ({ key, value }) => ({ key, value }),
+  decode: ({ key, value }) => ({ key: bytes.decode(key, 'key'), value: bytes.decode(value, 'value') }),
+});
 export type WireStatePair = ValueOf<typeof pair>;
 const foundValue = convert(message({ value: optional(bytes) }), { decode: ({ value }) => value, encode: (value) => ({ value }) });
 export const readStateResponseCodec = codec(

@@ -89,6 +89,17 @@ export function message<T extends Table>(table: T): Field<Values<T>> {
   };
 }
 
+/**
+ * Replaces the loop over the table of a message with direct code, which must be equivalent. The loop accesses properties
+ * by computed names, which doubles the CPU time of a response with thousands of small elements.
+ */
+export function unrolled<T>(
+  { shape }: Field<T>,
+  how: { encode: (value: T) => Record<keyof T, unknown>; decode: (wire: Record<keyof T, unknown>) => NoInfer<T> },
+): Field<T> {
+  return { shape, encode: how.encode, decode: (wire = {}) => how.decode(wire as Record<keyof T, unknown>) };
+}
+
 /** Groups fields of the enclosing message into one value. */
 export function group<T extends Table>(table: T): Field<Values<T>> {
   return { ...message(table), isInline: true };
