@@ -115,6 +115,10 @@ export function holds({ log, base }: Pick<ModelNode, 'log' | 'base'>, { index, t
 export function persist(node: ModelNode, sequence: number): void {
   node.instance.persistedSequence = sequence;
   for (const write of node.pending) if (write.sequence <= sequence) node.durable = withWrite(node.durable, write);
+  // If several resets are in flight, the log is durable up to the newest one that has completed.
+  const completed = node.pending.findLast((write) => write.sequence <= sequence && write.reset !== undefined)?.reset;
+  if (node.resetUnderWay !== undefined && completed !== undefined)
+    node.resetUnderWay = { ...node.resetUnderWay, commitIndex: completed.index };
   node.pending = node.pending.filter((write) => write.sequence > sequence);
   if (node.resetUnderWay !== undefined && node.resetUnderWay.sequence <= sequence) node.resetUnderWay = undefined;
 }
