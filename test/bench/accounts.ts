@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../cmd/testkit/dev-cluster.ts';
 import { WRITING_SUFFIX } from '../../log/snapshots/snapshot-format.ts';
-import { connect, everyNodeCaughtUp, type Result, whole } from './measure.ts';
+import { callWhile, connect, everyNodeCaughtUp, type Result, whole } from './measure.ts';
 
 const CALLS_IN_FLIGHT = 4;
 const ITEMS_PER_CALL = 1000;
@@ -88,13 +88,9 @@ class Scenario {
 
   #openAll(): Promise<void> {
     let next = 0;
-    return callWhile(
-      () => next < this.#count,
-      () =>
-        this.#ledger
-          .accounts()
-          .open(Array.from({ length: Math.min(ITEMS_PER_CALL, this.#count - next) }, () => ({ id: idOf(next++), asset: 'EUR/2' }))),
-    );
+    const account = () => ({ id: idOf(next++), asset: 'EUR/2' });
+    const call = () => this.#ledger.accounts().open(Array.from({ length: Math.min(ITEMS_PER_CALL, this.#count - next) }, account));
+    return callWhile({ outstanding: CALLS_IN_FLIGHT, condition: () => next < this.#count, call });
   }
 
   /** Credits random accounts, so that a snapshot has to save as many rows as possible. */
@@ -105,7 +101,8 @@ class Scenario {
       to: idOf(Math.floor(Math.random() * this.#count)),
       amount: 100n,
     });
-    return callWhile(condition, () => this.#ledger.accounts().transferMany(Array.from({ length: ITEMS_PER_CALL }, transfer)));
+    const call = () => this.#ledger.accounts().transferMany(Array.from({ length: ITEMS_PER_CALL }, transfer));
+    return callWhile({ outstanding: CALLS_IN_FLIGHT, condition, call });
   }
 
   #transferBatch(): Promise<void> {
@@ -161,13 +158,6 @@ class Scenario {
     assert.ok(partition !== undefined);
     return partition;
   }
-}
-
-async function callWhile(condition: () => boolean, call: () => Promise<unknown>): Promise<void> {
-  const caller = async (): Promise<void> => {
-    while (condition()) await call();
-  };
-  await Promise.all(Array.from({ length: CALLS_IN_FLIGHT }, caller));
 }
 
 async function waitUntil(what: string, condition: () => Promise<boolean>): Promise<void> {

@@ -78,6 +78,28 @@ export function load(ledger: Ledgerline, { outstanding, seconds, keyOf, bytes = 
   return closedLoop({ outstanding, seconds, call });
 }
 
+interface LoadLoop<T> {
+  readonly outstanding: number;
+  /** Checked before every call. */
+  readonly condition: () => boolean;
+  /** `caller` is counted from 0. */
+  readonly call: (caller: number) => Promise<T>;
+  /** Runs directly before the caller's next call. The times are from `performance.now()`. */
+  readonly onResult?: (result: T, sent: number, now: number) => void;
+}
+
+/** Keeps `outstanding` calls in flight while `condition` holds, and waits for the last ones. Rejects on a failure. */
+export async function callWhile<T>({ outstanding, condition, call, onResult }: LoadLoop<T>): Promise<void> {
+  const caller = async (_: undefined, number: number): Promise<void> => {
+    while (condition()) {
+      const sent = performance.now();
+      const result = await call(number);
+      onResult?.(result, sent, performance.now());
+    }
+  };
+  await Promise.all(Array.from({ length: outstanding }, caller));
+}
+
 interface ClosedLoop extends Pick<Load, 'outstanding' | 'seconds'> {
   /** Resolves to whether the call was acknowledged. `caller` is counted from 0. */
   readonly call: (caller: number) => Promise<boolean>;
@@ -91,18 +113,14 @@ export async function closedLoop({ outstanding, seconds, call }: ClosedLoop): Pr
   let acknowledged = 0;
   let longestGap = 0;
   let lastAcknowledged = began;
-  const caller = async (_: undefined, number: number) => {
-    while (performance.now() < until) {
-      const sent = performance.now();
-      if (!(await call(number))) continue;
-      const now = performance.now();
-      recordMs(latency, now - sent);
-      longestGap = Math.max(longestGap, now - lastAcknowledged);
-      lastAcknowledged = now;
-      acknowledged++;
-    }
+  const onResult = (isAcknowledged: boolean, sent: number, now: number): void => {
+    if (!isAcknowledged) return;
+    recordMs(latency, now - sent);
+    longestGap = Math.max(longestGap, now - lastAcknowledged);
+    lastAcknowledged = now;
+    acknowledged++;
   };
-  await Promise.all(Array.from({ length: outstanding }, caller));
+  await callWhile({ outstanding, condition: () => performance.now() < until, call, onResult });
   return { acknowledged, seconds: (performance.now() - began) / 1000, latency, longestGapMs: longestGap };
 }
 
@@ -133,10 +151,11 @@ export async function fill(
   },
 ): Promise<void> {
   let next = 0;
-  const submitter = async () => {
-    while (next < options.count && options.isEnough?.() !== true) await ledger.submit(options.inputOf(next++), { deadlineMs: DEADLINE_MS });
-  };
-  await Promise.all(Array.from({ length: options.outstanding }, submitter));
+  await callWhile({
+    outstanding: options.outstanding,
+    condition: () => next < options.count && options.isEnough?.() !== true,
+    call: () => ledger.submit(options.inputOf(next++), { deadlineMs: DEADLINE_MS }),
+  });
 }
 
 /**

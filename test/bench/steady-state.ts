@@ -1,6 +1,7 @@
 // A closed loop that measures only its steady state. Filling the pipeline and draining it are left out of the rate,
 // because they take a different time in each system.
 import { createHistogram } from 'node:perf_hooks';
+import { callWhile } from './measure.ts';
 
 export interface Timing {
   /** The calls run for this long before the measurement starts. */
@@ -24,19 +25,13 @@ export async function steadyState(call: () => Promise<number>, options: Timing &
   // Replies arrive in bursts. Both marks are set by the first reply of a burst, so the window holds whole bursts.
   let first: { readonly at: number; readonly completed: number } | undefined;
   let perSecond: number | undefined;
-  const caller = async (): Promise<void> => {
-    for (let sent = performance.now(); perSecond === undefined; ) {
-      const count = await call();
-      const now = performance.now();
-      completed += count;
-      if (first === undefined && now >= leadInEnd) first = { at: now, completed };
-      if (first !== undefined) {
-        latency.record(Math.ceil((now - sent) * 1000) || 1);
-        if (now - first.at >= options.seconds * 1000) perSecond ??= ((completed - first.completed) / (now - first.at)) * 1000;
-      }
-      sent = now;
-    }
+  const onResult = (count: number, sent: number, now: number): void => {
+    completed += count;
+    if (now < leadInEnd) return;
+    first ??= { at: now, completed };
+    latency.record(Math.ceil((now - sent) * 1000) || 1);
+    if (now - first.at >= options.seconds * 1000) perSecond ??= ((completed - first.completed) / (now - first.at)) * 1000;
   };
-  await Promise.all(Array.from({ length: options.inFlight }, caller));
+  await callWhile({ outstanding: options.inFlight, condition: () => perSecond === undefined, call, onResult });
   return { perSecond: perSecond ?? 0, p99Ms: latency.percentile(99) / 1000, completed };
 }

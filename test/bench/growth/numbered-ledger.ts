@@ -6,7 +6,7 @@ import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Accounts, Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
-import { connectWhenServing, everyNodeCaughtUp } from '../measure.ts';
+import { callWhile, connectWhenServing, everyNodeCaughtUp } from '../measure.ts';
 import { balancesOf, LIST_LENGTH, LISTS_IN_FLIGHT, openAccounts, transferOf } from '../transfers/ledgerline.ts';
 import { ACCOUNTS, book, CUSTOMERS, FUNDS, type Leg } from '../transfers/workloads.ts';
 
@@ -75,13 +75,11 @@ export class NumberedLedger {
   /** Sends the next `count` transfers with `transferMany`. */
   async fill(count: number): Promise<void> {
     const end = this.#count + count;
-    const sender = async (): Promise<void> => {
-      while (this.#count < end) {
-        const list = Array.from({ length: Math.min(LIST_LENGTH, end - this.#count) }, () => numbered(this.#count++));
-        for (const result of await this.#accounts.transferMany(list)) if (!result.ok) throw result.error;
-      }
+    const call = async (): Promise<void> => {
+      const list = Array.from({ length: Math.min(LIST_LENGTH, end - this.#count) }, () => numbered(this.#count++));
+      for (const result of await this.#accounts.transferMany(list)) if (!result.ok) throw result.error;
     };
-    await Promise.all(Array.from({ length: LISTS_IN_FLIGHT }, sender));
+    await callWhile({ outstanding: LISTS_IN_FLIGHT, condition: () => this.#count < end, call });
     await this.#saveProgress();
   }
 
