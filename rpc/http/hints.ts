@@ -60,7 +60,7 @@ function generalHint({ code, reason, declined, offset }: LedgerlineError, partit
       return advice && `${advice}. No money moved. Every retry under this key is declined again, so a new attempt needs a new key`;
     }
     case 'KEY_REUSED':
-      if (declined !== undefined) return undefined;
+      if (declined !== undefined || offset === undefined) return undefined;
       return `another transaction has this key: compare with \`GET /v1/transactions/${offset}${query}\`. If it is the same payment, it is done; if not, use another key`;
     case 'COMPACTED':
       return `the log begins at \`offset\` on this node: start from the state, \`GET /v1/state${query}\`, and read the log after it`;
