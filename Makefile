@@ -204,6 +204,7 @@ kubernetes-test: build
 
 # Generates the protobuf code from the .proto files; the result is committed.
 proto: $(INSTALLED)
+	$(NODE) client-sdk/account-operations.mjs
 	sh client-sdk/proto.sh
 	sh rpc/proto.sh
 	sh rpc/reflection/descriptors.sh >rpc/reflection/gen/descriptors.ts

@@ -25,7 +25,7 @@ export const DECLINE_REASONS = [
   'UNKNOWN_TRANSFER',
   'ALREADY_REVERSED',
 ] as const;
-const HOLD_STATES = [undefined, 'open', 'captured', 'released', 'expired'] as const;
+export const HOLD_STATES = [undefined, 'open', 'captured', 'released', 'expired'] as const;
 
 const F1_VARINT = tag(1, WIRE_VARINT);
 const F1_BYTES = tag(1, WIRE_BYTES);

@@ -1,6 +1,8 @@
 // Converts any valid protobuf encoding of a Transaction to the canonical one (docs/protocol.md). This is the slow path,
 // for bytes that the strict parser in transaction.ts has rejected. That parser validates the result.
-import { ACCOUNT_OPERATION_TAG, ACCOUNT_OPERATIONS_MAX, encodeAccountOperations, parseAccountOperation } from './account-operations.ts';
+
+import { parseAccountOperation } from './account-operation-parser.ts';
+import { ACCOUNT_OPERATION_TAG, ACCOUNT_OPERATIONS_MAX, encodeAccountOperations } from './account-operation-writer.ts';
 import { DELETE_TAG, DELTA_TAG, DELTAS_MAX, PUT_KEY_TAG, PUT_TAG, PUT_VALUE_TAG, RECORD_TAG, type WireDelta } from './deltas.ts';
 import type { WireAccountOperation } from './messages-accounts.ts';
 import { PIPELINING_TAG, PipeliningReader, type WirePipelining } from './pipelining.ts';

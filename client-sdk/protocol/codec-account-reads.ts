@@ -1,5 +1,7 @@
 // The messages of ReadAccounts and ScanAccounts.
 
+import { numberedValues } from './account-fields.ts';
+import { ACCOUNT_STATUS } from './account-operations.ts';
 import { answer, hasMoreElements, key, refused, request, response, v1 } from './codec-parts.ts';
 import {
   checked,
@@ -45,7 +47,7 @@ function ifFound<T>(field: Field<T>, marker: string): Field<T | undefined> {
 }
 
 const balanceLimit = convert(string, { decode: (text) => (text ? integerOf(text) : null), encode: (limit) => String(limit ?? '') });
-const status = enumeration([undefined, 'open', 'frozen', 'closed'], 'account status');
+const status = enumeration(numberedValues(ACCOUNT_STATUS), 'account status');
 /** An empty `metadata` stands for `{}`. */
 const accountFields = message({
   id: byteString,

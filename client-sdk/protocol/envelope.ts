@@ -2,6 +2,7 @@
 // by which its key and locks are looked up. The payload is hashed, never interpreted. Input that is already canonical
 // is not copied, unless account operations must be removed from it.
 import { isUtf8 } from 'node:buffer';
+import { OPERATION_FIELDS } from './account-operations.ts';
 import { canonicalSubmission, TooLargeError, type TransactionLimits } from './canonical.ts';
 import type { ScannedDelta } from './deltas.ts';
 import { type Content, contentDigest, ID_BYTES, keyDigest, shortDigest } from './digests.ts';
@@ -24,6 +25,7 @@ import {
   type WireLock,
   type WireLockMode,
 } from './transaction.ts';
+import type { SubmittedOperation } from './types/account-operations.gen.ts';
 import { latin1, WireError, WireReader } from './wire.ts';
 
 /** A linear search is used while the number of deltas times the number of locks is at most this. */
@@ -46,7 +48,7 @@ export interface EnvelopeHold {
   readonly digest: Uint8Array;
 }
 
-export type EnvelopeOperation = WireAccountOperation<EnvelopeHold, EnvelopeKey>;
+export type EnvelopeOperation = SubmittedOperation<EnvelopeHold, EnvelopeKey>;
 
 /** The server's `AccountRequest` has the same shape. */
 export interface EnvelopeAccounts {
@@ -205,16 +207,14 @@ function accountEnvelope(fields: ScannedTransaction, bytes: Uint8Array, parts: A
 }
 
 function envelopeOperation(operation: WireAccountOperation): EnvelopeOperation {
-  switch (operation.kind) {
-    case 'hold':
-    case 'capture':
-    case 'release':
-      return { ...operation, hold: { id: operation.hold, digest: shortDigest(Buffer.from(operation.hold, 'latin1')) } };
-    case 'reverse':
-      return { kind: 'reverse', of: envelopeKey(operation.of) };
-    default:
-      return operation;
+  const converted: Record<string, unknown> = { ...operation };
+  for (const { type, property } of OPERATION_FIELDS[operation.kind]) {
+    const value = converted[property];
+    if (type === 'key' && value !== undefined) converted[property] = envelopeKey(value as WireKey);
+    if (type === 'holdId' && typeof value === 'string')
+      converted[property] = { id: value, digest: shortDigest(Buffer.from(value, 'latin1')) };
   }
+  return converted as EnvelopeOperation;
 }
 
 /**

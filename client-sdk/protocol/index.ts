@@ -1,6 +1,8 @@
 // The entry point of the protocol for the server in this repository, which imports it as `#protocol`: the codec of
 // client.proto, the envelope parser and the service definition.
 
+export { type Enumeration, type FieldDescription, isRequired } from './account-fields.ts';
+export { ACCOUNT_STATUS, OPERATIONS, type OperationKind } from './account-operations.ts';
 export * from './account-outcome.ts';
 export * from './codec.ts';
 export * from './codec-account-reads.ts';
@@ -43,6 +45,7 @@ export { decodeTailMessage, decodeTailRequest, encodeTailMessage, encodeTailRequ
 export {
   deltasOf,
   encodeTransaction,
+  LOCK_MODES,
   parseTransaction,
   type TransactionFields,
   VOID_TYPE,

@@ -1,5 +1,6 @@
 // Account operations and declines of the client protocol as domain types. Field meanings are in client.proto.
-import type { AccountDeclineReason, AccountStatus } from './types/account-effects.ts';
+import type { AccountDeclineReason } from './types/account-effects.ts';
+import type { SubmittedOperation } from './types/account-operations.gen.ts';
 
 /** UTF-8 bytes as a string with one character for each byte. For ASCII this is the text itself. */
 export type ByteString = string;
@@ -11,40 +12,10 @@ export interface WireDecline {
   readonly account: ByteString;
 }
 
-/**
- * A limit of `null` means no limit. In an update, `undefined` leaves the value unchanged. An empty `metadata` string
- * stands for `{}`. On a client, `Hold` is the hold's id and `Key` has the key's bytes. A node converts both to the
- * digests by which it looks them up.
- */
-export type WireAccountOperation<Hold = ByteString, Key = { readonly kind: 'generated' | 'named'; readonly bytes: Uint8Array }> =
-  | { readonly kind: 'leg'; readonly from: ByteString; readonly to: ByteString; readonly amount: bigint; readonly upTo: boolean }
-  | {
-      readonly kind: 'open';
-      readonly id: ByteString;
-      readonly asset: ByteString;
-      readonly min: bigint | null;
-      readonly max: bigint | null;
-      readonly metadata: ByteString;
-    }
-  | {
-      readonly kind: 'update';
-      readonly id: ByteString;
-      readonly min: bigint | null | undefined;
-      readonly max: bigint | null | undefined;
-      readonly status: AccountStatus | undefined;
-      readonly metadata: ByteString | undefined;
-    }
-  | {
-      readonly kind: 'hold';
-      readonly hold: Hold;
-      readonly from: ByteString;
-      readonly to: ByteString;
-      readonly amount: bigint;
-      readonly expiresInMs: number | undefined;
-    }
-  | { readonly kind: 'capture'; readonly hold: Hold; readonly amount: bigint | undefined; readonly keepRest: boolean }
-  | { readonly kind: 'release'; readonly hold: Hold }
-  | { readonly kind: 'reverse'; readonly of: Key };
+/** An operation as a client sends it. A node converts hold ids and keys to the digests by which it looks them up. */
+export type WireAccountOperation = SubmittedOperation<ByteString, { readonly kind: 'generated' | 'named'; readonly bytes: Uint8Array }>;
+
+export type WireLeg = Extract<WireAccountOperation, { readonly kind: 'leg' }>;
 
 const ASCII = /^[\0-\x7f]*$/;
 

@@ -1,6 +1,8 @@
 // The fast parser of account operations, for a transaction that has only canonical legs. It leaves the ids in the
 // submitted bytes, so that a leader can post the legs without creating a string or a bigint.
-import { ACCOUNT_ID_BYTES_MAX, ACCOUNT_OPERATION_TAG, ACCOUNT_OPERATIONS_MAX, type WireLeg } from './account-operations.ts';
+import { ACCOUNT_ID_BYTES_MAX } from './account-fields.ts';
+import { ACCOUNT_OPERATION_TAG, ACCOUNT_OPERATIONS_MAX } from './account-operation-writer.ts';
+import type { WireLeg } from './messages-accounts.ts';
 import { latin1, tag, WIRE_BYTES, WIRE_VARINT, type WireReader } from './wire.ts';
 
 const LEG_TAG = tag(1, WIRE_BYTES);
@@ -54,7 +56,8 @@ export class PackedAccounts {
 
 /**
  * Parses the rest of the reader's range if it consists only of valid legs in the canonical encoding, with ASCII ids
- * and amounts of at most 15 digits. Otherwise it returns `undefined` or throws WireError.
+ * and amounts of at most 15 digits. Otherwise it returns `undefined` or throws WireError. It therefore declines a leg
+ * with any other field than those of `PackedLeg`.
  */
 export function maybeScanLegs(reader: WireReader): PackedLeg[] | undefined {
   const { bytes, end } = reader;

@@ -1,7 +1,7 @@
 // The canonical encoding of a transaction (docs/protocol.md): its writer, and a strict parser that accepts exactly what
 // the writer produces. canonical.ts converts other encodings; envelope.ts applies the limits of a cluster.
 import { isUtf8 } from 'node:buffer';
-import { accountOperationsBytes, writeAccountOperations } from './account-operations.ts';
+import { accountOperationsBytes, writeAccountOperations } from './account-operation-writer.ts';
 import { GENERATED_KEY_BYTES, KEY_BYTES_MAX } from './codec-parts.ts';
 import { DELTA_TAG, DELTAS_MAX, deltasAt, deltasBytes, type ScannedDelta, scanDelta, type WireDelta, writeDeltas } from './deltas.ts';
 import type { WireKey } from './messages.ts';

@@ -31,6 +31,7 @@ export type {
   SubmitReceipt,
   TransactionInput,
 } from './api/api.ts';
+export type * from './api/api-account-inputs.gen.ts';
 export type * from './api/api-account-reads.ts';
 export type * from './api/api-accounts.ts';
 export type * from './api/api-activity.ts';

@@ -1,5 +1,8 @@
-// The server's types for account operations and declines. client.proto defines the fields; client-sdk has the same
-// shapes in messages-accounts.ts, and validates them when it parses a transaction.
+// The server's types for account operations and declines. The operations are generated from their description in the
+// protocol, whose parser has validated them.
+import type { AccountStatus, SubmittedOperation } from './account-operations.gen.ts';
+
+export type { AccountStatus };
 
 /** Bytes as a string with one character for each byte. Such strings compare like their bytes, and can key a `Map`. */
 export type ByteString = string;
@@ -7,7 +10,6 @@ export type ByteString = string;
 /** The largest amount and the largest counter. */
 export const AMOUNT_MAX = 2n ** 128n - 1n;
 
-export type AccountStatus = 'open' | 'frozen' | 'closed';
 export type HoldState = 'open' | 'captured' | 'released' | 'expired';
 
 /** In these lists, the index of a value is its numeric code on the wire and on disk. */
@@ -48,42 +50,14 @@ export interface HoldId {
   readonly digest: Uint8Array;
 }
 
-/** A limit of `null` is no limit. In an update, `undefined` leaves the value unchanged. Empty metadata is `{}`. */
+/** The idempotency key of another transaction, in the form of `Submission.key`. */
+type OtherKey =
+  | { readonly kind: 'generated'; readonly id: Uint8Array; readonly creationOffset: number }
+  | { readonly kind: 'named'; readonly id: Uint8Array };
+
+/** In an update, `undefined` leaves the value unchanged. */
 export type AccountOperation =
-  | { readonly kind: 'leg'; readonly from: ByteString; readonly to: ByteString; readonly amount: bigint; readonly upTo: boolean }
-  | {
-      readonly kind: 'open';
-      readonly id: ByteString;
-      readonly asset: ByteString;
-      readonly min: bigint | null;
-      readonly max: bigint | null;
-      readonly metadata: ByteString;
-    }
-  | {
-      readonly kind: 'update';
-      readonly id: ByteString;
-      readonly min: bigint | null | undefined;
-      readonly max: bigint | null | undefined;
-      readonly status: AccountStatus | undefined;
-      readonly metadata: ByteString | undefined;
-    }
-  | {
-      readonly kind: 'hold';
-      readonly hold: HoldId;
-      readonly from: ByteString;
-      readonly to: ByteString;
-      readonly amount: bigint;
-      readonly expiresInMs: number | undefined;
-    }
-  | { readonly kind: 'capture'; readonly hold: HoldId; readonly amount: bigint | undefined; readonly keepRest: boolean }
-  | { readonly kind: 'release'; readonly hold: HoldId }
-  | {
-      readonly kind: 'reverse';
-      /** The idempotency key of the transaction to reverse, in the form of `Submission.key`. */
-      readonly of:
-        | { readonly kind: 'generated'; readonly id: Uint8Array; readonly creationOffset: number }
-        | { readonly kind: 'named'; readonly id: Uint8Array };
-    }
+  | SubmittedOperation<HoldId, OtherKey>
   /** Only the leader creates this operation. */
   | { readonly kind: 'expire'; readonly hold: HoldId };
 

@@ -46,8 +46,7 @@ export const amount = z
 export function balanceLimit(description: string) {
   return z
     .custom<string | number | null>((value) => value === null || isInteger(value, LIMIT), { error: amountError })
-    .meta({ type: ['string', 'null'], pattern: LIMIT.source, description: `${description} It may be negative, and is ${AMOUNT_NOTE}.` })
-    .optional();
+    .meta({ type: ['string', 'null'], pattern: LIMIT.source, description: `${description} It may be negative, and is ${AMOUNT_NOTE}.` });
 }
 
 /** Passed through unchanged: a copy would lose a member named `__proto__`. */

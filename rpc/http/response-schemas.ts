@@ -2,7 +2,8 @@
 // check could only turn a committed write into an error. Each `id` names a component of /openapi.json.
 
 import { z } from 'zod';
-import { DECLINE_REASONS } from '#protocol';
+import { ACCOUNT_STATUS, DECLINE_REASONS, type Enumeration, HOLD_STATES, LOCK_MODES, OPERATIONS } from '#protocol';
+import { defined } from '../../consensus/vocabulary/assert.ts';
 
 export const integer = z.int().meta({ format: 'int64' });
 export const time = integer.describe('Milliseconds since 1970.');
@@ -15,19 +16,31 @@ const place = z.string().describe('The cursor of the transaction in the log, for
 const bytes = z.string().optional().describe('Text. For bytes that are not UTF-8, the field with the suffix `Base64` replaces it.');
 const base64 = z.base64().optional();
 
-export const AccountStatus = z.enum(['open', 'frozen', 'closed']).meta({
-  id: 'AccountStatus',
-  description: 'A frozen account cannot be debited by new transfers or holds. A closed account cannot be used.',
-});
+/** One schema for each enumeration, because an `id` must be unique. */
+const ENUMERATIONS = new Map(
+  Object.values(OPERATIONS)
+    .flatMap(({ fields }) => Object.values(fields))
+    .flatMap((field) => (field.type === 'enum' ? [field.enumeration] : []))
+    .map(({ name, values, httpDoc }) => [name, z.enum(Object.keys(values)).meta({ id: name, description: httpDoc })]),
+);
 
-export const LockMode = z.enum(['write', 'read', 'append']).meta({
+export function enumerationSchema({ name }: Enumeration): z.ZodType {
+  return defined(ENUMERATIONS.get(name), `the schema of ${name}`);
+}
+
+/** `values` is a list of the protocol, in which the index of a value is its number. */
+function wireEnum<Value extends string>(values: readonly (Value | undefined)[]) {
+  return z.enum(values.filter((value) => value !== undefined));
+}
+
+export const LockMode = wireEnum(LOCK_MODES).meta({
   id: 'LockMode',
   description: 'A `read` lock is checked for writes after `seen`, an `append` lock counts as a write, and a `write` lock does both.',
 });
 
 const Decline = z
   .object({
-    reason: z.enum(DECLINE_REASONS.filter((reason) => reason !== undefined)),
+    reason: wireEnum(DECLINE_REASONS),
     leg: integer.describe('The position of the failing leg, from 0.'),
     account: z.string().optional().describe('The account that caused the decline.'),
   })
@@ -41,7 +54,7 @@ const Leg = z
   .object({ from: z.string(), to: z.string(), amount })
   .meta({ id: 'Leg', description: 'A debit of `from` and a credit of `to`.' });
 const holdFields = { id: z.string(), from: z.string(), to: z.string(), amount, expiresAt: time.optional() };
-const HoldChange = z.object({ ...holdFields, state: z.enum(['open', 'captured', 'released', 'expired']) }).meta({
+const HoldChange = z.object({ ...holdFields, state: wireEnum(HOLD_STATES) }).meta({
   id: 'HoldChange',
   description: 'A hold after a transaction. `amount` is what it reserves while it is open, and otherwise what was freed.',
 });
@@ -77,7 +90,7 @@ export const Account = z
     heldCredits: amount.optional(),
     min: amount.nullable().optional().describe('The lowest allowed available balance, or null.'),
     max: amount.nullable().optional().describe('The highest allowed balance, or null.'),
-    status: AccountStatus.optional(),
+    status: enumerationSchema(ACCOUNT_STATUS).optional(),
     metadata: z.record(z.string(), z.unknown()).optional(),
     offset: readAt,
   })

@@ -1,23 +1,33 @@
 // The routes that write to the ledger. Each validates its whole request first, and then makes exactly one SDK call, so
 // no error of the gateway's own can follow a commit.
-import type { AccountKey, AccountTransfer, DeltaInput, Lock } from '@ledgerline/client';
+import type {
+  AccountCapture,
+  AccountHoldInput,
+  AccountLegInput,
+  AccountOpen,
+  AccountRelease,
+  AccountReverse,
+  Accounts,
+  AccountTransfer,
+  AccountUpdate,
+  AccountWrite,
+  DeltaInput,
+  Ledgerline,
+  Lock,
+} from '@ledgerline/client';
 import { z } from 'zod';
 import { DELTAS_MAX } from '#protocol';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { parseDeltas } from '../formats/delta-json.ts';
 import {
   accountId,
-  amount,
-  balanceLimit,
   base64,
   bytesField,
-  generatedKey,
   idParameter,
   isTime,
   keyOfUrl,
   keyQuery,
   list,
-  metadata,
   partitionField,
   partitionParameter,
   partitionQuery,
@@ -26,10 +36,11 @@ import {
   uint32,
 } from './fields.ts';
 import { KEY_HINTS } from './hints.ts';
+import { operationShape } from './operation-schemas.ts';
 import { Problem } from './problem.ts';
 import { receiptText } from './response-json.ts';
-import { AccountStatus, KeyResolution, LockMode, Receipt } from './response-schemas.ts';
-import { json, type Route, route } from './route.ts';
+import { KeyResolution, LockMode, Receipt } from './response-schemas.ts';
+import { type Call, json, type Route, route } from './route.ts';
 
 /** The most accounts, legs or locks in one request. The cluster can have lower limits. */
 const COUNT_MAX = 0xffff;
@@ -44,13 +55,9 @@ const content = {
   partition: partitionField,
 };
 
-const account = {
-  id: accountId,
-  asset: z.string().describe('The unit of the account, 1 to 32 bytes. A suffix such as `/2` in `EUR/2` is the number of decimals.'),
-  min: balanceLimit('The lowest allowed available balance, or null for no limit. Default: 0.'),
-  max: balanceLimit('The highest allowed balance, or null for no limit. Default: null.'),
-  metadata: metadata.optional(),
-};
+type Content = z.infer<z.ZodObject<typeof content>>;
+
+const account = operationShape<AccountOpen>('open');
 const NewAccount = z.strictObject(account).meta({ id: 'NewAccount', description: 'An account to open.' });
 const OpenRequest = z
   .union([
@@ -63,44 +70,28 @@ const OpenRequest = z
   .meta({ id: 'OpenRequest', description: 'One account, an object with `accounts`, or a list.' });
 
 const UpdateRequest = z
-  .strictObject({
-    min: balanceLimit('The new lowest available balance, or null to remove the limit.'),
-    max: balanceLimit('The new highest balance, or null to remove the limit.'),
-    status: AccountStatus.optional(),
-    metadata: metadata.optional(),
-    ...content,
-  })
+  .strictObject({ ...operationShape<AccountUpdate>('update'), ...content })
+  .omit({ id: true })
   .meta({ id: 'UpdateRequest', description: 'An absent field stays unchanged. `metadata` replaces all existing metadata.' });
 
-const movement = { from: accountId.describe('The account to debit.'), to: accountId.describe('The account to credit.'), amount };
 const LegRequest = z
-  .strictObject({ ...movement, upTo: z.boolean().optional().describe('Moves as much of `amount` as the limits allow, possibly zero.') })
+  .strictObject(operationShape<AccountLegInput>('leg'))
   .meta({ id: 'LegRequest', description: 'A movement between two accounts with the same asset.' });
 const TransferRequest = z
   .strictObject({ ...LegRequest.partial().shape, legs: list(LegRequest, COUNT_MAX).optional(), ...content })
   .meta({ id: 'TransferRequest', description: 'Either `from`, `to` and `amount`, or `legs`, which apply atomically and in order.' });
 
 const HoldRequest = z
-  .strictObject({
-    ...movement,
-    id: z.string().optional().describe('The id of the hold, 1 to 256 bytes. It cannot be reused. Default: the idempotency key.'),
-    expiresInMs: z.int().min(1).optional().meta({ format: 'int64', description: 'The lifetime of the hold. Default: it never expires.' }),
-    ...content,
-  })
+  .strictObject({ ...operationShape<AccountHoldInput>('hold'), ...content })
   .meta({ id: 'HoldRequest', description: 'An amount to reserve.' });
-
-const hold = z.string().describe('The id of the hold.');
 const CaptureRequest = z
-  .strictObject({ hold, amount: amount.optional(), keepRest: z.boolean().optional().describe('Keeps the remainder on hold.'), ...content })
+  .strictObject({ ...operationShape<AccountCapture>('capture'), ...content })
   .meta({ id: 'CaptureRequest', description: 'Without `amount`, the whole remaining amount is posted.' });
-const ReleaseRequest = z.strictObject({ hold, ...content }).meta({ id: 'ReleaseRequest', description: 'A hold to release.' });
+const ReleaseRequest = z
+  .strictObject({ ...operationShape<AccountRelease>('release'), ...content })
+  .meta({ id: 'ReleaseRequest', description: 'A hold to release.' });
 const ReversalRequest = z
-  .strictObject({
-    of: z
-      .union([text, z.strictObject({ base64 }), z.strictObject({ generated: generatedKey })])
-      .describe('The idempotency key of the transaction to reverse, as in its receipt.'),
-    ...content,
-  })
+  .strictObject({ ...operationShape<AccountReverse>('reverse'), ...content })
   .meta({ id: 'ReversalRequest', description: 'A transaction to reverse.' });
 
 const bytes = text.optional();
@@ -155,17 +146,29 @@ function partitionOf(query: Partitioned, body: Partitioned): Partitioned {
   return { partition: body.partition ?? query.partition };
 }
 
-function transferOf({ from, to, amount, upTo, legs }: z.infer<typeof TransferRequest>): AccountTransfer {
-  if (legs === undefined && from !== undefined && to !== undefined && amount !== undefined) return { from, to, amount, upTo };
-  if (legs !== undefined && (from ?? to ?? amount ?? upTo) === undefined) return { legs };
+function accountsOf(ledger: Ledgerline, { query, body }: Call<unknown, Partitioned, Partitioned>): Accounts {
+  return ledger.accounts(partitionOf(query, body));
+}
+
+/** Every field of the body is passed on, so none can be dropped silently: the SDK rejects one that it does not know. */
+function fieldsOf<Body extends Content>(body: Body) {
+  const { partition: _partition, dataBase64: _dataBase64, data: _data, ...fields } = body;
+  return Object.assign(fields, { data: bytesField<'data'>(body, 'data') });
+}
+
+function inputOf<Body extends Content>({ body, key }: Call<unknown, unknown, Body>) {
+  return Object.assign(fieldsOf(body), { key });
+}
+
+const LEG_FIELDS = LegRequest.keyof().options;
+
+function checkTransfer(body: z.infer<typeof TransferRequest>): void {
+  const { from, to, amount, legs } = body;
+  if (legs === undefined && from !== undefined && to !== undefined && amount !== undefined) return;
+  if (legs !== undefined && LEG_FIELDS.every((name) => body[name] === undefined)) return;
   const missing = from === undefined ? 'from' : to === undefined ? 'to' : 'amount';
   const detail = legs === undefined ? `the field \`${missing}\` is missing` : 'the body has both `legs` and the fields of a single leg';
   throw new Problem('INVALID', detail, { hint: 'send either `from`, `to` and `amount`, or `legs`' });
-}
-
-function keyOf(key: z.infer<typeof ReversalRequest>['of']): AccountKey {
-  if (typeof key === 'string') return key;
-  return 'base64' in key ? Buffer.from(key.base64, 'base64') : { generated: Buffer.from(key.generated, 'hex') };
 }
 
 function lockOf(lock: z.infer<typeof LockRequest>): Lock {
@@ -193,10 +196,12 @@ export const WRITE_ROUTES: readonly Route[] = [
     body: OpenRequest,
     handle: async (ledger, { query, body: given, options }) => {
       const body = Array.isArray(given) ? { accounts: given } : given;
-      const accounts =
-        'accounts' in body ? body.accounts : { id: body.id, asset: body.asset, min: body.min, max: body.max, metadata: body.metadata };
-      const fields = { ...options, type: body.type, data: bytesField(body, 'data') };
-      return receiptText(await ledger.accounts(partitionOf(query, body)).open(accounts, fields));
+      if (!('accounts' in body)) {
+        const input = fieldsOf(body);
+        return receiptText(await ledger.accounts(partitionOf(query, body)).open(input, options));
+      }
+      const { accounts, ...fields } = fieldsOf(body);
+      return receiptText(await ledger.accounts(partitionOf(query, body)).open(accounts, { ...options, ...fields }));
     },
   }),
   route({
@@ -210,10 +215,9 @@ export const WRITE_ROUTES: readonly Route[] = [
     params: z.object({ id: accountId }),
     query: z.strictObject({ id: idParameter, partition: partitionParameter }),
     body: UpdateRequest,
-    handle: async (ledger, { params, query, body, key, options }) => {
-      const { min, max, status, metadata, type } = body;
-      const input = { id: segmentOr(params.id, [query.id]), min, max, status, metadata, key, type, data: bytesField(body, 'data') };
-      return receiptText(await ledger.accounts(partitionOf(query, body)).update(input, options));
+    handle: async (ledger, call) => {
+      const input = { id: segmentOr(call.params.id, [call.query.id]), ...inputOf(call) };
+      return receiptText(await accountsOf(ledger, call).update(input, call.options));
     },
   }),
   route({
@@ -223,9 +227,10 @@ export const WRITE_ROUTES: readonly Route[] = [
     summary: 'Move money',
     description: 'Posts one or several legs atomically, or is declined with 422.',
     body: TransferRequest,
-    handle: async (ledger, { query, body, key, options }) => {
-      const input = Object.assign(transferOf(body), { key, type: body.type, data: bytesField(body, 'data') });
-      return receiptText(await ledger.accounts(partitionOf(query, body)).transfer(input, options));
+    handle: async (ledger, call) => {
+      checkTransfer(call.body);
+      const input = inputOf(call) as AccountWrite<AccountTransfer>;
+      return receiptText(await accountsOf(ledger, call).transfer(input, call.options));
     },
   }),
   route({
@@ -235,10 +240,9 @@ export const WRITE_ROUTES: readonly Route[] = [
     summary: 'Place a hold',
     description: 'Reserves an amount on both accounts until it is captured, is released or expires.',
     body: HoldRequest,
-    handle: async (ledger, { query, body, key, options }) => {
-      const { from, to, amount, id, expiresInMs, type } = body;
-      const input = { from, to, amount, id, expiresInMs, key, type, data: bytesField(body, 'data') };
-      return receiptText(await ledger.accounts(partitionOf(query, body)).hold(input, options));
+    handle: async (ledger, call) => {
+      const input = inputOf(call);
+      return receiptText(await accountsOf(ledger, call).hold(input, call.options));
     },
   }),
   route({
@@ -248,9 +252,9 @@ export const WRITE_ROUTES: readonly Route[] = [
     summary: 'Capture a hold',
     description: 'Posts all or part of a held amount, and releases the remainder unless `keepRest` is true.',
     body: CaptureRequest,
-    handle: async (ledger, { query, body, key, options }) => {
-      const input = { hold: body.hold, amount: body.amount, keepRest: body.keepRest, key, type: body.type, data: bytesField(body, 'data') };
-      return receiptText(await ledger.accounts(partitionOf(query, body)).capture(input, options));
+    handle: async (ledger, call) => {
+      const input = inputOf(call);
+      return receiptText(await accountsOf(ledger, call).capture(input, call.options));
     },
   }),
   route({
@@ -260,9 +264,9 @@ export const WRITE_ROUTES: readonly Route[] = [
     summary: 'Release a hold',
     description: 'Ends a hold and frees its remaining amount.',
     body: ReleaseRequest,
-    handle: async (ledger, { query, body, key, options }) => {
-      const input = { hold: body.hold, key, type: body.type, data: bytesField(body, 'data') };
-      return receiptText(await ledger.accounts(partitionOf(query, body)).release(input, options));
+    handle: async (ledger, call) => {
+      const input = inputOf(call);
+      return receiptText(await accountsOf(ledger, call).release(input, call.options));
     },
   }),
   route({
@@ -273,9 +277,9 @@ export const WRITE_ROUTES: readonly Route[] = [
     description: 'Posts the legs of an earlier transaction in the opposite direction. A transaction can be reversed only once.',
     body: ReversalRequest,
     hints: { COMPACTED: 'post the opposite legs with `POST /v1/transfers`, under the same key: a new key could refund twice' },
-    handle: async (ledger, { query, body, key, options }) => {
-      const input = { of: keyOf(body.of), key, type: body.type, data: bytesField(body, 'data') };
-      return receiptText(await ledger.accounts(partitionOf(query, body)).reverse(input, options));
+    handle: async (ledger, call) => {
+      const input = inputOf(call);
+      return receiptText(await accountsOf(ledger, call).reverse(input, call.options));
     },
   }),
   route({

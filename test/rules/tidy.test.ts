@@ -1,6 +1,7 @@
 // Runs the automatically checkable rules of CONTRIBUTING.md on the whole repository, and checks that each detects a
 // planted violation.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
@@ -145,6 +146,10 @@ test('no files and no folders import from each other, not even types', () => {
     assert.deepEqual(closedBy(importOf('a/y.ts'), 'folders'), form.startsWith('await') ? [] : [...cycle, 'c/x.ts imports a/y.ts'], form);
     assert.deepEqual(closedBy(importOf('y.ts'), 'folders'), [], form);
   }
+});
+
+test('the generated declarations of the account operations match their description', () => {
+  execFileSync(process.execPath, ['client-sdk/account-operations.mjs', '--check'], { cwd: ROOT });
 });
 
 test('every guarantee names tests that exist', () => {

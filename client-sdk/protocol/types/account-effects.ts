@@ -1,13 +1,5 @@
 // The public types that describe the effects of account operations, in receipts and in committed transactions.
 
-/**
- * The status of an account.
- * - `open`: the account can be debited and credited.
- * - `frozen`: no new transfers or holds from the account.
- * - `closed`: no transfers, holds or captures from or to the account.
- */
-export type AccountStatus = 'open' | 'frozen' | 'closed';
-
 /** A posted leg: `from` was debited and `to` was credited. */
 export interface AccountLeg {
   /** The id of the debited account. */

@@ -1,22 +1,20 @@
 // The handle that `ledger.accounts()` returns. Each write becomes one transaction with account operations, and goes
 // through `submit`. submit/account-input.ts validates the operations, and account-reader.ts serves the reads.
 
+import type { OperationKind } from '../../protocol/account-operations.ts';
 import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import type { CallOptions, RetryInput, TransactionInput } from '../api/api.ts';
-import type { AccountReads } from '../api/api-account-reads.ts';
 import type {
   AccountCapture,
   AccountHoldInput,
   AccountKey,
   AccountOpen,
-  AccountReceipt,
   AccountRelease,
   AccountReverse,
-  AccountsOptions,
-  AccountTransfer,
-  AccountTransferResult,
   AccountUpdate,
-} from '../api/api-accounts.ts';
+} from '../api/api-account-inputs.gen.ts';
+import type { AccountReads } from '../api/api-account-reads.ts';
+import type { AccountReceipt, AccountsOptions, AccountTransfer, AccountTransferResult } from '../api/api-accounts.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { type ClientContext, checkDeadline } from '../cluster/call-scope.ts';
 import { checkOptions, checkRecord, NO_OPTIONS, shown } from '../input/arguments.ts';
@@ -24,16 +22,7 @@ import { ACCOUNT_OPERATIONS, copyInput } from '../input/copy-input.ts';
 import { isKeyHandle } from '../input/keys.ts';
 import { routed } from '../input/route.ts';
 import { checkPartition, checkType } from '../input/transaction-input.ts';
-import {
-  captureOperations,
-  checkFields,
-  holdOperations,
-  openOperations,
-  releaseOperations,
-  reverseOperations,
-  transferOperations,
-  updateOperations,
-} from '../submit/account-input.ts';
+import { checkFields, openOperations, singleOperation, transferOperations } from '../submit/account-input.ts';
 import { itemError, type OrderedItem, OrderedSubmit } from '../submit/submit-in-order.ts';
 import type { Submits } from '../submit/submits.ts';
 import { AccountReader } from './account-reader.ts';
@@ -58,11 +47,6 @@ const WRITE_FIELDS = ['key', 'type', 'data', 'payload', ...OPTION_FIELDS];
 const NO_DATA = new Uint8Array(0);
 
 const OPEN = { name: 'open', type: 'ledgerline.account.open' };
-const UPDATE: Write<AccountUpdate> = {
-  name: 'update',
-  type: 'ledgerline.account.update',
-  operations: (input) => updateOperations(input, WRITE_FIELDS),
-};
 const TRANSFER: Write<AccountTransfer> = {
   name: 'transfer',
   type: 'ledgerline.account.transfer',
@@ -71,23 +55,20 @@ const TRANSFER: Write<AccountTransfer> = {
 const HOLD: Write<AccountHoldInput> = {
   name: 'hold',
   type: 'ledgerline.account.hold',
-  operations: (input) => holdOperations(input, WRITE_FIELDS, checkKey(input.key, 'hold')),
+  operations: (input) => singleOperation('hold', input, { others: WRITE_FIELDS, key: checkKey(input.key, 'hold') }),
 };
-const CAPTURE: Write<AccountCapture> = {
-  name: 'capture',
-  type: 'ledgerline.account.capture',
-  operations: (input) => captureOperations(input, WRITE_FIELDS),
-};
-const RELEASE: Write<AccountRelease> = {
-  name: 'release',
-  type: 'ledgerline.account.release',
-  operations: (input) => releaseOperations(input, WRITE_FIELDS),
-};
-const REVERSE: Write<AccountReverse> = {
-  name: 'reverse',
-  type: 'ledgerline.account.reverse',
-  operations: (input, partition) => reverseOperations(input, partition, WRITE_FIELDS),
-};
+const UPDATE = singleWrite('update');
+const CAPTURE = singleWrite('capture');
+const RELEASE = singleWrite('release');
+const REVERSE = singleWrite('reverse');
+
+function singleWrite(kind: OperationKind): Write<object> {
+  return {
+    name: kind,
+    type: `ledgerline.account.${kind}`,
+    operations: (input, partition) => singleOperation(kind, input, { others: WRITE_FIELDS, partition }),
+  };
+}
 
 export class LedgerAccounts implements AccountReads {
   readonly partition: number;

@@ -1,6 +1,6 @@
 // The public types of account reads: balances, listings, open holds, statements, totals and the tree.
 
-import type { AccountStatus } from '../../protocol/types/account-effects.ts';
+import type { AccountStatus } from '../../protocol/types/account-operations.gen.ts';
 import type { CallOptions, KeyInput } from './api.ts';
 
 /** An account as of `offset`. Amounts are in the smallest unit of the asset. */

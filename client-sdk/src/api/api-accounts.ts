@@ -1,16 +1,20 @@
-// The public types of `ledger.accounts()` and of account writes. Their results are in api-account-effects.ts.
+// The public types of `ledger.accounts()` and of account writes. The types of their operations are generated.
 
-import type { AccountEffects, AccountStatus } from '../../protocol/types/account-effects.ts';
-import type { CallOptions, KeyInput, SubmitReceipt } from './api.ts';
+import type { AccountEffects } from '../../protocol/types/account-effects.ts';
+import type { CallOptions, SubmitReceipt } from './api.ts';
+import type {
+  AccountCapture,
+  AccountHoldInput,
+  AccountKey,
+  AccountLegInput,
+  AccountOpen,
+  AccountRelease,
+  AccountReverse,
+  AccountUpdate,
+} from './api-account-inputs.gen.ts';
 import type { AccountReads } from './api-account-reads.ts';
 import type { NoTypes, PayloadInput } from './api-payload.ts';
 import type { LedgerlineError } from './errors.ts';
-
-/** An integer up to 2^128 - 1, in the smallest unit of the asset: a `bigint`, a safe integer or a string of digits. */
-export type AccountAmount = bigint | number | string;
-
-/** An idempotency key of 1 to 64 bytes, or the `key` of a receipt, an error or a committed transaction. */
-export type AccountKey = string | Uint8Array | KeyInput;
 
 /** The options of `ledger.accounts()`, which select a partition. */
 export interface AccountsOptions {
@@ -20,95 +24,10 @@ export interface AccountsOptions {
   readonly route?: string | Uint8Array | undefined;
 }
 
-/** An account to open. */
-export interface AccountOpen {
-  /** The id of the account: 1 to 256 bytes of UTF-8, compared byte for byte. */
-  readonly id: string;
-  /**
-   * The unit of the account: 1 to 32 bytes of UTF-8. A suffix such as `/2` is the number of decimals. It is used only
-   * to format and parse decimal amounts.
-   */
-  readonly asset: string;
-  /** The lowest allowed available balance. It may be negative, or `null` for no limit. Default: `0n`. */
-  readonly min?: AccountAmount | null | undefined;
-  /** The highest allowed balance, including held credits. Default: `null`, which means no limit. */
-  readonly max?: AccountAmount | null | undefined;
-  /** The application's own data about the account: a JSON object of at most 1 KiB. Default: none. */
-  readonly metadata?: object | undefined;
-}
-
-/** The input of `accounts.update()`. A field that is absent or `undefined` stays unchanged. */
-export interface AccountUpdate {
-  /** The id of the account. */
-  readonly id: string;
-  /** The new lowest available balance, or `null` to remove the limit. The account may already be below it. */
-  readonly min?: AccountAmount | null | undefined;
-  /** The new highest balance, or `null` to remove the limit. The account may already be above it. */
-  readonly max?: AccountAmount | null | undefined;
-  /** The new status. */
-  readonly status?: AccountStatus | undefined;
-  /** A JSON object of at most 1 KiB that replaces all existing metadata. */
-  readonly metadata?: object | undefined;
-}
-
-/** One leg of a transfer. It debits `from` and credits `to`, which must differ and have the same asset. */
-export interface AccountLegInput {
-  /** The id of the account to debit. */
-  readonly from: string;
-  /** The id of the account to credit. */
-  readonly to: string;
-  /** The amount to move, in the smallest unit of the asset. */
-  readonly amount: AccountAmount;
-  /**
-   * Moves as much of `amount` as the limits of both accounts allow, possibly zero. Fails with INVALID inside
-   * `transact`. Default: false.
-   */
-  readonly upTo?: boolean | undefined;
-}
-
 /** A transfer: one leg, or several that apply atomically and in order. */
 export type AccountTransfer =
   | (AccountLegInput & { readonly legs?: undefined })
   | { readonly legs: readonly AccountLegInput[]; readonly from?: undefined; readonly to?: undefined; readonly amount?: undefined };
-
-/** A hold to place, which reserves an amount for a later transfer. */
-export interface AccountHoldInput {
-  /** The id of the account that a capture debits. */
-  readonly from: string;
-  /** The id of the account that a capture credits. */
-  readonly to: string;
-  /** The amount to reserve, in the smallest unit of the asset. */
-  readonly amount: AccountAmount;
-  /**
-   * The id of the hold: 1 to 256 bytes of UTF-8. It cannot be reused, even after the hold has ended. Default: the
-   * idempotency key of the call.
-   */
-  readonly id?: string | undefined;
-  /** The lifetime of the hold in milliseconds, from the `timestamp` of the transaction. Default: it never expires. */
-  readonly expiresInMs?: number | undefined;
-}
-
-/** The capture of a hold, which posts all or part of its amount. */
-export interface AccountCapture {
-  /** The id of the hold. */
-  readonly hold: string;
-  /** The amount to post, which may be zero. Default: the remaining amount of the hold. */
-  readonly amount?: AccountAmount | undefined;
-  /** Keeps the remainder on hold. Default: false, which releases it. */
-  readonly keepRest?: boolean | undefined;
-}
-
-/** The release of a hold, which frees its remaining amount. */
-export interface AccountRelease {
-  /** The id of the hold. */
-  readonly hold: string;
-}
-
-/** The reversal of an earlier transaction. */
-export interface AccountReverse {
-  /** The idempotency key of a transfer, capture or `transact` in the same partition. */
-  readonly of: AccountKey;
-}
 
 /** The application's own content of a write: `data`, or a `payload` if `connect` was given a schema for the type. */
 export type AccountContent<Types = NoTypes> =

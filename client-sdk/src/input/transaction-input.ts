@@ -1,7 +1,7 @@
 // Validates transactions, names, partitions and offsets once, and measures or encodes them. Failures throw
 // LedgerlineError with the outcome `none` before anything is sent.
 import { types as valueTypes } from 'node:util';
-import { ACCOUNT_OPERATIONS_MAX } from '../../protocol/account-operations.ts';
+import { ACCOUNT_OPERATIONS_MAX } from '../../protocol/account-operation-writer.ts';
 import { KEY_BYTES_MAX } from '../../protocol/codec-parts.ts';
 import { DELTAS_MAX, STATE_KEY_BYTES_MAX, STATE_VALUE_BYTES_MAX, type WireDelta } from '../../protocol/deltas.ts';
 import type { WireKey } from '../../protocol/messages.ts';

@@ -1,26 +1,25 @@
-// Validates the arguments of account writes, and copies them into operations. Unlike `submit`, it rejects unknown
-// fields: ignoring a misspelled `amount` would capture a whole hold. Failures throw INVALID.
+// Validates the arguments of account writes against their description, and copies them into operations. Unlike
+// `submit`, it rejects unknown fields: ignoring a misspelled `amount` would capture a whole hold. It throws INVALID.
 import { isUtf8 } from 'node:buffer';
 import {
   ACCOUNT_AMOUNT_MAX,
   ACCOUNT_ID_BYTES_MAX,
   ACCOUNT_METADATA_BYTES_MAX,
   ASSET_BYTES_MAX,
+  absentValue,
+  type Field,
+  type FieldValue,
   HOLD_EXPIRY_MS_MAX,
-} from '../../protocol/account-operations.ts';
+  isRequired,
+  listed,
+  withTypesFirst,
+} from '../../protocol/account-fields.ts';
+import { byOperation, isPlainLeg, OPERATION_FIELDS, type OperationKind } from '../../protocol/account-operations.ts';
+import type { WireKey } from '../../protocol/messages.ts';
 import { type ByteString, byteStringOf, type WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import { latin1 } from '../../protocol/wire.ts';
-import type {
-  AccountCapture,
-  AccountHoldInput,
-  AccountKey,
-  AccountLegInput,
-  AccountOpen,
-  AccountRelease,
-  AccountReverse,
-  AccountTransfer,
-  AccountUpdate,
-} from '../api/api-accounts.ts';
+import type { AccountKey, AccountLegInput, AccountOpen } from '../api/api-account-inputs.gen.ts';
+import type { AccountTransfer } from '../api/api-accounts.ts';
 import { invalid } from '../api/errors.ts';
 import { checkList, checkRecord, shown } from '../input/arguments.ts';
 import { isKeyHandle, partitionedKey } from '../input/keys.ts';
@@ -32,14 +31,18 @@ type OtherFields = readonly string[];
 
 const NO_OTHER_FIELDS: OtherFields = [];
 
-const LEG_FIELDS = ['from', 'to', 'amount', 'upTo'];
-const TRANSFER_FIELDS = [...LEG_FIELDS, 'legs'];
-const OPEN_FIELDS = ['id', 'asset', 'min', 'max', 'metadata'];
-const UPDATE_FIELDS = ['id', 'min', 'max', 'status', 'metadata'];
-const HOLD_FIELDS = ['from', 'to', 'amount', 'id', 'expiresInMs'];
-const CAPTURE_FIELDS = ['hold', 'amount', 'keepRest'];
-const RELEASE_FIELDS = ['hold'];
-const REVERSE_FIELDS = ['of'];
+/** What the validation needs to know about the call. */
+export interface OperationContext {
+  readonly others?: OtherFields;
+  /** The default id of a hold. It is `undefined` in `begin` and `transact`, which may place several holds. */
+  readonly key?: AccountKey | undefined;
+  /** The partition of the transaction, which a key in the operation must belong to. Default: 1. */
+  readonly partition?: number;
+}
+
+const FIELD_NAMES = byOperation(({ fields }) => Object.keys(fields));
+const CHECKED_FIELDS = byOperation((_, kind) => withTypesFirst(OPERATION_FIELDS[kind], ['enum', 'duration']));
+const TRANSFER_FIELDS = [...FIELD_NAMES.leg, 'legs'];
 /** Bounds the cost of parsing. The largest amount has 39 digits; the rest allows for leading zeros. */
 const DIGITS_MAX = 128;
 
@@ -53,42 +56,16 @@ export function checkFields<T extends object>(input: T, what: string, fields: re
   return input;
 }
 
+/** The operation of a call that has exactly one. */
+export function singleOperation(kind: OperationKind, input: object, context: OperationContext = {}): WireAccountOperation[] {
+  return [operationOf(kind, checkFields(input, kind, FIELD_NAMES[kind], context.others), kind, context)];
+}
+
 /** `others` apply only to a single account, not to the items of a list. */
 export function openOperations(input: AccountOpen | readonly AccountOpen[], others = NO_OTHER_FIELDS): WireAccountOperation[] {
-  if (!Array.isArray(input)) return [openOperation(input as AccountOpen, 'open', others)];
+  if (!Array.isArray(input)) return singleOperation('open', input, { others });
   if (checkList(input, 'open').length === 0) throw invalid('open: the list of accounts is empty');
-  return input.map((account, at) => openOperation(account, `open[${at}]`, NO_OTHER_FIELDS));
-}
-
-function openOperation(input: AccountOpen, what: string, others: OtherFields): WireAccountOperation {
-  const { id, asset, min = 0n, max = null, metadata } = checkFields(input, what, OPEN_FIELDS, others);
-  const operation = {
-    kind: 'open',
-    id: checkId(id, what, 'id'),
-    asset: checkText(asset, what, 'asset', ASSET_BYTES_MAX),
-    min: checkLimit(min, what, 'min'),
-    max: checkLimit(max, what, 'max'),
-    metadata: metadata === undefined ? '' : checkMetadata(metadata, what),
-  } as const;
-  checkLimitOrder(operation, what);
-  return operation;
-}
-
-export function updateOperations(input: AccountUpdate, others = NO_OTHER_FIELDS): WireAccountOperation[] {
-  const what = 'update';
-  const { id, min, max, status, metadata } = checkFields(input, what, UPDATE_FIELDS, others);
-  if (status !== undefined && status !== 'open' && status !== 'frozen' && status !== 'closed')
-    throw invalid(`${what}: \`status\` is ${shown(status)}: expected 'open', 'frozen' or 'closed'`);
-  const operation = {
-    kind: 'update',
-    id: checkId(id, what, 'id'),
-    min: min === undefined ? undefined : checkLimit(min, what, 'min'),
-    max: max === undefined ? undefined : checkLimit(max, what, 'max'),
-    status,
-    metadata: metadata === undefined ? undefined : checkMetadata(metadata, what),
-  } as const;
-  checkLimitOrder(operation, what);
-  return [operation];
+  return input.map((account, at) => operationOf('open', checkFields(account, `open[${at}]`, FIELD_NAMES.open), `open[${at}]`));
 }
 
 export function transferOperations(input: AccountTransfer, others = NO_OTHER_FIELDS): WireAccountOperation[] {
@@ -97,46 +74,78 @@ export function transferOperations(input: AccountTransfer, others = NO_OTHER_FIE
 }
 
 function legOperations(input: AccountTransfer, legs: readonly AccountLegInput[]): WireAccountOperation[] {
-  const { from, to, amount, upTo } = input as Partial<AccountLegInput>;
-  if (from !== undefined || to !== undefined || amount !== undefined || upTo !== undefined) {
-    const name = LEG_FIELDS.find((field) => Reflect.get(input, field) !== undefined);
-    throw invalid(`transfer: \`${name}\` cannot be combined with \`legs\`: put it in a leg`);
-  }
+  for (const name of FIELD_NAMES.leg)
+    if (Reflect.get(input, name) !== undefined) throw invalid(`transfer: \`${name}\` cannot be combined with \`legs\`: put it in a leg`);
   if (checkList(legs, 'transfer: `legs`').length === 0) throw invalid('transfer: `legs` is empty');
   return legs.map((leg, at) => {
     const what = `transfer: legs[${at}]`;
-    return legOperation(checkFields(leg, what, LEG_FIELDS), what);
+    return legOperation(checkFields(leg, what, FIELD_NAMES.leg), what);
   });
 }
 
-function legOperation({ from, to, amount, upTo }: AccountLegInput, what: string): WireAccountOperation {
+/** Plain legs have a hand-written fast path, because nearly every operation is one. */
+function legOperation(input: AccountLegInput, what: string): WireAccountOperation {
+  if (!isPlainLeg(input)) return operationOf('leg', input, what);
+  const { from, to, amount, upTo } = input;
   const leg = {
     kind: 'leg',
     from: checkId(from, what, 'from'),
     to: checkId(to, what, 'to'),
-    amount: checkAmount(amount, what),
+    amount: checkAmount(amount, what, 'amount'),
     upTo: checkFlag(upTo, what, 'upTo'),
   } as const;
-  checkDistinct(from, to, what);
+  if (from === to) throw sameAccount(from, what, ['from', 'to']);
   return leg;
 }
 
-/** `key` is the default hold id. It is `undefined` in `begin` and `transact`, which may place several holds. */
-export function holdOperations(input: AccountHoldInput, others = NO_OTHER_FIELDS, key?: AccountKey): WireAccountOperation[] {
-  const what = 'hold';
-  const { from, to, amount, id, expiresInMs } = checkFields(input, what, HOLD_FIELDS, others);
-  if (expiresInMs !== undefined && !(Number.isInteger(expiresInMs) && expiresInMs >= 0 && expiresInMs <= HOLD_EXPIRY_MS_MAX))
-    throw invalid(`${what}: \`expiresInMs\` is ${shown(expiresInMs)}: expected an integer from 0 to 2^52, or omit it for no expiry`);
-  const operation = {
-    kind: 'hold',
-    hold: id === undefined && key !== undefined ? holdIdOf(key) : checkId(id, what, 'id'),
-    from: checkId(from, what, 'from'),
-    to: checkId(to, what, 'to'),
-    amount: checkAmount(amount, what),
-    expiresInMs,
-  } as const;
-  checkDistinct(from, to, what);
-  return [operation];
+/** `input` has no unknown fields. */
+function operationOf(kind: OperationKind, input: object, what: string, context: OperationContext = {}): WireAccountOperation {
+  const operation: Record<string, FieldValue> = { kind };
+  for (const field of CHECKED_FIELDS[kind]) {
+    const given: unknown = Reflect.get(input, field.name);
+    operation[field.property] = given === undefined && !isRequired(field) ? absentValue(field) : checkValue(given, field, what, context);
+  }
+  for (const { name, property, differsFrom, notBelow } of CHECKED_FIELDS[kind]) {
+    const value = operation[property];
+    if (differsFrom !== undefined && value === operation[differsFrom])
+      throw sameAccount(Reflect.get(input, name), what, [differsFrom, name]);
+    const bound = notBelow === undefined ? undefined : operation[notBelow];
+    if (typeof bound === 'bigint' && typeof value === 'bigint' && value < bound)
+      throw invalid(`${what}: \`${name}\` (${value}) is below \`${notBelow}\` (${bound})`);
+  }
+  // The type is generated from the same description.
+  return operation as WireAccountOperation;
+}
+
+function checkValue(value: unknown, field: Field, what: string, { key, partition = 1 }: OperationContext): FieldValue {
+  const { name } = field;
+  switch (field.type) {
+    case 'accountId':
+      return checkId(value, what, name);
+    case 'holdId':
+      return value === undefined && field.defaultsToKey && key !== undefined ? holdIdOf(key) : checkId(value, what, name);
+    case 'asset':
+      return checkText(value, what, name, ASSET_BYTES_MAX);
+    case 'metadata':
+      return checkMetadata(value as object, `${what}: \`${name}\``);
+    case 'amount':
+      return checkAmount(value, what, name);
+    case 'limit':
+      return checkLimit(value, what, name);
+    case 'flag':
+      return checkFlag(value, what, name);
+    case 'duration':
+      if (typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= HOLD_EXPIRY_MS_MAX) return value;
+      throw wrongValue(value, { what, name, expected: 'an integer from 0 to 2^52, or omit it for no expiry' });
+    case 'enum': {
+      const { values } = field.enumeration;
+      if (typeof value === 'string' && Object.hasOwn(values, value)) return value;
+      const choices = Object.keys(values).map((choice) => `'${choice}'`);
+      throw wrongValue(value, { what, name, expected: listed(choices, 'or') });
+    }
+    case 'key':
+      return checkOriginalKey(value as AccountKey | undefined, `${what}: \`${name}\``, partition);
+  }
 }
 
 function holdIdOf(key: AccountKey): ByteString {
@@ -145,30 +154,12 @@ function holdIdOf(key: AccountKey): ByteString {
   return latin1(bytes);
 }
 
-export function captureOperations(input: AccountCapture, others = NO_OTHER_FIELDS): WireAccountOperation[] {
-  const what = 'capture';
-  const { hold, amount, keepRest } = checkFields(input, what, CAPTURE_FIELDS, others);
-  return [
-    {
-      kind: 'capture',
-      hold: checkId(hold, what, 'hold'),
-      amount: amount === undefined ? undefined : checkAmount(amount, what),
-      keepRest: checkFlag(keepRest, what, 'keepRest'),
-    },
-  ];
-}
-
-export function releaseOperations(input: AccountRelease, others = NO_OTHER_FIELDS): WireAccountOperation[] {
-  return [{ kind: 'release', hold: checkId(checkFields(input, 'release', RELEASE_FIELDS, others).hold, 'release', 'hold') }];
-}
-
-export function reverseOperations(input: AccountReverse, partition: number, others = NO_OTHER_FIELDS): WireAccountOperation[] {
-  const { of } = checkFields(input, 'reverse', REVERSE_FIELDS, others);
-  if (of === undefined) throw invalid('reverse: `of` is missing: pass the key of the transaction to reverse');
-  if (!isKeyHandle(of)) return [{ kind: 'reverse', of: namedKey(of, 'reverse: `of`') }];
-  if (of.partition !== undefined && of.partition !== partition)
-    throw invalid(`reverse: \`of\` is a key of partition ${shown(of.partition)}, so it cannot be reversed in partition ${partition}`);
-  return [{ kind: 'reverse', of: partitionedKey(of, partition, partition).wire }];
+function checkOriginalKey(key: AccountKey | undefined, name: string, partition: number): WireKey {
+  if (key === undefined) throw invalid(`${name} is missing: pass the key of the transaction to reverse`);
+  if (!isKeyHandle(key)) return namedKey(key, name);
+  if (key.partition !== undefined && key.partition !== partition)
+    throw invalid(`${name} is a key of partition ${shown(key.partition)}, so it cannot be reversed in partition ${partition}`);
+  return partitionedKey(key, partition, partition).wire;
 }
 
 function checkId(id: unknown, what: string, name: string): ByteString {
@@ -183,8 +174,8 @@ function checkText(text: unknown, what: string, name: string, bytesMax: number):
   return bytes;
 }
 
-function checkDistinct(from: string, to: string, what: string): void {
-  if (from === to) throw invalid(`${what}: \`from\` and \`to\` are both ${shown(from)}: they must be different accounts`);
+function sameAccount(id: unknown, what: string, [first, second]: readonly [string, string]): Error {
+  return invalid(`${what}: \`${first}\` and \`${second}\` are both ${shown(id)}: they must be different accounts`);
 }
 
 function checkFlag(flag: unknown, what: string, name: string): boolean {
@@ -192,12 +183,12 @@ function checkFlag(flag: unknown, what: string, name: string): boolean {
   return flag === true;
 }
 
-function checkAmount(value: unknown, what: string): bigint {
+function checkAmount(value: unknown, what: string, name: string): bigint {
   const amount = maybeInteger(value);
   if (amount !== undefined && amount >= 0n && amount <= ACCOUNT_AMOUNT_MAX && (typeof value !== 'string' || value[0] !== '-'))
     return amount;
   const expected = 'an integer from 0 to 2^128 - 1 in the smallest unit of the asset, as a bigint, a safe integer or a string of digits';
-  throw wrongValue(value, { what, name: 'amount', expected });
+  throw wrongValue(value, { what, name, expected });
 }
 
 function checkLimit(value: unknown, what: string, name: string): bigint | null {
@@ -207,13 +198,6 @@ function checkLimit(value: unknown, what: string, name: string): bigint | null {
   const expected =
     'null for no limit, or an integer within ±(2^128 - 1) in the smallest unit of the asset, as a bigint, a safe integer or a string of digits';
   throw wrongValue(value, { what, name, expected });
-}
-
-function checkLimitOrder(
-  { min, max }: { readonly min: bigint | null | undefined; readonly max: bigint | null | undefined },
-  what: string,
-): void {
-  if (typeof min === 'bigint' && typeof max === 'bigint' && max < min) throw invalid(`${what}: \`max\` (${max}) is below \`min\` (${min})`);
 }
 
 /** `BigInt` alone would also accept an empty string, white space and hexadecimal. */
@@ -230,8 +214,7 @@ function maybeInteger(value: unknown): bigint | undefined {
 }
 
 /** The keys are sorted, so that a retry has the same content however its object was built. */
-function checkMetadata(metadata: object, what: string): ByteString {
-  const name = `${what}: \`metadata\``;
+function checkMetadata(metadata: object, name: string): ByteString {
   const json = canonicalJson(checkRecord(metadata, name), name);
   if (hasBigint(json)) throw invalid(`${name} contains a bigint, which is not JSON: convert it to a string`);
   const bytes = byteStringOf(json);

@@ -7,27 +7,18 @@ import type {
   AccountCapture,
   AccountHoldInput,
   AccountOpen,
-  AccountOperations,
   AccountRelease,
   AccountReverse,
-  AccountTransfer,
   AccountUpdate,
-} from '../api/api-accounts.ts';
+} from '../api/api-account-inputs.gen.ts';
+import type { AccountOperations, AccountTransfer } from '../api/api-accounts.ts';
 import { invalid } from '../api/errors.ts';
 import { checkList } from '../input/arguments.ts';
 import { ACCOUNT_OPERATIONS, copyBytes, copyInput } from '../input/copy-input.ts';
 import { isKeyHandle } from '../input/keys.ts';
 import { checkDeltas } from '../input/transaction-input.ts';
 import { copyJson } from '../payload/json.ts';
-import {
-  captureOperations,
-  holdOperations,
-  openOperations,
-  releaseOperations,
-  reverseOperations,
-  transferOperations,
-  updateOperations,
-} from './account-input.ts';
+import { openOperations, singleOperation, transferOperations } from './account-input.ts';
 
 /** The options of `ledger.begin()`: all fields of a transaction except its content. */
 export type BeginOptions = Omit<TransactionInput, 'data' | 'deltas'>;
@@ -83,7 +74,7 @@ export class OpenTransaction implements AccountOperations, AsyncDisposable {
 
   /** Changes the limits, status or metadata of an account. */
   update(input: AccountUpdate): this {
-    return this.#addOperations(updateOperations(input));
+    return this.#addOperations(singleOperation('update', input));
   }
 
   /** Moves money between accounts. */
@@ -93,23 +84,24 @@ export class OpenTransaction implements AccountOperations, AsyncDisposable {
 
   /** Reserves an amount on both accounts. The id of the hold is required. */
   hold(input: AccountHoldInput & { readonly id: string }): this {
-    return this.#addOperations(holdOperations(input));
+    return this.#addOperations(singleOperation('hold', input));
   }
 
   /** Posts a held amount. */
   capture(input: AccountCapture): this {
-    return this.#addOperations(captureOperations(input));
+    return this.#addOperations(singleOperation('capture', input));
   }
 
   /** Ends a hold and frees its remaining amount. */
   release(input: AccountRelease): this {
-    return this.#addOperations(releaseOperations(input));
+    return this.#addOperations(singleOperation('release', input));
   }
 
   /** Posts the legs of an earlier transaction in the opposite direction. */
   reverse(input: AccountReverse): this {
-    const { partition, key } = this.#input;
-    return this.#addOperations(reverseOperations(input, partition ?? (isKeyHandle(key) ? key.partition : undefined) ?? 1));
+    const { key } = this.#input;
+    const partition = this.#input.partition ?? (isKeyHandle(key) ? key.partition : undefined) ?? 1;
+    return this.#addOperations(singleOperation('reverse', input, { partition }));
   }
 
   /** Adds a conflict key of 1 to 256 bytes. A `read` lock requires `seen` in the options of `begin`. */

@@ -1,6 +1,7 @@
 // The `decision` object of one run of a transaction function: its reads, writes and refusal. run-reads.ts obtains the
 // values. Writes after the end of a run throw, because they would be lost.
 
+import type { OperationKind } from '../../protocol/account-operations.ts';
 import type { WireDelta } from '../../protocol/deltas.ts';
 import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import type { WireLock } from '../../protocol/transaction.ts';
@@ -12,22 +13,14 @@ import type {
   AccountOpen,
   AccountRelease,
   AccountReverse,
-  AccountTransfer,
   AccountUpdate,
-} from '../api/api-accounts.ts';
+} from '../api/api-account-inputs.gen.ts';
+import type { AccountTransfer } from '../api/api-accounts.ts';
 import type { Decision, RowsDecision } from '../api/api-transact.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { copyBytes } from '../input/copy-input.ts';
 import { checkCommitBefore, checkDelta, stateKey } from '../input/transaction-input.ts';
-import {
-  captureOperations,
-  holdOperations,
-  openOperations,
-  releaseOperations,
-  reverseOperations,
-  transferOperations,
-  updateOperations,
-} from '../submit/account-input.ts';
+import { openOperations, singleOperation, transferOperations } from '../submit/account-input.ts';
 import { UPGRADE_HINT } from '../submit/time-limit.ts';
 import type { RunTime } from './decision-clock.ts';
 import { type RunReads, SnapshotInvalidated } from './run-reads.ts';
@@ -72,12 +65,12 @@ export class RunContext implements Decision, RowsDecision {
   readonly delete = (key: string | Uint8Array): this => this.#add({ delete: copyBytes(key) });
   readonly log = (record: string | Uint8Array): this => this.#add({ record: copyBytes(record) });
   readonly open = (accounts: AccountOpen | readonly AccountOpen[]): this => this.#addOperations(openOperations, accounts);
-  readonly update = (input: AccountUpdate): this => this.#addOperations(updateOperations, input);
+  readonly update = (input: AccountUpdate): this => this.#addOperation('update', input);
   readonly transfer = (input: AccountTransfer): this => this.#addOperations(exactTransferOperations, input);
-  readonly hold = (input: AccountHoldInput): this => this.#addOperations(holdOperations, input);
-  readonly capture = (input: AccountCapture): this => this.#addOperations(captureOperations, input);
-  readonly release = (input: AccountRelease): this => this.#addOperations(releaseOperations, input);
-  readonly reverse = (input: AccountReverse): this => this.#addOperations((given) => reverseOperations(given, this.#partition), input);
+  readonly hold = (input: AccountHoldInput): this => this.#addOperation('hold', input);
+  readonly capture = (input: AccountCapture): this => this.#addOperation('capture', input);
+  readonly release = (input: AccountRelease): this => this.#addOperation('release', input);
+  readonly reverse = (input: AccountReverse): this => this.#addOperation('reverse', input);
   readonly payload = (value: unknown): this => {
     if (this.#isRefused) return this;
     this.#checkOpen();
@@ -181,6 +174,10 @@ export class RunContext implements Decision, RowsDecision {
     if (checked.kind === 'delete') this.#written.set(latin1(checked.key), undefined);
     this.#deltas.push(checked);
     return this;
+  }
+
+  #addOperation(kind: OperationKind, input: object): this {
+    return this.#addOperations((given) => singleOperation(kind, given, { partition: this.#partition }), input);
   }
 
   #addOperations<Input>(operationsOf: (input: Input) => readonly WireAccountOperation[], input: Input): this {

@@ -127,7 +127,9 @@ function shown(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   // The fast parser creates these fields on demand.
   const fields = 'operations' in value && 'keyBytes' in value ? { operations: value.operations, keyBytes: value.keyBytes } : value;
-  return Object.fromEntries(Object.entries(fields).map(([name, inner]) => [name, shown(inner)]));
+  // In an operation, an absent field equals `undefined`, and an absent flag equals false.
+  const isAbsent = (inner: unknown) => 'kind' in fields && (inner === undefined || inner === false);
+  return Object.fromEntries(Object.entries(fields).flatMap(([name, inner]) => (isAbsent(inner) ? [] : [[name, shown(inner)]])));
 }
 
 function parsedOf(one: Operation): unknown {
@@ -260,8 +262,8 @@ describe('account operations', () => {
 
   test('are INVALID with an unknown field at any depth, or with text that is not UTF-8', () => {
     for (const [operationHex, message] of [
-      ['42030a0168', /it has the unknown field 8/],
-      ['0a0b0a01611201621a01352801', /the leg has the unknown field 5/],
+      ['7a030a0168', /it has the unknown field 15/],
+      ['0a0b0a01611201621a01357801', /the leg has the unknown field 15/],
       ['0a080a01611201621805', /the leg has the unknown field 3 \(wire type 0\)/],
       ['3a050a031a016b', /`of` has the unknown field 3/],
       ['0a090a01ff1201621a0135', /`from` is not valid UTF-8/],

@@ -1,0 +1,107 @@
+// How an account operation and its fields are described, and the limits of each type of field. account-operations.ts
+// has the descriptions.
+import type { WireKey } from './messages.ts';
+import type { ByteString } from './messages-accounts.ts';
+
+/** The maximum size of an account id or a hold id. */
+export const ACCOUNT_ID_BYTES_MAX = 256;
+export const ASSET_BYTES_MAX = 32;
+export const ACCOUNT_METADATA_BYTES_MAX = 1024;
+export const ACCOUNT_AMOUNT_MAX = 2n ** 128n - 1n;
+/** A timestamp plus this duration is still a safe integer. */
+export const HOLD_EXPIRY_MS_MAX = 2 ** 52;
+/** The encoding of the limit `null`. */
+export const NO_LIMIT = 'none';
+
+/**
+ * A new type needs a case in the generator, the SDK's validation, the writer, the parser and the HTTP schemas. A `flag`
+ * is always optional, and false equals absent. A `duration` is in milliseconds. A `key` is an idempotency key.
+ */
+export type FieldType = 'accountId' | 'holdId' | 'asset' | 'amount' | 'limit' | 'metadata' | 'flag' | 'duration' | 'key';
+
+/** The value of a field in a `WireAccountOperation`. */
+export type FieldValue = ByteString | bigint | number | boolean | WireKey | null | undefined;
+
+export interface Documented {
+  /** The doc comment in the SDK. */
+  readonly doc: string;
+  /** The comment in client.proto, or `null` for none. Default: `doc`. */
+  readonly protoDoc?: string | null;
+}
+
+export interface Enumeration<Value extends string = string> {
+  /** The name of the type in the SDK, in client.proto and in /openapi.json. */
+  readonly name: string;
+  readonly doc: string;
+  readonly httpDoc: string;
+  /** Numbered from 1 in this order, so only append. */
+  readonly values: Readonly<Record<Value, Documented>>;
+}
+
+interface CommonDescription extends Documented {
+  /** The field number in client.proto. At most 15, because the writer assumes that a tag is one byte. */
+  readonly number: number;
+  /** An absent value is `undefined`, and is not encoded. */
+  readonly optional?: true;
+  /** The value of an absent field. It is not encoded either, so both forms of a request have the same digest. */
+  readonly default?: FieldValue;
+  /** The SDK sends the idempotency key of the call for an absent value. */
+  readonly defaultsToKey?: true;
+  /** The property of the `WireAccountOperation`. Default: the name of the field. */
+  readonly property?: string;
+  /** An earlier field that must name another account. */
+  readonly differsFrom?: string;
+  /** An earlier field whose value is a lower bound, if both are integers. */
+  readonly notBelow?: string;
+  /** The description in /openapi.json, or `null` for the general description of the type. Default: `doc`. */
+  readonly httpDoc?: string | null;
+}
+
+export type FieldDescription = CommonDescription &
+  ({ readonly type: FieldType } | { readonly type: 'enum'; readonly enumeration: Enumeration });
+
+export interface OperationDescription extends Documented {
+  /** The field number in the oneof of `AccountOperation`. At most 15. */
+  readonly number: number;
+  /** The name of the SDK's input type. */
+  readonly input: string;
+  /** By their names in the SDK and in HTTP, in the order in which the references list them. */
+  readonly fields: Readonly<Record<string, FieldDescription>>;
+}
+
+export type Field = FieldDescription & { readonly name: string; readonly property: string };
+
+/** The fields of an operation in the order of their numbers. */
+export function fieldsOf({ fields }: OperationDescription): Field[] {
+  return Object.entries(fields)
+    .map(([name, field]) => ({ ...field, name, property: field.property ?? name }))
+    .sort((left, right) => left.number - right.number);
+}
+
+/** Moves the fields of these types to the front. The order decides which of several errors is reported. */
+export function withTypesFirst(fields: readonly Field[], types: readonly Field['type'][]): Field[] {
+  return fields.toSorted((left, right) => Number(types.includes(right.type)) - Number(types.includes(left.type)));
+}
+
+export function isRequired(field: FieldDescription): boolean {
+  return field.type !== 'flag' && field.optional === undefined && field.default === undefined;
+}
+
+export function absentValue(field: FieldDescription): FieldValue {
+  return field.type === 'flag' ? false : field.default;
+}
+
+/** The values of an enumeration, each at the index of its number. */
+export function numberedValues<Value extends string>({ values }: Enumeration<Value>): readonly (Value | undefined)[] {
+  return [undefined, ...(Object.keys(values) as Value[])];
+}
+
+/** The name of a field in client.proto. */
+export function protoName(name: string): string {
+  return name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
+}
+
+/** Joins names for a message: `a, b or c`. */
+export function listed(names: readonly string[], conjunction: 'and' | 'or'): string {
+  return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} ${conjunction} ${names.at(-1)}`;
+}

@@ -1,0 +1,235 @@
+// Parses and validates an account operation (client.proto, `AccountOperation`) in any valid encoding, from its
+// description. packed-legs.ts has the fast parser.
+import { isUtf8 } from 'node:buffer';
+import {
+  ACCOUNT_AMOUNT_MAX,
+  ACCOUNT_ID_BYTES_MAX,
+  ACCOUNT_METADATA_BYTES_MAX,
+  ASSET_BYTES_MAX,
+  absentValue,
+  type Field,
+  type FieldValue,
+  HOLD_EXPIRY_MS_MAX,
+  isRequired,
+  listed,
+  NO_LIMIT,
+  numberedValues,
+  protoName,
+  withTypesFirst,
+} from './account-fields.ts';
+import { byOperation, OPERATION_FIELDS, type OperationKind } from './account-operations.ts';
+import { GENERATED_KEY_BYTES, KEY_BYTES_MAX } from './codec-parts.ts';
+import type { WireKey } from './messages.ts';
+import { type ByteString, textOfBytes, type WireAccountOperation } from './messages-accounts.ts';
+import { latin1, tag, unknownField, WIRE_BYTES, WIRE_VARINT, WireError, type WireReader } from './wire.ts';
+
+const GENERATED_TAG = tag(1, WIRE_BYTES);
+const NAMED_TAG = tag(2, WIRE_BYTES);
+const AMOUNT = /^(?:0|[1-9][0-9]{0,38})$/;
+const LIMIT = /^(?:0|-?[1-9][0-9]{0,38})$/;
+
+interface Layout {
+  readonly kind: OperationKind;
+  readonly tag: number;
+  readonly fieldsByTag: ReadonlyMap<number, Field>;
+  /** In the order of validation. */
+  readonly fields: readonly Field[];
+}
+
+const LAYOUTS: readonly Layout[] = Object.values(
+  byOperation(({ number }, kind) => ({
+    kind,
+    tag: tag(number, WIRE_BYTES),
+    fieldsByTag: new Map(OPERATION_FIELDS[kind].map((field) => [tag(field.number, isVarint(field) ? WIRE_VARINT : WIRE_BYTES), field])),
+    fields: withTypesFirst(OPERATION_FIELDS[kind], ['duration']),
+  })),
+);
+
+function isVarint({ type }: Field): boolean {
+  return type === 'flag' || type === 'duration' || type === 'enum';
+}
+
+/** The encoded fields of one operation, by field number. The last occurrence of a field wins. */
+class Occurrences {
+  readonly layout: Layout;
+  readonly #bytes: Uint8Array;
+  /** The value of a varint, or the start of any other field. */
+  readonly #values: (number | undefined)[] = [];
+  readonly #ends: (number | undefined)[] = [];
+  readonly #keyTags: (number | undefined)[] = [];
+
+  constructor(layout: Layout, bytes: Uint8Array) {
+    this.layout = layout;
+    this.#bytes = bytes;
+  }
+
+  merge(reader: WireReader): void {
+    while (!reader.isAtEnd) {
+      const fieldTag = reader.varint();
+      const field = this.layout.fieldsByTag.get(fieldTag);
+      if (field === undefined) throw unknownField(`the ${this.layout.kind}`, fieldTag);
+      if (field.type === 'key') this.#mergeKey(reader.field(), field);
+      else if (!isVarint(field)) this.#readRange(reader, field);
+      else this.#values[field.number] = field.type === 'flag' ? Number(reader.boolean()) : reader.varint();
+    }
+  }
+
+  #readRange(reader: WireReader, { number }: Field): void {
+    const end = reader.fieldEnd();
+    this.#values[number] = reader.at;
+    this.#ends[number] = end;
+    reader.at = end;
+  }
+
+  #mergeKey(reader: WireReader, field: Field): void {
+    while (!reader.isAtEnd) {
+      const keyTag = reader.varint();
+      if (keyTag !== GENERATED_TAG && keyTag !== NAMED_TAG) throw unknownField(quoted(field), keyTag);
+      this.#keyTags[field.number] = keyTag;
+      this.#readRange(reader, field);
+    }
+  }
+
+  /** An empty string and the enum value 0 are absent too. */
+  isAbsent({ number, type }: Field): boolean {
+    const value = this.#values[number];
+    return value === undefined || (type === 'enum' && value === 0) || (type !== 'key' && value === this.#ends[number]);
+  }
+
+  varint({ number }: Field): number {
+    return this.#values[number] ?? 0;
+  }
+
+  view({ number }: Field): Uint8Array {
+    return this.#bytes.subarray(this.#values[number] ?? 0, this.#ends[number] ?? 0);
+  }
+
+  keyTag({ number }: Field): number | undefined {
+    return this.#keyTags[number];
+  }
+}
+
+/**
+ * Parses the operation in the range of `reader`. The last member of the oneof wins, and consecutive occurrences of one
+ * member merge. Throws WireError, whose message names the `position` of the operation.
+ */
+export function parseAccountOperation(reader: WireReader, position: number): WireAccountOperation {
+  try {
+    let found: Occurrences | undefined;
+    while (!reader.isAtEnd) {
+      const fieldTag = reader.varint();
+      const layout = LAYOUTS.find((candidate) => candidate.tag === fieldTag);
+      if (layout === undefined) throw unknownField('it', fieldTag);
+      if (layout !== found?.layout) found = new Occurrences(layout, reader.bytes);
+      found.merge(reader.field());
+    }
+    if (found === undefined) throw new WireError(`it is empty: set one of ${listed(Object.keys(OPERATION_FIELDS), 'and')}`);
+    return operationOf(found);
+  } catch (cause) {
+    if (cause instanceof WireError) throw new WireError(`account operation ${position}: ${cause.message}`);
+    throw cause;
+  }
+}
+
+function operationOf(found: Occurrences): WireAccountOperation {
+  const { kind, fields } = found.layout;
+  const operation: Record<string, FieldValue> = { kind };
+  for (const field of fields) {
+    const value = !isRequired(field) && found.isAbsent(field) ? absentValue(field) : parsedValue(field, found);
+    const { differsFrom, notBelow } = field;
+    if (differsFrom !== undefined && value === operation[differsFrom]) {
+      const id = JSON.stringify(textOfBytes(String(value)));
+      throw new WireError(`\`${protoName(differsFrom)}\` and ${quoted(field)} are both ${id}: they must differ`);
+    }
+    const bound = notBelow === undefined ? undefined : operation[notBelow];
+    if (notBelow !== undefined && typeof bound === 'bigint' && typeof value === 'bigint' && value < bound)
+      throw new WireError(`${quoted(field)} ${value} is below \`${protoName(notBelow)}\` ${bound}`);
+    operation[field.property] = value;
+  }
+  // The type is generated from the same description.
+  return operation as WireAccountOperation;
+}
+
+function parsedValue(field: Field, found: Occurrences): FieldValue {
+  switch (field.type) {
+    case 'accountId':
+    case 'holdId':
+      return parseText(field, found.view(field), ACCOUNT_ID_BYTES_MAX);
+    case 'asset':
+      return parseText(field, found.view(field), ASSET_BYTES_MAX);
+    case 'metadata': {
+      const metadata = parseText(field, found.view(field), ACCOUNT_METADATA_BYTES_MAX);
+      if (!isJsonObject(textOfBytes(metadata))) throw new WireError(`${quoted(field)} is not a JSON object`);
+      return metadata;
+    }
+    case 'amount':
+      return parseAmount(field, latin1(found.view(field)));
+    case 'limit':
+      return parseLimit(field, latin1(found.view(field)));
+    case 'flag':
+      return found.varint(field) === 1;
+    case 'duration': {
+      const ms = found.varint(field);
+      if (ms > HOLD_EXPIRY_MS_MAX) throw new WireError(`${quoted(field)} is ${ms}: expected at most 2^52`);
+      return ms;
+    }
+    case 'enum': {
+      const value = numberedValues(field.enumeration)[found.varint(field)];
+      if (value === undefined) throw new WireError(`${quoted(field)} ${found.varint(field)} is unknown`);
+      return value;
+    }
+    case 'key':
+      return parseKey(field, found.keyTag(field), found.view(field));
+  }
+}
+
+function parseText(field: Field, bytes: Uint8Array, bytesMax: number): ByteString {
+  if (bytes.length < 1 || bytes.length > bytesMax)
+    throw new WireError(`${quoted(field)} has ${bytes.length} bytes: expected 1 to ${bytesMax}`);
+  if (!isUtf8(bytes)) throw new WireError(`${quoted(field)} is not valid UTF-8`);
+  return latin1(bytes);
+}
+
+function parseAmount(field: Field, text: ByteString): bigint {
+  const amount = AMOUNT.test(text) ? BigInt(text) : undefined;
+  if (amount !== undefined && amount <= ACCOUNT_AMOUNT_MAX) return amount;
+  throw new WireError(`${quoted(field)} is ${shown(text)}: expected an integer from 0 to 2^128 - 1, without a sign or leading zeros`);
+}
+
+function parseLimit(field: Field, text: ByteString): bigint | null {
+  if (text === NO_LIMIT) return null;
+  const limit = LIMIT.test(text) ? BigInt(text) : undefined;
+  if (limit !== undefined && limit <= ACCOUNT_AMOUNT_MAX && limit >= -ACCOUNT_AMOUNT_MAX) return limit;
+  throw new WireError(
+    `${quoted(field)} is ${shown(text)}: expected "none", or an integer from -(2^128 - 1) to 2^128 - 1 without leading zeros`,
+  );
+}
+
+function parseKey(field: Field, keyTag: number | undefined, bytes: Uint8Array): WireKey {
+  if (keyTag === undefined) throw new WireError(`${quoted(field)} is missing`);
+  if (keyTag === GENERATED_TAG) {
+    if (bytes.length !== GENERATED_KEY_BYTES) throw new WireError(`${quoted(field)}: a generated key has ${GENERATED_KEY_BYTES} bytes`);
+    return { kind: 'generated', bytes };
+  }
+  if (bytes.length < 1 || bytes.length > KEY_BYTES_MAX)
+    throw new WireError(`${quoted(field)}: a named key has 1 to ${KEY_BYTES_MAX} bytes`);
+  return { kind: 'named', bytes };
+}
+
+function quoted({ name }: Field): string {
+  return `\`${protoName(name)}\``;
+}
+
+/** Quotes an invalid number for an error message, truncated to 48 bytes. */
+function shown(text: ByteString): string {
+  return JSON.stringify(textOfBytes(text.length > 48 ? `${text.slice(0, 48)}...` : text));
+}
+
+function isJsonObject(text: string): boolean {
+  try {
+    const value: unknown = JSON.parse(text);
+    return typeof value === 'object' && value !== null && !Array.isArray(value);
+  } catch {
+    return false;
+  }
+}

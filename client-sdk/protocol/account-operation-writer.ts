@@ -1,0 +1,141 @@
+// Writes the canonical encoding of account operations (client.proto, `AccountOperation`), from their description. Plain
+// legs have a hand-written writer, because nearly every operation is one.
+import { type Field, type FieldValue, NO_LIMIT, numberedValues } from './account-fields.ts';
+import { isPlainLeg, OPERATION_FIELDS, OPERATIONS } from './account-operations.ts';
+import type { WireKey } from './messages.ts';
+import type { ByteString, WireAccountOperation, WireLeg } from './messages-accounts.ts';
+import { bytesField, latin1, tag, varintBytes, WIRE_BYTES, WIRE_VARINT, writeVarint } from './wire.ts';
+
+/** Field 10 of a Transaction. */
+export const ACCOUNT_OPERATION_TAG = 0x52;
+/** The maximum number of operations in one transaction. */
+export const ACCOUNT_OPERATIONS_MAX = 65_535;
+
+const F1_BYTES = tag(1, WIRE_BYTES);
+const F2_BYTES = tag(2, WIRE_BYTES);
+const F3_BYTES = tag(3, WIRE_BYTES);
+/** Up to this length, a loop copies a string faster than `Buffer.write`. */
+const LOOP_BYTES_MAX = 48;
+
+/** A length-delimited field or a varint. `undefined` and the empty string are not written. */
+type Encoded = ByteString | number | undefined;
+
+function encoded(field: Field, operation: WireAccountOperation): Encoded {
+  const given: FieldValue = Reflect.get(operation, field.property);
+  // Empty metadata stands for `{}`. Unwritten, it would leave the metadata unchanged in an update.
+  const value = field.type === 'metadata' && given === '' ? '{}' : given;
+  if (value === undefined || value === field.default) return undefined;
+  switch (field.type) {
+    case 'accountId':
+    case 'holdId':
+    case 'asset':
+    case 'metadata':
+    case 'amount':
+      return String(value);
+    case 'limit':
+      return String(value ?? NO_LIMIT);
+    case 'flag':
+      return value ? 1 : undefined;
+    case 'duration':
+      return Number(value);
+    case 'enum':
+      return numberedValues(field.enumeration).indexOf(String(value));
+    case 'key': {
+      // A key has at most 64 bytes, so its length is one byte.
+      const { kind, bytes } = value as WireKey;
+      return String.fromCharCode(kind === 'generated' ? F1_BYTES : F2_BYTES, bytes.length) + latin1(bytes);
+    }
+  }
+}
+
+function fieldsBytes(operation: WireAccountOperation): number {
+  let bytes = 0;
+  for (const field of OPERATION_FIELDS[operation.kind]) {
+    const value = encoded(field, operation);
+    if (typeof value === 'number') bytes += 1 + varintBytes(value);
+    else if (value !== undefined) bytes += textBytes(value);
+  }
+  return bytes;
+}
+
+function writeOperation(target: Buffer, start: number, operation: WireAccountOperation): number {
+  let at = writeHead(target, start, tag(OPERATIONS[operation.kind].number, WIRE_BYTES), fieldsBytes(operation));
+  for (const field of OPERATION_FIELDS[operation.kind]) {
+    const value = encoded(field, operation);
+    if (typeof value === 'string') at = writeText(target, at, tag(field.number, WIRE_BYTES), value);
+    else if (value !== undefined) {
+      target[at] = tag(field.number, WIRE_VARINT);
+      at = writeVarint(target, at + 1, value);
+    }
+  }
+  return at;
+}
+
+/** The encoded size of all operations in a transaction, with their tags and lengths. */
+export function accountOperationsBytes(operations: readonly WireAccountOperation[]): number {
+  let bytes = 0;
+  for (const operation of operations) {
+    const fields =
+      operation.kind === 'leg' && isPlainLeg(operation) ? legBytes(operation, amountText(operation.amount)) : fieldsBytes(operation);
+    bytes += bytesField(bytesField(fields));
+  }
+  return bytes;
+}
+
+/** Writes the operations at `start`, and returns the position after them. It does not validate them. */
+export function writeAccountOperations(target: Buffer, start: number, operations: readonly WireAccountOperation[]): number {
+  let at = start;
+  for (const operation of operations)
+    at = operation.kind === 'leg' && isPlainLeg(operation) ? writeLeg(target, at, operation) : writeOperation(target, at, operation);
+  return at;
+}
+
+/** The canonical encoding of the operations, each with its tag and length. */
+export function encodeAccountOperations(operations: readonly WireAccountOperation[]): Buffer {
+  const target = Buffer.allocUnsafe(accountOperationsBytes(operations));
+  writeAccountOperations(target, 0, operations);
+  return target;
+}
+
+/** A `number` converts to a string several times as fast as a bigint. */
+function amountText(amount: bigint): string {
+  const number = Number(amount);
+  return Number.isSafeInteger(number) ? String(number) : amount.toString();
+}
+
+function legBytes({ from, to, upTo }: WireLeg, amount: string): number {
+  return textBytes(from) + textBytes(to) + textBytes(amount) + (upTo ? 2 : 0);
+}
+
+function textBytes(text: ByteString): number {
+  return text === '' ? 0 : bytesField(text.length);
+}
+
+function writeLeg(target: Buffer, start: number, leg: WireLeg): number {
+  const amount = amountText(leg.amount);
+  let at = writeHead(target, start, F1_BYTES, legBytes(leg, amount));
+  at = writeText(target, at, F1_BYTES, leg.from);
+  at = writeText(target, at, F2_BYTES, leg.to);
+  at = writeText(target, at, F3_BYTES, amount);
+  if (!leg.upTo) return at;
+  target[at] = tag(4, WIRE_VARINT);
+  return writeVarint(target, at + 1, 1);
+}
+
+/** Writes the tags and lengths that precede the fields of an operation. `bytes` is the size of those fields. */
+function writeHead(target: Buffer, start: number, kindTag: number, bytes: number): number {
+  target[start] = ACCOUNT_OPERATION_TAG;
+  const at = writeVarint(target, start + 1, bytesField(bytes));
+  target[at] = kindTag;
+  return writeVarint(target, at + 1, bytes);
+}
+
+function writeText(target: Buffer, start: number, fieldTag: number, text: ByteString): number {
+  const { length } = text;
+  if (length === 0) return start;
+  target[start] = fieldTag;
+  const at = writeVarint(target, start + 1, length);
+  if (length > LOOP_BYTES_MAX) target.write(text, at, 'latin1');
+  else for (let position = 0; position < length; position++) target[at + position] = text.charCodeAt(position);
+  return at + length;
+}

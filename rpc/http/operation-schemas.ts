@@ -1,0 +1,52 @@
+// The request fields of each account operation, from its description. A valid value is an argument for the SDK.
+import type { AccountKey } from '@ledgerline/client';
+import { z } from 'zod';
+import { type FieldDescription, isRequired, OPERATIONS, type OperationKind } from '#protocol';
+import { accountId, amount, balanceLimit, base64, generatedKey, metadata, text } from './fields.ts';
+import { enumerationSchema } from './response-schemas.ts';
+
+type Shape<Input> = {
+  [Name in keyof Input]-?: undefined extends Input[Name] ? z.ZodOptional<z.ZodType<Input[Name]>> : z.ZodType<Input[Name]>;
+};
+
+const key = z.union([text, z.strictObject({ base64 }), z.strictObject({ generated: generatedKey })]);
+
+function keyOf(given: z.infer<typeof key>): AccountKey {
+  if (typeof given === 'string') return given;
+  return 'base64' in given ? Buffer.from(given.base64, 'base64') : { generated: Buffer.from(given.generated, 'hex') };
+}
+
+function valueSchema(field: FieldDescription): z.ZodType {
+  const { doc, httpDoc = doc } = field;
+  const described = <Schema extends z.ZodType>(schema: Schema): Schema => (httpDoc === null ? schema : schema.describe(httpDoc));
+  switch (field.type) {
+    case 'accountId':
+      return described(accountId);
+    case 'holdId':
+    case 'asset':
+      return described(z.string());
+    case 'metadata':
+      return described(metadata);
+    case 'amount':
+      return described(amount);
+    case 'limit':
+      return balanceLimit(httpDoc ?? 'A limit, or null for none.');
+    case 'flag':
+      return described(z.boolean());
+    case 'duration':
+      return described(z.int().min(1).meta({ format: 'int64' }));
+    case 'enum':
+      return described(enumerationSchema(field.enumeration));
+    case 'key':
+      return described(key).transform(keyOf);
+  }
+}
+
+/** `Input` is the SDK's type of the operation, which is generated from the same description. */
+export function operationShape<Input>(kind: OperationKind): Shape<Input> {
+  const entries = Object.entries(OPERATIONS[kind].fields).map(([name, field]) => {
+    const schema = valueSchema(field);
+    return [name, isRequired(field) && field.defaultsToKey === undefined ? schema : schema.optional()];
+  });
+  return Object.fromEntries(entries);
+}
