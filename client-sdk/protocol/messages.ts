@@ -60,13 +60,6 @@ export interface IdentifiedResult {
   readonly result: WireResult;
 }
 
-/** One result, or the first of `count` results with consecutive ids and offsets. */
-export interface ResultRun extends IdentifiedResult {
-  readonly count?: number;
-  /** The encoded `AccountOutcome` of each of the `count` transactions, if they have account operations. */
-  readonly accountOutcomes?: readonly Uint8Array[] | undefined;
-}
-
 /** A response without results is a heartbeat. */
 export interface SubmitResponse {
   readonly hello: ServerHello | undefined;

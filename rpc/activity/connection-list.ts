@@ -5,7 +5,8 @@ import type { TLSSocket } from 'node:tls';
 import { ServerInterceptingCall, type ServerInterceptor } from '@grpc/grpc-js';
 import type { ConnectedClient } from '@ledgerline/client';
 import { commonNameOf, organizationsOf, readOnBehalfOf } from '@ledgerline/client/internal';
-import { decodeRequestHello, ledgerService, WireError } from '#protocol';
+import { ledgerService, WireError } from '#protocol';
+import { decodeRequestHello } from '../protocol/submit-codec.ts';
 import { roleAmong } from '../roles.ts';
 import { expiryOf, presentedBy } from '../tls/chain.ts';
 

@@ -3,10 +3,11 @@ import * as client from '@ledgerline/client/internal';
 import type { AccountScan, LoggedDecoder } from '../../consensus/ports/account-reads.ts';
 import type { NodeService, ReadScheduler } from '../../consensus/ports/service.ts';
 import type { Refusal } from '../../consensus/vocabulary/types.ts';
+import { balanceOf, labelOf } from '../protocol/statement-fields.ts';
 import { logReadBytes, negotiateProtocol, partitionOf } from './client-session.ts';
 import type { ReadSource } from './read-handler.ts';
 
-const DECODER: LoggedDecoder = { labelOf: client.labelOf, balanceOf: client.balanceOf };
+const DECODER: LoggedDecoder = { labelOf, balanceOf };
 
 /** Throws `CallFailure` or `WireError`. */
 export async function readAccounts(node: NodeService, request: Buffer, schedule: ReadScheduler): Promise<Buffer> {

@@ -4,6 +4,7 @@
 import { ServerInterceptingCall, type ServerInterceptingCallInterface } from '@grpc/grpc-js';
 import * as client from '@ledgerline/client/internal';
 import type { ActionDetails, ClientAction } from '../events.ts';
+import { decodeTailRequest } from '../protocol/tail-codec.ts';
 import { type ClientIdentity, callerOf } from './caller.ts';
 
 /** A read of fewer keys than this is an ordinary lookup, as in a transaction function, and is not reported. */
@@ -21,7 +22,7 @@ export const BULK_READS: ReadonlyMap<string, ReadDecoder> = new Map<string, Read
   [
     client.ledgerService.tail.path,
     (request) => {
-      const { partition, fromOffset, toOffset } = client.decodeTailRequest(request);
+      const { partition, fromOffset, toOffset } = decodeTailRequest(request);
       return { act: 'read-log', partition, fromOffset, ...(toOffset === undefined ? {} : { toOffset }) };
     },
   ],

@@ -1,10 +1,12 @@
 // The most recent tail messages of a node, for all partitions. Each is encoded once for all readers at the same
 // position, such as the readers that have caught up.
-import { encodeTailMessage, type TailBatch } from '#protocol';
+
+import type { TailBatch } from '#protocol';
 import type { PartitionStatus } from '../../consensus/ports/service.ts';
 import { batchOutcomes, batchTransactions } from '../../consensus/vocabulary/batch.ts';
 import { TAIL_SHARED_MESSAGES_MAX } from '../../consensus/vocabulary/limits.ts';
 import type { Entry } from '../../consensus/vocabulary/types.ts';
+import { encodeTailMessage } from '../protocol/tail-codec.ts';
 
 export class SharedMessages {
   /** Keyed by the range of entries and the other fields of the message. Oldest first. */

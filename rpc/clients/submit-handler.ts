@@ -3,18 +3,7 @@
 // limit the stream is paused, and HTTP/2 flow control applies backpressure to the client.
 import type { Readable, Writable } from 'node:stream';
 import { holdOneMessage } from '@ledgerline/client/internal';
-import {
-  accountOutcomesOf,
-  decodeSubmitRequest,
-  EnvelopeError,
-  type EnvelopeLimits,
-  encodeSubmitResponse,
-  type IdentifiedResult,
-  parseEnvelope,
-  type ResultRun,
-  type ServerHello,
-  type SubmitRequest,
-} from '#protocol';
+import { EnvelopeError, type EnvelopeLimits, type IdentifiedResult, parseEnvelope, type ServerHello, type SubmitRequest } from '#protocol';
 import type { PartitionService, SubmitStream } from '../../consensus/ports/service.ts';
 import {
   CLIENT_MESSAGE_TRANSACTIONS_MAX,
@@ -26,6 +15,7 @@ import type { Submission, SubmitResult } from '../../consensus/vocabulary/types.
 import type { WriteStatistics } from '../activity/write-statistics.ts';
 import { BoundedWriter } from '../bounded-stream.ts';
 import type { ClientMeter, SubmitTracer } from '../events.ts';
+import { accountOutcomesOf, decodeSubmitRequest, encodeSubmitResponse, type ResultRun } from '../protocol/submit-codec.ts';
 import { type AccountGuard, type PrivilegedOperation, privilegedOperationsOf } from './account-guard.ts';
 import { CallFailure, failureOf, statusOf } from './call-failure.ts';
 import { negotiateProtocol, partitionOf, type StreamOptions } from './client-session.ts';

@@ -2,7 +2,7 @@
 // admission, roles and limits to both. It passes on the handler's result or status, and never creates a refusal itself.
 import { Duplex } from 'node:stream';
 import type { ServerUnaryCall, StatusObject, sendUnaryData } from '@grpc/grpc-js';
-import { SubmitOneResponder, submitRequestOf } from '#protocol';
+import { SubmitOneResponder, submitRequestOf } from '../protocol/submit-one-codec.ts';
 
 /**
  * Returns a stream that delivers the request of the call, and answers the call with the result that is written to it.

@@ -2,10 +2,11 @@
 // backpressure: the node buffers no backlog for it, and keeps only its next offset.
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { ServerWritableStream } from '@grpc/grpc-js';
-import { decodeTailRequest, encodeTailMessage, type ServerHello, type TailBatch, type TailRequest } from '#protocol';
+import type { ServerHello, TailBatch, TailRequest } from '#protocol';
 import type { PartitionService, ReleaseBudget } from '../../consensus/ports/service.ts';
 import { TAIL_READ_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import { BoundedWriter } from '../bounded-stream.ts';
+import { decodeTailRequest, encodeTailMessage } from '../protocol/tail-codec.ts';
 import { CallFailure, failureOf, newestSnapshot, statusOf } from './call-failure.ts';
 import { logReadBytes, negotiateProtocol, partitionOf, type StreamOptions } from './client-session.ts';
 import { tailBatchOf } from './shared-messages.ts';

@@ -1,10 +1,11 @@
 // Random account reads from a simulated node. Each is compared with the model at the offset of its response.
 import { isDeepStrictEqual } from 'node:util';
-import { byteStringOf, labelOf, balanceOf as loggedBalanceOf, textOfBytes } from '@ledgerline/client/internal';
+import { byteStringOf, textOfBytes } from '@ledgerline/client/internal';
 import type { Random } from '../../cmd/shared/random.ts';
 import type { AccountQuery, AccountScanQuery, AccountState, ScanPart } from '../../consensus/ports/account-reads.ts';
 import type { PartitionService } from '../../consensus/ports/service.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
+import { labelOf, balanceOf as loggedBalanceOf } from '../../rpc/protocol/statement-fields.ts';
 import { type Account, type AccountModel, balanceOf, openHoldsOf, totalsOf } from '../support/account-model.ts';
 import { show } from './account-checker.ts';
 import type { PartitionChecker } from './checkers.ts';

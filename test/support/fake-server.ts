@@ -21,14 +21,12 @@ import {
   decodeDigestAtRequest,
   decodeLookupRequest,
   decodeResolveRequest,
-  decodeSubmitRequest,
   encodeChangeMembersResponse,
   encodeCommittedOffsetResponse,
   encodeDescribeResponse,
   encodeDigestAtResponse,
   encodeLookupResponse,
   encodeResolveResponse,
-  encodeSubmitResponse,
   encodeTakeSnapshotResponse,
   type IdentifiedResult,
   type LookupAnswer,
@@ -45,6 +43,7 @@ import {
   type WireTraceContext,
 } from '@ledgerline/client/internal';
 import { freePorts } from '../../cmd/testkit/dev-cluster.ts';
+import { decodeSubmitRequest, encodeSubmitResponse } from '../../rpc/protocol/submit-codec.ts';
 import { FakeLog, HEALTHY, LIMITS } from './fake-log.ts';
 import { FakeStorage } from './fake-storage.ts';
 import { serveTail, type TailStatus } from './fake-tail.ts';

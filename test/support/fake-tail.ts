@@ -2,8 +2,6 @@
 import { Metadata, type ServerWritableStream, status } from '@grpc/grpc-js';
 import type { SnapshotPosition } from '@ledgerline/client';
 import {
-  decodeTailRequest,
-  encodeTailMessage,
   type ServerHello,
   SNAPSHOT_INDEX_TRAILER,
   SNAPSHOT_OFFSET_TRAILER,
@@ -11,6 +9,7 @@ import {
   type TailBatch,
 } from '@ledgerline/client/internal';
 import { TailSelection } from '../../rpc/clients/tail-selection.ts';
+import { decodeTailRequest, encodeTailMessage } from '../../rpc/protocol/tail-codec.ts';
 import type { FakeNode } from './fake-server.ts';
 
 export interface TailStatus {

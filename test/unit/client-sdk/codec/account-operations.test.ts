@@ -7,6 +7,7 @@ import * as codec from '@ledgerline/client/internal';
 import fc from 'fast-check';
 import { ledgerline } from '#client-sdk/gen/client.js';
 import { Random } from '../../../../cmd/shared/random.ts';
+import { decodeSubmitRequest, encodeSubmitResponse } from '../../../../rpc/protocol/submit-codec.ts';
 import { reencode } from '../../../support/reencode.ts';
 import { admissibleTransaction, record, text } from './arbitraries.ts';
 
@@ -165,7 +166,7 @@ describe('account operations', () => {
     fc.assert(
       fc.property(admissibleTransaction, operations, fc.nat(), (logged, list, seed) => {
         const canonical = withOperations(logged, list);
-        const [other] = codec.decodeSubmitRequest(reencode('SubmitRequest', canonical, new Random(seed))).transactions;
+        const [other] = decodeSubmitRequest(reencode('SubmitRequest', canonical, new Random(seed))).transactions;
         assert.deepEqual(shown(codec.parseEnvelope(other ?? assert.fail(), LIMITS)), shown(codec.parseEnvelope(canonical, LIMITS)));
       }),
       RUNS,
@@ -306,7 +307,7 @@ describe('account outcomes in a response', () => {
       ],
     }).finish();
   const committed = { kind: 'committed', offset: 7, duplicate: false } as const;
-  const encoded = codec.encodeSubmitResponse({
+  const encoded = encodeSubmitResponse({
     hello: undefined,
     partition: 1,
     appliedOffset: 9,

@@ -6,6 +6,8 @@ import * as codec from '@ledgerline/client/internal';
 import fc from 'fast-check';
 import { ledgerline } from '#client-sdk/gen/client.js';
 import { Random } from '../../../../cmd/shared/random.ts';
+import { decodeSubmitRequest, encodeSubmitResponse, type ResultRun } from '../../../../rpc/protocol/submit-codec.ts';
+import { decodeTailRequest, encodeTailMessage } from '../../../../rpc/protocol/tail-codec.ts';
 import { reencode } from '../../../support/reencode.ts';
 import {
   bytes,
@@ -196,8 +198,8 @@ const entry: fc.Arbitrary<LogEntry> = record({
 });
 
 describe('codec', () => {
-  roundTrip('SubmitRequest', submitRequest, { encode: codec.encodeSubmitRequest, decode: codec.decodeSubmitRequest });
-  roundTrip('SubmitResponse', submitResponse, { encode: codec.encodeSubmitResponse, decode: codec.decodeSubmitResponse });
+  roundTrip('SubmitRequest', submitRequest, { encode: codec.encodeSubmitRequest, decode: decodeSubmitRequest });
+  roundTrip('SubmitResponse', submitResponse, { encode: encodeSubmitResponse, decode: codec.decodeSubmitResponse });
 
   test('consecutive results encode to the same bytes as individual ones', () => {
     const run = fc.record({
@@ -209,7 +211,7 @@ describe('codec', () => {
     fc.assert(
       fc.property(fc.array(run, { maxLength: 3 }), (runs) => {
         const common = { hello: undefined, partition: 1, appliedOffset: 9, leader: 'n1' };
-        const results = runs.map(({ id, offset, count }, at): codec.ResultRun => {
+        const results = runs.map(({ id, offset, count }, at): ResultRun => {
           return { id, count, result: { kind: 'committed', offset, duplicate: false, entry: { index: at + 1, digest } } };
         });
         const single = results.flatMap(({ id, result, count = 1 }) =>
@@ -217,16 +219,16 @@ describe('codec', () => {
             return { id: id + at, result: result.kind === 'committed' ? { ...result, offset: result.offset + at } : result };
           }),
         );
-        assert.deepEqual(codec.encodeSubmitResponse({ ...common, results }), codec.encodeSubmitResponse({ ...common, results: single }));
+        assert.deepEqual(encodeSubmitResponse({ ...common, results }), encodeSubmitResponse({ ...common, results: single }));
       }),
     );
   });
   const range = { fromOffset: uint, toOffset: maybe(offset) };
   roundTrip('TailRequest', record({ hello: maybe(clientHello), partition: uint32, ...range, filter: maybe(filter) }), {
     encode: codec.encodeTailRequest,
-    decode: codec.decodeTailRequest,
+    decode: decodeTailRequest,
   });
-  roundTrip('TailMessage', tailMessage, { encode: codec.encodeTailMessage, decode: codec.decodeTailMessage });
+  roundTrip('TailMessage', tailMessage, { encode: encodeTailMessage, decode: codec.decodeTailMessage });
   roundTrip('LookupRequest', keyRequest, { encode: codec.encodeLookupRequest, decode: codec.decodeLookupRequest });
   roundTrip('ResolveRequest', keyRequest, { encode: codec.encodeResolveRequest, decode: codec.decodeResolveRequest });
   roundTrip(
@@ -374,7 +376,7 @@ describe('codec of the streams', () => {
   test('writes SubmitResponse as the generated code does', () => {
     fc.assert(
       fc.property(submitResponse, (response) => {
-        const encoded = codec.encodeSubmitResponse(response);
+        const encoded = encodeSubmitResponse(response);
         const again = v1.SubmitResponse.encode(v1.SubmitResponse.decode(encoded)).finish();
         assert.deepEqual(codec.decodeSubmitResponse(again), response);
         assert.equal(again.length, encoded.length);
@@ -387,7 +389,7 @@ describe('codec of the streams', () => {
       fc.property(submitRequest, tailMessage, (request, message) => {
         const encoded = codec.encodeSubmitRequest(request);
         assert.deepEqual(Buffer.from(v1.SubmitRequest.encode(v1.SubmitRequest.decode(encoded)).finish()), encoded);
-        const tail = codec.encodeTailMessage(message);
+        const tail = encodeTailMessage(message);
         assert.deepEqual(Buffer.from(v1.TailMessage.encode(v1.TailMessage.decode(tail)).finish()), tail);
       }),
     );
@@ -396,7 +398,7 @@ describe('codec of the streams', () => {
   test('ignores fields of later versions', () => {
     const later = Buffer.from([0x98, 0x06, 0x01, 0xa2, 0x06, 0x01, 0xff, 0xa5, 0x06, 1, 2, 3, 4, 0xa1, 0x06, 1, 2, 3, 4, 5, 6, 7, 8]);
     const response = { hello: undefined, partition: 1, appliedOffset: 2, leader: 'n1', results: [] };
-    assert.deepEqual(codec.decodeSubmitResponse(Buffer.concat([codec.encodeSubmitResponse(response), later])), response);
+    assert.deepEqual(codec.decodeSubmitResponse(Buffer.concat([encodeSubmitResponse(response), later])), response);
   });
 
   test('rejects unsafe integers when encoding and decoding', () => {
@@ -407,9 +409,9 @@ describe('codec of the streams', () => {
       toOffset: undefined,
       filter: undefined,
     });
-    assert.equal(codec.decodeTailRequest(largest).fromOffset, 2 ** 53 - 1);
+    assert.equal(decodeTailRequest(largest).fromOffset, 2 ** 53 - 1);
     const tooLarge = Buffer.from([0x10, 1, 0x18, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x10]);
-    assert.throws(() => codec.decodeTailRequest(tooLarge), codec.WireError);
+    assert.throws(() => decodeTailRequest(tooLarge), codec.WireError);
     for (const wrong of [-1, 1.5, 2 ** 53, Number.NaN]) {
       assert.throws(
         () => codec.encodeTailRequest({ hello: undefined, partition: 1, fromOffset: wrong, toOffset: undefined, filter: undefined }),

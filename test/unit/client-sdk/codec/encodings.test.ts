@@ -6,6 +6,8 @@ import * as codec from '@ledgerline/client/internal';
 import { memoryLedger } from '@ledgerline/client/testing';
 import fc from 'fast-check';
 import { Random } from '../../../../cmd/shared/random.ts';
+import { decodeSubmitRequest } from '../../../../rpc/protocol/submit-codec.ts';
+import { decodeTailRequest } from '../../../../rpc/protocol/tail-codec.ts';
 import { CONTENT_VECTORS, REQUEST_VECTORS } from '../../../support/protocol-page.ts';
 import { reencode } from '../../../support/reencode.ts';
 import { admissibleTransaction } from './arbitraries.ts';
@@ -28,7 +30,7 @@ describe('a submitted transaction', () => {
   test('has the same bytes, key and content hash in every encoding', () => {
     fc.assert(
       fc.property(admissibleTransaction, fc.nat(), (bytes, seed) => {
-        const [submitted] = codec.decodeSubmitRequest(reencode('SubmitRequest', bytes, new Random(seed))).transactions;
+        const [submitted] = decodeSubmitRequest(reencode('SubmitRequest', bytes, new Random(seed))).transactions;
         assert.deepEqual(codec.parseEnvelope(submitted ?? assert.fail(), LIMITS), codec.parseEnvelope(bytes, LIMITS));
       }),
       { numRuns: 500 },
@@ -84,7 +86,7 @@ describe('a submitted transaction', () => {
 });
 
 describe('a request', () => {
-  const decode = (bytesHex: string) => codec.decodeTailRequest(Buffer.from(bytesHex, 'hex'));
+  const decode = (bytesHex: string) => decodeTailRequest(Buffer.from(bytesHex, 'hex'));
 
   test('is refused if a group is unbalanced or nested too deeply, or a field number is 0', () => {
     assert.equal(decode(`${'a306'.repeat(100)}${'a406'.repeat(100)}1001`).partition, 1);

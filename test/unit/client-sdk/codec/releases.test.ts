@@ -4,11 +4,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import protobuf from 'protobufjs';
-import * as current from '#protocol';
+import * as protocol from '#protocol';
+import * as submitCodec from '../../../../rpc/protocol/submit-codec.ts';
+import * as tailCodec from '../../../../rpc/protocol/tail-codec.ts';
 import { needs } from '../../../support/prerequisites.ts';
 import { ALL_RELEASES, releasedProtocol } from '../../../support/released.ts';
 import { bytes, key, maybe, record, text, transaction, uint, uint32 } from './arbitraries.ts';
 
+const current = { ...protocol, ...submitCodec, ...tailCodec };
 const SAMPLES = { seed: 1, numRuns: 150 };
 /** This release has every field of this build, so both must accept the same messages and decode equal values. */
 const LATEST = ALL_RELEASES.at(-1) ?? '';
@@ -91,7 +94,7 @@ const limit = fc.option(fc.bigInt(-(2n ** 127n), 2n ** 127n));
 const metadata = fc.constantFrom('', '{"a":1}');
 const kind = <const Kind>(name: Kind) => fc.constant(name);
 const status = fc.constantFrom('open' as const, 'frozen' as const, 'closed' as const);
-const operation: fc.Arbitrary<current.WireAccountOperation> = fc.oneof(
+const operation: fc.Arbitrary<protocol.WireAccountOperation> = fc.oneof(
   record({ kind: kind('leg'), from: id, to: id, amount, upTo: fc.boolean() }),
   record({ kind: kind('open'), id, asset: id, min: limit, max: limit, metadata }),
   record({ kind: kind('update'), id, min: maybe(limit), max: maybe(limit), status: maybe(status), metadata: maybe(metadata) }),
@@ -117,7 +120,7 @@ test('transactions with account operations have the same bytes as in the release
 test('a planted difference in an encoder is detected', { skip: needs('the release history') }, async () => {
   const released = await releasedProtocol(LATEST);
   const type = protobuf.parse(released.proto).root.resolveAll().lookupType('DigestAtRequest');
-  const encodeDigestAtRequest = (request: current.DigestAtRequest) =>
+  const encodeDigestAtRequest = (request: protocol.DigestAtRequest) =>
     Buffer.concat([current.encodeDigestAtRequest(request), Buffer.of(0x78, 0)]);
   const own = { ...current, encodeDigestAtRequest };
   assert.throws(() => compareMessage(LATEST, { own, released: released.codec }, type), /DigestAtRequest has other bytes/);

@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { CommittedTransaction, Ledgerline, TailOptions, TailState } from '@ledgerline/client';
-import { decodeSubmitRequest, encodeTransaction, HEARTBEAT_MS } from '@ledgerline/client/internal';
+import { encodeTransaction, HEARTBEAT_MS } from '@ledgerline/client/internal';
 import { Random } from '../../../../cmd/shared/random.ts';
+import { decodeSubmitRequest } from '../../../../rpc/protocol/submit-codec.ts';
 import { type FakeCluster, FakeNode } from '../../../support/fake-server.ts';
 import { reencode } from '../../../support/reencode.ts';
 import { eachWithCluster, failureOf } from '../../../support/sdk-world.ts';

@@ -13,6 +13,7 @@ import { callerOf, pinCertificate } from '../../../../rpc/clients/caller.ts';
 import { CLIENT_ROLES } from '../../../../rpc/clients/client-roles.ts';
 import { ClientServer } from '../../../../rpc/clients/client-server.ts';
 import type { RpcEvent } from '../../../../rpc/events.ts';
+import { decodeSubmitRequest } from '../../../../rpc/protocol/submit-codec.ts';
 import { accessBy } from '../../../../rpc/tls/access.ts';
 import { tlsServerCredentials } from '../../../../rpc/tls/server-credentials.ts';
 import { Authority } from '../../../support/certificates.ts';
@@ -150,7 +151,7 @@ test('a writer is refused in every encoding of the transaction', async (t) => {
   const random = new Random(1);
   const transactions = Array.from({ length: 200 }, () => {
     const request = reencode('SubmitRequest', withOperations(LEG, random.pick(PRIVILEGED), LEG), random);
-    return sdk.decodeSubmitRequest(request).transactions[0] ?? assert.fail();
+    return decodeSubmitRequest(request).transactions[0] ?? assert.fail();
   });
   assert.deepEqual(new Set(codesOf(await submit(world, transactions))), new Set(['FORBIDDEN']));
   assert.equal(world.partition.submitted, 0);

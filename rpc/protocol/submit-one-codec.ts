@@ -1,12 +1,23 @@
 // The node's codec of SubmitOne. It translates the call to and from the messages of a submit stream that has one
 // transaction. Decoders throw WireError on a malformed message.
-import { ledgerline } from '#gen/client.js';
-import { decodeClientHello, helloParts } from './codec-parts.ts';
-import { PROTOCOL_MAX, PROTOCOL_MIN } from './hello.ts';
-import { encodeSubmitRequest, TRANSACTION_TAG } from './stream-codec.ts';
-import { asBuffer, bytesField, MessageParts, tag, WIRE_BYTES, WIRE_VARINT, WireError, WireReader, WireWriter } from './wire.ts';
-
-const v1 = ledgerline.client.v1;
+import {
+  asBuffer,
+  bytesField,
+  decodeClientHello,
+  encodeSubmitRequest,
+  helloParts,
+  MessageParts,
+  PROTOCOL_MAX,
+  PROTOCOL_MIN,
+  TRANSACTION_TAG,
+  tag,
+  v1,
+  WIRE_BYTES,
+  WIRE_VARINT,
+  WireError,
+  WireReader,
+  WireWriter,
+} from '#protocol';
 
 const HELLO_TAG = tag(1, WIRE_BYTES);
 const PARTITION_TAG = tag(2, WIRE_VARINT);
@@ -45,7 +56,7 @@ export function submitRequestOf(submitOneRequest: Uint8Array): Buffer {
 /** Builds a SubmitOneResponse from the SubmitResponses of a stream. */
 export class SubmitOneResponder {
   readonly #addressOf: (node: string) => string | undefined;
-  #head: ledgerline.client.v1.SubmitOneResponse.$Properties = {};
+  #head: Parameters<typeof v1.SubmitOneResponse.encode>[0] = {};
 
   /** `addressOf` returns the advertised client address of a member. */
   constructor(addressOf: (node: string) => string | undefined) {

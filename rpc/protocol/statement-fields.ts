@@ -1,8 +1,5 @@
 // Extracts what a statement line needs from a logged transaction and its `AccountOutcome`, without decoding the rest.
-import type { WireKey } from './messages.ts';
-import type { ByteString } from './messages-accounts.ts';
-import { scanTransaction } from './transaction.ts';
-import { latin1, tag, WIRE_BYTES, WireError, WireReader } from './wire.ts';
+import { type ByteString, latin1, scanTransaction, tag, WIRE_BYTES, WireError, type WireKey, WireReader } from '#protocol';
 
 const ACCOUNTS_TAG = tag(1, WIRE_BYTES);
 const ID_TAG = tag(1, WIRE_BYTES);

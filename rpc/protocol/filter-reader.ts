@@ -1,0 +1,45 @@
+// Decodes the filter of a tail request, and enforces its limits.
+import { isUtf8 } from 'node:buffer';
+import { FILTER_VALUES_MAX, tag, WIRE_BYTES, WIRE_VARINT, WireError, type WireFilter, type WireReader } from '#protocol';
+
+const TYPES_TAG = tag(1, WIRE_BYTES);
+const HEADERS_TAG = tag(2, WIRE_VARINT);
+const PACKED_HEADERS_TAG = tag(2, WIRE_BYTES);
+const LOCK_PREFIXES_TAG = tag(3, WIRE_BYTES);
+const ACCOUNTS_TAG = tag(4, WIRE_BYTES);
+
+/** Merges the occurrences of a TailFilter. Fails at the first value above the limit, before it decodes the rest. */
+export class FilterReader {
+  #filter: { readonly types: string[]; readonly headers: number[]; readonly lockPrefixes: Uint8Array[] } | undefined;
+  readonly #accounts: string[] = [];
+
+  /** The merged filter, or `undefined` if the message had none. */
+  get merged(): WireFilter | undefined {
+    return this.#filter === undefined || this.#accounts.length === 0 ? this.#filter : { ...this.#filter, accounts: this.#accounts };
+  }
+
+  /** Reads one occurrence. Throws WireError. */
+  read(reader: WireReader): void {
+    this.#filter ??= { types: [], headers: [], lockPrefixes: [] };
+    const { types, headers, lockPrefixes } = this.#filter;
+    while (!reader.isAtEnd) {
+      const fieldTag = reader.varint();
+      if (fieldTag === TYPES_TAG) append(types, textOf(reader.view(), 'a type'));
+      else if (fieldTag === HEADERS_TAG) append(headers, reader.uint32());
+      else if (fieldTag === PACKED_HEADERS_TAG) for (const packed = reader.field(); !packed.isAtEnd; ) append(headers, packed.uint32());
+      else if (fieldTag === LOCK_PREFIXES_TAG) append(lockPrefixes, reader.view());
+      else if (fieldTag === ACCOUNTS_TAG) append(this.#accounts, textOf(reader.view(), 'an account'));
+      else reader.skip(fieldTag);
+    }
+  }
+}
+
+function append<T>(values: T[], value: T): void {
+  if (values.length >= FILTER_VALUES_MAX) throw new WireError(`a filter has more than ${FILTER_VALUES_MAX} values of one kind`);
+  values.push(value);
+}
+
+function textOf(bytes: Uint8Array, what: string): string {
+  if (!isUtf8(bytes)) throw new WireError(`${what} of the filter is not UTF-8`);
+  return Buffer.from(bytes).toString();
+}

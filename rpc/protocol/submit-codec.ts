@@ -1,0 +1,201 @@
+// The node's side of the submit stream: it decodes requests and encodes responses, hand-written for speed. Transactions
+// remain byte ranges. client-sdk/protocol/stream-codec.ts has the client's side.
+import {
+  bytesField,
+  type ClientHello,
+  checkUint,
+  checkUint32,
+  decodeClientHello,
+  encodeRefusal,
+  encodeServerHello,
+  helloParts,
+  type IdentifiedResult,
+  numberField,
+  type SubmitRequest,
+  type SubmitResponse,
+  TRANSACTION_TAG,
+  tag,
+  WIRE_BYTES,
+  WIRE_VARINT,
+  type WireEntryRef,
+  WireError,
+  WireReader,
+  type WireTraceContext,
+  WireWriter,
+} from '#protocol';
+
+const REPEATED_TAG = TRANSACTION_TAG;
+const F1_BYTES = tag(1, WIRE_BYTES);
+const F1_VARINT = tag(1, WIRE_VARINT);
+const F2_VARINT = tag(2, WIRE_VARINT);
+const F2_BYTES = tag(2, WIRE_BYTES);
+const F3_VARINT = tag(3, WIRE_VARINT);
+const F4_BYTES = tag(4, WIRE_BYTES);
+const F5_VARINT = tag(5, WIRE_VARINT);
+const F5_BYTES = tag(5, WIRE_BYTES);
+const F6_VARINT = tag(6, WIRE_VARINT);
+const F7_BYTES = tag(7, WIRE_BYTES);
+
+/** Decodes only the hello of a request of any call, where it is always field 1. */
+export function decodeRequestHello(bytes: Uint8Array): ClientHello | undefined {
+  const hello = helloParts();
+  for (const reader = new WireReader(bytes); !reader.isAtEnd; ) {
+    const fieldTag = reader.varint();
+    if (fieldTag === F1_BYTES) hello.read(reader);
+    else reader.skip(fieldTag);
+  }
+  return hello.decode(decodeClientHello);
+}
+
+/**
+ * Splits the message; the transactions are subarrays, each with its tag and length, not yet parsed. Throws WireError if
+ * there are more than `transactionsMax`, or more traces than that.
+ */
+export function decodeSubmitRequest(bytes: Uint8Array, transactionsMax: number = Number.POSITIVE_INFINITY): SubmitRequest {
+  const reader = new WireReader(bytes);
+  const { buffer, byteOffset } = bytes;
+  const transactions: Uint8Array[] = [];
+  const hello = helloParts();
+  let traces: WireTraceContext[] | undefined;
+  let partition = 0;
+  let firstId = 0;
+  while (!reader.isAtEnd) {
+    const start = reader.at;
+    const fieldTag = reader.varint();
+    if (fieldTag === TRANSACTION_TAG) {
+      if (transactions.length >= transactionsMax) throw new WireError(`more than ${transactionsMax} transactions in one message`);
+      reader.at = reader.fieldEnd();
+      // A plain `Uint8Array` is faster to create than a `Buffer`.
+      transactions.push(new Uint8Array(buffer, byteOffset + start, reader.at - start));
+    } else if (fieldTag === F1_BYTES) hello.read(reader);
+    else if (fieldTag === F2_VARINT) partition = reader.uint32();
+    else if (fieldTag === F3_VARINT) firstId = reader.varint();
+    else if (fieldTag === F4_BYTES) {
+      traces ??= [];
+      if (traces.length >= transactionsMax) throw new WireError(`more than ${transactionsMax} traces in one message`);
+      traces.push(decodeTraceContext(reader.field()));
+    } else reader.skip(fieldTag);
+  }
+  const request = { hello: hello.decode(decodeClientHello), partition, firstId, transactions };
+  return traces === undefined ? request : { ...request, traces };
+}
+
+function decodeTraceContext(reader: WireReader): WireTraceContext {
+  let id = 0;
+  let traceparentAt: number | undefined;
+  while (!reader.isAtEnd) {
+    const fieldTag = reader.varint();
+    if (fieldTag === F2_BYTES) traceparentAt = reader.at;
+    if (fieldTag === F1_VARINT) id = reader.varint();
+    else reader.skip(fieldTag);
+  }
+  // Only the last occurrence is converted to a string.
+  return { id, traceparent: traceparentAt === undefined ? '' : new WireReader(reader.bytes, traceparentAt, reader.end).string() };
+}
+
+/** One result, or the first of `count` results with consecutive ids and offsets. */
+export interface ResultRun extends IdentifiedResult {
+  readonly count?: number;
+  /** The encoded `AccountOutcome` of each of the `count` transactions, if they have account operations. */
+  readonly accountOutcomes?: readonly Uint8Array[] | undefined;
+}
+
+/** The results of `count` transactions with consecutive ids and offsets, prepared for encoding. */
+interface PreparedRun {
+  readonly id: number;
+  readonly count: number;
+  /** 0 for a rejection. */
+  readonly offset: number;
+  readonly refusal: Uint8Array | undefined;
+  readonly duplicate: 0 | 1;
+  readonly accepted: 0 | 1;
+  /** The 1-based position of the run's entry among the entries of the message, or 0 if it has none. */
+  readonly entry: number;
+  /** One for each result, or none. */
+  readonly outcomes: readonly Uint8Array[] | undefined;
+}
+
+/** The encoded `AccountOutcome` of each transaction of the run, or `undefined` if they have none. */
+export function accountOutcomesOf({ result, accountOutcomes }: ResultRun): readonly Uint8Array[] | undefined {
+  if (result.kind !== 'committed') return undefined;
+  return accountOutcomes ?? (result.accountOutcome === undefined ? undefined : [result.accountOutcome]);
+}
+
+function prepareRun(run: ResultRun, entry: number): PreparedRun {
+  const { id, result, count = 1 } = run;
+  const outcomes = accountOutcomesOf(run);
+  if (outcomes !== undefined && outcomes.length !== count) throw new RangeError(`${count} results have ${outcomes.length} outcomes`);
+  checkUint(id + count - 1, 'id');
+  if (result.kind === 'refused')
+    return { id, count, offset: 0, refusal: encodeRefusal(result), duplicate: 0, accepted: 0, entry, outcomes };
+  checkUint(result.offset + count - 1, 'offset');
+  const accepted = result.kind === 'accepted' ? 1 : 0;
+  return { id, count, offset: result.offset, refusal: undefined, duplicate: result.duplicate ? 1 : 0, accepted, entry, outcomes };
+}
+
+/** The encoded size of the result at this position of the run. */
+function resultBytes(run: PreparedRun, at: number): number {
+  const offset = run.offset === 0 ? 0 : run.offset + at;
+  const refusalBytes = run.refusal === undefined ? 0 : bytesField(run.refusal.length);
+  const outcome = run.outcomes?.[at];
+  const numberBytes = numberField(run.id + at) + numberField(offset) + 2 * (run.duplicate + run.accepted) + numberField(run.entry);
+  return numberBytes + refusalBytes + (outcome === undefined ? 0 : bytesField(outcome.length));
+}
+
+function writeResult(writer: WireWriter, run: PreparedRun, at: number): void {
+  writer.head(REPEATED_TAG, resultBytes(run, at));
+  writer.number(F1_VARINT, run.id + at);
+  if (run.offset > 0) writer.number(F2_VARINT, run.offset + at);
+  writer.number(F3_VARINT, run.duplicate);
+  if (run.refusal !== undefined) writer.bytes(F4_BYTES, run.refusal);
+  writer.number(F5_VARINT, run.accepted);
+  writer.number(F6_VARINT, run.entry);
+  const outcome = run.outcomes?.[at];
+  if (outcome !== undefined) writer.bytes(F7_BYTES, outcome);
+}
+
+function entryBytes({ index, digest }: WireEntryRef): number {
+  return numberField(checkUint(index, 'index')) + bytesField(digest.length);
+}
+
+/** The results of a response, prepared for encoding. */
+interface PreparedResults {
+  readonly runs: readonly PreparedRun[];
+  /** Each entry appears once, provided that its results are adjacent. */
+  readonly entries: readonly WireEntryRef[];
+}
+
+function prepareResults(results: readonly ResultRun[]): PreparedResults {
+  const runs: PreparedRun[] = [];
+  const entries: WireEntryRef[] = [];
+  for (const run of results) {
+    const entry = run.result.kind === 'committed' ? run.result.entry : undefined;
+    if (entry !== undefined && entry !== entries.at(-1)) entries.push(entry);
+    runs.push(prepareRun(run, entry === undefined ? 0 : entries.length));
+  }
+  return { runs, entries };
+}
+
+/** Expands each run into individual results. */
+export function encodeSubmitResponse(response: Omit<SubmitResponse, 'results'> & { readonly results: readonly ResultRun[] }): Buffer {
+  const hello = response.hello === undefined ? undefined : encodeServerHello(response.hello);
+  const leader = Buffer.from(response.leader ?? '');
+  const { runs, entries } = prepareResults(response.results);
+  let bytes = hello === undefined ? 0 : bytesField(hello.length);
+  bytes += numberField(checkUint32(response.partition, 'partition')) + numberField(checkUint(response.appliedOffset, 'applied_offset'));
+  if (leader.length > 0) bytes += bytesField(leader.length);
+  for (const entry of entries) bytes += bytesField(entryBytes(entry));
+  for (const run of runs) for (let at = 0; at < run.count; at++) bytes += bytesField(resultBytes(run, at));
+  const writer = new WireWriter(bytes);
+  if (hello !== undefined) writer.bytes(F1_BYTES, hello);
+  writer.number(F2_VARINT, response.partition);
+  writer.number(F3_VARINT, response.appliedOffset);
+  if (leader.length > 0) writer.bytes(F4_BYTES, leader);
+  for (const entry of entries) {
+    writer.head(F5_BYTES, entryBytes(entry));
+    writer.number(F1_VARINT, entry.index);
+    writer.bytes(F2_BYTES, entry.digest);
+  }
+  for (const run of runs) for (let at = 0; at < run.count; at++) writeResult(writer, run, at);
+  return writer.done();
+}
