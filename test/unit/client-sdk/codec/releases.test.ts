@@ -6,6 +6,7 @@ import fc from 'fast-check';
 import protobuf from 'protobufjs';
 import * as protocol from '#protocol';
 import * as submitCodec from '../../../../rpc/protocol/submit-codec.ts';
+import { SubmitOneResponder, submitRequestOf } from '../../../../rpc/protocol/submit-one-codec.ts';
 import * as tailCodec from '../../../../rpc/protocol/tail-codec.ts';
 import { needs } from '../../../support/prerequisites.ts';
 import { ALL_RELEASES, releasedProtocol } from '../../../support/released.ts';
@@ -76,7 +77,7 @@ for (const commit of ALL_RELEASES) {
   test(`every message has the same bytes as in ${commit}`, { skip: needs('the release history') }, async () => {
     const released = await releasedProtocol(commit);
     const { root } = protobuf.parse(released.proto);
-    // SubmitOne has no codec of its own: a node translates it to the messages of Submit.
+    // A node translates SubmitOne to the messages of Submit. The next two tests compare the translation.
     const methods = root
       .resolveAll()
       .lookupService('Ledger')
@@ -87,6 +88,34 @@ for (const commit of ALL_RELEASES) {
       assert.deepEqual(current.encodeTransaction(fields), call(released.codec, 'encodeTransaction', fields));
   });
 }
+
+/** The codec of the release that introduced SubmitOne, and encoded samples of one of its messages. */
+async function submitOneSamples(name: string): Promise<{ readonly codec: object; readonly inputs: readonly Buffer[] }> {
+  const { codec, proto } = await releasedProtocol('568f56a');
+  const type = protobuf.parse(proto).root.resolveAll().lookupType(name);
+  return { codec, inputs: fc.sample(messagesOf(type), SAMPLES).map((fields) => Buffer.from(type.encode(fields).finish())) };
+}
+
+test('a SubmitOneRequest becomes the same SubmitRequest as in 568f56a', { skip: needs('the release history') }, async () => {
+  const { codec, inputs } = await submitOneSamples('SubmitOneRequest');
+  const translate = (side: object) => inputs.map((input) => attempt(side, 'submitRequestOf', input));
+  const theirs = translate(codec);
+  assert.deepEqual(translate({ submitRequestOf }), theirs);
+  assert.deepEqual(new Set(theirs.map(({ error }) => error)), new Set([undefined, 'WireError']));
+});
+
+test('SubmitResponses become the same SubmitOneResponses as in 568f56a', { skip: needs('the release history') }, async () => {
+  const { codec, inputs } = await submitOneSamples('SubmitResponse');
+  // The input is the node's own output, so it is always valid.
+  const valid = inputs.filter((input) => attempt(codec, 'decodeSubmitResponse', input).error === undefined);
+  const translate = (Responder: typeof SubmitOneResponder) => {
+    const responder = new Responder((node) => (node.length % 2 === 0 ? `${node}:7100` : undefined));
+    return valid.map((input) => responder.add(input));
+  };
+  const theirs = translate(Reflect.get(codec, 'SubmitOneResponder'));
+  assert.deepEqual(translate(SubmitOneResponder), theirs);
+  assert.ok(theirs.filter((response) => response !== undefined).length >= 5, 'too few samples have a result');
+});
 
 const id = text.map(current.byteStringOf);
 const amount = fc.bigInt(1n, 2n ** 127n);
