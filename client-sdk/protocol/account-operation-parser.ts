@@ -1,5 +1,5 @@
 // Parses and validates an account operation (client.proto, `AccountOperation`) in any valid encoding, from its
-// description. packed-legs.ts has the fast parser.
+// description. rpc/protocol/packed-legs.ts has the fast parser.
 import { isUtf8 } from 'node:buffer';
 import {
   ACCOUNT_AMOUNT_MAX,

@@ -1,5 +1,5 @@
 // The writer and the strict parser of a transaction's deltas (client.proto, `Delta`). The parser accepts exactly what
-// the writer produces. envelope.ts checks that locks cover the keys.
+// the writer produces. rpc/protocol/envelope.ts checks that locks cover the keys.
 import { bytesField, WireError, type WireReader, writeVarint } from './wire.ts';
 
 /** A put or delete of a state key, or a record that changes no state. The server's `Delta` has the same shape. */

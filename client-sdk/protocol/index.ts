@@ -1,9 +1,11 @@
 // The entry point of the protocol for the server in this repository, which imports it as `#protocol`: the codec of
-// client.proto, the envelope parser and the service definition.
+// client.proto, the service definition, and the wire primitives on which rpc/protocol builds the node's side.
 
-export { type Enumeration, type FieldDescription, isRequired } from './account-fields.ts';
-export { ACCOUNT_STATUS, OPERATIONS, type OperationKind } from './account-operations.ts';
+export { ACCOUNT_ID_BYTES_MAX, type Enumeration, type FieldDescription, isRequired } from './account-fields.ts';
+export { ACCOUNT_OPERATION_TAG, ACCOUNT_OPERATIONS_MAX } from './account-operation-writer.ts';
+export { ACCOUNT_STATUS, OPERATION_FIELDS, OPERATIONS, type OperationKind } from './account-operations.ts';
 export * from './account-outcome.ts';
+export { canonicalSubmission, TooLargeError, type TransactionLimits } from './canonical.ts';
 export * from './codec.ts';
 export * from './codec-account-reads.ts';
 export * from './codec-activity.ts';
@@ -21,28 +23,39 @@ export {
 export * from './codec-snapshots.ts';
 export * from './codec-state.ts';
 export type { StorageDescription, WireDamagedRange } from './codec-storage.ts';
-export { DELTAS_MAX, STATE_VALUE_BYTES_MAX, type WireDelta } from './deltas.ts';
+export { DELTAS_MAX, type ScannedDelta, STATE_VALUE_BYTES_MAX, type WireDelta } from './deltas.ts';
 export type { Codec, Shape } from './description.ts';
-export { contentDigest, shortDigest } from './digests.ts';
-export { type Envelope, EnvelopeError, type EnvelopeLimits, envelopeKey, parseEnvelope, voidEnvelope } from './envelope.ts';
 export { FILTER_VALUES_MAX, type FilterPredicate, filterPredicate } from './filter.ts';
 export { creationOffsetOf } from './generated-key.ts';
 export * from './hello.ts';
 export type * from './messages.ts';
 export * from './messages-accounts.ts';
+export { PIPELINING_TAG, PipeliningReader, type WirePipelining } from './pipelining.ts';
 export { ledgerService } from './service-definition.ts';
+export { allocate, copyRange } from './slab.ts';
 export { decodeSubmitResponse, encodeSubmitRequest, splitTransactions, TRANSACTION_TAG } from './stream-codec.ts';
 export { decodeTailMessage, encodeTailRequest } from './tail-codec.ts';
 export {
+  ACCOUNT_WRITE_TYPES,
+  copyLoggedFields,
   deltasOf,
   encodeTransaction,
   LOCK_MODES,
+  maybeSkipTag,
+  type ParsedTransaction,
   parseTransaction,
+  RESERVED_TYPE_PREFIX,
+  type ScannedTransaction,
+  scanLoggedFields,
   scanTransaction,
+  TooManyLocksError,
   type TransactionFields,
+  TYPE_BYTES_MAX,
   VOID_TYPE,
   type WireLock,
+  type WireLockMode,
 } from './transaction.ts';
+export type { SubmittedOperation } from './types/account-operations.gen.ts';
 export {
   asBuffer,
   bytesField,

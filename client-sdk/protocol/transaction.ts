@@ -1,5 +1,5 @@
 // The canonical encoding of a transaction (docs/protocol.md): its writer, and a strict parser that accepts exactly what
-// the writer produces. canonical.ts converts other encodings; envelope.ts applies the limits of a cluster.
+// the writer produces. canonical.ts converts other encodings; rpc/protocol/envelope.ts applies the limits.
 import { isUtf8 } from 'node:buffer';
 import { accountOperationsBytes, writeAccountOperations } from './account-operation-writer.ts';
 import { GENERATED_KEY_BYTES, KEY_BYTES_MAX } from './codec-parts.ts';

@@ -3,7 +3,6 @@
 import { Metadata, status as Status, type StatusObject } from '@grpc/grpc-js';
 import {
   CODE_TRAILER,
-  EnvelopeError,
   INDEX_TRAILER,
   OFFSET_TRAILER,
   SNAPSHOT_INDEX_TRAILER,
@@ -14,6 +13,7 @@ import {
 import { ArchiveUnavailableError } from '../../consensus/ports/archive.ts';
 import type { PartitionService } from '../../consensus/ports/service.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import { EnvelopeError } from '../protocol/envelope.ts';
 import { setTrailer } from '../safe-status.ts';
 
 /** Where a client can resume after requesting compacted data. */

@@ -14,6 +14,7 @@ import {
 import { STATE_READ_KEYS_MAX, STATE_READ_PAIRS_MAX, STATE_READ_VALUES_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import { isAddress, isNodeId } from '../../consensus/vocabulary/node-id.ts';
 import type { NodeId, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
+import { envelopeKey, voidEnvelope } from '../protocol/envelope.ts';
 import type { ClientCertificate } from '../tls/client-certificates.ts';
 import { CallFailure } from './call-failure.ts';
 import { logReadBytes, negotiateProtocol, partitionOf } from './client-session.ts';
@@ -21,14 +22,14 @@ import { logReadBytes, negotiateProtocol, partitionOf } from './client-session.t
 export async function lookUp(node: NodeService, request: Buffer): Promise<Buffer> {
   const { hello, partition, key } = client.decodeLookupRequest(request);
   const serverHello = negotiateProtocol(node, hello);
-  const answer = await partitionOf(node, partition).lookup(client.envelopeKey(key));
+  const answer = await partitionOf(node, partition).lookup(envelopeKey(key));
   return client.encodeLookupResponse({ hello: serverHello, answer });
 }
 
 export async function resolve(node: NodeService, request: Buffer): Promise<Buffer> {
   const { hello, partition, key } = client.decodeResolveRequest(request);
   const serverHello = negotiateProtocol(node, hello);
-  const answer = await partitionOf(node, partition).resolve(client.voidEnvelope(key));
+  const answer = await partitionOf(node, partition).resolve(voidEnvelope(key));
   return client.encodeResolveResponse({ hello: serverHello, answer });
 }
 

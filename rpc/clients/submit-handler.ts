@@ -3,7 +3,7 @@
 // limit the stream is paused, and HTTP/2 flow control applies backpressure to the client.
 import type { Readable, Writable } from 'node:stream';
 import { holdOneMessage } from '@ledgerline/client/internal';
-import { EnvelopeError, type EnvelopeLimits, type IdentifiedResult, parseEnvelope, type ServerHello, type SubmitRequest } from '#protocol';
+import type { IdentifiedResult, ServerHello, SubmitRequest } from '#protocol';
 import type { PartitionService, SubmitStream } from '../../consensus/ports/service.ts';
 import {
   CLIENT_MESSAGE_TRANSACTIONS_MAX,
@@ -15,6 +15,7 @@ import type { Submission, SubmitResult } from '../../consensus/vocabulary/types.
 import type { WriteStatistics } from '../activity/write-statistics.ts';
 import { BoundedWriter } from '../bounded-stream.ts';
 import type { ClientMeter, SubmitTracer } from '../events.ts';
+import { EnvelopeError, type EnvelopeLimits, parseEnvelope } from '../protocol/envelope.ts';
 import { accountOutcomesOf, decodeSubmitRequest, encodeSubmitResponse, type ResultRun } from '../protocol/submit-codec.ts';
 import { type AccountGuard, type PrivilegedOperation, privilegedOperationsOf } from './account-guard.ts';
 import { CallFailure, failureOf, statusOf } from './call-failure.ts';

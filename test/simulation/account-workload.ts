@@ -1,6 +1,7 @@
 // Turns random account requests into the transactions of simulated clients, and registers them with the checker.
-import { byteStringOf, envelopeKey, type WireAccountOperation } from '@ledgerline/client/internal';
+import { byteStringOf, type WireAccountOperation } from '@ledgerline/client/internal';
 import type { Random } from '../../cmd/shared/random.ts';
+import { envelopeKey } from '../../rpc/protocol/envelope.ts';
 import type { Operation } from '../support/account-model.ts';
 import { AccountRequests } from '../support/account-requests.ts';
 import type { AccountChecker } from './account-checker.ts';

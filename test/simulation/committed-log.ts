@@ -1,9 +1,10 @@
 // The committed history of one partition. The checkers build it entry by entry, and compare every response with it.
 // Each entry is checked when it is added: offsets have no gaps, each key occurs at most once, no conflict was missed,
 // and the index of each batch is correct.
-import { parseTransaction, shortDigest, VOID_TYPE } from '@ledgerline/client/internal';
+import { parseTransaction, VOID_TYPE } from '@ledgerline/client/internal';
 import { type BatchRow, batchRows, batchTransactions, outcomeOf } from '../../consensus/vocabulary/batch.ts';
 import type { ClusterLimits, Entry } from '../../consensus/vocabulary/types.ts';
+import { shortDigest } from '../../rpc/protocol/digests.ts';
 import type { AccountChecker, LoggedOutcome } from './account-checker.ts';
 import type { TimeChecker } from './clocks.ts';
 import type { CommittedMemberships } from './configurations.ts';

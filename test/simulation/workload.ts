@@ -1,8 +1,9 @@
 // The transactions of the simulated clients. They use few keys and locks, so that retries, conflicts, voids and reused
 // keys are frequent. They are encoded by the SDK and parsed by the server's envelope parser.
-import { encodeTransaction, envelopeKey, parseEnvelope, voidEnvelope, type WireDelta } from '@ledgerline/client/internal';
+import { encodeTransaction, type WireDelta } from '@ledgerline/client/internal';
 import type { Random } from '../../cmd/shared/random.ts';
 import type { ClusterLimits, LockMode, Submission } from '../../consensus/vocabulary/types.ts';
+import { envelopeKey, parseEnvelope, voidEnvelope } from '../../rpc/protocol/envelope.ts';
 import type { AccountWorkload } from './account-workload.ts';
 import { keyText, textOf } from './committed-log.ts';
 

@@ -18,6 +18,7 @@ import { ClientServer } from '../../rpc/clients/client-server.ts';
 import type { LoadReflector } from '../../rpc/clients/reflection.ts';
 import type { RpcEvent } from '../../rpc/events.ts';
 import { type ClientLimits, DEFAULT_CLIENT_LIMITS } from '../../rpc/limits/client-usage.ts';
+import { parseEnvelope } from '../../rpc/protocol/envelope.ts';
 import { FakeNode, type FakePartition } from './fake-node.ts';
 
 export const HELLO: sdk.ClientHello = { cluster: undefined, protocolMin: 1, protocolMax: 1, client: 'test' };
@@ -174,7 +175,7 @@ export function submitOneRequest(transaction: Uint8Array): Buffer {
 }
 
 const BIG_BATCH = encodeBatch([
-  sdk.parseEnvelope(transactionOf(1, { data: Buffer.alloc(1024 * 1024) }), { transactionBytesMax: 2 * 1024 * 1024, locksMax: 1 }),
+  parseEnvelope(transactionOf(1, { data: Buffer.alloc(1024 * 1024) }), { transactionBytesMax: 2 * 1024 * 1024, locksMax: 1 }),
 ]);
 
 /** A 1 MiB entry with one transaction. */

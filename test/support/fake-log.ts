@@ -1,17 +1,10 @@
 // The in-memory log of a fake cluster, and the limits and storage status that its nodes report.
 import assert from 'node:assert/strict';
-import {
-  envelopeKey,
-  parseEnvelope,
-  type ResolveAnswer,
-  type StorageDescription,
-  voidEnvelope,
-  type WireKey,
-  type WireResult,
-} from '@ledgerline/client/internal';
+import type { ResolveAnswer, StorageDescription, WireKey, WireResult } from '@ledgerline/client/internal';
 import { Ledger } from '../../consensus/ledger/ledger.ts';
 import { batchRows, encodeBatch } from '../../consensus/vocabulary/batch.ts';
 import type { LookupResult, Submission } from '../../consensus/vocabulary/types.ts';
+import { envelopeKey, parseEnvelope, voidEnvelope } from '../../rpc/protocol/envelope.ts';
 
 export const LIMITS = { transactionBytesMax: 64 * 1024, locksMax: 8, lockRows: 1024, recentKeys: 4096 };
 

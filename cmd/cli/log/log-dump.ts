@@ -3,7 +3,7 @@
 
 import type { CommittedTransaction } from '@ledgerline/client';
 import { committedTransaction } from '@ledgerline/client/internal';
-import { EnvelopeError, splitTransactions, WireError } from '#protocol';
+import { splitTransactions, WireError } from '#protocol';
 import { type Membership, MembershipError, membershipTextOf, readMembership } from '../../../consensus/ports/membership.ts';
 import { batchOutcomes, batchTransactions, isBatch } from '../../../consensus/vocabulary/batch.ts';
 import { toHex } from '../../../log/format/bytes.ts';
@@ -12,6 +12,7 @@ import type { SegmentInventory } from '../../../log/inspect/partition-inventory.
 import type { WalkedDamage, WalkedFrame, WalkedWrite } from '../../../log/inspect/segment-walk.ts';
 import { type DirectoryRecord, isSupersededEntry, walkDirectory } from '../../../log/inspect/walk-directory.ts';
 import { transactionJson } from '../../../rpc/formats/transaction-json.ts';
+import { EnvelopeError } from '../../../rpc/protocol/envelope.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { parseInteger } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';

@@ -6,6 +6,8 @@ import * as codec from '@ledgerline/client/internal';
 import { singleOperation, transferOperations } from '#client-sdk/dist/src/submit/account-input.js';
 import { ledgerline } from '#client-sdk/gen/client.js';
 import { operationShape } from '../../../../rpc/http/operation-schemas.ts';
+import { shortDigest } from '../../../../rpc/protocol/digests.ts';
+import { EnvelopeError, envelopeKey, parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 
 const { SubmitRequest } = ledgerline.client.v1;
 const LIMITS = { transactionBytesMax: 1024, locksMax: 0 };
@@ -18,7 +20,7 @@ function sampleOf(name: string, field: codec.FieldDescription): readonly [given:
     case 'asset':
       return [name, name, name];
     case 'holdId':
-      return [name, name, { id: name, digest: codec.shortDigest(Buffer.from(name)) }];
+      return [name, name, { id: name, digest: shortDigest(Buffer.from(name)) }];
     case 'metadata':
       return [{ a: 1 }, '{"a":1}', '{"a":1}'];
     case 'amount':
@@ -33,7 +35,7 @@ function sampleOf(name: string, field: codec.FieldDescription): readonly [given:
       return [first, 1, first];
     }
     case 'key':
-      return [name, { named: Buffer.from(name) }, codec.envelopeKey({ kind: 'named', bytes: Buffer.from(name) })];
+      return [name, { named: Buffer.from(name) }, envelopeKey({ kind: 'named', bytes: Buffer.from(name) })];
   }
 }
 
@@ -55,7 +57,7 @@ for (const kind of Object.keys(codec.OPERATIONS) as codec.OperationKind[]) {
       const bytes = submitted(kind, sample(0));
       const transaction = { type: 't', namedKey: Buffer.from('k'), accountOperations: [{ [kind]: sample(1) }] };
       assert.deepEqual(bytes, Buffer.from(SubmitRequest.encode({ transactions: [transaction] }).finish()));
-      const { operations, packed } = codec.parseEnvelope(bytes, LIMITS).accounts ?? assert.fail();
+      const { operations, packed } = parseEnvelope(bytes, LIMITS).accounts ?? assert.fail();
       assert.deepEqual(Reflect.get(operations[0] ?? assert.fail(), field.property ?? name), parsed);
       assert.equal(packed !== undefined, kind === 'leg' && PLAIN_LEG_FIELDS.includes(name));
     });
@@ -67,7 +69,7 @@ test('the fast parser declines a leg with any other field', () => {
   const parse = (rest: readonly number[]) => {
     const size = leg.length + rest.length;
     const head = [0x7a, size + 10, ...Buffer.from('0a01742a016b', 'hex'), 0x52, size + 2, 0x0a, size];
-    return codec.parseEnvelope(Buffer.from([...head, ...leg, ...rest]), LIMITS).accounts?.packed;
+    return parseEnvelope(Buffer.from([...head, ...leg, ...rest]), LIMITS).accounts?.packed;
   };
   for (const upTo of [[], [0x20, 1]]) {
     assert.notEqual(parse(upTo), undefined);
@@ -81,7 +83,7 @@ test('the fast parser declines a leg with any other field', () => {
         try {
           packed = parse([...upTo, ...other]);
         } catch (error) {
-          assert.ok(error instanceof codec.EnvelopeError && error.message.startsWith('account operation 0: '), String(error));
+          assert.ok(error instanceof EnvelopeError && error.message.startsWith('account operation 0: '), String(error));
         }
         assert.equal(packed, undefined);
       }

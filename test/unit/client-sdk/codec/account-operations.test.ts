@@ -7,6 +7,7 @@ import * as codec from '@ledgerline/client/internal';
 import fc from 'fast-check';
 import { ledgerline } from '#client-sdk/gen/client.js';
 import { Random } from '../../../../cmd/shared/random.ts';
+import { type Envelope, EnvelopeError, envelopeKey, parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { decodeSubmitRequest, encodeSubmitResponse } from '../../../../rpc/protocol/submit-codec.ts';
 import { reencode } from '../../../support/reencode.ts';
 import { admissibleTransaction, record, text } from './arbitraries.ts';
@@ -134,7 +135,7 @@ function shown(value: unknown): unknown {
 }
 
 function parsedOf(one: Operation): unknown {
-  if (one.kind === 'reverse') return { kind: 'reverse', of: codec.envelopeKey(one.of) };
+  if (one.kind === 'reverse') return { kind: 'reverse', of: envelopeKey(one.of) };
   return 'hold' in one ? { ...one, hold: { id: one.hold, digest: digest(Buffer.from(one.hold, 'latin1')) } } : one;
 }
 
@@ -151,8 +152,8 @@ describe('account operations', () => {
       fc.property(admissibleTransaction, operations, (logged, list) => {
         const submitted = withOperations(logged, list);
         const before = hex(submitted);
-        const { accounts, content, ...rest } = codec.parseEnvelope(submitted, LIMITS);
-        const { content: plainContent, ...plain } = codec.parseEnvelope(logged, LIMITS);
+        const { accounts, content, ...rest } = parseEnvelope(submitted, LIMITS);
+        const { content: plainContent, ...plain } = parseEnvelope(logged, LIMITS);
         assert.deepEqual(shown(rest), shown(plain));
         assert.deepEqual(shown(accounts), shown({ operations: list.map(parsedOf), keyBytes: codec.parseTransaction(logged).key.bytes }));
         assert.equal(hex(content) === hex(plainContent), rest.key.kind === 'generated');
@@ -167,7 +168,7 @@ describe('account operations', () => {
       fc.property(admissibleTransaction, operations, fc.nat(), (logged, list, seed) => {
         const canonical = withOperations(logged, list);
         const [other] = decodeSubmitRequest(reencode('SubmitRequest', canonical, new Random(seed))).transactions;
-        assert.deepEqual(shown(codec.parseEnvelope(other ?? assert.fail(), LIMITS)), shown(codec.parseEnvelope(canonical, LIMITS)));
+        assert.deepEqual(shown(parseEnvelope(other ?? assert.fail(), LIMITS)), shown(parseEnvelope(canonical, LIMITS)));
       }),
       RUNS,
     );
@@ -177,12 +178,12 @@ describe('account operations', () => {
     for (const count of [1, 2000]) {
       const submitted = transactionOf(Array.from({ length: count }, () => LEG));
       const expected = Buffer.from(`0100000074${'00'.repeat(8)}${'520b0a090a01611201621a0135'.repeat(count)}`, 'hex');
-      assert.deepEqual(codec.parseEnvelope(submitted, LIMITS).content, digest(expected));
+      assert.deepEqual(parseEnvelope(submitted, LIMITS).content, digest(expected));
     }
   });
 
   test('have the same content hash with the explicit defaults of an open', () => {
-    const contentOf = (open: object) => hex(codec.parseEnvelope(generated([{ open: { id: 'a', asset: 'E', ...open } }]), LIMITS).content);
+    const contentOf = (open: object) => hex(parseEnvelope(generated([{ open: { id: 'a', asset: 'E', ...open } }]), LIMITS).content);
     assert.equal(contentOf({ min: '0', max: 'none', metadata: '{}' }), contentOf({}));
     assert.notEqual(contentOf({ min: 'none' }), contentOf({}));
   });
@@ -191,17 +192,14 @@ describe('account operations', () => {
     const submitted = v1.SubmitRequest.encode({
       transactions: [{ type: 't', namedKey: Buffer.from('k'), commitBefore: 9, accountOperations: [messageOf(LEG)] }],
     }).finish();
-    assert.deepEqual(
-      shown(codec.parseEnvelope(submitted, LIMITS)),
-      shown({ ...codec.parseEnvelope(transactionOf([LEG]), LIMITS), commitBefore: 9 }),
-    );
+    assert.deepEqual(shown(parseEnvelope(submitted, LIMITS)), shown({ ...parseEnvelope(transactionOf([LEG]), LIMITS), commitBefore: 9 }));
   });
 
   test('count toward the size limit, and are at most 65,535', () => {
     const submitted = transactionOf([LEG]);
-    codec.parseEnvelope(submitted, { ...LIMITS, transactionBytesMax: submitted.length });
-    assert.throws(() => codec.parseEnvelope(submitted, { ...LIMITS, transactionBytesMax: submitted.length - 1 }), { code: 'TOO_LARGE' });
-    const many = (length: number) => codec.parseEnvelope(transactionOf(Array.from({ length }, () => LEG)), LIMITS);
+    parseEnvelope(submitted, { ...LIMITS, transactionBytesMax: submitted.length });
+    assert.throws(() => parseEnvelope(submitted, { ...LIMITS, transactionBytesMax: submitted.length - 1 }), { code: 'TOO_LARGE' });
+    const many = (length: number) => parseEnvelope(transactionOf(Array.from({ length }, () => LEG)), LIMITS);
     assert.equal(many(65_535).accounts?.operations.length, 65_535);
     assert.throws(() => many(65_536), { code: 'INVALID', message: 'more than 65535 account operations' });
   });
@@ -210,19 +208,19 @@ describe('account operations', () => {
     const reserved = { code: 'INVALID', message: /reserved/ };
     for (const call of ['open', 'update', 'transfer', 'hold', 'capture', 'release', 'reverse']) {
       const type = `ledgerline.account.${call}`;
-      assert.equal(codec.parseEnvelope(transactionOf([LEG], type), LIMITS).type, type);
-      assert.throws(() => codec.parseEnvelope(transactionOf([], type), LIMITS), reserved);
+      assert.equal(parseEnvelope(transactionOf([LEG], type), LIMITS).type, type);
+      assert.throws(() => parseEnvelope(transactionOf([], type), LIMITS), reserved);
     }
     for (const type of ['ledgerline.account.expire', 'ledgerline.void', 'ledgerline.account.transfer.v2']) {
       for (const one of [LEG, { kind: 'release', hold: 'h' } as const])
-        assert.throws(() => codec.parseEnvelope(transactionOf([one], type), LIMITS), reserved);
+        assert.throws(() => parseEnvelope(transactionOf([one], type), LIMITS), reserved);
     }
   });
 
   test('do not lift the rule that a lock covers each put', () => {
     const deltas = [{ kind: 'put', key: Buffer.from('x'), value: Buffer.from('1') }] as const;
     const submitted = codec.encodeTransaction({ ...BASE, deltas, accountOperations: [LEG] });
-    assert.throws(() => codec.parseEnvelope(submitted, LIMITS), { code: 'INVALID', message: /no write or append lock covers/ });
+    assert.throws(() => parseEnvelope(submitted, LIMITS), { code: 'INVALID', message: /no write or append lock covers/ });
   });
 
   test('are refused by the parser for logged transactions', () => {
@@ -256,9 +254,9 @@ describe('account operations', () => {
     ];
     for (const [message, detail] of cases) {
       const expected = { code: 'INVALID', message: new RegExp(`^account operation 1: .*${detail.source}`) };
-      assert.throws(() => codec.parseEnvelope(generated([leg({}), message]), LIMITS), expected);
+      assert.throws(() => parseEnvelope(generated([leg({}), message]), LIMITS), expected);
     }
-    codec.parseEnvelope(generated([open({ id: 'x'.repeat(256), asset: 'x'.repeat(32), metadata: `{${' '.repeat(1022)}}` })]), LIMITS);
+    parseEnvelope(generated([open({ id: 'x'.repeat(256), asset: 'x'.repeat(32), metadata: `{${' '.repeat(1022)}}` })]), LIMITS);
   });
 
   test('are INVALID with an unknown field at any depth, or with text that is not UTF-8', () => {
@@ -270,7 +268,7 @@ describe('account operations', () => {
       ['0a090a01ff1201621a0135', /`from` is not valid UTF-8/],
       ['32050a03eda080', /`hold` is not valid UTF-8/],
     ] as const)
-      assert.throws(() => codec.parseEnvelope(raw(operationHex), LIMITS), { code: 'INVALID', message });
+      assert.throws(() => parseEnvelope(raw(operationHex), LIMITS), { code: 'INVALID', message });
   });
 
   test('with damaged bytes throw only EnvelopeError, or are read as the generated code reads them', () => {
@@ -283,16 +281,16 @@ describe('account operations', () => {
         const at = random.integer(1, Math.min(bytes.length - 1, random.chance(0.5) ? 24 : bytes.length));
         bytes[at] = random.pick([random.integer(0, 255), random.integer(0, 0x3f), (bytes[at] ?? 0) + 1, (bytes[at] ?? 0) - 1]);
       }
-      let envelope: codec.Envelope;
+      let envelope: Envelope;
       try {
-        envelope = codec.parseEnvelope(bytes, LIMITS);
+        envelope = parseEnvelope(bytes, LIMITS);
       } catch (error) {
-        assert.ok(error instanceof codec.EnvelopeError, `${hex(bytes)}: ${error}`);
+        assert.ok(error instanceof EnvelopeError, `${hex(bytes)}: ${error}`);
         continue;
       }
       accepted++;
       const reference = v1.SubmitRequest.encode(v1.SubmitRequest.decode(bytes)).finish();
-      assert.deepEqual(shown(codec.parseEnvelope(reference, LIMITS)), shown(envelope), hex(bytes));
+      assert.deepEqual(shown(parseEnvelope(reference, LIMITS)), shown(envelope), hex(bytes));
     }
     assert.ok(accepted > 1000, `only ${accepted} inputs were valid`);
   });

@@ -6,6 +6,7 @@ import * as codec from '@ledgerline/client/internal';
 import { memoryLedger } from '@ledgerline/client/testing';
 import fc from 'fast-check';
 import { Random } from '../../../../cmd/shared/random.ts';
+import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { decodeSubmitRequest } from '../../../../rpc/protocol/submit-codec.ts';
 import { decodeTailRequest } from '../../../../rpc/protocol/tail-codec.ts';
 import { CONTENT_VECTORS, REQUEST_VECTORS } from '../../../support/protocol-page.ts';
@@ -24,14 +25,14 @@ function field(tag: number, bodyHex: string): Buffer {
   return Buffer.concat([Buffer.of(tag), length, Buffer.from(bodyHex, 'hex')]);
 }
 
-const parse = (bodyHex: string, limits = LIMITS) => codec.parseEnvelope(field(0x7a, bodyHex), limits);
+const parse = (bodyHex: string, limits = LIMITS) => parseEnvelope(field(0x7a, bodyHex), limits);
 
 describe('a submitted transaction', () => {
   test('has the same bytes, key and content hash in every encoding', () => {
     fc.assert(
       fc.property(admissibleTransaction, fc.nat(), (bytes, seed) => {
         const [submitted] = decodeSubmitRequest(reencode('SubmitRequest', bytes, new Random(seed))).transactions;
-        assert.deepEqual(codec.parseEnvelope(submitted ?? assert.fail(), LIMITS), codec.parseEnvelope(bytes, LIMITS));
+        assert.deepEqual(parseEnvelope(submitted ?? assert.fail(), LIMITS), parseEnvelope(bytes, LIMITS));
       }),
       { numRuns: 500 },
     );
@@ -44,7 +45,7 @@ describe('a submitted transaction', () => {
 
   test('is not copied if it is canonical', () => {
     const bytes = field(0x7a, MINIMAL);
-    assert.equal(codec.parseEnvelope(bytes, LIMITS).bytes, bytes);
+    assert.equal(parseEnvelope(bytes, LIMITS).bytes, bytes);
   });
 
   test('may have tags and lengths of 10 bytes', () => {

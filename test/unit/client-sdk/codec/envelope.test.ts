@@ -2,18 +2,10 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { describe, test } from 'node:test';
-import {
-  contentDigest,
-  EnvelopeError,
-  encodeTransaction,
-  parseEnvelope,
-  parseTransaction,
-  type TransactionFields,
-  VOID_TYPE,
-  voidEnvelope,
-  type WireDelta,
-} from '@ledgerline/client/internal';
+import { encodeTransaction, parseTransaction, type TransactionFields, VOID_TYPE, type WireDelta } from '@ledgerline/client/internal';
 import fc from 'fast-check';
+import { contentDigest } from '../../../../rpc/protocol/digests.ts';
+import { EnvelopeError, parseEnvelope, voidEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { key as anyKey, transaction } from './arbitraries.ts';
 
 const LIMITS = { transactionBytesMax: 1_000, locksMax: 2 };

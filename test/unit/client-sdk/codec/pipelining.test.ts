@@ -1,7 +1,8 @@
 // How a node parses `Transaction.pipelining`. If it were ignored, a successor could commit without its predecessor.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { EnvelopeError, encodeTransaction, parseEnvelope, type TransactionFields } from '@ledgerline/client/internal';
+import { encodeTransaction, type TransactionFields } from '@ledgerline/client/internal';
+import { EnvelopeError, parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 
 const LIMITS = { transactionBytesMax: 1_000, locksMax: 3 };
 const FIELDS: TransactionFields = {

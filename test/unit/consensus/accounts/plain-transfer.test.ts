@@ -2,7 +2,7 @@
 // without their packed legs, and must log the same bytes. All random tests have fixed seeds.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { encodeTransaction, parseEnvelope, type WireAccountOperation } from '@ledgerline/client/internal';
+import { encodeTransaction, type WireAccountOperation } from '@ledgerline/client/internal';
 import fc from 'fast-check';
 import { ByteWriter, byteString, decimalLength } from '../../../../consensus/accounts/bytes.ts';
 import { AccountLookup, type RequiredLookups } from '../../../../consensus/ledger/account-lookup.ts';
@@ -10,6 +10,7 @@ import { Ledger } from '../../../../consensus/ledger/ledger.ts';
 import type { AccountRequest } from '../../../../consensus/vocabulary/accounts.ts';
 import { batchRows, encodeBatch } from '../../../../consensus/vocabulary/batch.ts';
 import type { Submission } from '../../../../consensus/vocabulary/types.ts';
+import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { GENEROUS_LIMITS } from '../../../support/submissions.ts';
 
 const RUNS = { numRuns: 300, seed: 27_001 };

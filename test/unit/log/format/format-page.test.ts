@@ -2,12 +2,13 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { encodeTransaction, parseEnvelope } from '@ledgerline/client/internal';
+import { encodeTransaction } from '@ledgerline/client/internal';
 import { encodeBatch } from '../../../../consensus/vocabulary/batch.ts';
 import { type EntryBody, ZERO_DIGEST } from '../../../../consensus/vocabulary/types.ts';
 import { chainDigest } from '../../../../log/format/chain-digest.ts';
 import { SEGMENT_HEADER_BYTES, segmentSeed } from '../../../../log/format/segment-header.ts';
 import { encodeWrite } from '../../../../log/format/write-unit.ts';
+import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 
 /** One write of a no-op and of a batch with one transaction, the first of partition 1 of a node. */
 function exampleWrite(): { readonly bytes: Buffer; readonly digests: readonly string[] } {

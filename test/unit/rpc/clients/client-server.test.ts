@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ServiceError } from '@grpc/grpc-js';
 import * as sdk from '@ledgerline/client/internal';
+import { type Envelope, parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { VERSION } from '../../../../rpc/version.ts';
 import {
   callUnary,
@@ -239,7 +240,7 @@ test('a client disconnect closes its stream on the node', async (t) => {
 
 function commit(partition: FakePartition, count: number): void {
   const transactions = Array.from({ length: count }, (_, at) =>
-    sdk.parseEnvelope(transactionOf(partition.appliedOffset + at), { transactionBytesMax: 4096, locksMax: 2 }),
+    parseEnvelope(transactionOf(partition.appliedOffset + at), { transactionBytesMax: 4096, locksMax: 2 }),
   );
   partition.commit(transactions);
 }
@@ -322,7 +323,7 @@ test('a slow reader blocks nothing and receives everything in order', async (t) 
   const fast = openTail(world, {});
   const data = Buffer.alloc(4_000);
   for (let entry = 0; entry < 300; entry++) {
-    const parse = (at: number): sdk.Envelope => sdk.parseEnvelope(transactionOf(at, { data }), { transactionBytesMax: 4096, locksMax: 2 });
+    const parse = (at: number): Envelope => parseEnvelope(transactionOf(at, { data }), { transactionBytesMax: 4096, locksMax: 2 });
     world.partition.commit(range(1, 50).map(parse));
     if (entry % 10 === 0) await new Promise((resolve) => setImmediate(resolve));
   }

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { type Metadata, type ServiceError, status as Status } from '@grpc/grpc-js';
 import * as sdk from '@ledgerline/client/internal';
 import { STATE_READ_KEYS_MAX, STATE_READ_PAIRS_MAX } from '../../../../consensus/vocabulary/limits.ts';
+import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { callUnary, failureOf, HELLO, openReading, openTail, transactionOf, type World, worldOf } from '../../../support/client-world.ts';
 import { until } from '../../../support/until.ts';
 
@@ -16,7 +17,7 @@ const put = (key: string, value: string): sdk.WireDelta => ({ kind: 'put', key: 
 function commit(world: World, ...deltas: sdk.WireDelta[]): void {
   const locks = deltas.flatMap((delta) => (delta.kind === 'record' ? [] : [{ mode: 'write' as const, name: delta.key }]));
   const bytes = transactionOf(world.partition.appliedOffset + 1, { data: new Uint8Array(0), deltas, locks });
-  world.partition.commit([sdk.parseEnvelope(bytes, { transactionBytesMax: 4_096, locksMax: 8 })]);
+  world.partition.commit([parseEnvelope(bytes, { transactionBytesMax: 4_096, locksMax: 8 })]);
 }
 
 async function readState(world: World, query: sdk.WireStateQuery, at = AT, timeoutMs = 500): Promise<sdk.ReadStateAnswer> {

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as sdk from '@ledgerline/client/internal';
 import { Random } from '../../../../cmd/shared/random.ts';
+import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { type Failure, openTail, transactionOf, type World, worldOf } from '../../../support/client-world.ts';
 import { until } from '../../../support/until.ts';
 
@@ -11,7 +12,7 @@ const FILTER: sdk.WireFilter = { types: ['wanted'], headers: [], lockPrefixes: [
 /** Commits one entry with transactions of these types. */
 function commit({ partition }: World, ...types: readonly string[]): void {
   const transactions = types.map((type, at) => transactionOf(partition.appliedOffset + at + 1, { type }));
-  partition.commit(transactions.map((bytes) => sdk.parseEnvelope(bytes, { transactionBytesMax: 4096, locksMax: 2 })));
+  partition.commit(transactions.map((bytes) => parseEnvelope(bytes, { transactionBytesMax: 4096, locksMax: 2 })));
 }
 
 /** For each batch: the first and last offset that it covers, and the positions of its transactions. */

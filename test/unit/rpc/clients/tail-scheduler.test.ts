@@ -1,9 +1,9 @@
 // A few tail readers are served per event-loop iteration, and readers at the same position share one read.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseEnvelope } from '@ledgerline/client/internal';
 import { ITERATION_TAILS_MAX } from '../../../../consensus/vocabulary/limits.ts';
 import { TailScheduler } from '../../../../rpc/clients/tail-scheduler.ts';
+import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { openTail, transactionOf, worldOf } from '../../../support/client-world.ts';
 import { until } from '../../../support/until.ts';
 

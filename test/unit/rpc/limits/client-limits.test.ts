@@ -15,6 +15,7 @@ import {
   METADATA_BYTES_MAX,
   STATE_READ_VALUES_BYTES_MAX,
 } from '../../../../consensus/vocabulary/limits.ts';
+import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import {
   bigEntry,
   callUnary,
@@ -226,7 +227,7 @@ test('submit messages that wait for the rate are refused as not written when the
 test('no more log reads run at once than fit the budget, and all tails are served', async (t) => {
   const world = await worldOf(t);
   const count = 100;
-  const payload = encodeBatch([sdk.parseEnvelope(transactionOf(1), { transactionBytesMax: 1_000, locksMax: 1 })]);
+  const payload = encodeBatch([parseEnvelope(transactionOf(1), { transactionBytesMax: 1_000, locksMax: 1 })]);
   world.partition.entries.push(...Array.from({ length: count }, (_, at) => ({ ...bigEntry(at + 1), payload })));
   world.partition.appliedOffset = count;
   const readApplied = world.partition.readApplied.bind(world.partition);

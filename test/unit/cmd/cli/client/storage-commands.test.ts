@@ -2,17 +2,18 @@
 // codes.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as sdk from '@ledgerline/client/internal';
+import type * as sdk from '@ledgerline/client/internal';
 import { runList, runNow, runVerify } from '../../../../../cmd/cli/client/snapshot.ts';
 import { runGet, runRange, type StateRangeArguments } from '../../../../../cmd/cli/client/state.ts';
 import { runStatus } from '../../../../../cmd/cli/client/status.ts';
+import { parseEnvelope } from '../../../../../rpc/protocol/envelope.ts';
 import { transactionOf, type World } from '../../../../support/client-world.ts';
 import { hostOf } from '../command-host.ts';
 
 function commit({ partition }: World, ...deltas: sdk.WireDelta[]): void {
   const locks = deltas.flatMap((delta) => (delta.kind === 'record' ? [] : [{ mode: 'write' as const, name: delta.key }]));
   const bytes = transactionOf(partition.appliedOffset + 1, { data: new Uint8Array(0), deltas, locks });
-  partition.commit([sdk.parseEnvelope(bytes, { transactionBytesMax: 4_096, locksMax: 8 })]);
+  partition.commit([parseEnvelope(bytes, { transactionBytesMax: 4_096, locksMax: 8 })]);
 }
 
 const put = (key: string | Uint8Array, value: string | Uint8Array): sdk.WireDelta => ({

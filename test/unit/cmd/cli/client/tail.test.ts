@@ -1,8 +1,8 @@
 // Where `tail` starts with `--since` and `--last`, against one fake node over real gRPC.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { parseEnvelope } from '@ledgerline/client/internal';
 import { runTail, type TailArguments } from '../../../../../cmd/cli/client/tail.ts';
+import { parseEnvelope } from '../../../../../rpc/protocol/envelope.ts';
 import { transactionOf, type World, worldOf } from '../../../../support/client-world.ts';
 
 /** A log of `count` transactions, one per millisecond from 2023-11-14T22:13:20.001Z. Every hundredth is `rare`. */

@@ -1,8 +1,7 @@
 // The digests of keys, locks and transaction content that a node stores in its tables. A leader
 // computes two for every transfer, so short inputs are assembled in one buffer, without allocating.
 import { createHash, hash } from 'node:crypto';
-import { allocate, copyRange } from './slab.ts';
-import { type ParsedTransaction, TYPE_BYTES_MAX } from './transaction.ts';
+import { allocate, copyRange, type ParsedTransaction, TYPE_BYTES_MAX } from '#protocol';
 
 export const ID_BYTES = 16;
 /** Above this size, hashing the parts incrementally is cheaper than concatenating them first. */

@@ -1,9 +1,16 @@
 // The fast parser of account operations, for a transaction that has only canonical legs. It leaves the ids in the
 // submitted bytes, so that a leader can post the legs without creating a string or a bigint.
-import { ACCOUNT_ID_BYTES_MAX } from './account-fields.ts';
-import { ACCOUNT_OPERATION_TAG, ACCOUNT_OPERATIONS_MAX } from './account-operation-writer.ts';
-import type { WireLeg } from './messages-accounts.ts';
-import { latin1, tag, WIRE_BYTES, WIRE_VARINT, type WireReader } from './wire.ts';
+import {
+  ACCOUNT_ID_BYTES_MAX,
+  ACCOUNT_OPERATION_TAG,
+  ACCOUNT_OPERATIONS_MAX,
+  latin1,
+  tag,
+  WIRE_BYTES,
+  WIRE_VARINT,
+  type WireLeg,
+  type WireReader,
+} from '#protocol';
 
 const LEG_TAG = tag(1, WIRE_BYTES);
 const FROM_TAG = tag(1, WIRE_BYTES);

@@ -2,31 +2,38 @@
 // by which its key and locks are looked up. The payload is hashed, never interpreted. Input that is already canonical
 // is not copied, unless account operations must be removed from it.
 import { isUtf8 } from 'node:buffer';
-import { OPERATION_FIELDS } from './account-operations.ts';
-import { canonicalSubmission, TooLargeError, type TransactionLimits } from './canonical.ts';
-import type { ScannedDelta } from './deltas.ts';
-import { type Content, contentDigest, ID_BYTES, keyDigest, shortDigest } from './digests.ts';
-import { creationOffsetOf } from './generated-key.ts';
-import type { WireKey } from './messages.ts';
-import type { ByteString, WireAccountOperation } from './messages-accounts.ts';
-import { maybeScanLegs, PackedAccounts } from './packed-legs.ts';
-import { PIPELINING_TAG, PipeliningReader, type WirePipelining } from './pipelining.ts';
 import {
   ACCOUNT_WRITE_TYPES,
+  type ByteString,
+  canonicalSubmission,
   copyLoggedFields,
+  creationOffsetOf,
   encodeTransaction,
+  latin1,
   maybeSkipTag,
+  OPERATION_FIELDS,
+  PIPELINING_TAG,
+  PipeliningReader,
   RESERVED_TYPE_PREFIX,
+  type ScannedDelta,
   type ScannedTransaction,
+  type SubmittedOperation,
   scanLoggedFields,
   scanTransaction,
+  TooLargeError,
   TooManyLocksError,
+  type TransactionLimits,
   VOID_TYPE,
+  type WireAccountOperation,
+  WireError,
+  type WireKey,
   type WireLock,
   type WireLockMode,
-} from './transaction.ts';
-import type { SubmittedOperation } from './types/account-operations.gen.ts';
-import { latin1, WireError, WireReader } from './wire.ts';
+  type WirePipelining,
+  WireReader,
+} from '#protocol';
+import { type Content, contentDigest, ID_BYTES, keyDigest, shortDigest } from './digests.ts';
+import { maybeScanLegs, PackedAccounts } from './packed-legs.ts';
 
 /** A linear search is used while the number of deltas times the number of locks is at most this. */
 const COMPARISONS_MAX = 64;
