@@ -90,8 +90,8 @@ export function message<T extends Table>(table: T): Field<Values<T>> {
 }
 
 /**
- * Replaces the loop over the table of a message with direct code, which must be equivalent. The loop accesses properties
- * by computed names, which doubles the CPU time of a response with thousands of small elements.
+ * Replaces the loop over the table of a message with direct code, which must be equivalent. The loop accesses
+ * properties by computed names, which doubles the CPU time of a response with thousands of small elements.
  */
 export function unrolled<T>(
   { shape }: Field<T>,
