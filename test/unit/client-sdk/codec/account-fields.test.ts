@@ -90,3 +90,18 @@ test('the fast parser declines a leg with any other field', () => {
     }
   }
 });
+
+test('a field that the description lacks is INVALID in every operation, whatever its number and wire type', () => {
+  for (const kind of Object.keys(codec.OPERATIONS) as codec.OperationKind[]) {
+    const { number: member, fields } = codec.OPERATIONS[kind];
+    for (let number = 1; number <= 15; number++) {
+      if (Object.values(fields).some((field) => field.number === number)) continue;
+      for (const wireType of [0, 2]) {
+        const operation = [member * 8 + 2, 2, number * 8 + wireType, 0];
+        const transaction = Buffer.from([0x7a, 12, ...Buffer.from('0a01742a016b', 'hex'), 0x52, 4, ...operation]);
+        const message = new RegExp(`the ${kind} has the unknown field ${number}\\b`);
+        assert.throws(() => codec.parseEnvelope(transaction, LIMITS), { code: 'INVALID', message });
+      }
+    }
+  }
+});
