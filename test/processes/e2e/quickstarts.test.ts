@@ -16,7 +16,9 @@ const INVOICE = 'invoice-4711';
 /** With an empty build cache, Go first compiles its standard library. */
 const RUN_MS = 360_000;
 /** Go must not download modules or toolchains. */
-const OFFLINE = { GOTOOLCHAIN: 'local', GOPROXY: 'off', GOFLAGS: '', CGO_ENABLED: '0', no_proxy: '127.0.0.1' };
+const OFFLINE = { GOTOOLCHAIN: 'local', GOPROXY: 'off', CGO_ENABLED: '0', no_proxy: '127.0.0.1' };
+/** Saves CPU time in Go's compiler: no optimization, no debug information and fewer garbage collections. */
+const QUICK_GO_BUILD = { GOFLAGS: "'-gcflags=all=-N -l -dwarf=false'", GOGC: '400' };
 /** Saves CPU time in a JVM that runs for only a moment. */
 const SHORT_LIVED_JVM = { JDK_JAVA_OPTIONS: '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' };
 
@@ -76,7 +78,8 @@ async function startProxy(scope: CleanupScope, dev: Dev, faultOf: (attempt: numb
 }
 
 function run(script: string, { http, token, tls }: Dev): Promise<{ isOk: boolean; out: string; err: string }> {
-  const env = { ...process.env, ...OFFLINE, ...SHORT_LIVED_JVM, LEDGERLINE_HTTP: http, LEDGERLINE_TOKEN: token, LEDGERLINE_TLS_CA: tls.ca };
+  const gateway = { LEDGERLINE_HTTP: http, LEDGERLINE_TOKEN: token, LEDGERLINE_TLS_CA: tls.ca };
+  const env = { ...process.env, ...OFFLINE, ...QUICK_GO_BUILD, ...SHORT_LIVED_JVM, ...gateway };
   return new Promise((resolve) => {
     execFile('sh', ['-ec', script], { cwd: FOLDER, env, timeout: RUN_MS }, (error, out, err) =>
       resolve({ isOk: error === null, out, err }),
