@@ -7,11 +7,11 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { Ledgerline } from '@ledgerline/client';
-import { Monitor } from '../../cmd/chaos/faults/monitor.ts';
-import type { RunEvent } from '../../cmd/chaos/record/run-record.ts';
-import { type LocalTargetOptions, startLocalTarget } from '../../cmd/chaos/targets/local-target.ts';
-import { CLIENTS, type Controls, linksBetween } from '../../cmd/chaos/targets/target.ts';
-import { Cleanups, exitOf, firstLine, isAlive, MAIN, READY_MS, temporaryDirectory, until } from '../support/processes.ts';
+import { Monitor } from '../../../cmd/chaos/faults/monitor.ts';
+import type { RunEvent } from '../../../cmd/chaos/record/run-record.ts';
+import { type LocalTargetOptions, startLocalTarget } from '../../../cmd/chaos/targets/local-target.ts';
+import { CLIENTS, type Controls, linksBetween } from '../../../cmd/chaos/targets/target.ts';
+import { Cleanups, exitOf, firstLine, isAlive, MAIN, READY_MS, temporaryDirectory, until } from '../../support/processes.ts';
 
 const PATIENT = { deadlineMs: READY_MS };
 
@@ -115,7 +115,7 @@ test('nodes outlive a Ctrl-C to the runner, but not its death, even if they are 
   const cleanups = new Cleanups();
   t.after(() => cleanups.run());
   const { options, startupOf } = await recordingCluster(cleanups, { nodes: 2, isTls: false });
-  const moduleUrl = (path: string): string => JSON.stringify(new URL(`../../cmd/chaos/${path}.js`, import.meta.url));
+  const moduleUrl = (path: string): string => JSON.stringify(new URL(`../../../cmd/chaos/${path}.js`, import.meta.url));
   const text = `
 import { startLocalTarget } from ${moduleUrl('targets/local-target')};
 import { Monitor } from ${moduleUrl('faults/monitor')};
