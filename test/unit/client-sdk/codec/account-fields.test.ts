@@ -100,7 +100,7 @@ test('a field that the description lacks is INVALID in every operation, whatever
         const operation = [member * 8 + 2, 2, number * 8 + wireType, 0];
         const transaction = Buffer.from([0x7a, 12, ...Buffer.from('0a01742a016b', 'hex'), 0x52, 4, ...operation]);
         const message = new RegExp(`the ${kind} has the unknown field ${number}\\b`);
-        assert.throws(() => codec.parseEnvelope(transaction, LIMITS), { code: 'INVALID', message });
+        assert.throws(() => parseEnvelope(transaction, LIMITS), { code: 'INVALID', message });
       }
     }
   }
