@@ -303,6 +303,8 @@ export class FakeNode {
     const timer = setInterval(() => {
       if (!this.isSilent) send();
     }, HEARTBEAT_MS);
+    // If the stream closes while the next test mocks timers, the interval is not cleared. It must not block the exit.
+    timer.unref();
     const stop = (): void => {
       clearInterval(timer);
       this.#streams.delete(call);
