@@ -2,7 +2,7 @@
 
 import { numberedValues } from './account-fields.ts';
 import { ACCOUNT_STATUS } from './account-operations.ts';
-import { answer, hasMoreElements, key, refused, request, response, v1 } from './codec-parts.ts';
+import { answer, hasMoreElements, key, refused, request, response } from './codec-parts.ts';
 import {
   checked,
   codec,
@@ -23,6 +23,7 @@ import {
   type ValueOf,
 } from './description.ts';
 import { amount, bool, byteString, digest, enumeration, integerOf, string, uint32, uint64 } from './fields.ts';
+import { v1 } from './generated.ts';
 import { textOfBytes } from './messages-accounts.ts';
 import { tag, WIRE_BYTES, WireError } from './wire.ts';
 

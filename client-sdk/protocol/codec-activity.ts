@@ -1,8 +1,9 @@
 // The messages of Activity.
 
-import { request, response, v1 } from './codec-parts.ts';
+import { request, response } from './codec-parts.ts';
 import { codec, convert, type Field, message, named, nonDefault, repeated, type ValueOf } from './description.ts';
 import { string, uint32, uint64 } from './fields.ts';
+import { v1 } from './generated.ts';
 import type { ActivityInterval, ConnectedClient, RoleChange } from './types/activity.ts';
 
 const UINT32_MAX = 2 ** 32 - 1;

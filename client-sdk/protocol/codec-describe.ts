@@ -1,7 +1,7 @@
 // The messages of Describe.
 
 import { intendedSet } from './codec-members.ts';
-import { request, response, v1 } from './codec-parts.ts';
+import { request, response } from './codec-parts.ts';
 import { storage } from './codec-storage.ts';
 import {
   codec,
@@ -19,6 +19,7 @@ import {
   type ValueOf,
 } from './description.ts';
 import { bool, enumeration, openEnumeration, string, uint32, uint64 } from './fields.ts';
+import { v1 } from './generated.ts';
 import type { ClockStatus } from './types/clocks.ts';
 import type { ClusterLimits } from './types/common.ts';
 import type { IntendedSet, Member } from './types/members.ts';

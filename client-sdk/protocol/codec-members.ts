@@ -1,8 +1,9 @@
 // The messages that change the cluster: ChangeMembers, TransferLeadership and FinalizeUpgrade.
 
-import { answer, request, response, v1 } from './codec-parts.ts';
+import { answer, request, response } from './codec-parts.ts';
 import { codec, type Field, group, message, named, nonDefault, oneof, optional, repeated, required, type ValueOf } from './description.ts';
 import { bool, enumeration, string, uint32 } from './fields.ts';
+import { v1 } from './generated.ts';
 import type { IntendedSet } from './types/members.ts';
 
 const MEMBERS_REFUSAL_CODES = [

@@ -1,5 +1,5 @@
 // The parts that several messages share: hellos, refusals and keys.
-import { ledgerline } from '#gen/client.js';
+
 import { DECLINE_REASONS } from './account-outcome.ts';
 import {
   checked,
@@ -20,10 +20,9 @@ import {
   type Variants,
 } from './description.ts';
 import { bool, byteString, bytes, enumeration, openEnumeration, string, uint32, uint64 } from './fields.ts';
+import { v1 } from './generated.ts';
 import { type ClientHello, type ServerHello, versionField } from './hello.ts';
 import { MessageParts, tag, WIRE_BYTES, WireReader } from './wire.ts';
-
-export const v1 = ledgerline.client.v1;
 
 const REFUSAL_CODES = [
   undefined,

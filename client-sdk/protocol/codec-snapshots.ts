@@ -1,8 +1,9 @@
 // The messages of TakeSnapshot, ListSnapshots, VerifySnapshots, FetchSnapshot and ReadEntries.
 
-import { answer, request, response, v1 } from './codec-parts.ts';
+import { answer, request, response } from './codec-parts.ts';
 import { codec, type Field, group, message, nonDefault, optional, repeated, type ValueOf } from './description.ts';
 import { bytes, digest, enumeration, string, uint32, uint64 } from './fields.ts';
+import { v1 } from './generated.ts';
 import type { LogEntry, Snapshot } from './types/storage.ts';
 
 /** Indexed by the enum value on the wire, which is also the type code in the log. */

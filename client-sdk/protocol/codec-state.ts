@@ -1,6 +1,6 @@
 // The messages of ReadState.
 
-import { answer, hasMoreElements, request, response, v1 } from './codec-parts.ts';
+import { answer, hasMoreElements, request, response } from './codec-parts.ts';
 import {
   codec,
   convert,
@@ -16,6 +16,7 @@ import {
   type ValueOf,
 } from './description.ts';
 import { bool, bytes, uint32, uint64 } from './fields.ts';
+import { v1 } from './generated.ts';
 import { tag, WIRE_BYTES, WireError } from './wire.ts';
 
 const GET_MANY_TAG = tag(6, WIRE_BYTES);

@@ -1,8 +1,9 @@
 // The messages of Lookup, Resolve, CommittedOffset and DigestAt.
 
-import { answer, decline, key, request, response, v1 } from './codec-parts.ts';
+import { answer, decline, key, request, response } from './codec-parts.ts';
 import { checked, codec, convert, group, message, named, nonDefault, omitted, optional, type ValueOf } from './description.ts';
 import { bool, bytes, digestOf, uint32, uint64, uint64Called } from './fields.ts';
+import { v1 } from './generated.ts';
 
 const transactionOffset = checked(uint64Called('offset'), (offset) => (offset < 1 ? 'the offset of a transaction is 0' : undefined));
 const keyRequest = request({ partition: uint32, key });

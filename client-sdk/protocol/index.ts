@@ -16,7 +16,6 @@ export {
   encodeRefusal,
   encodeServerHello,
   helloParts,
-  v1,
   type WireRefusal,
   type WireRefusalCode,
 } from './codec-parts.ts';
@@ -26,6 +25,7 @@ export type { StorageDescription, WireDamagedRange } from './codec-storage.ts';
 export { DELTAS_MAX, type ScannedDelta, STATE_VALUE_BYTES_MAX, type WireDelta } from './deltas.ts';
 export type { Codec, Shape } from './description.ts';
 export { FILTER_VALUES_MAX, type FilterPredicate, filterPredicate } from './filter.ts';
+export { v1 } from './generated.ts';
 export { creationOffsetOf } from './generated-key.ts';
 export * from './hello.ts';
 export type * from './messages.ts';

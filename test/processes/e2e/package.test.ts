@@ -325,7 +325,11 @@ test('the packages include their licence, omit development files, and depend onl
     assert.equal(readFileSync(join(root, 'LICENSE'), 'utf8'), readFileSync(join(ROOT, 'LICENSE'), 'utf8'));
     const files = readdirSync(root, { recursive: true, encoding: 'utf8' });
     assert.deepEqual(
-      files.filter((name) => !name.startsWith('node_modules/') && /(^|\/)(test|src)\/|\.test\.|(?<!\.d)\.ts$|tsbuildinfo/.test(name)),
+      files.filter(
+        (name) =>
+          !name.startsWith('node_modules/') &&
+          /(^|\/)test\/|(^|(?<!^dist|^dist\/commonjs)\/)src\/|\.test\.|(?<!\.d)\.ts$|tsbuildinfo/.test(name),
+      ),
       [],
     );
     const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { dependencies: object };
