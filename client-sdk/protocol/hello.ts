@@ -17,7 +17,7 @@ export interface ServerHello {
   readonly node: string;
   readonly incarnation: string;
   readonly protocol: number;
-  /** The software version of the node. Nodes of the first release do not send it. */
+  /** The software version of the node. Nodes before 0.1.0 do not send it. */
   readonly version?: string;
 }
 

@@ -101,7 +101,7 @@ export interface TailBatch {
   readonly term: number;
   readonly timestamp: number;
   readonly count: number;
-  /** Chain digest of the entry, 32 bytes; nodes of the first release do not send it. */
+  /** Chain digest of the entry, 32 bytes; nodes before 0.1.0 do not send it. */
   readonly digest: Uint8Array | undefined;
   /** `undefined` if the batch has the whole entry. */
   readonly selection: WireSelection | undefined;

@@ -111,7 +111,7 @@ export async function loadConfig(file: string, env: NodeJS.ProcessEnv): Promise<
   }
   const config = parseConfig(text, { file: path, env });
   if (isUtf8(bytes) || bytes.includes(0)) return config;
-  // The first release read every file as UTF-8, so it may have created a data directory with a garbled name, which
+  // Versions before 0.1.0 read every file as UTF-8, and may have created a data directory with a garbled name, which
   // contains acknowledged transactions.
   const garbled = parseConfig(bytes.toString('utf8'), { file: path, env }).node.data;
   return existsSync(garbled) ? { ...config, node: { ...config.node, data: garbled } } : config;

@@ -30,8 +30,8 @@ export function checkLocal(text: string): void {
 
 /**
  * Returns the absolute path, resolved against `base` or the working directory. `~/x` and `$HOME/x` are expanded, unless
- * a file with that literal name exists: the first release created such directories, and their data must still be found.
- * Throws a usage error.
+ * a file with that literal name exists: versions before 0.1.0 created such directories, and their data must still be
+ * found. Throws a usage error.
  */
 export function pathOf(text: string, base = '.'): string {
   const literal = resolve(base, text);

@@ -17,7 +17,7 @@ export interface LockJson {
 export interface TransactionJson {
   readonly partition: number;
   readonly offset: number;
-  /** The cursor for `tail --after`. Nodes of the first release do not send it. */
+  /** The cursor for `tail --after`. Nodes before 0.1.0 do not send it. */
   readonly place?: string;
   readonly index: number;
   readonly term: number;

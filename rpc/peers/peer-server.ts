@@ -130,7 +130,7 @@ export class PeerServer {
     }
   }
 
-  /** The version of each peer with an open stream. Nodes of the first release do not report one. */
+  /** The version of each peer with an open stream. Nodes before 0.1.0 do not report one. */
   versions(): (string | undefined)[] {
     const hellos = [...this.#streams.values()].flatMap(({ hello }) => hello ?? []);
     return [...new Map(hellos.map(({ node, version }) => [node, version])).values()];

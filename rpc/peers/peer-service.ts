@@ -69,7 +69,7 @@ export interface OwnMembership {
 export interface PeerHello extends Sender, OwnMembership, ProtocolRange {
   readonly cluster: string;
   readonly to: NodeId;
-  /** The software version. Nodes of the first release do not report it. */
+  /** The software version. Nodes before 0.1.0 do not report it. */
   readonly version?: string;
 }
 

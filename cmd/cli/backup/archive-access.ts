@@ -56,7 +56,7 @@ export function locationToSave(args: Arguments): Location {
   return backupAt(dir, args);
 }
 
-/** The first release took a URL for a relative path, and its backups must still be found. */
+/** Versions before 0.1.0 took a URL for a relative path, and their backups must still be found. */
 function isLocalName(url: string): boolean {
   return existsSync(resolve(url));
 }

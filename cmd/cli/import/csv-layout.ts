@@ -115,7 +115,7 @@ function layoutOf({ cells, line, separator }: Candidate, candidates: readonly Ca
   for (const name of fields) checkField(cells, name, { ...options, line });
   if (cells.some((cell) => cell.includes('\ufffd')))
     throw usageError(`${options.file}: line ${line}, the header, is in another encoding`, 'name the encoding with --encoding');
-  // In a plain comma-separated file, column names are not trimmed. The first release did not trim them, and
+  // In a plain comma-separated file, column names are not trimmed. Versions before 0.1.0 did not trim them, and
   // re-importing a file must produce the same data.
   const isPlain =
     line === candidates[0]?.line &&

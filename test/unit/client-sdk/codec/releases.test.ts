@@ -66,7 +66,7 @@ function compareMessage(commit: string, codecs: { readonly own: object; readonly
     const sent = call(released, encode, theirs.value);
     const resent = call(own, encode, call(own, decode, sent));
     assert.deepEqual(call(released, decode, resent), call(released, decode, sent), `${name} is read differently`);
-    // This build fills in the fields of Describe that the first release does not have.
+    // This build fills in the fields of Describe that versions before 0.1.0 do not have.
     if (name !== 'DescribeResponse' || commit !== ALL_RELEASES[0]) assert.deepEqual(resent, sent, `${name} has other bytes`);
     compared++;
   }
