@@ -66,9 +66,13 @@ const coverage = options.coverage === undefined ? undefined : resolve(options.co
 const plans = TIERS.map((tier) => {
   const ofTier = sources.filter((source) => tierOf(source) === tier);
   const plan = (phase: Phase) => ({ concurrency: phase.concurrency, jobs: jobsOf(phase, ofTier, coverage) });
-  return { foreground: FOREGROUND.map(plan), background: plan(BACKGROUND) };
+  // In the slow tier only the last phase leaves CPU time idle, so the background suites start with it.
+  const start = tier === 'slow' ? -1 : 0;
+  return { before: FOREGROUND.slice(0, start).map(plan), foreground: FOREGROUND.slice(start).map(plan), background: plan(BACKGROUND) };
 });
-const total = plans.flatMap(({ foreground, background }) => [...foreground, background]).flatMap(({ jobs }) => jobs).length;
+const total = plans
+  .flatMap(({ before, foreground, background }) => [...before, ...foreground, background])
+  .flatMap(({ jobs }) => jobs).length;
 const outcomes: JobOutcome[] = [];
 
 async function runPhases(phases: readonly { readonly concurrency: number; readonly jobs: readonly Job[] }[]): Promise<void> {
@@ -89,7 +93,10 @@ async function runQueue(queue: Iterable<Job>): Promise<void> {
 }
 
 console.log(`Test files: ${sources.length}. Their output is kept in ${relative('.', FOLDERS.logs)}.`);
-for (const { foreground, background } of plans) await Promise.all([runPhases(foreground), runPhases([background])]);
+for (const { before, foreground, background } of plans) {
+  await runPhases(before);
+  await Promise.all([runPhases(foreground), runPhases([background])]);
+}
 const { text, hasPassed } = summarize(outcomes, performance.now(), options.strict === true ? EXPECTED_SKIPS : undefined);
 console.log(text);
 process.exitCode = hasPassed ? 0 : 1;
