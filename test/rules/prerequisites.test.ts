@@ -20,6 +20,7 @@ const USES: readonly (readonly [RegExp, string])[] = [
   [/\bopenBrowser\(/, 'Chromium'],
   [/\bTestPostgres\.start\(/, 'PostgreSQL'],
   [/\bTestS3\.start\(/, 'SeaweedFS'],
+  [/\bstartNginx\(/, 'nginx'],
   [/\bLoopDisk\.make\(/, 'on a loop device'],
   [/\bstartControlPlane\(/, 'a Kubernetes control plane'],
   [/\breleased(Version|Protocol)\(/, 'the release history'],

@@ -52,6 +52,7 @@ const PROBES = {
   // setpriv stops a server when the test process dies.
   PostgreSQL: () => postgresDirectory() !== undefined && areOnPath('setpriv'),
   SeaweedFS: () => areOnPath('weed', 'setpriv'),
+  nginx: () => areOnPath('nginx', 'setpriv'),
   SQLite: () => canLoadBetterSqlite() || builtInSqlite() !== undefined,
   'SQLite with serialization': () => canLoadBetterSqlite() || 'serialize' in (builtInSqlite()?.DatabaseSync.prototype ?? {}),
   'a Kubernetes control plane': () => areOnPath(...CONTROL_PLANE),
