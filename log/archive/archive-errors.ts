@@ -2,7 +2,7 @@
 
 import { LogError } from '../format/errors.ts';
 import { ArchiveError } from './archive-types.ts';
-import { StoreError } from './stores/object-store.ts';
+import { ColdObjectError, StoreError } from './stores/object-store.ts';
 
 /** The error for a corrupt, missing or misplaced object. `object` is its URL. */
 export function objectDamaged(object: string, why: string, cause?: unknown): ArchiveError {
@@ -32,6 +32,11 @@ export function asArchiveError(error: unknown): unknown {
   const [, what = error.message, next = 'Check that the store is reachable, and that the archive settings and credentials are correct'] =
     /^(.+)\. ([A-Z].+)$/s.exec(error.message) ?? [];
   return new ArchiveError('STORE', { what, next: `${next}.`, cause: error });
+}
+
+/** Whether a read failed because the object is in cold storage. The code is `STORE`, but a retry cannot succeed. */
+export function isCold(error: unknown): error is ArchiveError {
+  return error instanceof ArchiveError && error.cause instanceof ColdObjectError;
 }
 
 /** Awaits a request to the store, and converts its error. */

@@ -83,6 +83,8 @@ export type SaveEvent =
   | { readonly kind: 'new-generation'; readonly kept: string }
   /** An earlier generation has no manifest, and is too damaged for one to be written. Its files are kept. */
   | { readonly kind: 'unreadable-generation'; readonly kept: string; readonly why: string }
+  /** An archived snapshot cannot be read. A save may report the same one several times. */
+  | { readonly kind: 'cold-snapshot'; readonly partition: number; readonly problem: string }
   | { readonly kind: 'states-differ'; readonly partition: number; readonly index: number };
 
 export interface SaveOptions {

@@ -5,6 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createArchive } from '../../../log/archive/archive.ts';
 import { saveArchive } from '../../../log/archive/restore/archive-save.ts';
+import { fallbackNote } from '../../../log/archive/restore/partition-plan.ts';
 import { gapsBetween } from '../../../log/backup/generations.ts';
 import { type BackupManifest, readManifest } from '../../../log/backup/manifest.ts';
 import { type ClusterSource, type SaveEvent, saveBackup } from '../../../log/backup/saving.ts';
@@ -160,6 +161,7 @@ class SaveReporter {
   /** Transactions that were not in the backup before. */
   added = 0;
   #done = 0;
+  readonly #coldSnapshots = new Set<string>();
   readonly #saveContext: SaveContext;
   readonly #bar: { readonly progress: Progress; readonly total: number };
 
@@ -199,6 +201,10 @@ class SaveReporter {
         break;
       case 'unreadable-generation':
         render.note(`the earlier generation ${event.kept} is kept, but it is damaged and cannot be restored: ${event.why}`);
+        break;
+      case 'cold-snapshot':
+        if (!this.#coldSnapshots.has(event.problem)) render.note(fallbackNote(event.problem));
+        this.#coldSnapshots.add(event.problem);
         break;
       case 'states-differ':
         render.note(

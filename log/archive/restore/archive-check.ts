@@ -1,10 +1,11 @@
-// Reads every object of a partition, and reports all that are missing, damaged, or off the digest chain.
+// Reads every object of a partition, and reports all that are missing, damaged, or off the digest chain, and the
+// snapshots in cold storage.
 import type { LogBase, SnapshotInfo } from '../../../consensus/vocabulary/types.ts';
 import type { HistoryGap } from '../../backup/generations.ts';
 import { baseOf, endOf, isSameEnd, logEndAfter } from '../../format/log-end.ts';
 import type { Archive, Chunk } from '../archive-types.ts';
 import { objectName, SNAPSHOTS } from '../numbered-objects.ts';
-import { ChunkWalk, continues, isDamage, readAhead, UnusableChunkError } from './chunk-walk.ts';
+import { ChunkWalk, continues, isUnusableSnapshot, readAhead, UnusableChunkError } from './chunk-walk.ts';
 
 export interface ArchiveFinding {
   /** The URL of the object. */
@@ -57,7 +58,7 @@ export async function checkPartition(archive: Archive, partition: number, onProg
       else if (position !== undefined && !isSameEnd(endOf(position), endOf(info)))
         findings.push({ object, what: `${object} does not match the chain digest of the log` });
     } catch (error) {
-      if (!isDamage(error)) throw error;
+      if (!isUnusableSnapshot(error)) throw error;
       findings.push({ object, what: error.message });
     }
   }

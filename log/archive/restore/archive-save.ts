@@ -6,6 +6,7 @@ import { type ClusterSource, CompactedError, type SaveEvent, type SaveGoal } fro
 import { withStartingSnapshot } from '../../backup/starting-snapshot.ts';
 import { equalBytes } from '../../format/bytes.ts';
 import { emptyBase } from '../../format/log-end.ts';
+import { isCold } from '../archive-errors.ts';
 import { type Archive, type ArchivedPartition, ArchiveError } from '../archive-types.ts';
 import { type ChunkSource, ChunkWriter } from '../write/chunk-writer.ts';
 import { ChunkWalk } from './chunk-walk.ts';
@@ -41,7 +42,7 @@ export async function saveArchive(archive: Archive, options: ArchiveSaveOptions)
   for (const [at, goal] of goals.entries()) {
     const save = new PartitionSave(archive.partition(at + 1), options);
     let result = await save.run(goal);
-    if (result !== 'gap' && source.completion !== undefined && (await restoreProblem(archive, result)) !== undefined) {
+    if (result !== 'gap' && source.completion !== undefined && (await restoreProblem(archive, result, options)) !== undefined) {
       // The nodes may have only thin snapshots. The second run uploads the newest complete one.
       await withStartingSnapshot(options, at + 1, async () => undefined);
       result = await save.run(goal);
@@ -50,7 +51,7 @@ export async function saveArchive(archive: Archive, options: ArchiveSaveOptions)
     else saved.push(result);
   }
   if (gaps.length === 0) {
-    for (const partition of saved) await checkRestorable(archive, partition);
+    for (const partition of saved) await checkRestorable(archive, partition, options);
     return saved;
   }
   throw new ArchiveError('GAP', {
@@ -59,8 +60,8 @@ export async function saveArchive(archive: Archive, options: ArchiveSaveOptions)
   });
 }
 
-async function checkRestorable(archive: Archive, saved: SavedPartition): Promise<void> {
-  const problem = await restoreProblem(archive, saved);
+async function checkRestorable(archive: Archive, saved: SavedPartition, options: ArchiveSaveOptions): Promise<void> {
+  const problem = await restoreProblem(archive, saved, options);
   if (problem === undefined) return;
   throw new ArchiveError('DAMAGED', {
     what: `the end of partition ${saved.partition} cannot be restored from ${archive.url}: ${problem}`,
@@ -68,11 +69,16 @@ async function checkRestorable(archive: Archive, saved: SavedPartition): Promise
   });
 }
 
-/** `undefined` if the chunks are unbroken from the newest snapshot, or from entry 1. Reads only listings and heads. */
-async function restoreProblem(archive: Archive, { partition, last }: SavedPartition): Promise<string | undefined> {
+/** `undefined` if the chunks are unbroken from the newest readable snapshot or entry 1. Reads listings and heads. */
+async function restoreProblem(
+  archive: Archive,
+  { partition, last }: SavedPartition,
+  options: ArchiveSaveOptions,
+): Promise<string | undefined> {
   const archived = archive.partition(partition);
   let baseIndex = 0;
   for await (const index of archived.snapshotIndexes()) {
+    if ((await snapshotState(archived, index, options)) !== 'readable') continue;
     baseIndex = index;
     break;
   }
@@ -83,6 +89,21 @@ async function restoreProblem(archive: Archive, { partition, last }: SavedPartit
   if (before !== undefined && missing.length === 0) return undefined;
   if (missing[0] === undefined) return 'no snapshot covers the entries before its first readable chunk';
   return walk.unusable(missing[0], 'is missing').message;
+}
+
+/** Reports a snapshot in cold storage. It can be neither read nor replaced. */
+async function snapshotState(
+  archived: ArchivedPartition,
+  index: number,
+  { onEvent }: ArchiveSaveOptions,
+): Promise<'readable' | 'missing' | 'cold'> {
+  try {
+    return (await archived.snapshotInfo(index)) === undefined ? 'missing' : 'readable';
+  } catch (error) {
+    if (!isCold(error)) throw error;
+    onEvent({ kind: 'cold-snapshot', partition: archived.partition, problem: error.message });
+    return 'cold';
+  }
 }
 
 class PartitionSave {
@@ -162,7 +183,8 @@ class PartitionSave {
       onEvent({ kind: 'states-differ', partition, index });
       return undefined;
     }
-    if ((await this.#archived.snapshotInfo(index)) !== undefined) return index;
+    const state = await snapshotState(this.#archived, index, this.#options);
+    if (state !== 'missing') return state === 'readable' ? index : undefined;
     const content = { bytes: info.bytes, open: () => source.fetch(partition, { node, index, position: 0 }) };
     if ((await this.#writer.appendSnapshot(info, content)) !== 'early') return index;
     throw new Error(`partition ${partition}: no reachable node has applied the end of the archive`);

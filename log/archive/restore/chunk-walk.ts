@@ -2,6 +2,7 @@
 // that they affect only the restores that need their entries.
 import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
 import { endOf, isSameEnd } from '../../format/log-end.ts';
+import { isCold } from '../archive-errors.ts';
 import { type Archive, type ArchivedPartition, ArchiveError, type Chunk, type ChunkHead } from '../archive-types.ts';
 import { CHUNKS, objectName } from '../numbered-objects.ts';
 
@@ -23,6 +24,11 @@ export class UnusableChunkError extends Error {
 /** Whether an object has the wrong content. A failure of the store is not evidence of that. */
 export function isDamage(error: unknown): error is ArchiveError {
   return error instanceof ArchiveError && error.code === 'DAMAGED';
+}
+
+/** Whether a snapshot is damaged or in cold storage. An older one can then take its place. */
+export function isUnusableSnapshot(error: unknown): error is ArchiveError {
+  return isDamage(error) || isCold(error);
 }
 
 export async function unlessUnusable<T>(read: Promise<T>): Promise<T | undefined> {

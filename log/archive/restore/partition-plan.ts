@@ -9,7 +9,7 @@ import { entryUpTo } from '../../backup/reading.ts';
 import { baseOf, emptyBase, endOf, isSameEnd, logEndAfter } from '../../format/log-end.ts';
 import { type Archive, type ArchivedPartition, ArchiveError, type Chunk } from '../archive-types.ts';
 import { objectName, SNAPSHOTS } from '../numbered-objects.ts';
-import { ChunkWalk, continues, firstToRead, isDamage, UnusableChunkError, unlessUnusable } from './chunk-walk.ts';
+import { ChunkWalk, continues, firstToRead, isUnusableSnapshot, UnusableChunkError, unlessUnusable } from './chunk-walk.ts';
 
 export interface PartitionTarget {
   /** `undefined` for the end of the archive. */
@@ -45,7 +45,7 @@ export interface PlanOptions {
   readonly onNote: (text: string) => void;
 }
 
-/** The download of a base snapshot revealed damage. Another plan can start from an older one. */
+/** A base snapshot proved damaged or cold in its download. Another plan can start from an older one. */
 export class DamagedSnapshotError extends Error {
   override readonly name = 'DamagedSnapshotError';
   readonly object: string;
@@ -214,12 +214,12 @@ class Planner {
     return undefined;
   }
 
-  /** Returns the problem as text if the snapshot is missing or its description is damaged. */
+  /** Returns the problem as text if the snapshot is missing or cold, or its description is damaged. */
   async #snapshotInfo(index: number): Promise<SnapshotInfo | string> {
     try {
       return (await this.#partition.snapshotInfo(index)) ?? `${this.#snapshotUrl(index)} is missing`;
     } catch (error) {
-      if (!isDamage(error)) throw error;
+      if (!isUnusableSnapshot(error)) throw error;
       return error.message;
     }
   }
@@ -245,7 +245,7 @@ class Planner {
           skip = Math.max(0, skip - piece.length);
         }
       } catch (error) {
-        throw isDamage(error) ? new DamagedSnapshotError(location, error) : error;
+        throw isUnusableSnapshot(error) ? new DamagedSnapshotError(location, error) : error;
       }
     }
     return { info, location, bytes };

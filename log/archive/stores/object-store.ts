@@ -32,6 +32,9 @@ export class StoreError extends Error {
   override readonly name = 'StoreError';
 }
 
+/** The object exists, but is in a storage class from which an operator must restore it before it can be read. */
+export class ColdObjectError extends StoreError {}
+
 export interface Listing {
   /** The names of the objects directly in the directory, sorted. They do not include the directory. */
   readonly objects: readonly string[];

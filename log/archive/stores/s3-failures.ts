@@ -24,6 +24,8 @@ export interface Failure {
 
 export const NEEDS_CONDITIONAL_WRITES = 'Use a store that supports If-None-Match on uploads, or upgrade this one';
 
+export const COLD_OBJECT = 'InvalidObjectState';
+
 const TLS_CODES = /CERT|SELF_SIGNED|UNABLE_TO_VERIFY/;
 /** 400 and 403 errors that another attempt can resolve. The SDK corrects its clock after `RequestTimeTooSkewed`. */
 const TRANSIENT_CODES = /^(RequestTimeout|IncompleteBody|BadDigest|RequestTimeTooSkewed|ExpiredToken|SlowDown|Throttling\w*)$/;
@@ -62,11 +64,12 @@ export function failureOf(error: unknown): Failure {
 
 /** The SDK reports a 200 response with an error in its body as 503. A 409 is a conflict with a concurrent write. */
 export function isTransient({ code, status }: Failure): boolean {
+  if (code === COLD_OBJECT) return false;
   if (status === undefined) return !TLS_CODES.test(code);
   return (status >= 500 && status !== 501) || [408, 409, 429].includes(status) || TRANSIENT_CODES.test(code);
 }
 
-export function nextStepOf({ code, status }: Failure): string {
+export function nextStepOf({ code, status }: Pick<Failure, 'code' | 'status'>): string {
   return (
     NEXT_STEPS.find(([pattern]) => pattern.test(`${status} ${code}`))?.[1] ?? 'Check that the endpoint is reachable and is an S3 service'
   );

@@ -2,10 +2,18 @@
 // enforces conditional writes, because one that ignores them would let a node overwrite history.
 import type { Readable } from 'node:stream';
 import { GetObjectCommand, ListObjectsV2Command } from '@aws-sdk/client-s3';
-import { type Listing, type ObjectStore, StoreError, type StoreOptions, type StoreSettings, type StreamedContent } from './object-store.ts';
+import {
+  ColdObjectError,
+  type Listing,
+  type ObjectStore,
+  StoreError,
+  type StoreOptions,
+  type StoreSettings,
+  type StreamedContent,
+} from './object-store.ts';
 import { checkName, listingOf } from './objects.ts';
 import { S3Connection } from './s3-connection.ts';
-import { NEEDS_CONDITIONAL_WRITES, S3Error } from './s3-failures.ts';
+import { COLD_OBJECT, NEEDS_CONDITIONAL_WRITES, nextStepOf, S3Error } from './s3-failures.ts';
 import { resolveSettings } from './s3-settings.ts';
 import { PART_BYTES, partsOf, putObject, putParts, required, type Upload } from './s3-uploads.ts';
 
@@ -61,7 +69,7 @@ export class S3Store implements ObjectStore {
     await this.#probe('multipart');
     for (let starts = 1; ; starts += 1) {
       // This saves the transfer, and detects an earlier completion whose response was lost.
-      if ((await this.get(name, 0)) !== undefined) return 'exists';
+      if (await this.#exists(name)) return 'exists';
       try {
         return await putParts(upload, partsOf(upload.action, streamed));
       } catch (error) {
@@ -119,6 +127,15 @@ export class S3Store implements ObjectStore {
 
   close(): void {
     this.#connection.close();
+  }
+
+  async #exists(name: string): Promise<boolean> {
+    try {
+      return (await this.get(name, 0)) !== undefined;
+    } catch (error) {
+      if (error instanceof ColdObjectError) return true;
+      throw error;
+    }
   }
 
   #uploadOf(name: string): Upload {
@@ -187,6 +204,10 @@ export class S3Store implements ObjectStore {
       if (!(error instanceof S3Error)) throw error;
       // Any other 404 is a missing bucket or a wrong endpoint. Without s3:ListBucket, a missing object yields 403.
       if (error.code === 'NoSuchKey') return undefined;
+      if (error.code === COLD_OBJECT)
+        throw new ColdObjectError(
+          `cannot read ${this.url}/${name}: it is in cold storage (${error.status} ${error.code}). ${nextStepOf(error)}`,
+        );
       // No range of an empty object is satisfiable.
       if (error.status === 416 && from === 0) return { pieces: [], end: 0, objectBytes: 0, etag };
       throw error;

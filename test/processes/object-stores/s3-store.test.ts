@@ -8,7 +8,7 @@ import { buffer } from 'node:stream/consumers';
 import { after, type TestContext, test } from 'node:test';
 import { inspect, promisify } from 'node:util';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
-import type { ObjectStore } from '../../../log/archive/stores/object-store.ts';
+import { ColdObjectError, type ObjectStore } from '../../../log/archive/stores/object-store.ts';
 import { parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
 import { S3Store } from '../../../log/archive/stores/s3-store.ts';
 import { Authority } from '../../support/certificates.ts';
@@ -178,6 +178,14 @@ s3Test('no failure passes for a missing object or an empty directory', async ({ 
   }
   proxy.inject({ kind: 'respond', status: 200, body: '<html><body>Welcome</body></html>' });
   await assert.rejects(store.list(''), /InvalidResponse/);
+});
+
+s3Test('an object in cold storage exists, and its read fails without a retry', async ({ proxy, store }) => {
+  proxy.inject({ kind: 'error', status: 403, code: 'InvalidObjectState' }, { when: ({ method }) => method === 'GET' });
+  await assert.rejects(store.get('one', 1), ColdObjectError);
+  await assert.rejects(store.stream('one'), /one: it is in cold storage.*Restore the object/);
+  assert.equal(proxy.requests.length, 2);
+  assert.equal(await store.create('one', streamed(new Uint8Array(LARGE_BYTES))), 'exists');
 });
 
 s3Test('closing the store aborts a request that hangs', async ({ proxy, store }) => {

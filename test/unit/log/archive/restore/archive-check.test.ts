@@ -5,7 +5,7 @@ import { defined } from '../../../../../consensus/vocabulary/assert.ts';
 import { checkPartition } from '../../../../../log/archive/restore/archive-check.ts';
 import { baseAt } from '../../../../support/log-fixture.ts';
 import { commit, FakeCluster } from '../../backup/fake-cluster.ts';
-import { chunkName, emptyArchive } from './saved-archive.ts';
+import { chunkName, emptyArchive, regularArchive, snapshotName } from './saved-archive.ts';
 
 /** Checks an archive that starts after entry 3, of a cluster that was restored from the snapshot of entry `index`. */
 async function check(context: TestContext, { index, firstSecond = 1 }: { index: number; firstSecond?: number }) {
@@ -32,4 +32,12 @@ test('an archive that continues or overlaps the earlier one has no gap', async (
 test('a first chunk with another chain digest than the end of the earlier archive is damage', async (context) => {
   const findings = [`${chunkName(1)} does not continue the earlier archive s3://first`];
   assert.deepEqual(await check(context, { index: 3, firstSecond: 0 }), { gap: undefined, findings });
+});
+
+test('a snapshot in cold storage is reported, and the later ones are still checked', async (context) => {
+  const saved = await regularArchive(context, { entries: 2, snapshots: [1, 2] });
+  saved.cold.add(snapshotName(1));
+  const { findings } = await checkPartition(saved.archive, 1, () => undefined);
+  assert.deepEqual(findings, [{ object: `${saved.archive.url}/${snapshotName(1)}`, what: `head ${snapshotName(1)} is cold` }]);
+  assert.ok(saved.requests.includes(`stream ${snapshotName(2)}`));
 });

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { checkPartition } from '../../../../../log/archive/restore/archive-check.ts';
 import { commit } from '../../backup/fake-cluster.ts';
 import { ThinNodes } from '../../backup/thin-cluster.ts';
-import { chunkName, emptyArchive, regularArchive, type SavedArchive } from './saved-archive.ts';
+import { chunkName, emptyArchive, regularArchive, type SavedArchive, snapshotName } from './saved-archive.ts';
 
 async function contents({ archive }: SavedArchive, partition = 1) {
   const { chunks, snapshots, findings } = await checkPartition(archive, partition, () => undefined);
@@ -98,4 +98,15 @@ test('a cluster with only thin snapshots completes one only if the archive needs
     const found = [partition?.snapshotIndex, (await contents(saved)).snapshots, nodes.requests.length > 0];
     assert.deepEqual(found, firstIndex === 1 ? [undefined, 0, false] : [2, 1, true]);
   }
+});
+
+test('a save reports a snapshot in cold storage, and does not count on it for a restore', async (context) => {
+  const saved = await regularArchive(context, { entries: 3, snapshots: [2] });
+  saved.cold.add(snapshotName(2));
+  assert.equal((await saved.save())[0]?.snapshotIndex, undefined);
+  assert.deepEqual(saved.events.at(-1), { kind: 'cold-snapshot', partition: 1, problem: `head ${snapshotName(2)} is cold` });
+  await saved.remove(chunkName(1));
+  await assert.rejects(saved.save(), { code: 'DAMAGED', message: new RegExp(`${chunkName(1)} is missing`) });
+  await saved.cluster.snapshot();
+  assert.equal((await saved.save())[0]?.snapshotIndex, 3);
 });

@@ -179,3 +179,18 @@ test('a failure of the store never selects an older snapshot', async (context) =
   saved.failing.add(`head ${snapshotName(3)}`);
   await assert.rejects(plan(saved), { code: 'STORE' });
 });
+
+test('a restore skips and reports snapshots in cold storage, but fails on a cold chunk', async (context) => {
+  const saved = await regularArchive(context, { entries: 4, snapshots: [1, 3] });
+  const planned = await plan(saved);
+  saved.cold.add(snapshotName(3));
+  await assert.rejects(restore(saved, planned), { name: 'DamagedSnapshotError' });
+  const notes: string[] = [];
+  await planPartition(saved.archive, 1, { point: undefined, damaged: new Set(), onNote: (text) => notes.push(text) });
+  assert.deepEqual(notes, [`skipping an unusable snapshot: head ${snapshotName(3)} is cold`]);
+  assertSameEntries((await restored(await restore(saved, await plan(saved)))).entries, saved.cluster.log().slice(1));
+  saved.cold.add(snapshotName(1));
+  assertSameEntries((await restored(await restore(saved, await plan(saved)))).entries, saved.cluster.log());
+  saved.cold.add(chunkName(4));
+  await assert.rejects(plan(saved), { code: 'STORE' });
+});

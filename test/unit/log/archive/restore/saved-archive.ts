@@ -8,7 +8,7 @@ import { createArchive } from '../../../../../log/archive/archive.ts';
 import type { Archive, EarlierArchive } from '../../../../../log/archive/archive-types.ts';
 import { CHUNKS, objectName, SNAPSHOTS } from '../../../../../log/archive/numbered-objects.ts';
 import { saveArchive } from '../../../../../log/archive/restore/archive-save.ts';
-import { type ObjectStore, StoreError } from '../../../../../log/archive/stores/object-store.ts';
+import { ColdObjectError, type ObjectStore, StoreError } from '../../../../../log/archive/stores/object-store.ts';
 import { openStore } from '../../../../../log/archive/stores/open-store.ts';
 import type { SaveEvent } from '../../../../../log/backup/saving.ts';
 import { CLUSTER, commit, FakeCluster } from '../../backup/fake-cluster.ts';
@@ -25,6 +25,8 @@ export interface SavedArchive {
   readonly requests: string[];
   /** Requests that fail as if the store were down. */
   readonly failing: Set<string>;
+  /** The names of the objects in cold storage. */
+  readonly cold: Set<string>;
   readonly events: SaveEvent[];
   save(): ReturnType<typeof saveArchive>;
   remove(name: string): Promise<void>;
@@ -48,9 +50,11 @@ export async function emptyArchive(
   const path = join(directory, 'archive');
   const files = await openStore({ url: pathToFileURL(path).href }, { env: {}, isReadOnly: false });
   const [requests, failing, events] = [[] as string[], new Set<string>(), [] as SaveEvent[]];
+  const cold = new Set<string>();
   const recorded = async <T>(request: string, run: () => Promise<T>): Promise<T> => {
     requests.push(request);
     if (failing.has(request)) throw new StoreError(`${request} failed`);
+    if (cold.has(request.replace(/^\w+ /, ''))) throw new ColdObjectError(`${request} is cold`);
     return run();
   };
   const store: ObjectStore = {
@@ -65,7 +69,7 @@ export async function emptyArchive(
   cluster.cluster = clusterId;
   const archive = await createArchive(store, { cluster: cluster.cluster, partitions, limits: cluster.limits, earlier }, { key });
   return {
-    ...{ directory, archive, cluster, requests, failing, events },
+    ...{ directory, archive, cluster, requests, failing, cold, events },
     save: () => saveArchive(archive, { source: cluster, pause: async () => undefined, onEvent: (event) => events.push(event) }),
     remove: (name) => rm(join(path, name)),
     async flip(name, position) {
