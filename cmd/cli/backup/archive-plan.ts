@@ -16,6 +16,7 @@ import { tableText } from '../common/table.ts';
 import { holdsText, rangeJson } from './backup-open.ts';
 import {
   type CutArguments,
+  checkKeepsTransactions,
   cutEndOf,
   endText,
   notInBackup,
@@ -47,10 +48,11 @@ export async function archivePlan(archive: Archive, targets: readonly PartitionT
     partitions.push(plan);
   }
   const history = plannedHistory(archive, partitions);
-  checkCoversTime(history);
-  checkCoversEarlierRestore(history, { earlier: archive.identity.earlier[0], targets });
   const hasTarget = targets.some(({ point }) => point !== undefined);
   const ends = hasTarget ? partitions.map((partition) => cutEndOf(partition, partition.leftOut)) : [];
+  if (targets.some(({ point }) => point?.kind === 'time')) checkKeepsTransactions(ends, archive.url);
+  checkCoversTime(history);
+  checkCoversEarlierRestore(history, { earlier: archive.identity.earlier[0], targets });
   return {
     history,
     marks: partitions.map(({ info }) => info),

@@ -10,6 +10,7 @@ import { manifestJson, manifestText } from './backup-open.ts';
 import {
   type CutArguments,
   type CutEnd,
+  checkKeepsTransactions,
   cutEndOf,
   endText,
   notInBackup,
@@ -43,6 +44,7 @@ export async function cutBackup(
     partitions.push(partition);
     ends.push(cutEndOf(partition, leftOut));
   }
+  if (args.until !== undefined) checkKeepsTransactions(ends, source.path);
   return { source: { ...source, manifest: { ...manifest, partitions } }, ends };
 }
 

@@ -66,6 +66,20 @@ export function recoveryTargetsOf(
   return (partition) => points.get(partition);
 }
 
+/**
+ * Refuses a target time before the first transaction, which is usually a wrong year or time zone. Other partitions may
+ * start later, so it is enough that one keeps a transaction.
+ */
+export function checkKeepsTransactions(ends: readonly CutEnd[], location: string): void {
+  const times = ends.flatMap(({ leftOut }) => (leftOut === null ? [] : [Date.parse(leftOut.time)]));
+  if (times.length === 0 || ends.some(({ lastOffset }) => lastOffset > 0)) return;
+  const first = Math.min(...times);
+  throw notInBackup(
+    `${location} has no transaction before --until: its first one committed at ${new Date(first).toISOString()}`,
+    `check the date and the time zone; the first possible time is --until ${new Date(first + 1).toISOString()}`,
+  );
+}
+
 /** `1234`, or `2:1234` for partition 2. */
 export function parseEnd(text: string, partitions: number): { readonly partition: number; readonly last: number } {
   const [, named, offset] = /^(?:([^:]*):)?([^:]*)$/.exec(text) ?? [undefined, undefined, text];

@@ -110,6 +110,20 @@ test('a time is accepted only if every partition has an entry from then or later
   assert.deepEqual([json.to, json.partitions[1].lastTime], [['1:2@0', '2:2@0'], at(1)]);
 });
 
+test('a time is refused if it precedes the first transaction of every partition', async (context) => {
+  const saved = await emptyArchive(context, { partitions: 2 });
+  commit(saved.cluster, { count: 0, second: 1 });
+  commit(saved.cluster, { count: 1, second: 3 });
+  for (const second of [2, 3]) commit(saved.cluster, { count: 1, second, partition: 2 });
+  await saved.save();
+  for (const second of [0, 2])
+    assert.match(
+      (await restore(saved, ['--until', at(second)])).err,
+      new RegExp(`NOT_IN_BACKUP.*first possible time is --until ${at(2.001)}`),
+    );
+  assert.deepEqual((await restore(saved, ['--until', at(2.001)])).json.to, ['1:0@0', '2:1@0']);
+});
+
 test('a partition without chunks is restored empty, with a warning', async (context) => {
   const saved = await emptyArchive(context, { partitions: 2 });
   commit(saved.cluster, { count: 2, second: 1 });

@@ -31,10 +31,16 @@ test('an offset refers to the only partition, or to the specified one', async ()
     [3, 4],
     [5, undefined],
   ]);
-  assert.deepEqual(await endsOf(three, { until: '2023-11-14T22:13:20Z' }), [
-    [0, 1],
-    [0, 1],
-    [0, 1],
+});
+
+test('a time before the first transaction is refused, and the first possible time is accepted', async () => {
+  const three = await backupOf(3);
+  const refusal = { code: 'NOT_IN_BACKUP', hint: /the first possible time is --until 2023-11-14T22:13:20.002Z$/ };
+  for (const until of ['2020-01-01T00:00Z', '2023-11-14T22:13:20.001Z']) await assert.rejects(cutBackup(three, { until }), refusal);
+  assert.deepEqual(await endsOf(three, { until: '2023-11-14T22:13:20.002Z' }), [
+    [1, 2],
+    [1, 2],
+    [1, 2],
   ]);
 });
 
