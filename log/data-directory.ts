@@ -12,6 +12,7 @@ import type { NodeId } from '../consensus/vocabulary/types.ts';
 import { TEMPORARY_SUFFIX } from './disk/small-file.ts';
 import { asLogError, corrupt, hasCode, LogError } from './format/errors.ts';
 import { parseSegmentName } from './format/segment-header.ts';
+import { withoutSystemFiles } from './format/system-files.ts';
 import { ARCHIVE_SOURCE_FILE, type ArchiveSource, readArchiveSource } from './identity/archive-source-file.ts';
 import {
   BACKUP_OF_FILE,
@@ -36,7 +37,7 @@ import { openSnapshotStore } from './snapshots/snapshot-store.ts';
 
 const PARTITION = /^partition-[0-9]{4}(\.created)?$/;
 export const CREATED_SUFFIX = '.created';
-/** The top-level names allowed besides partitions. `lost+found` exists if the directory is a mount point. */
+/** The top-level names allowed besides partitions. */
 const KNOWN_NAMES: ReadonlySet<string> = new Set([
   IDENTITY_FILE,
   GENESIS_FILE,
@@ -47,7 +48,6 @@ const KNOWN_NAMES: ReadonlySet<string> = new Set([
   ARCHIVE_SOURCE_FILE,
   KEY_INDEX_DIRECTORY,
   STATE_DIRECTORY,
-  'lost+found',
 ]);
 /** The files that are written atomically, and may leave a temporary file. */
 const SMALL_FILES: readonly string[] = [
@@ -323,7 +323,7 @@ export function partitionName(partition: number): string {
 
 export async function listIfExists(disk: Disk, directory: string): Promise<string[] | undefined> {
   try {
-    return await disk.list(directory);
+    return withoutSystemFiles(await disk.list(directory));
   } catch (error) {
     if (hasCode(error, 'ENOENT')) return undefined;
     throw error;

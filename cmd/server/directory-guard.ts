@@ -6,6 +6,7 @@ import { SCRUB_ROUND_MS } from '../../consensus/vocabulary/limits.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { nodeDisk } from '../../log/disk/node-disk.ts';
 import { hasCode, LogError } from '../../log/format/errors.ts';
+import { withoutSystemFiles } from '../../log/format/system-files.ts';
 import { IDENTITY_FILE } from '../../log/identity/identity-file.ts';
 import { NodeKeyIndex } from '../../log/keys/node-key-index.ts';
 import { KEY_INDEX_DIRECTORY } from '../../log/level/directories.ts';
@@ -18,7 +19,7 @@ import type { ServerConfig } from './server-config.ts';
 export async function checkUsableDirectory(path: string): Promise<void> {
   let names: string[];
   try {
-    names = await readdir(path);
+    names = withoutSystemFiles(await readdir(path));
   } catch (error) {
     if (hasCode(error, 'ENOENT')) return;
     throw new LogError('IO', {
@@ -29,7 +30,7 @@ export async function checkUsableDirectory(path: string): Promise<void> {
     });
   }
   const isOurs = names.includes(KEY_INDEX_DIRECTORY) || names.includes(IDENTITY_FILE);
-  const foreign = names.find((name) => name !== 'lost+found');
+  const [foreign] = names;
   if (isOurs || foreign === undefined) return;
   throw new LogError('FOREIGN_FILE', {
     what: 'this is not a Ledgerline data directory, and it is not empty',

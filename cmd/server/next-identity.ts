@@ -1,10 +1,12 @@
 // Reassigns a pod's data directory to a new, empty node, after the previous node was removed or lost its data. The
 // procedure is crash-safe: the next startup completes it.
+
 import { randomBytes } from 'node:crypto';
 import { readdir, rm } from 'node:fs/promises';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
 import { nodeDisk } from '../../log/disk/node-disk.ts';
 import { hasCode } from '../../log/format/errors.ts';
+import { withoutSystemFiles } from '../../log/format/system-files.ts';
 import { IDENTITY_FILE, NEXT_IDENTITY_FILE, saveIdentity } from '../../log/identity/identity-file.ts';
 import { KEY_INDEX_DIRECTORY } from '../../log/level/directories.ts';
 import { openLevelKeyIndex } from '../../log/level/level-key-index.ts';
@@ -26,7 +28,7 @@ export async function wipeIfReassigned(path: string): Promise<boolean> {
   // Throws while another process has the directory open.
   await (await openLevelKeyIndex(`${path}/${KEY_INDEX_DIRECTORY}`)).close();
   for (const name of await namesIn(path)) {
-    if (name !== NEXT_IDENTITY_FILE && name !== 'lost+found') await rm(`${path}/${name}`, { recursive: true, force: true });
+    if (name !== NEXT_IDENTITY_FILE) await rm(`${path}/${name}`, { recursive: true, force: true });
   }
   const disk = nodeDisk();
   await disk.syncDirectory(path);
@@ -37,7 +39,7 @@ export async function wipeIfReassigned(path: string): Promise<boolean> {
 
 async function namesIn(path: string): Promise<string[]> {
   try {
-    return await readdir(path);
+    return withoutSystemFiles(await readdir(path));
   } catch (error) {
     if (hasCode(error, 'ENOENT')) return [];
     throw error;

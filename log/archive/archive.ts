@@ -4,6 +4,7 @@ import { open } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { assert } from '../../consensus/vocabulary/assert.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import { isSystemFile } from '../format/system-files.ts';
 import { fromStore, objectDamaged } from './archive-errors.ts';
 import { type Archive, ArchiveError, type ArchiveIdentity } from './archive-types.ts';
 import { KEY_BYTES } from './encryption.ts';
@@ -70,9 +71,9 @@ async function readIdentity(store: ObjectStore, key: Uint8Array | undefined): Pr
   return bytes === undefined ? undefined : decodeIdentity(bytes, { key, url: urlIn(store, IDENTITY_NAME) });
 }
 
-/** Returns the name of any object. Hidden names, such as the store's probe, and `lost+found` do not count. */
+/** Returns the name of any object. System files and the store's probe do not count. */
 async function findOccupant(store: ObjectStore): Promise<string | undefined> {
-  const counts = (name: string): boolean => !name.startsWith('.') && name !== 'lost+found';
+  const counts = (name: string): boolean => !isSystemFile(name);
   const pending = [''];
   for (let listed = 0; listed < EMPTY_DIRECTORIES_MAX; listed++) {
     const directory = pending.pop();

@@ -1,9 +1,11 @@
 // The generations of a backup. A generation is one data directory with a contiguous log. When the cluster has compacted
 // entries that the backup lacks, a save starts the next generation and keeps the earlier ones, each with its own
 // manifest. See FORMAT.md ("Backups").
+
 import type { Disk } from '../../consensus/ports/disk.ts';
 import { TEMPORARY_SUFFIX } from '../disk/small-file.ts';
 import { hasCode, LogError } from '../format/errors.ts';
+import { isSystemFile } from '../format/system-files.ts';
 import { type BackupManifest, MANIFEST_FILE, readManifest } from './manifest.ts';
 import type { BackupSource } from './reading.ts';
 
@@ -51,7 +53,7 @@ export async function prepareGenerations(disk: Disk, path: string): Promise<numb
 
 function isPartOfBackup(name: string): boolean {
   const finished = name.endsWith(TEMPORARY_SUFFIX) ? name.slice(0, -TEMPORARY_SUFFIX.length) : name;
-  return DATA_NAME.test(name) || MANIFEST_NAME.test(finished) || name === 'lost+found';
+  return DATA_NAME.test(name) || MANIFEST_NAME.test(finished) || isSystemFile(name);
 }
 
 function dataNames(names: readonly string[]): string[] {

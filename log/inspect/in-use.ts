@@ -1,11 +1,16 @@
-// Determines whether a process has a data directory open, without taking its lock. Linux lists all held locks in
-// /proc/locks.
+// Determines whether a process has a data directory open. Linux lists all held locks in /proc/locks. Without that file,
+// as on macOS, the lock itself is tested.
+
 import { readdir, readFile, readlink, stat } from 'node:fs/promises';
+import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { hasCode } from '../format/errors.ts';
 import { KEY_INDEX_DIRECTORY } from '../level/directories.ts';
 
-/** `unknown`: the operating system does not provide this information. */
-export type InUse = { readonly kind: 'free' } | { readonly kind: 'in-use'; readonly pid: number } | { readonly kind: 'unknown' };
+/** Without /proc, the `pid` is unknown, and so is the result if the lock cannot be tested. */
+export type InUse =
+  | { readonly kind: 'free' }
+  | { readonly kind: 'in-use'; readonly pid: number | 'unknown' }
+  | { readonly kind: 'unknown'; readonly why: string };
 
 /**
  * Finds the holder of the key index's LevelDB lock, which protects the whole directory. Processes on other machines or
@@ -24,12 +29,21 @@ export async function findLockHolder(path: string): Promise<InUse> {
   try {
     table = await readFile('/proc/locks', 'utf8');
   } catch {
-    return { kind: 'unknown' };
+    return testLock(lock);
   }
   for (const holder of holdersOf(table, file)) {
     if (holder.isSameDevice || (await hasOpen(holder.pid, lock))) return { kind: 'in-use', pid: holder.pid };
   }
   return { kind: 'free' };
+}
+
+async function testLock(lock: string): Promise<InUse> {
+  try {
+    const { isLockedByOtherProcess } = await import('../level/lock-probe.ts');
+    return (await isLockedByOtherProcess(lock)) ? { kind: 'in-use', pid: 'unknown' } : { kind: 'free' };
+  } catch (error) {
+    return { kind: 'unknown', why: messageOf(error instanceof Error ? (error.cause ?? error) : error) };
+  }
 }
 
 /**

@@ -1,11 +1,13 @@
 // Lists the contents of a data directory: the node's files, each partition's hard state, segments and snapshots, and
 // which segments are live. Reads only names, headers and small files, changes nothing, and continues past corruption.
+
 import type { Disk } from '../../consensus/ports/disk.ts';
 import { GenesisError, parseGenesis } from '../../consensus/ports/genesis.ts';
 import type { MembershipAt } from '../../consensus/ports/members-view.ts';
 import type { Genesis } from '../../consensus/vocabulary/types.ts';
 import { TEMPORARY_SUFFIX } from '../disk/small-file.ts';
 import { hasCode, LogError } from '../format/errors.ts';
+import { withoutSystemFiles } from '../format/system-files.ts';
 import { ARCHIVE_SOURCE_FILE, COPY_ARCHIVE_SOURCE, readArchiveSource } from '../identity/archive-source-file.ts';
 import { BACKUP_OF_FILE, type Origin, RESTORED_FROM_FILE, readOrigin } from '../identity/backup-markers-file.ts';
 import { COPY_FORMAT_FILE, FORMAT_FILE, readFormat } from '../identity/format-file.ts';
@@ -18,8 +20,8 @@ import { type PartitionInventory, takePartitionInventory } from './partition-inv
 
 const PARTITION = /^partition-([0-9]{4})$/;
 const MARKER = /^partition-([0-9]{4})\.created$/;
-/** The node verifies the LevelDB stores when it opens them. `lost+found` belongs to the file system. */
-const UNCHECKED_NAMES: readonly string[] = [KEY_INDEX_DIRECTORY, STATE_DIRECTORY, 'lost+found'];
+/** The node verifies the LevelDB stores when it opens them. */
+const UNCHECKED_NAMES: readonly string[] = [KEY_INDEX_DIRECTORY, STATE_DIRECTORY];
 
 const SMALL_FILES: readonly string[] = [
   IDENTITY_FILE,
@@ -78,7 +80,7 @@ export async function takeInventory(disk: Disk, path: string): Promise<Inventory
 async function namesOf(disk: Disk, path: string): Promise<string[]> {
   let names: string[];
   try {
-    names = await disk.list(path);
+    names = withoutSystemFiles(await disk.list(path));
   } catch (error) {
     const what = hasCode(error, 'ENOENT') || hasCode(error, 'ENOTDIR') ? 'there is no such directory' : 'the directory cannot be listed';
     throw new LogError('IO', { what, next: 'Specify the data directory of a node.', location: { file: path }, cause: error });

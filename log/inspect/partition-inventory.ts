@@ -1,5 +1,6 @@
 // Lists the contents of one partition's directory: the hard state, the segments with their headers, and the snapshots.
 // Also determines which segments are live.
+
 import type { Disk, DiskFile } from '../../consensus/ports/disk.ts';
 import type { LogBase } from '../../consensus/vocabulary/types.ts';
 import { TEMPORARY_SUFFIX } from '../disk/small-file.ts';
@@ -7,6 +8,7 @@ import { COPY_BLOCK_BYTES, type Copy, decodeCopy } from '../disk/two-copy-file.t
 import { hasCode } from '../format/errors.ts';
 import { baseOf, emptyBase } from '../format/log-end.ts';
 import { decodeSegmentHeader, parseSegmentName, SEGMENT_HEADER_BYTES, type SegmentHeader, startOf } from '../format/segment-header.ts';
+import { withoutSystemFiles } from '../format/system-files.ts';
 import { HARD_STATE_FILE, type HardStateOwner, type HardStateRecord, hardStateFormat } from '../identity/hard-state-file.ts';
 import { parseSealName, sealName } from '../segments/seal.ts';
 import { parseSnapshotName } from '../snapshots/snapshot-format.ts';
@@ -106,7 +108,7 @@ async function sizeOf(disk: Disk, file: string): Promise<number> {
 
 async function listOf(disk: Disk, { directory, partition }: PartitionLocation, findings: Finding[]): Promise<string[]> {
   try {
-    return (await disk.list(directory)).sort();
+    return withoutSystemFiles(await disk.list(directory)).sort();
   } catch (error) {
     findings.push(findingOf(error, { code: 'PARTITION', partition, file: directory, next: NEXT.replace }));
     return [];

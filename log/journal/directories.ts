@@ -6,6 +6,7 @@ import { assert } from '../../consensus/vocabulary/assert.ts';
 import { readSmallFile, TEMPORARY_SUFFIX, writeSmallFile } from '../disk/small-file.ts';
 import { checksum } from '../format/bytes.ts';
 import { hasCode } from '../format/errors.ts';
+import { withoutSystemFiles } from '../format/system-files.ts';
 import { corrupt, JournalError, unknownVersion } from './errors.ts';
 import { parseJournalSegmentName } from './segment-header.ts';
 import { createState, openState, STATE_FILE, type StateFile } from './state-file.ts';
@@ -13,7 +14,6 @@ import { createState, openState, STATE_FILE, type StateFile } from './state-file
 export const IDENTITY_FILE = 'journal';
 /** The subdirectory of the first directory that holds the file lock. */
 export const LOCK_DIRECTORY = 'lock';
-const LOST_AND_FOUND = 'lost+found';
 const IDENTITY_BYTES_MAX = 1024;
 const SPARE = /^spare-[0-9]+\.tmp$/;
 const IDENTITY =
@@ -86,7 +86,7 @@ async function listDirectory(disk: Disk, location: { number: number; path: strin
 
 async function listOrCreate(disk: Disk, path: string): Promise<string[]> {
   try {
-    return await disk.list(path);
+    return withoutSystemFiles(await disk.list(path));
   } catch (error) {
     if (!hasCode(error, 'ENOENT')) throw error;
   }
@@ -96,7 +96,7 @@ async function listOrCreate(disk: Disk, path: string): Promise<string[]> {
 
 /** Deletes a leftover temporary file. Throws `FOREIGN_FILE` for any file that this version does not create. */
 async function checkName(disk: Disk, directory: string, name: string): Promise<void> {
-  if (name === IDENTITY_FILE || name === STATE_FILE || name === LOCK_DIRECTORY || name === LOST_AND_FOUND) return;
+  if (name === IDENTITY_FILE || name === STATE_FILE || name === LOCK_DIRECTORY) return;
   const file = `${directory}/${name}`;
   const isOwnTemporaryFile = name === IDENTITY_FILE + TEMPORARY_SUFFIX || name === STATE_FILE + TEMPORARY_SUFFIX || SPARE.test(name);
   if (isOwnTemporaryFile) return disk.remove(file);

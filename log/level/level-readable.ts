@@ -1,9 +1,11 @@
 // LevelDB memory-maps its tables, so an unreadable page kills the process with SIGBUS and no error message. After an
 // unclean shutdown, this module reads every table as a regular file before LevelDB maps it, so that a bad page produces
 // an error that names the file.
+
 import { open, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hasCode } from '../format/errors.ts';
+import { withoutSystemFiles } from '../format/system-files.ts';
 
 /** A marker file that exists while the store is open. LevelDB ignores it. It does not have to survive a power loss. */
 const OPEN_MARKER = 'ledgerline-open';
@@ -17,7 +19,7 @@ export interface UnreadableTable {
 
 /** Marks the store as open. After an unclean shutdown, returns the first unreadable table, if there is one. */
 export async function markOpen(path: string): Promise<UnreadableTable | undefined> {
-  const names = await readdir(path);
+  const names = withoutSystemFiles(await readdir(path));
   if (names.includes(OPEN_MARKER)) return findUnreadableTable(path, names);
   await writeFile(join(path, OPEN_MARKER), '');
   return undefined;

@@ -8,6 +8,7 @@ import { NoSpaceError } from '../../consensus/ports/errors.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { checksum } from '../format/bytes.ts';
 import { hasCode, ioFailed, LogError, unknownVersion } from '../format/errors.ts';
+import { withoutSystemFiles } from '../format/system-files.ts';
 import { removeProbe } from './level-free-space.ts';
 import { markClosed, markOpen, type UnreadableTable } from './level-readable.ts';
 import { LevelWrites, type StoreOperation } from './level-writes.ts';
@@ -222,7 +223,7 @@ async function prepare(location: StoreLocation): Promise<void> {
 
 /** Whether the store has never held durable data: its logs are empty and it has no tables. */
 async function isEmptyStore(path: string): Promise<boolean> {
-  for (const name of await readdir(path)) {
+  for (const name of withoutSystemFiles(await readdir(path))) {
     if (name.endsWith('.ldb')) return false;
     if (name.endsWith('.log') && (await stat(join(path, name))).size > 0) return false;
   }

@@ -3,6 +3,7 @@
 
 import { copyFile, mkdir, readdir, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
+import { withoutSystemFiles } from '../format/system-files.ts';
 import { KEY_RUNS_DIRECTORY } from './directories.ts';
 
 const TABLE = /^\d+\.(ldb|sst)$/;
@@ -11,7 +12,7 @@ const OMITTED: readonly string[] = ['LOCK', KEY_RUNS_DIRECTORY];
 
 /** Creates `scratch`, which must not exist and which the caller deletes. Throws `ENOENT` if there is no store. */
 export async function createScratchCopy(path: string, scratch: string): Promise<void> {
-  const names = (await readdir(path)).filter((name) => !OMITTED.includes(name));
+  const names = withoutSystemFiles(await readdir(path)).filter((name) => !OMITTED.includes(name));
   const logs = names.filter((name) => LOG.test(name)).map((name) => Number.parseInt(name, 10));
   // A table that is newer than the oldest log may be left from an interrupted compaction. Recovery can reuse its
   // number, and would then overwrite the original through a symlink.

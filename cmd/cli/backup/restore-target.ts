@@ -6,6 +6,7 @@ import type { KeyIndex } from '../../../consensus/ports/key-index.ts';
 import type { ClusterLimits } from '../../../consensus/vocabulary/types.ts';
 import type { RestoreTarget } from '../../../log/backup/restoring.ts';
 import { hasCode } from '../../../log/format/errors.ts';
+import { withoutSystemFiles } from '../../../log/format/system-files.ts';
 import { RESTORED_FROM_FILE } from '../../../log/identity/backup-markers-file.ts';
 import { KEY_INDEX_DIRECTORY, KEY_RUNS_DIRECTORY } from '../../../log/level/directories.ts';
 import type { FormingCluster, ServerConfig } from '../../server/server-config.ts';
@@ -84,7 +85,7 @@ async function checkKeyIndexEmpty(
     if (hasCode(error, 'ENOENT')) return [];
     throw error;
   });
-  if (runs.length > 0) throw notEmpty(data, 'the data of a node');
+  if (withoutSystemFiles(runs).length > 0) throw notEmpty(data, 'the data of a node');
 }
 
 /** A backup can only be restored into a new cluster. */
@@ -120,13 +121,13 @@ function limitsByKey(limits: FormingCluster['limits']): Record<string, number> {
 async function checkEmpty(data: string): Promise<void> {
   let names: string[];
   try {
-    names = await readdir(data);
+    names = withoutSystemFiles(await readdir(data));
   } catch (error) {
     if (hasCode(error, 'ENOENT')) return;
     throw error;
   }
   if (names.includes(RESTORED_FROM_FILE)) return;
-  const foreign = names.find((name) => name !== 'lost+found' && name !== KEY_INDEX_DIRECTORY);
+  const foreign = names.find((name) => name !== KEY_INDEX_DIRECTORY);
   if (foreign !== undefined) throw notEmpty(data, foreign);
 }
 

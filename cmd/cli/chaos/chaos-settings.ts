@@ -1,8 +1,10 @@
 // Parses the flags of `ledgerline chaos run`, and chooses the directory of a run.
+
 import { randomInt } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { PARTITIONS_MAX } from '../../../consensus/vocabulary/limits.ts';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
+import { withoutSystemFiles } from '../../../log/format/system-files.ts';
 import type { ChaosSettings } from '../../chaos/plan.ts';
 import { WORKLOAD_NAMES } from '../../chaos/workloads/workloads.ts';
 import { usageError } from '../../shared/exit.ts';
@@ -79,7 +81,7 @@ export function createRunDirectory(requested: string | undefined, seed: number):
   let files: string[];
   try {
     mkdirSync(path, { recursive: true });
-    files = readdirSync(path);
+    files = withoutSystemFiles(readdirSync(path));
   } catch (error) {
     throw usageError(`${path} cannot be created: ${messageOf(error)}`, 'choose another directory with --out');
   }

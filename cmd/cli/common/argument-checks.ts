@@ -1,7 +1,7 @@
 // Argument checks for every command. They catch values that the shell or the parser would silently change.
 // Also builds the hint for a usage error.
 import { isUtf8 } from 'node:buffer';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { closestMatch } from 'leven';
 import { usageError } from '../../shared/exit.ts';
 
@@ -32,7 +32,7 @@ export function checkValues(argv: Readonly<Record<string, unknown>>, args: reado
  */
 export function checkEncoding(args: readonly string[]): void {
   const replaced = args.find((word) => word.includes('\ufffd'));
-  if (replaced === undefined || process.platform !== 'linux' || isUtf8(readFileSync('/proc/self/cmdline'))) return;
+  if (replaced === undefined || !existsSync('/proc/self/cmdline') || isUtf8(readFileSync('/proc/self/cmdline'))) return;
   throw usageError(
     `the argument '${replaced}' is not valid UTF-8`,
     'convert it with iconv; pass binary data on standard input, and a binary key to lookup and resolve with --base64',

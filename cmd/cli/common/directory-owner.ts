@@ -1,10 +1,12 @@
 // Chowns the files that an offline command creates to the owner of their directory. Only a file's owner can read it,
 // so without this the node's user could not open the files after `sudo ledgerline restore`.
+
 import { lchown, lstat, mkdir, readdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Disk } from '../../../consensus/ports/disk.ts';
 import { nodeDisk } from '../../../log/disk/node-disk.ts';
 import { hasCode } from '../../../log/format/errors.ts';
+import { withoutSystemFiles } from '../../../log/format/system-files.ts';
 import { shellLine } from '../../shared/shell.ts';
 
 const ROOT = 0;
@@ -91,8 +93,7 @@ export class DirectoryOwner {
     if (this.#owner === undefined) return;
     for (const directories = [this.#path]; directories.length > 0; ) {
       const directory = directories.pop() ?? '';
-      for (const name of await readdir(directory)) {
-        if (name === 'lost+found') continue;
+      for (const name of withoutSystemFiles(await readdir(directory))) {
         const path = join(directory, name);
         const found = await lstat(path).catch((error: unknown) => {
           // LevelDB deletes files in the background.

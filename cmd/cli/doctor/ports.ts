@@ -14,7 +14,7 @@ export async function portFindings({ config, pid }: Machine): Promise<readonly F
   const ports = Object.entries({ 'listen.client': listen.client, 'listen.peer': listen.peer, 'metrics.listen': metrics.listen });
   const wanted = ports.flatMap(([key, address]) => (address === undefined ? [] : [{ key, address }]));
   const names = wanted.map(({ address }) => address).join(', ');
-  if (pid !== undefined) return [ok(`the node runs as process ${pid}, and has ${names}`)];
+  if (pid !== undefined) return [ok(`the node runs${pid === 'unknown' ? '' : ` as process ${pid}`}, and has ${names}`)];
   const found: Finding[] = [];
   for (const { key, address } of wanted) {
     const why = await bindFailure(address);

@@ -14,8 +14,8 @@ export interface Machine {
   readonly config: ServerConfig;
   /** The source of the `AWS_*` variables. */
   readonly env: NodeJS.ProcessEnv;
-  /** The process that has the data directory open, or `undefined` if there is none or the OS does not report it. */
-  readonly pid: number | undefined;
+  /** The process that has the data directory open, or `undefined` if none was found. `unknown`: there is no /proc. */
+  readonly pid: number | 'unknown' | undefined;
   /** The disk that the log is written to. */
   readonly disk: Disk;
   /** Unix time in milliseconds. */

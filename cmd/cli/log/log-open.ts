@@ -48,7 +48,9 @@ export async function checkFree(path: string, hint: string): Promise<void> {
   const user = await findLockHolder(path);
   if (user.kind === 'free') return;
   const who =
-    user.kind === 'in-use' ? `process ${user.pid} has ${path} open` : `this system does not report whether a node has ${path} open`;
+    user.kind === 'in-use'
+      ? `${user.pid === 'unknown' ? 'a process' : `process ${user.pid}`} has ${path} open`
+      : `this system does not report whether a node has ${path} open, and its lock cannot be tested: ${user.why}`;
   throw new CommandError(who, {
     exit: EXIT.failed,
     code: 'IN_USE',

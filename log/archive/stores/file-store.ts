@@ -1,11 +1,13 @@
 // An object store in a directory, which several processes may share. An object is written to a temporary file, synced,
 // and hard-linked to its name: unlike a rename, a link fails if the name exists.
+
 import { randomUUID } from 'node:crypto';
 import type { Stats } from 'node:fs';
 import { type FileHandle, link, lstat, mkdir, open, readdir, stat, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { hasCode } from '../../format/errors.ts';
+import { withoutSystemFiles } from '../../format/system-files.ts';
 import { FileCalls } from './file-calls.ts';
 import { type Listing, type ObjectStore, StoreError, type StreamedContent } from './object-store.ts';
 import { checkName, listingOf, piecesOf } from './objects.ts';
@@ -188,7 +190,7 @@ export class FileStore implements ObjectStore {
     const types = new Map<string, FileType>();
     const objects: string[] = [];
     const directories: string[] = [];
-    for (const name of names.filter((one) => one !== 'lost+found')) {
+    for (const name of withoutSystemFiles(names)) {
       let type = known?.get(name) ?? (await this.#call(action, () => typeOf(lstat(join(path, name)))));
       // The target of a link is not cached, because it can disappear while the link remains.
       if (type === 'link') type = await this.#call(action, () => typeOf(stat(join(path, name))));
@@ -222,7 +224,7 @@ export class FileStore implements ObjectStore {
     if (root === undefined) throw new StoreError(`cannot ${action}: the directory ${this.#root} does not exist. ${next}`);
     const seen = this.#rootSeen ?? root;
     const isReplaced = seen.dev !== root.dev || seen.ino !== root.ino;
-    if (isReplaced && (await this.#call(action, () => readdir(this.#root))).length === 0)
+    if (isReplaced && withoutSystemFiles(await this.#call(action, () => readdir(this.#root))).length === 0)
       throw new StoreError(`cannot ${action}: the directory ${this.#root} was replaced by an empty one. ${next}`);
     this.#rootSeen = root;
   }

@@ -1,5 +1,7 @@
 // What both stores require of names, listings and content.
+
 import { assert } from '../../../consensus/vocabulary/assert.ts';
+import { isSystemFile } from '../../format/system-files.ts';
 import type { Listing, StreamedContent } from './object-store.ts';
 
 /** Names that start with a dot are reserved for the stores, and are never listed. */
@@ -12,7 +14,7 @@ export function checkName(name: string): void {
 
 /** Sorts a listing, and removes the reserved names. */
 export function listingOf({ objects, directories }: Listing): Listing {
-  const isListed = (name: string): boolean => name !== '' && !name.startsWith('.');
+  const isListed = (name: string): boolean => name !== '' && !isSystemFile(name);
   return {
     objects: objects.filter(isListed).sort(),
     directories: [...new Set(directories)].filter(isListed).sort(),
