@@ -35,7 +35,6 @@ import type { Replica } from './replica.ts';
 import type { SnapshotPoint } from './snapshots/snapshot-points.ts';
 import type { StateComparison } from './state/state-comparison.ts';
 
-const OVERLOADED: Refusal = { kind: 'refused', code: 'OVERLOADED', outcome: 'none' };
 const SHUTTING_DOWN: Refusal = { kind: 'refused', code: 'SHUTTING_DOWN', outcome: 'none' };
 /** Makes the client try another node. */
 const NOT_PARTICIPATING: Refusal = { kind: 'refused', code: 'NOT_LEADER', outcome: 'none' };
@@ -138,18 +137,19 @@ export class ClientRequests implements PartitionService {
   async lookup(key: Key): Promise<LookupResult> {
     const serving = this.#serving();
     const result = 'code' in serving ? serving : await serving.logReads.lookup(key);
-    return result.kind === 'committed' && result.isVoid ? this.#withDecline(result) : result;
+    return result.kind === 'committed' && result.isVoid ? this.#withDecline(result, 'none') : result;
   }
 
   async resolve(submission: Submission): Promise<ResolveResult> {
     const result = await this.#submitVoid(submission);
-    return result.kind === 'void' ? this.#withDecline(result) : result;
+    // This call may have written the void.
+    return result.kind === 'void' ? this.#withDecline(result, 'unknown') : result;
   }
 
-  /** Adds the decline, if the void at this offset records one. */
-  async #withDecline<Void extends { readonly offset: number }>(result: Void): Promise<Void | Refusal> {
+  /** Adds the decline, if the void at this offset records one. Refuses with `outcome` if that cannot be read now. */
+  async #withDecline<Void extends { readonly offset: number }>(result: Void, outcome: Refusal['outcome']): Promise<Void | Refusal> {
     const decline = await (this.#partition.replica?.history.declineAt(result.offset) ?? UNAVAILABLE);
-    if (decline === UNAVAILABLE) return OVERLOADED;
+    if (decline === UNAVAILABLE) return { kind: 'refused', code: 'OVERLOADED', outcome };
     return decline === undefined ? result : { ...result, decline };
   }
 
