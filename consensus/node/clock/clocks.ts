@@ -98,7 +98,8 @@ export class Clocks implements EntryTime {
   forAge(last: number): number {
     const clocks = this.#clocks();
     const time = agreedTime(clocks, last);
-    return majorityTime(clocks) === undefined ? Math.min(time, last) : time;
+    // A follower usually measures only the leader's clock, so it relies on the majority time that the leader reports.
+    return majorityTime(clocks) === undefined ? Math.min(this.reportedMajority() ?? time, last) : time;
   }
 
   /** The known peer clocks. With `sinceJump`, only those measured since the last local clock step. */

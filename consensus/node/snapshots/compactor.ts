@@ -2,7 +2,7 @@
 // prefix that retention no longer requires, but never an entry that awaits archiving. retention.ts computes the prefix.
 
 import { allSnapshots, hasSnapshot, storeOf } from '../../ports/snapshot-store.ts';
-import { SNAPSHOT_CHECK_MS, SNAPSHOTS_KEPT } from '../../vocabulary/limits.ts';
+import { CLOCK_TOLERANCE_MS, SNAPSHOT_CHECK_MS, SNAPSHOTS_KEPT } from '../../vocabulary/limits.ts';
 import { messageOf } from '../../vocabulary/message-of.ts';
 import type { DamagedRange, SnapshotInfo } from '../../vocabulary/types.ts';
 import type { KnownDamage, PartitionContext } from '../background/context.ts';
@@ -22,6 +22,8 @@ export class Compactor {
   #isWaitingForArchive = false;
   /** Whether the last run found that the archive cannot rebuild the keys. No callback reports when that changes. */
   #isWaitingForRestorable = false;
+  /** Whether the last run judged ages by a time before the newest entry, as a slow clock does after a restart. */
+  #isWaitingForTime = false;
   #isWatchingReleases = false;
 
   constructor(context: PartitionContext, damage: KnownDamage) {
@@ -95,19 +97,20 @@ export class Compactor {
   }
 
   /**
-   * Frees space when a hold ends, the archive becomes restorable or an outdated snapshot is no longer needed, even if
-   * the node takes no further snapshot.
+   * Frees space when a hold ends, the archive becomes restorable, the node learns the time or an outdated snapshot is
+   * no longer needed, even if the node takes no further snapshot.
    */
   async #watchReleases(): Promise<void> {
     const { closableTimers, replica, archive } = this.#context;
     this.#isWatchingReleases = true;
     try {
-      while (this.hold.isHeld || this.#isWaitingForRestorable || this.outdated.exist) {
+      while (this.hold.isHeld || this.#isWaitingForRestorable || this.#isWaitingForTime || this.outdated.exist) {
         await closableTimers.wait(SNAPSHOT_CHECK_MS);
         if (closableTimers.isClosed) return;
         const isReleased = this.hold.isHeld && !this.hold.check();
         const isNowRestorable = this.#isWaitingForRestorable && archive?.progress?.isRestorable === true;
-        if ((isReleased || isNowRestorable) && replica() !== undefined) await this.#compact();
+        const isTimeKnown = this.#isWaitingForTime && !this.#isTimeBehind();
+        if ((isReleased || isNowRestorable || isTimeKnown) && replica() !== undefined) await this.#compact();
         await this.outdated.removeUnused();
       }
     } finally {
@@ -171,9 +174,16 @@ export class Compactor {
     return compactThrough({ retention: storageOptions.retention, storage, snapshots, lost, now: time.forAge(replica()?.lastTime ?? 0) });
   }
 
+  #isTimeBehind(): boolean {
+    const { storageOptions, time, replica } = this.#context;
+    const last = replica()?.lastTime ?? 0;
+    return storageOptions.retention.keep === 'age' && time.forAge(last) < last - CLOCK_TOLERANCE_MS;
+  }
+
   #compactionLimit(snapshots: readonly SnapshotInfo[], lost: readonly DamagedRange[]): number | undefined {
     const { storage, archive } = this.#context;
     const through = this.#retentionLimit(snapshots, lost);
+    this.#isWaitingForTime = this.#isTimeBehind();
     const progress = archive?.progress;
     if (progress === undefined) return through;
     const { archivedIndex, isRestorable } = progress;

@@ -210,6 +210,37 @@ test('retention by age keeps entries that are recent by the majority’s time, e
   await cluster.close();
 });
 
+/** Five nodes, so that a follower, which measures only the leader's clock, knows too few clocks for a majority. */
+async function withSlowFollower(): Promise<{ readonly cluster: TestCluster; readonly slow: Host }> {
+  const cluster = await TestCluster.started(5, { retention: { keep: 'age', ms: 2_000 } });
+  const slow = await cluster.follower();
+  await cluster.stop(slow);
+  slow.clockMs = -DAY;
+  await cluster.start(slow);
+  await cluster.commitMany(20);
+  await cluster.snapshot();
+  await cluster.time.pass(3_000);
+  return { cluster, slow };
+}
+
+test('retention by age drops old entries on a follower whose clock is behind', async () => {
+  const { cluster, slow } = await withSlowFollower();
+  await cluster.snapshot();
+  assert.ok(slow.log.base.index > 0);
+  await cluster.close();
+});
+
+test('retention by age resumes without another snapshot when a node with a slow clock learns the majority time', async () => {
+  const { cluster, slow } = await withSlowFollower();
+  await cluster.stop(slow);
+  await cluster.start(slow);
+  await cluster.snapshot();
+  assert.equal(slow.log.base.index, 0, 'it knows only its own clock');
+  await cluster.time.pass(3_000);
+  assert.ok(slow.log.base.index > 0);
+  await cluster.close();
+});
+
 test('timestamps never decrease when leadership moves to a node whose clock is behind', async () => {
   const cluster = await withClocks(400, -400, 0);
   const times: number[] = [];
