@@ -65,8 +65,9 @@ export class KnownMembers {
   #compute(): MembersView {
     const { partitions, appliedIndex, joined } = this.#options;
     const applied = appliedIndex();
-    this.#includesJoined = joined !== undefined && applied < joined.index;
     const each = partitions();
+    // A partition that is not participating yet has applied nothing, but its first membership is that of its snapshot.
+    this.#includesJoined = joined !== undefined && Math.max(applied, each[0]?.[0]?.index ?? 0) < joined.index;
     const known = each.flat();
     if (joined !== undefined && this.#includesJoined) known.push(joined);
     return { members: memberListOf(known), appliedIndex: applied, isBehind: this.#includesJoined || isAnyBehind(each) };

@@ -55,14 +55,13 @@ export class CoveringSnapshot {
 
   /** Asks the peers that have a suitable thin snapshot to complete it, until one of them does. */
   async #requestCompletion(isWanted: IsWanted): Promise<'later' | 'refused' | 'unavailable'> {
-    const { peers, peerRequests, partition, closableTimers, space, isFinalized } = this.#context;
+    const { peerRequests, partition, closableTimers, space, isFinalized } = this.#context;
     if (isFinalized?.() === false) return 'unavailable';
     let result: 'later' | 'refused' | 'unavailable' = 'unavailable';
-    for (const peer of peers.all()) {
+    for (const { peer, listing } of this.#listAll('thin')) {
       if (closableTimers.isClosed || space.isFull) return 'later';
       try {
-        const thin = await peerRequests.snapshots(peer, partition, 'thin');
-        for (const info of thin) {
+        for (const info of await listing) {
           if (info.partition !== partition || this.#hasFailed(peer, info) || !(await isWanted(info))) continue;
           const read = peerRequests.snapshotBytes(peer, { partition, index: info.index, position: 0, length: 1 });
           if (await read.then(() => true).catch(() => false)) return 'later';
@@ -77,13 +76,12 @@ export class CoveringSnapshot {
   }
 
   async #searchComplete(isWanted: IsWanted): Promise<SearchResult> {
-    const { peers, peerRequests, partition, closableTimers, space } = this.#context;
+    const { partition, closableTimers, space } = this.#context;
     let result: 'unavailable' | 'later' = 'unavailable';
-    for (const peer of peers.all()) {
+    for (const { peer, listing } of this.#listAll()) {
       if (closableTimers.isClosed || space.isFull) return 'later';
       try {
-        const listed = await peerRequests.snapshots(peer, partition);
-        for (const info of listed) {
+        for (const info of await listing) {
           if (info.partition !== partition || !(await isWanted(info))) continue;
           const fetched = (await this.#isStored(info)) ? 'covered' : await this.#maybeFetch(peer, info);
           if (fetched === 'covered') return info;
@@ -95,6 +93,17 @@ export class CoveringSnapshot {
       }
     }
     return result;
+  }
+
+  /** Asks all peers at once, so that the timeouts of unresponsive ones do not add up. */
+  #listAll(kind?: 'thin'): { readonly peer: NodeId; readonly listing: Promise<readonly SnapshotInfo[]> }[] {
+    const { peers, peerRequests, partition } = this.#context;
+    return peers.all().map((peer) => {
+      const listing = peerRequests.snapshots(peer, partition, kind);
+      // The search may end before it awaits this listing.
+      listing.catch(() => undefined);
+      return { peer, listing };
+    });
   }
 
   /**

@@ -76,6 +76,16 @@ test('the membership received on joining applies until partition 1 is applied up
   assert.equal(told.length, 1);
 });
 
+test('the membership received on joining does not apply to a partition that waits for a repair with a later snapshot', () => {
+  const joined = { index: 6, membership: membership({ voters: ['n5', 'n6'], learners: ['n1'] }) };
+  const withSnapshotAt = (index: number) => {
+    const partitions = () => [[{ ...three, index }]];
+    return new KnownMembers({ partitions, appliedIndex: () => 0, joined, onChanged: () => undefined, timers: new VirtualTime() });
+  };
+  assert.equal(names(withSnapshotAt(5).view()), 'n1,n2,n3,n5,n6');
+  assert.equal(names(withSnapshotAt(6).view()), 'n1,n2,n3');
+});
+
 test('a partition is behind while its applied members differ from the intended set, and all are until the node has applied past its join', async () => {
   const time = new VirtualTime();
   const told: string[] = [];
