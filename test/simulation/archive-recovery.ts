@@ -3,7 +3,6 @@
 import type { Random } from '../../cmd/shared/random.ts';
 import type { PartitionService } from '../../consensus/ports/service.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
-import type { ArchiveChecker } from './archive-checker.ts';
 import { type CommittedTransaction, printable } from './committed-log.ts';
 import { agrees } from './comparison.ts';
 import type { SimNode } from './sim-node.ts';
@@ -22,15 +21,18 @@ const NAMED = 'named:';
 
 /** Returns false if entries were lost before they were archived, so that an operator must start a new archive. */
 export async function checkArchive(world: World, members: readonly SimNode[], random: Random): Promise<boolean> {
-  const store = world.cluster.archive;
-  if (store?.isConfigured !== true) return true;
+  if (world.cluster.archive?.isConfigured !== true) return true;
   let isWhole = true;
   for (const partition of world.partitions) {
-    const archive = defined(store.checkers.get(partition.number), 'the archive of a partition');
     await writeUntilSnapshot(world, partition, members);
-    isWhole = (await checkRetention(world, { partition, archive, members })) && isWhole;
+    if (await checkCatchUp(world, partition, members)) await checkRetention(world, partition, members);
+    else isWhole = false;
   }
-  if (isWhole && world.plan.archive?.losesKeys === true) await checkRebuild(world, members, random);
+  if (isWhole && world.plan.archive?.losesKeys === true) {
+    await checkRebuild(world, members, random);
+    // The rebuild wrote more entries. A node that installed a snapshot can serve them only once they are archived.
+    for (const partition of world.partitions) isWhole = (await checkCatchUp(world, partition, members)) && isWhole;
+  }
   for (const partition of world.partitions) await checkKeys(world, partition, members);
   return isWhole;
 }
@@ -59,15 +61,10 @@ async function writeUntilSnapshot(world: World, { number, checker, clients }: Si
   );
 }
 
-async function checkRetention(
-  world: World,
-  {
-    partition,
-    archive,
-    members,
-  }: { readonly partition: SimPartition; readonly archive: ArchiveChecker; readonly members: readonly SimNode[] },
-): Promise<boolean> {
+/** The archive must reach the end of the log. Returns false if no node has the entries that it needs next. */
+async function checkCatchUp(world: World, partition: SimPartition, members: readonly SimNode[]): Promise<boolean> {
   const { number, checker } = partition;
+  const archive = defined(world.cluster.archive?.checkers.get(number), 'the archive of a partition');
   const storages = () => members.flatMap((node) => node.door(number)?.service.storageStatus() ?? []);
   const isLost = (index: number) =>
     storages().every(({ firstIndex, damage }) => index < firstIndex || damage.some(({ from, to }) => from <= index && index <= to));
@@ -78,10 +75,11 @@ async function checkRetention(
     () => agrees(world, partition, members) && (isArchived() || hasGap()),
     (suffix) => world.report('archive', `the archive ends at entry ${archive.lastIndex} ${suffix}`),
   );
-  if (hasGap()) {
-    world.coverage.hit('archive: unarchived entries are lost');
-    return false;
-  }
+  if (hasGap()) world.coverage.hit('archive: unarchived entries are lost');
+  return !hasGap();
+}
+
+async function checkRetention(world: World, { number }: SimPartition, members: readonly SimNode[]): Promise<void> {
   const exceeding = () => members.filter((node) => node.files?.excessThrough(number) !== undefined).map(({ id }) => id);
   await wait(
     world,
@@ -89,7 +87,6 @@ async function checkRetention(
     (suffix) => world.report('retention', `the log of ${exceeding().join(', ')} exceeds its retention bound ${suffix}`),
   );
   world.coverage.hit('archive: logs are within their bound');
-  return true;
 }
 
 /**
