@@ -44,6 +44,9 @@ storage:
 #   endpoint: https://s3.example.com # only for a store other than AWS
 #   pathStyle: true # the default with an endpoint
 #   credentials: static # the AWS_* variables or a profile; or instance, container, web-identity
+#   proxy: http://proxy.example.com:3128 # only if the store cannot be reached directly
+#   serverSideEncryption: aws:kms # only if the bucket policy requires it; or AES256, aws:kms:dsse
+#   kmsKeyId: alias/ledger
 #   keyFile: archive.key # encrypts the archive; keep a copy outside the site
 #   cache: 128MiB
 

@@ -4,6 +4,7 @@ import * as z from 'zod';
 import { DEFAULT_STORAGE_OPTIONS } from '../../consensus/ports/storage-options.ts';
 import { ACCOUNTS_MEMORY_BYTES, DEFAULT_CLUSTER_LIMITS, MEMBERS_MAX, PARTITIONS_MAX } from '../../consensus/vocabulary/limits.ts';
 import { isAddress, isNodeId } from '../../consensus/vocabulary/node-id.ts';
+import { SERVER_SIDE_ENCRYPTIONS } from '../../log/archive/stores/object-store.ts';
 import { LIMITS_ROLES } from '../../rpc/clients/account-guard.ts';
 import { DEFAULT_CLIENT_LIMITS } from '../../rpc/limits/client-usage.ts';
 import { bytesAmount, parseBytes, parseMilliseconds } from '../shared/units.ts';
@@ -192,6 +193,8 @@ const storage = z.strictObject({
 const isHttpUrl = (url: string): boolean => URL.canParse(url) && /^https?:$/.test(new URL(url).protocol);
 
 const ARCHIVE_URL = 'expected s3://bucket/prefix or file:///path';
+const STORE_PROXY = 'expected an HTTP or HTTPS URL without credentials, e.g. http://proxy.example.com:3128';
+const KMS_KEY = 'expected the id, alias or ARN of a KMS key';
 const STORE_ENDPOINT = 'expected an HTTP or HTTPS URL without credentials, e.g. https://s3.example.com';
 const STORE_CREDENTIALS = ['static', 'instance', 'container', 'web-identity'] as const;
 
@@ -229,6 +232,30 @@ const archive = z.strictObject({
       description:
         'The source of the credentials. `static` uses the `AWS_*` variables or the shared credentials file. The others contact the instance metadata service, the container credentials endpoint, or STS.',
       default: 'static',
+    }),
+  proxy: z
+    .string(STORE_PROXY)
+    .refine((url) => isHttpUrl(url) && !url.includes('@'), STORE_PROXY)
+    .optional()
+    .meta({
+      title: 'URL',
+      description: 'The HTTP proxy through which the node reaches the store and STS.',
+      defaultText: 'with `NODE_USE_ENV_PROXY=1`, `HTTPS_PROXY` or `HTTP_PROXY` unless `NO_PROXY` exempts the host; otherwise none',
+    }),
+  serverSideEncryption: z
+    .enum(SERVER_SIDE_ENCRYPTIONS, `expected one of ${SERVER_SIDE_ENCRYPTIONS.join(', ')}`)
+    .optional()
+    .meta({
+      description: 'The server-side encryption that every upload requests, in the header `x-amz-server-side-encryption`.',
+      defaultText: "`aws:kms` with `archive.kmsKeyId`, and otherwise the bucket's default",
+    }),
+  kmsKeyId: z
+    .string(KMS_KEY)
+    .regex(/^[!-~]+$/, KMS_KEY)
+    .optional()
+    .meta({
+      description: 'The id, alias or ARN of the KMS key for `aws:kms` or `aws:kms:dsse`.',
+      defaultText: 'the key that the store selects',
     }),
   keyFile: path('a file').optional().meta({
     description: 'The file with the key that encrypts the archive. Without the key, the archive cannot be read or restored.',

@@ -26,6 +26,7 @@ export interface ArchiveSource {
     readonly region?: string | undefined;
     readonly pathStyle?: boolean | undefined;
     readonly credentials?: (typeof CREDENTIALS)[number] | undefined;
+    readonly proxy?: string | undefined;
   };
   /** The absolute path of the key of an encrypted archive. */
   readonly keyFile?: string | undefined;
@@ -68,9 +69,9 @@ export async function readArchiveSource(disk: Disk, directory: string, names: Re
 }
 
 export function archiveSourceJson({ settings, keyFile, earlier }: ArchiveSource): Record<string, unknown> {
-  const { url, endpoint, region, pathStyle, credentials } = settings;
+  const { url, endpoint, region, pathStyle, credentials, proxy } = settings;
   return {
-    settings: { url, endpoint, region, pathStyle, credentials },
+    settings: { url, endpoint, region, pathStyle, credentials, proxy },
     keyFile,
     earlier: earlier.map((archive) => ({
       url: archive.url,
@@ -95,6 +96,7 @@ export function archiveSourceOf(body: Record<string, unknown>): ArchiveSource {
       ...optionalString(settings, 'region'),
       ...(pathStyle === undefined ? {} : { pathStyle }),
       ...(credentials === undefined ? {} : { credentials }),
+      ...optionalString(settings, 'proxy'),
     },
     ...optionalString(body, 'keyFile'),
     earlier: listOf(body.earlier)

@@ -21,6 +21,9 @@ export interface ArchiveFlags {
   readonly s3Region?: string | undefined;
   readonly s3PathStyle?: boolean | undefined;
   readonly s3Credentials?: StoreSettings['credentials'];
+  readonly s3Proxy?: string | undefined;
+  readonly s3ServerSideEncryption?: StoreSettings['serverSideEncryption'];
+  readonly s3KmsKeyId?: string | undefined;
   readonly keyFile?: string | undefined;
 }
 
@@ -61,8 +64,8 @@ function isLocalName(url: string): boolean {
   return existsSync(resolve(url));
 }
 
-function backupAt(directory: string, { s3Endpoint, s3Region, s3PathStyle, s3Credentials, keyFile }: ArchiveFlags): Location {
-  if ((s3Endpoint ?? s3Region ?? s3PathStyle ?? s3Credentials ?? keyFile) === undefined) return { kind: 'backup', directory };
+function backupAt(directory: string, flags: ArchiveFlags): Location {
+  if ([flags.keyFile, ...Object.values(s3SettingsOf(flags))].every((value) => value === undefined)) return { kind: 'backup', directory };
   throw usageError(
     `--key-file and the --s3 flags apply only to archives, and ${directory} is not one`,
     'omit them, or give the URL of an archive: s3://bucket/prefix or file:///path',
@@ -92,15 +95,19 @@ export function accessOf(location: ArchiveUrl, flags: ArchiveFlags, configured?:
     isKeyOptional: flags.keyFile === undefined && !isConfigured(url, configured),
   };
   if (location.kind === 'file') return { settings: { url }, ...key };
-  const section = configured?.settings;
-  const settings = {
-    url,
+  return { settings: { url, ...s3SettingsOf(flags, configured?.settings) }, ...key };
+}
+
+function s3SettingsOf(flags: ArchiveFlags, section?: StoreSettings): Omit<StoreSettings, 'url'> {
+  return {
     endpoint: flags.s3Endpoint ?? section?.endpoint,
     region: flags.s3Region ?? section?.region,
     pathStyle: flags.s3PathStyle ?? section?.pathStyle,
     credentials: flags.s3Credentials ?? section?.credentials,
+    proxy: flags.s3Proxy ?? section?.proxy,
+    serverSideEncryption: flags.s3ServerSideEncryption,
+    kmsKeyId: flags.s3KmsKeyId,
   };
-  return { settings, ...key };
 }
 
 /** Adds the endpoint and the region from variables or a profile, which the restored node may not have. */

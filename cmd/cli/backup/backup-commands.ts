@@ -1,5 +1,6 @@
 // Declares `backup save`, `backup verify` and `restore`, and their flags. Handlers are loaded on demand.
 import type { Argv } from 'yargs';
+import { SERVER_SIDE_ENCRYPTIONS } from '../../../log/archive/stores/object-store.ts';
 import { usageError } from '../../shared/exit.ts';
 import { type CommandHost, handler, OUTPUT, SHARED, text, texts, toggle } from '../common/flags.ts';
 
@@ -20,7 +21,15 @@ const ARCHIVE = {
     ...text('Source of the credentials (default: static, the AWS_* variables or the shared credentials file)'),
     choices: ['static', 'instance', 'container', 'web-identity'],
   },
+  's3-proxy': text('URL of an HTTP proxy for the store (with NODE_USE_ENV_PROXY=1: HTTPS_PROXY or HTTP_PROXY, and NO_PROXY)'),
   'key-file': text('File with the key of an encrypted archive'),
+} as const;
+const UPLOADS = {
+  's3-server-side-encryption': {
+    ...text("Server-side encryption of uploads (default: aws:kms with --s3-kms-key-id, and otherwise the bucket's)"),
+    choices: SERVER_SIDE_ENCRYPTIONS,
+  },
+  's3-kms-key-id': text('Id, alias or ARN of the KMS key for server-side encryption'),
 } as const;
 
 export function addBackupCommands(parser: Argv, host: CommandHost): Argv {
@@ -48,6 +57,7 @@ function addBackup(parser: Argv, { context, done }: CommandHost): Argv {
                 nargs: 1,
               })
               .options(ARCHIVE)
+              .options(UPLOADS)
               .example('$0 backup save /backup/ledger', 'a full backup first, then incremental ones')
               .example('$0 backup save s3://bucket/ledger', 'the same into an archive')
               .example('$0 backup save /backup/left --from-data /var/lib/ledgerline', 'from a surviving disk of a lost cluster')

@@ -1,10 +1,10 @@
-// Checks a node's archives from its machine: the store responds, the key fits, and the archive is the expected one. It
-// only reads, so it cannot show that the credentials allow uploads. archive.ts reports failed uploads.
+// Checks a node's archives from its machine: the store responds, the key fits, the archive is the expected one, and an
+// S3 store enforces conditional writes. It writes only the store's probe object. archive.ts reports failed uploads.
 import { stat } from 'node:fs/promises';
 import { openArchive, readKeyFile } from '../../../log/archive/archive.ts';
 import { type Archive, ArchiveError } from '../../../log/archive/archive-types.ts';
-import { StoreError } from '../../../log/archive/stores/object-store.ts';
-import { openStore, parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
+import { AccessDeniedError, StoreError } from '../../../log/archive/stores/object-store.ts';
+import { checkStoreWrites, openStore, parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
 import { readDataDirectory } from '../../../log/data-directory.ts';
 import { hasCode } from '../../../log/format/errors.ts';
 import type { ArchiveSource } from '../../../log/identity/archive-source-file.ts';
@@ -40,6 +40,8 @@ async function ownFinding(location: Location, cluster: string | undefined, { con
   if (parsed.kind === 'file' && pid === undefined && (await isMissing(parsed.path)))
     return warn(`${url} does not exist, and the node creates it when it starts`, 'if it belongs on another volume, mount that first');
   const archive = await inspect(location, { key, env });
+  // Nothing is written to the archive of another cluster.
+  if (archive === undefined || archive.identity.cluster === cluster) await checkStoreWrites(location.settings, env);
   if (archive === undefined) {
     if (pid === undefined) return ok(`${url} is reachable, and holds no archive yet`);
     return warn(`${url} holds no archive, although the node is running`, 'restart it if the setting is new, or see ledgerline status');
@@ -91,6 +93,8 @@ function encryptionText({ isEncrypted }: Pick<Archive, 'isEncrypted'>): string {
 
 function failureOf(error: unknown): Finding {
   if (error instanceof ArchiveError) return fail(error.message, error.next);
+  // The operator's credentials may allow less than the node's.
+  if (error instanceof AccessDeniedError) return warn(error.message, "if these are not the node's credentials, run doctor with those");
   if (error instanceof StoreError) return fail(error.message, RUNBOOK);
   throw error;
 }

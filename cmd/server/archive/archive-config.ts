@@ -56,6 +56,8 @@ export function archiveConfigOf(section: Section, { data, origin, pathAt, config
   // A node refuses to start if its data directory contains an unknown file.
   if (location.kind === 'file' && `${location.path}${sep}`.startsWith(`${data}${sep}`))
     throw configError(`${origin}: archive.url: expected a directory outside node.data, found ${location.path}`);
+  if (settings.kmsKeyId !== undefined && settings.serverSideEncryption === 'AES256')
+    throw configError('archive.kmsKeyId: expected no key, because archive.serverSideEncryption is AES256');
   return {
     settings: { ...settings, url: location.url },
     keyFile: keyFile === undefined ? undefined : pathAt('archive.keyFile', keyFile),

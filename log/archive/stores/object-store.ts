@@ -1,5 +1,7 @@
 // The interface of the object store that holds an archive. Names are relative to the archive's URL, and use `/`.
 
+export const SERVER_SIDE_ENCRYPTIONS = ['AES256', 'aws:kms', 'aws:kms:dsse'] as const;
+
 /** The location of an archive, and how to reach it. It contains no secret. */
 export interface StoreSettings {
   /** `s3://bucket/prefix` or `file:///path`. */
@@ -15,6 +17,12 @@ export interface StoreSettings {
    * the instance metadata service, the container credentials endpoint, or STS.
    */
   readonly credentials?: 'static' | 'instance' | 'container' | 'web-identity' | undefined;
+  /** The URL of an HTTP proxy, without credentials. Default: with `NODE_USE_ENV_PROXY=1`, `HTTPS_PROXY` or `HTTP_PROXY`. */
+  readonly proxy?: string | undefined;
+  /** The encryption that uploads request. Default: `aws:kms` if there is a `kmsKeyId`, and otherwise the bucket's. */
+  readonly serverSideEncryption?: (typeof SERVER_SIDE_ENCRYPTIONS)[number] | undefined;
+  /** The id, alias or ARN of the KMS key for server-side encryption. */
+  readonly kmsKeyId?: string | undefined;
 }
 
 export interface StoreOptions {
@@ -34,6 +42,9 @@ export class StoreError extends Error {
 
 /** The object exists, but is in a storage class from which an operator must restore it before it can be read. */
 export class ColdObjectError extends StoreError {}
+
+/** The store refused a request, because of the credentials or a policy. */
+export class AccessDeniedError extends StoreError {}
 
 export interface Listing {
   /** The names of the objects directly in the directory, sorted. They do not include the directory. */

@@ -13,3 +13,15 @@ export async function openStore(settings: StoreSettings, options: StoreOptions):
   const { S3Store } = await import('./s3-store.ts');
   return S3Store.open(location, settings, options);
 }
+
+/**
+ * Checks that an S3 store accepts uploads and enforces conditional writes. Rejects with `AccessDeniedError` or another
+ * `StoreError`. It does nothing for a directory.
+ */
+export async function checkStoreWrites(settings: StoreSettings, env: StoreOptions['env']): Promise<void> {
+  const location = parseArchiveUrl(settings.url);
+  if (location.kind === 'file') return;
+  const { S3Store } = await import('./s3-store.ts');
+  const store = await S3Store.open(location, settings, { env, isReadOnly: false });
+  await store.checkWrites().finally(() => store.close());
+}

@@ -1,11 +1,10 @@
 // Sends S3 requests with timeouts and retries. The SDK's own retries are off, because they cover neither a response
 // body that breaks off nor a streamed request body.
 import { setMaxListeners } from 'node:events';
-import { Agent as HttpAgent } from 'node:http';
-import { Agent as HttpsAgent } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { S3Client, type S3ClientConfig } from '@aws-sdk/client-s3';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
+import { type Agents, agentsOf } from './http-agents.ts';
 import { StoreError } from './object-store.ts';
 import { type Failure, failureOf, isTransient, nextStepOf, S3Error } from './s3-failures.ts';
 import { SILENT_LOGGER } from './s3-logger.ts';
@@ -21,7 +20,7 @@ const TIMEOUTS_MAX = 3;
 const BACKOFF_MS = 100;
 const CREDENTIALS_TIMEOUT_MS = 15_000;
 const SOCKETS_MAX = 64;
-const DETAIL_LENGTH_MAX = 200;
+const DETAIL_LENGTH_MAX = 300;
 const TIMED_OUT = 'Timeout';
 
 export interface Attempt {
@@ -66,7 +65,7 @@ function quietClient(config: S3ClientConfig): S3Client {
 export class S3Connection {
   readonly #settings: S3Settings;
   readonly #client: S3Client;
-  readonly #agents: { readonly httpAgent: HttpAgent; readonly httpsAgent: HttpsAgent };
+  readonly #agents: Agents;
   readonly #closed = new AbortController();
   #credentials: Credentials | undefined;
   /** The longest wait in recent successful requests. It decays with each one. */
@@ -75,8 +74,7 @@ export class S3Connection {
   constructor(settings: S3Settings) {
     this.#settings = settings;
     setMaxListeners(0, this.#closed.signal);
-    const pool = { keepAlive: true, maxSockets: SOCKETS_MAX };
-    this.#agents = { httpAgent: new HttpAgent(pool), httpsAgent: new HttpsAgent({ ...pool, ca: settings.ca }) };
+    this.#agents = agentsOf(settings.proxy, { keepAlive: true, maxSockets: SOCKETS_MAX, ca: settings.ca }, this.#closed.signal);
     // The SDK reads every option that is omitted here from `process.env` or the shared config file.
     this.#client = quietClient({
       ...(settings.endpoint === undefined ? {} : { endpoint: settings.endpoint }),
@@ -185,9 +183,10 @@ export class S3Connection {
 
   #errorOf(action: string, failure: Failure): S3Error {
     const { code, status, detail } = failure;
-    const where = this.#settings.endpoint ?? `S3 in ${this.#settings.region}`;
+    const { endpoint, region, proxy } = this.#settings;
+    const where = `${endpoint ?? `S3 in ${region}`}${proxy === undefined ? '' : ` through the proxy ${proxy.origin}`}`;
     const what = status === undefined ? `the request to ${where} failed (${code})` : `${where} returned ${status} ${code}`;
-    return new S3Error(`cannot ${action}: ${this.#redact(`${what}: ${detail}`)}. ${nextStepOf(failure)}`, failure);
+    return new S3Error(`cannot ${action}: ${this.#redact(`${what}: ${detail}`)}. ${nextStepOf(failure, this.#settings)}`, failure);
   }
 
   /** A store's error message may quote the request. */

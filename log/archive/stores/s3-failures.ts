@@ -1,6 +1,7 @@
 // Classifies failed S3 requests: whether to retry, and what the operator should do.
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { StoreError } from './object-store.ts';
+import type { S3Settings } from './s3-settings.ts';
 
 /** It has no `cause`, because the SDK's errors contain the signed request, including the session token. */
 export class S3Error extends StoreError {
@@ -37,7 +38,12 @@ const NEXT_STEPS: readonly (readonly [RegExp, string])[] = [
   [/InvalidAccessKeyId|SignatureDoesNotMatch|Token/, 'Check that the credentials are correct and have not expired'],
   [/RequestTimeTooSkewed/, "Synchronize this machine's clock"],
   [/InvalidObjectState/, 'Restore the object from its archival storage class, and remove the lifecycle rule that moved it'],
-  [/^40[13]/, 'Check the credentials, and allow s3:ListBucket on the bucket and s3:GetObject and s3:PutObject on the prefix'],
+  [/KMS/, 'Check the KMS key, and allow kms:GenerateDataKey and kms:Decrypt on it'],
+  [
+    /^40[13]/,
+    'Check the credentials, allow s3:ListBucket on the bucket and s3:GetObject and s3:PutObject on the prefix, and set the ' +
+      'server-side encryption that the bucket policy requires',
+  ],
   [/^501/, NEEDS_CONDITIONAL_WRITES],
   [/^412/, 'The object was replaced during the read: check what else writes to the archive'],
   [/^(429|5\d\d)/, 'The store is overloaded or failing: check its health'],
@@ -69,7 +75,15 @@ export function isTransient({ code, status }: Failure): boolean {
   return (status >= 500 && status !== 501) || [408, 409, 429].includes(status) || TRANSIENT_CODES.test(code);
 }
 
-export function nextStepOf({ code, status }: Pick<Failure, 'code' | 'status'>): string {
+export function nextStepOf(
+  { code, status }: Pick<Failure, 'code' | 'status'>,
+  route?: Pick<S3Settings, 'proxy' | 'hasAmbientProxy'>,
+): string {
+  const isUnreachable = status === 407 || (status === undefined && !TLS_CODES.test(code));
+  if (isUnreachable && route?.proxy !== undefined)
+    return 'Check that the proxy is running, accepts the credentials, and allows the endpoint';
+  if (isUnreachable && route?.hasAmbientProxy)
+    return 'Check that the endpoint is reachable, or set NODE_USE_ENV_PROXY=1 to use the proxy in HTTPS_PROXY or HTTP_PROXY';
   return (
     NEXT_STEPS.find(([pattern]) => pattern.test(`${status} ${code}`))?.[1] ?? 'Check that the endpoint is reachable and is an S3 service'
   );

@@ -1,13 +1,15 @@
 // Temporary credentials from the instance metadata service, a container's credentials endpoint, or STS. This module is
 // loaded only if the configuration selects one of them. The SDK's providers cache and refresh the credentials.
 import { fromHttp, fromInstanceMetadata, fromTokenFile } from '@aws-sdk/credential-providers';
-import { StoreError, type StoreOptions } from './object-store.ts';
+import { agentsOf } from './http-agents.ts';
+import { StoreError } from './object-store.ts';
+import { awsEndpointOf, type ProxySources, proxyOf } from './proxy-settings.ts';
 import { SILENT_LOGGER } from './s3-logger.ts';
 
 /** Throws `StoreError` if a required variable is missing. Makes no request until the result is called. */
 export function roleCredentials(
   kind: 'instance' | 'container' | 'web-identity',
-  { env, region }: { readonly env: StoreOptions['env']; readonly region: string },
+  { env, setting, region }: ProxySources & { readonly region: string },
 ): ReturnType<typeof fromHttp> {
   const logger = SILENT_LOGGER;
   const missing = (variables: string): StoreError =>
@@ -28,6 +30,8 @@ export function roleCredentials(
   }
   if (!env.AWS_WEB_IDENTITY_TOKEN_FILE || !env.AWS_ROLE_ARN) throw missing('AWS_WEB_IDENTITY_TOKEN_FILE and AWS_ROLE_ARN');
   const endpoint = env.AWS_ENDPOINT_URL_STS || env.AWS_ENDPOINT_URL;
+  // Unlike the other two services, STS is outside the machine.
+  const proxy = proxyOf(URL.parse(endpoint ?? '') ?? new URL(awsEndpointOf('sts', region)), { env, setting });
   return fromTokenFile({
     logger,
     webIdentityTokenFile: env.AWS_WEB_IDENTITY_TOKEN_FILE,
@@ -38,7 +42,7 @@ export function roleCredentials(
       region,
       defaultsMode: 'standard',
       ignoreConfiguredEndpointUrls: true,
-      requestHandler: { connectionTimeout: 3000, socketTimeout: 5000 },
+      requestHandler: { ...agentsOf(proxy, {}), connectionTimeout: 3000, socketTimeout: 5000 },
       ...(endpoint ? { endpoint } : {}),
     },
   });

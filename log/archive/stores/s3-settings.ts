@@ -1,10 +1,11 @@
-// Resolves the endpoint, region, CA and credentials of an S3 store. It replaces the SDK's default chain, which would
-// contact the instance metadata service, assume roles and run programs without being asked to.
+// Resolves the endpoint, region, proxy, CA and credentials of an S3 store. It replaces the SDK's default chain, which
+// would contact the instance metadata service, assume roles and run programs without being asked to.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { hasCode } from '../../format/errors.ts';
 import { StoreError, type StoreOptions, type StoreSettings } from './object-store.ts';
+import { ambientProxyOf, awsEndpointOf, type ProxySources, proxyOf, type Target } from './proxy-settings.ts';
 
 type Environment = StoreOptions['env'];
 
@@ -14,11 +15,22 @@ export interface Credentials {
   readonly sessionToken?: string;
 }
 
+/** The parameters of an upload that request server-side encryption. */
+export interface Encryption {
+  readonly ServerSideEncryption: StoreSettings['serverSideEncryption'];
+  readonly SSEKMSKeyId: string | undefined;
+}
+
 export interface S3Settings {
   /** `undefined` selects the AWS endpoint of the region. */
   readonly endpoint: string | undefined;
   readonly region: string;
   readonly isPathStyle: boolean;
+  /** `undefined` for a direct connection. The URL may contain credentials. */
+  readonly proxy: URL | undefined;
+  /** Whether the variables name a proxy for the store, even if they do not apply. */
+  readonly hasAmbientProxy: boolean;
+  readonly encryption: Encryption;
   /** PEM certificates that replace the default roots. */
   readonly ca: string | undefined;
   /** Returns the current credentials. It is called before every request. */
@@ -29,15 +41,23 @@ export interface S3Settings {
 export async function resolveSettings(settings: StoreSettings, env: Environment): Promise<S3Settings> {
   const profile = await readProfile(env);
   const ambient = ambientLocation(env, profile);
-  const endpoint = settings.endpoint ?? ambient.endpoint;
+  const endpointText = settings.endpoint ?? ambient.endpoint;
+  const endpoint = endpointText === undefined ? undefined : checkEndpoint(endpointText);
   const region = settings.region ?? ambient.region ?? 'us-east-1';
   if (!/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/i.test(region)) throw new StoreError('the S3 region is invalid. Use a name such as eu-west-1');
+  const isPathStyle = settings.pathStyle ?? endpoint !== undefined;
+  const { protocol, hostname, port } = new URL(endpoint ?? awsEndpointOf('s3', region));
+  const target: Target = { protocol, port, hostname: isPathStyle ? hostname : `${settings.url.split('/')[2]}.${hostname}` };
+  const sources = { setting: settings.proxy, env };
   return {
-    endpoint: endpoint === undefined ? undefined : checkEndpoint(endpoint),
+    endpoint,
     region,
-    isPathStyle: settings.pathStyle ?? endpoint !== undefined,
+    isPathStyle,
+    proxy: proxyOf(target, sources),
+    hasAmbientProxy: ambientProxyOf(target, env) !== undefined,
+    encryption: encryptionOf(settings),
     ca: await readCa(env.AWS_CA_BUNDLE || profile.get('ca_bundle')),
-    credentials: await credentialSource(settings.credentials ?? 'static', { env, region }),
+    credentials: await credentialSource(settings.credentials ?? 'static', { ...sources, region }),
   };
 }
 
@@ -52,6 +72,12 @@ function ambientLocation(env: Environment, profile: ReadonlyMap<string, string>)
     endpoint: env.AWS_ENDPOINT_URL_S3 || env.AWS_ENDPOINT_URL || profile.get('endpoint_url'),
     region: env.AWS_REGION || env.AWS_DEFAULT_REGION || profile.get('region'),
   };
+}
+
+function encryptionOf({ serverSideEncryption, kmsKeyId }: StoreSettings): Encryption {
+  if (kmsKeyId !== undefined && serverSideEncryption === 'AES256')
+    throw new StoreError('the server-side encryption AES256 uses no KMS key. Select aws:kms, or omit the key');
+  return { ServerSideEncryption: serverSideEncryption ?? (kmsKeyId === undefined ? undefined : 'aws:kms'), SSEKMSKeyId: kmsKeyId };
 }
 
 function checkEndpoint(text: string): string {
@@ -114,7 +140,7 @@ function sectionOf(text: string, section: string): [string, string][] {
 
 async function credentialSource(
   kind: NonNullable<StoreSettings['credentials']>,
-  context: { readonly env: Environment; readonly region: string },
+  context: ProxySources & { readonly region: string },
 ): Promise<() => Promise<Credentials>> {
   if (kind !== 'static') return (await import('./s3-roles.ts')).roleCredentials(kind, context);
   let latest = await staticCredentials(context.env);

@@ -3,6 +3,7 @@
 import type { Readable } from 'node:stream';
 import { GetObjectCommand, ListObjectsV2Command } from '@aws-sdk/client-s3';
 import {
+  AccessDeniedError,
   ColdObjectError,
   type Listing,
   type ObjectStore,
@@ -14,7 +15,7 @@ import {
 import { checkName, listingOf } from './objects.ts';
 import { S3Connection } from './s3-connection.ts';
 import { COLD_OBJECT, NEEDS_CONDITIONAL_WRITES, nextStepOf, S3Error } from './s3-failures.ts';
-import { resolveSettings } from './s3-settings.ts';
+import { type Encryption, resolveSettings, type S3Settings } from './s3-settings.ts';
 import { PART_BYTES, partsOf, putObject, putParts, required, type Upload } from './s3-uploads.ts';
 
 const PROBE_NAME = '.conditional-write-probe';
@@ -43,18 +44,20 @@ export class S3Store implements ObjectStore {
   readonly url: string;
   readonly #location: Location;
   readonly #connection: S3Connection;
+  readonly #encryption: Encryption;
   readonly #isReadOnly: boolean;
   readonly #probes = new Map<'single' | 'multipart', Promise<void>>();
 
-  private constructor(location: Location, connection: S3Connection, options: StoreOptions) {
+  private constructor(location: Location, settings: S3Settings, options: StoreOptions) {
     this.url = location.url;
     this.#location = location;
-    this.#connection = connection;
+    this.#connection = new S3Connection(settings);
+    this.#encryption = settings.encryption;
     this.#isReadOnly = options.isReadOnly;
   }
 
   static async open(location: Location, settings: StoreSettings, options: StoreOptions): Promise<S3Store> {
-    return new S3Store(location, new S3Connection(await resolveSettings(settings, options.env)), options);
+    return new S3Store(location, await resolveSettings({ ...settings, url: location.url }, options.env), options);
   }
 
   async create(name: string, content: Uint8Array | StreamedContent): Promise<'created' | 'exists'> {
@@ -125,6 +128,16 @@ export class S3Store implements ObjectStore {
     }
   }
 
+  /** Runs the probes that precede the first uploads. It writes only the probe object. */
+  async checkWrites(): Promise<void> {
+    try {
+      await this.#probe('single');
+      await this.#probe('multipart');
+    } catch (error) {
+      throw error instanceof S3Error && error.status === 403 ? new AccessDeniedError(error.message) : error;
+    }
+  }
+
   close(): void {
     this.#connection.close();
   }
@@ -140,7 +153,7 @@ export class S3Store implements ObjectStore {
 
   #uploadOf(name: string): Upload {
     const object = { Bucket: this.#location.bucket, Key: this.#location.prefix + name };
-    return { connection: this.#connection, action: `create ${this.url}/${name}`, object };
+    return { connection: this.#connection, action: `create ${this.url}/${name}`, object, encryption: this.#encryption };
   }
 
   /** Requires the store to refuse a write to an existing object. Only a success is remembered. */

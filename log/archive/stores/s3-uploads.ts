@@ -14,6 +14,7 @@ import { StoreError, type StreamedContent } from './object-store.ts';
 import { piecesOf } from './objects.ts';
 import type { Attempt, S3Connection } from './s3-connection.ts';
 import { S3Error } from './s3-failures.ts';
+import type { Encryption } from './s3-settings.ts';
 
 /** Larger objects are uploaded in parts. S3 requires 5 MiB to 5 GiB in every part except the last. */
 export const PART_BYTES = 8 << 20;
@@ -33,6 +34,7 @@ export interface Upload {
   readonly connection: S3Connection;
   readonly action: string;
   readonly object: { readonly Bucket: string; readonly Key: string };
+  readonly encryption: Encryption;
 }
 
 /** The part size that keeps an object within the limits of S3. */
@@ -99,7 +101,10 @@ function existsIfRefused(error: unknown): 'exists' {
 
 export function putObject(upload: Upload, bytes: Uint8Array): Promise<'created' | 'exists'> {
   return sendBytes(upload, bytes, async ({ client, options }, body) => {
-    const { ETag } = await client.send(new PutObjectCommand({ ...upload.object, ...body, IfNoneMatch: '*' }), options);
+    const { ETag } = await client.send(
+      new PutObjectCommand({ ...upload.object, ...upload.encryption, ...body, IfNoneMatch: '*' }),
+      options,
+    );
     required(ETag, 'ETag');
     return 'created' as const;
   }).catch(existsIfRefused);
@@ -109,7 +114,7 @@ export function putObject(upload: Upload, bytes: Uint8Array): Promise<'created' 
 export async function putParts(upload: Upload, parts: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<'created' | 'exists'> {
   const { connection, action, object } = upload;
   const UploadId = await connection.request({ action }, async ({ client, options }) =>
-    required((await client.send(new CreateMultipartUploadCommand(object), options)).UploadId, 'UploadId'),
+    required((await client.send(new CreateMultipartUploadCommand({ ...object, ...upload.encryption }), options)).UploadId, 'UploadId'),
   );
   let outcome: 'created' | 'exists' | undefined;
   try {

@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { startForwardProxy } from '../../support/forward-proxy.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { command, commandInProcess, ready, startCluster, temporaryDirectory } from '../../support/processes.ts';
 import { TestS3 } from '../../support/s3.ts';
@@ -21,15 +22,19 @@ test('a cluster is saved to an encrypted archive, verified, and restored from it
   ];
   const [url, keyFile] = [s3.newUrl(), join(directory, 'key')];
   await writeFile(keyFile, 'ab'.repeat(32));
+  const front = await s3.proxy(context);
+  const proxy = await startForwardProxy(context, { destination: front.endpoint });
   const run = async (args: readonly string[], env = s3.readOnlyEnv): Promise<string> => {
-    const { code, out, err } = await commandInProcess([...args, '--key-file', keyFile], { url: cluster.url, env });
+    const { code, out, err } = await commandInProcess([...args, '--key-file', keyFile, '--s3-proxy', proxy.url], { url: cluster.url, env });
     assert.equal(code, 0, out + err);
     return out;
   };
   await using ledger = await Ledgerline.connect(cluster.url);
   const put = (key: string) => ledger.submit({ type: 'pay', key, deltas: [{ put: `balance/${key}`, value: key }] });
   await put('a');
-  assert.match(await run(['backup', 'save', url, '--snapshot'], s3.env), /^1 transactions added/m);
+  assert.match(await run(['backup', 'save', url, '--snapshot', '--s3-server-side-encryption', 'AES256'], s3.env), /^1 transactions added/m);
+  const uploads = front.requests.filter(({ method }) => method === 'PUT');
+  assert.deepEqual(new Set(uploads.map(({ headers }) => headers['x-amz-server-side-encryption'])), new Set(['AES256']));
   await put('b');
   assert.match(await run(['backup', 'save', url], s3.env), /^1 transactions added/m);
 
@@ -50,6 +55,7 @@ test('a cluster is saved to an encrypted archive, verified, and restored from it
   for (const id of ['n2', 'n3']) await run(['restore', url, '--config', next.configFile(id), ...flags]);
   const source = await readFile(join(next.dataDirectory('n1'), 'archive-source'), 'utf8');
   assert.deepEqual([source.includes(s3.endpoint), source.includes(String(s3.readOnlyEnv.AWS_SECRET_ACCESS_KEY))], [true, false]);
+  assert.ok(source.includes(`"proxy":"${proxy.url}"`));
   for (const id of next.ids()) next.startNode(id);
   await ready(next, { everyNode: true });
   await using restored = await Ledgerline.connect(next.url);

@@ -65,6 +65,9 @@ test('unusable settings are refused with a next step and without secrets', async
     [{ endpoint: 'http://id:SECRET@127.0.0.1' }, KEYS, /must not contain credentials/],
     [{ endpoint: 'http://127.0.0.1?SECRET' }, KEYS, /query/],
     [{ endpoint: 'localhost:9000' }, KEYS, /not an HTTP or HTTPS URL/],
+    [{ proxy: 'http://id:SECRET@127.0.0.1' }, KEYS, /proxy setting must not contain credentials/],
+    [{}, { ...KEYS, NODE_USE_ENV_PROXY: '1', HTTPS_PROXY: 'socks5://id:SECRET@127.0.0.1' }, /proxy is not an HTTP or HTTPS URL/],
+    [{ serverSideEncryption: 'AES256', kmsKeyId: 'alias/ledger' }, KEYS, /uses no KMS key/],
     [{ region: 'a.b/' }, KEYS, /region is invalid/],
     [{}, { ...KEYS, AWS_CA_BUNDLE: join(HOME, 'missing') }, /cannot read the CA bundle/],
     [{}, { ...KEYS, AWS_CA_BUNDLE: join(HOME, '.aws', 'config') }, /contains no certificate/],
@@ -73,4 +76,30 @@ test('unusable settings are refused with a next step and without secrets', async
     await assert.rejects(resolveSettings({ url, ...settings }, env), { name: 'StoreError', message });
     await assert.rejects(resolveSettings({ url, ...settings }, env), (error) => !/\bSECRET\b/.test(String(error)));
   }
+});
+
+test('the proxy setting overrides the variables, which apply only with NODE_USE_ENV_PROXY=1', async () => {
+  const proxyOf = async (env: Record<string, string>, settings: Partial<StoreSettings> = {}): Promise<string | undefined> =>
+    (await resolveSettings({ url, ...settings }, { ...KEYS, ...env })).proxy?.origin;
+  const variables = { HTTPS_PROXY: at(1), HTTP_PROXY: '127.0.0.1:2' };
+  const enabled = { ...variables, NODE_USE_ENV_PROXY: '1' };
+  assert.equal(await proxyOf(variables), undefined);
+  assert.equal(await proxyOf(enabled), at(1));
+  assert.equal(await proxyOf(enabled, { endpoint: at(9) }), at(2));
+  assert.equal(await proxyOf({ ...enabled, https_proxy: at(3) }), at(3));
+  assert.equal(await proxyOf({ ...enabled, NO_PROXY: '*' }, { proxy: at(4) }), at(4));
+});
+
+test('NO_PROXY exempts domains, addresses, ranges and ports', async () => {
+  const cases: [endpoint: string | undefined, exempting: string[], other: string[]][] = [
+    [undefined, ['*', 'bucket.s3.us-east-1.amazonaws.com', '.amazonaws.com', 'a, *.AMAZONAWS.com:443'], ['', 'aws.com', 'com:80']],
+    ['https://s3.example:9000', ['s3.example', '.s3.example', 'a example:9000'], ['3.example', 's3.example:443', '10.0.0.0/8']],
+    ['https://10.1.2.3', ['10.1.2.3', '10.0.0.0/8'], ['10.1.2.30', '10.2.0.0/16', '10.0.0.0/33', '::/0', 'a/8']],
+    ['https://[fd00::1]', ['fd00::1', '[fd00::1]:443', 'fd00::/8'], ['fd00::2', 'fc00::/8']],
+  ];
+  for (const [endpoint, exempting, other] of cases)
+    for (const NO_PROXY of [...exempting, ...other]) {
+      const { proxy } = await resolveSettings({ url, endpoint }, { ...KEYS, NODE_USE_ENV_PROXY: '1', HTTPS_PROXY: at(1), NO_PROXY });
+      assert.equal(proxy === undefined, exempting.includes(NO_PROXY), `${endpoint} with ${NO_PROXY}`);
+    }
 });

@@ -7,11 +7,16 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { after, type TestContext, test } from 'node:test';
 import { inspect, promisify } from 'node:util';
+import { machineArchiveFindings } from '../../../cmd/cli/doctor/archive-store.ts';
+import { loadConfig } from '../../../cmd/server/server-config.ts';
+import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { ColdObjectError, type ObjectStore } from '../../../log/archive/stores/object-store.ts';
 import { parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
+import { resolveSettings } from '../../../log/archive/stores/s3-settings.ts';
 import { S3Store } from '../../../log/archive/stores/s3-store.ts';
 import { Authority } from '../../support/certificates.ts';
+import { startForwardProxy } from '../../support/forward-proxy.ts';
 import { assertHolds, bytesOf, LARGE_BYTES, openFor, streamed, testObjectStore } from '../../support/object-store-contract.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, temporaryDirectory, until } from '../../support/processes.ts';
@@ -246,4 +251,115 @@ s3Test('HTTPS requires a trusted certificate, and AWS_CA_BUNDLE names the CA', a
   const store = await openFor(t, { url, endpoint }, { env: { ...s3.env, AWS_CA_BUNDLE: authority.ca } });
   await store.create('one', ONE);
   await assertHolds(store, 'one', ONE);
+});
+
+s3Test('a store is reached through a proxy, with or without TLS on either connection', async ({ t, s3, url }) => {
+  const authority = await Authority.make(t);
+  const certificate = await authority.issueForLoopback();
+  const secure = await s3.proxy(t, certificate);
+  const [closed] = await freePorts(1);
+  for (const destination of [s3.endpoint, secure.endpoint])
+    for (const tls of [{}, { tls: certificate }]) {
+      const proxy = await startForwardProxy(t, { destination, login: 'user:p@ss', ...tls });
+      const endpoint = destination.replace(/\d+$/, String(closed));
+      const variable = destination === s3.endpoint ? 'HTTP_PROXY' : 'HTTPS_PROXY';
+      const env = {
+        ...s3.env,
+        AWS_CA_BUNDLE: authority.ca,
+        NODE_USE_ENV_PROXY: '1',
+        [variable]: proxy.url.replace('//', '//user:p%40ss@'),
+      };
+      const store = await openFor(t, { url: s3.newUrl(), endpoint }, { env });
+      await store.create('one', ONE);
+      await assertHolds(store, 'one', ONE);
+      assert.deepEqual((await store.list('')).objects, ['one']);
+      if (variable === 'HTTP_PROXY') assert.ok(proxy.requests.every((line) => line.includes(` ${endpoint}/`)));
+      else assert.deepEqual(new Set(proxy.requests), new Set([`CONNECT 127.0.0.1:${closed}`]));
+    }
+  const proxy = await startForwardProxy(t, { destination: secure.endpoint });
+  await assert.rejects((await openFor(t, { url, endpoint: secure.endpoint, proxy: proxy.url }, s3)).list(''), /set AWS_CA_BUNDLE/);
+});
+
+s3Test('a failure names the proxy without its password, or the variable that enables it', async ({ t, s3, url }) => {
+  const proxy = await startForwardProxy(t, { destination: s3.endpoint, login: 'user:right' });
+  const closed = `127.0.0.1:${await freePorts(1)}`;
+  const wrong = proxy.url.replace('//', '//user:hidden@');
+  const failures: [endpoint: string, Record<string, string>, RegExp][] = [
+    [
+      `http://${closed}`,
+      { NODE_USE_ENV_PROXY: '1', HTTP_PROXY: wrong },
+      /through the proxy http:\/\/127\S+ returned 407.*Check that the proxy/,
+    ],
+    [`https://${closed}`, { NODE_USE_ENV_PROXY: '1', HTTPS_PROXY: wrong }, /the proxy returned 407 for CONNECT.*Check that the proxy/],
+    [`https://${closed}`, { NODE_USE_ENV_PROXY: '1', HTTPS_PROXY: closed }, /ECONNREFUSED.*Check that the proxy is running/],
+    [`https://${closed}`, { HTTPS_PROXY: wrong }, /ECONNREFUSED.*set NODE_USE_ENV_PROXY=1/],
+  ];
+  await Promise.all(
+    failures.map(async ([endpoint, env, message]) => {
+      const store = await openFor(t, { url, endpoint }, { env: { ...s3.env, ...env } });
+      const printed = inspect(await store.list('').catch((error: unknown) => error));
+      assert.match(printed, message);
+      assert.doesNotMatch(printed, /hidden/);
+    }),
+  );
+});
+
+s3Test('web identity credentials are requested through the proxy', async ({ t, s3, proxy: sts, url }) => {
+  const keys = '<AccessKeyId>id</AccessKeyId><SecretAccessKey>key</SecretAccessKey><Expiration>2999-01-01T00:00:00Z</Expiration>';
+  const result = `<AssumeRoleWithWebIdentityResult><Credentials>${keys}</Credentials></AssumeRoleWithWebIdentityResult>`;
+  sts.inject({ kind: 'respond', status: 200, body: `<AssumeRoleWithWebIdentityResponse>${result}</AssumeRoleWithWebIdentityResponse>` });
+  const proxy = await startForwardProxy(t, { destination: sts.endpoint });
+  const token = join(await temporaryDirectory(t), 'token');
+  await writeFile(token, 'token');
+  const env = { AWS_WEB_IDENTITY_TOKEN_FILE: token, AWS_ROLE_ARN: 'arn:aws:iam::1:role/r', AWS_ENDPOINT_URL: s3.endpoint };
+  const settings = await resolveSettings({ url, credentials: 'web-identity', proxy: proxy.url }, env);
+  assert.equal((await settings.credentials()).accessKeyId, 'id');
+  assert.deepEqual(proxy.requests, [`POST ${s3.endpoint}/`]);
+});
+
+s3Test('every request that creates an object asks for the server-side encryption', async ({ t, s3, proxy, url }) => {
+  const header = 'x-amz-server-side-encryption';
+  const store = await openFor(t, { url, endpoint: proxy.endpoint, serverSideEncryption: 'AES256' }, s3);
+  const large = randomBytes(LARGE_BYTES);
+  await store.create('one', ONE);
+  await store.create('large', streamed(large));
+  await assertHolds(store, 'one', ONE);
+  await assertHolds(store, 'large', large);
+  // S3 rejects the header in any other request.
+  for (const { method, url, headers } of proxy.requests)
+    assert.equal(headers[header], method === 'GET' || url.includes('uploadId') ? undefined : 'AES256', `${method} ${url}`);
+
+  proxy.inject({ kind: 'error', status: 400, code: 'KMS.NotFoundException' });
+  const withKey = await openFor(t, { url, endpoint: proxy.endpoint, kmsKeyId: 'alias/ledger' }, s3);
+  await assert.rejects(withKey.create('two', ONE), /Check the KMS key/);
+  const { headers } = defined(proxy.requests.at(-1), 'a request');
+  assert.deepEqual([headers[header], headers[`${header}-aws-kms-key-id`]], ['aws:kms', 'alias/ledger']);
+});
+
+s3Test('doctor --config fails for a store without conditional writes, and writes only the probe', async ({ t, s3, proxy, url }) => {
+  const file = join(await temporaryDirectory(t), 'node.yaml');
+  const initialMembers = [{ id: 'n1', client: '127.0.0.1:7401', peer: '127.0.0.1:7501' }];
+  await writeFile(
+    file,
+    JSON.stringify({ node: { id: 'n1', data: 'data' }, cluster: { initialMembers }, archive: { url, endpoint: proxy.endpoint } }),
+  );
+  const check = async (env = s3.env): Promise<string> => {
+    const [finding] = await machineArchiveFindings({ config: await loadConfig(file, {}), env, pid: undefined });
+    proxy.heal();
+    return `${finding?.result} ${finding?.message}`;
+  };
+  assert.match(await check(), /^OK/);
+  assert.match(await check(s3.readOnlyEnv), /^WARN .*403 AccessDenied.*server-side encryption/);
+  const isPut = ({ method }: S3Request): boolean => method === 'PUT';
+  proxy.inject({ kind: 'respond', status: 200, body: '', headers: { etag: '"1"' } }, { when: isPut });
+  assert.match(await check(), /^FAIL .*ignores conditional writes, so/);
+  proxy.inject({ kind: 'error', status: 501, code: 'NotImplemented' }, { when: isPut });
+  assert.match(await check(), /^FAIL .*supports If-None-Match/);
+  const body = '<CompleteMultipartUploadResult><ETag>"1"</ETag></CompleteMultipartUploadResult>';
+  proxy.inject({ kind: 'respond', status: 200, body }, { when: isCompletion });
+  assert.match(await check(), /^FAIL .*ignores conditional writes in multipart uploads/);
+  assert.deepEqual(
+    (await s3.list(url)).map(({ name }) => name),
+    ['.conditional-write-probe'],
+  );
 });

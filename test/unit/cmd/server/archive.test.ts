@@ -61,6 +61,9 @@ test('an invalid archive section is refused without quoting a secret', () => {
     ['{ url: /mnt/archive }', /archive\.url: expected s3:/],
     ['{ url: "s3://id:hunter2@bucket/a" }', /archive\.url: .*must not contain credentials/],
     ['{ url: s3://bucket, endpoint: "https://id:hunter2@host" }', /archive\.endpoint: expected an HTTP/],
+    ['{ url: s3://bucket, proxy: "http://id:hunter2@host" }', /archive\.proxy: expected an HTTP/],
+    ['{ url: s3://bucket, serverSideEncryption: kms }', /archive\.serverSideEncryption: expected one of AES256/],
+    ['{ url: s3://bucket, serverSideEncryption: AES256, kmsKeyId: a }', /archive\.kmsKeyId: expected no key/],
     ['{ url: "file:///etc/ledgerline/data" }', /outside node\.data/],
     ['{ url: "file:///etc/ledgerline/x/../data/archive" }', /outside node\.data/],
   ] as const) {

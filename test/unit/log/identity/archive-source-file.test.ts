@@ -34,7 +34,8 @@ async function directoryWith(source: ArchiveSource): Promise<MemoryDisk> {
 }
 
 test('a data directory reports its archive source, with or without the optional settings', async () => {
-  for (const source of [SOURCE, { settings: { url: 'file:///archive' }, earlier: SOURCE.earlier }]) {
+  const withProxy = { ...SOURCE, settings: { ...SOURCE.settings, proxy: 'http://127.0.0.1:3128' } };
+  for (const source of [SOURCE, withProxy, { settings: { url: 'file:///archive' }, earlier: SOURCE.earlier }]) {
     const disk = await directoryWith(source);
     assert.deepEqual(await sourceOf(disk), source);
     assert.deepEqual((await takeInventory(disk, ROOT)).findings, []);
