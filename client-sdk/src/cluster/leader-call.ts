@@ -153,7 +153,6 @@ function isFinal(cluster: Cluster, refusal: WireRefusal, from: { readonly partit
       return false;
     case 'OVERLOADED':
     case 'NO_SPACE':
-    case 'SEEN_AHEAD':
       return false;
     default:
       return true;

@@ -2,6 +2,7 @@
 
 import { publicDecline } from '../../protocol/account-outcome.ts';
 import { decodeLookupResponse, decodeResolveResponse, encodeLookupRequest, encodeResolveRequest } from '../../protocol/codec.ts';
+import { creationOffsetOf } from '../../protocol/generated-key.ts';
 import type { WireKey } from '../../protocol/messages.ts';
 import type { AccountDecline } from '../../protocol/types/account-effects.ts';
 import type { CommittedTransaction, LookupAnswer, LookupOptions, ResolveAnswer } from '../api/api.ts';
@@ -39,9 +40,7 @@ export class KeyResolver {
   }
 
   async resolve(scope: CallScope, key: WireKey): Promise<ResolveAnswer> {
-    const { cluster } = this.#context;
-    const request = () => encodeResolveRequest({ hello: cluster.hello(), partition: scope.partition, key });
-    const answer = await callLeader(cluster, scope, { method: 'resolve', request, decode: decodeResolveResponse, writes: true });
+    const answer = await this.#requestResolve(scope, key);
     if (answer.kind === 'committed') return answer;
     if (answer.kind === 'void' || answer.code === 'VOID' || answer.decline !== undefined)
       return voidAnswer(answer.decline && publicDecline(answer.decline));
@@ -60,6 +59,26 @@ export class KeyResolver {
     return withScope(this.#context, limits, async (scope) =>
       searchKey(options, await endOfLog(this.#context.cluster, scope), (range) => this.#read(scope, range)),
     );
+  }
+
+  /**
+   * SEEN_AHEAD means that the node's log ends before the creation offset of the key. A deposed leader can be behind, so
+   * only the confirmed end of the log makes that final. Such a key is not void: it can commit once the log grows.
+   */
+  async #requestResolve(scope: CallScope, key: WireKey): Promise<ReturnType<typeof decodeResolveResponse>['answer']> {
+    const { cluster } = this.#context;
+    const request = () => encodeResolveRequest({ hello: cluster.hello(), partition: scope.partition, key });
+    for (let failures = 1; ; failures++) {
+      const answer = await callLeader(cluster, scope, { method: 'resolve', request, decode: decodeResolveResponse, writes: true });
+      if (answer.kind !== 'refused' || answer.code !== 'SEEN_AHEAD' || key.kind === 'named') return answer;
+      const committed = await endOfLog(cluster, scope);
+      const created = creationOffsetOf(key.bytes) ?? 0;
+      if (created > committed) {
+        const cause = `the key was generated at offset ${created}, but the log of partition ${scope.partition} ends at ${committed}`;
+        throw scope.failure('INVALID', `${cause}: check that it belongs to this partition and cluster`);
+      }
+      await scope.backoff(failures);
+    }
   }
 
   async #searchIn(scope: CallScope, key: Uint8Array): Promise<KeySearchResult> {

@@ -136,6 +136,15 @@ describe('calls', () => {
     assert.deepEqual([error.code, error.outcome, error.key], ['KEY_EXPIRED', 'unknown', key]);
   });
 
+  test('resolve retries if only the node that responded is behind the creation offset of the key', async () => {
+    await ledger.submit(PAYMENT);
+    const { key } = await ledger.submit(PAYMENT);
+    let refusals = 2;
+    cluster.node('n1').resolveScript = () =>
+      refusals-- > 0 ? { kind: 'refused', code: 'SEEN_AHEAD', outcome: 'none', offset: 0 } : { kind: 'committed', offset: 2 };
+    assert.deepEqual(await ledger.resolve(key), { kind: 'committed', offset: 2 });
+  });
+
   test('a resolve without a response has an unknown outcome', async () => {
     cluster.node('n1').resolveScript = () => ({ kind: 'refused', code: 'LEADERSHIP_LOST', outcome: 'unknown' });
     const error = await failureOf(ledger.resolve({ named: 'k' }, { deadlineMs: 300 }));
