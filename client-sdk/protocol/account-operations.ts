@@ -52,7 +52,7 @@ const OPEN: OperationDescription = {
       default: 0n,
       doc: 'The lowest allowed available balance. It may be negative, or `null` for no limit. Default: `0n`.',
       protoDoc: 'A limit, or "none". Empty: 0.',
-      httpDoc: 'The lowest allowed available balance, or null for no limit. Default: 0.',
+      httpDoc: 'The lowest allowed available balance, or `none` for no limit. Default: 0.',
     },
     max: {
       number: 4,
@@ -61,7 +61,7 @@ const OPEN: OperationDescription = {
       notBelow: 'min',
       doc: 'The highest allowed balance, including held credits. Default: `null`, which means no limit.',
       protoDoc: 'A limit, or "none". Empty: none. It must not be below `min`.',
-      httpDoc: 'The highest allowed balance, or null for no limit. Default: null.',
+      httpDoc: 'The highest allowed balance, or `none` for no limit. Default: `none`.',
     },
     metadata: {
       number: 5,
@@ -87,7 +87,7 @@ const UPDATE: OperationDescription = {
       optional: true,
       doc: 'The new lowest available balance, or `null` to remove the limit. The account may already be below it.',
       protoDoc: null,
-      httpDoc: 'The new lowest available balance, or null to remove the limit.',
+      httpDoc: 'The new lowest available balance, or `none` to remove the limit.',
     },
     max: {
       number: 3,
@@ -96,7 +96,7 @@ const UPDATE: OperationDescription = {
       notBelow: 'min',
       doc: 'The new highest balance, or `null` to remove the limit. The account may already be above it.',
       protoDoc: null,
-      httpDoc: 'The new highest balance, or null to remove the limit.',
+      httpDoc: 'The new highest balance, or `none` to remove the limit.',
     },
     status: { number: 4, type: 'enum', enumeration: ACCOUNT_STATUS, optional: true, doc: 'The new status.', httpDoc: null },
     metadata: {

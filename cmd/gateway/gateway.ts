@@ -18,6 +18,7 @@ import { HttpsPort } from './https-port.ts';
 import { OpenConnections } from './open-connections.ts';
 import { Readiness } from './readiness.ts';
 import { checkProtected, type GatewaySettings, hasAuthentication } from './settings.ts';
+import { ambiguityHandler } from './strict-mode.ts';
 import { TokenStore } from './token-store.ts';
 
 /** Longer than the idle timeout of common load balancers (60 s), so that they close a connection first. */
@@ -101,6 +102,7 @@ function createApp({ settings, log, tokens, https, pool, readiness, closing }: P
   const context: ApiContext = {
     authenticate: (request) => authenticate(request, credentials),
     ledgerFor: (caller, request) => pool.clientFor(caller, useOf(request)),
+    handleAmbiguity: ambiguityHandler(settings, log),
     deadlineMs: settings.cluster.deadlineMs,
     requestsMax: limits.requestsMax,
     streamsMax: limits.streamsMax,

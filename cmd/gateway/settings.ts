@@ -59,6 +59,8 @@ export interface GatewaySettings {
   /** Enables authentication by bearer token. */
   readonly tokensFile?: string | undefined;
   readonly isBehindProxy: boolean;
+  /** Refuses a request with an ambiguous value, instead of logging it. */
+  readonly isStrict: boolean;
   /** Lowercase names without ports, or `*`. */
   readonly allowedHosts: readonly string[];
   readonly limits: GatewayLimits;

@@ -85,9 +85,9 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
     description: 'Lists accounts, ordered by the UTF-8 bytes of their ids.',
     query: z.strictObject({ prefix, ...pageParameters, partition }),
     responses: json(schemas.AccountPage),
-    handle: async (ledger, { query: { prefix, cursor, limit, partition }, options }) => {
+    handle: async (ledger, { query: { prefix, cursor, limit, partition }, options, request }) => {
       const after = cursor === undefined ? undefined : nameOfCursor(cursor).toString();
-      const page = new Page(limit);
+      const page = new Page(request, limit);
       const last = await page.fill(ledger.accounts({ partition }).list({ ...options, prefix, after, limit: limit + 1 }), jsonText);
       return page.text(last && nameCursor(last.id));
     },
@@ -100,10 +100,10 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
     description: 'Lists the open holds from or to the account, oldest first.',
     query: z.strictObject({ ...pageParameters, id: idParameter, partition }),
     responses: json(schemas.HoldPage),
-    handle: async (ledger, { params, query, options }) => {
+    handle: async (ledger, { params, query, options, request }) => {
       const id = segmentOr(params.id, [query.id]);
       const accounts = ledger.accounts({ partition: query.partition });
-      const page = new Page(query.limit);
+      const page = new Page(request, query.limit);
       const last = await page.fill(accounts.holds(id, { ...options, after: query.cursor, limit: query.limit + 1 }), jsonText);
       if (page.isEmpty) await existingAccount(accounts, id, options);
       return page.text(last?.cursor);
@@ -126,7 +126,7 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
       partition,
     }),
     responses: { ...json(schemas.StatementPage), 'text/csv': z.string() },
-    handle: async (ledger, { params, query, options, stream }) => {
+    handle: async (ledger, { params, query, options, request, stream }) => {
       const id = segmentOr(params.id, [query.id]);
       const accounts = ledger.accounts({ partition: query.partition });
       const range = { ...options, since: query.since, until: query.until, newestFirst: query.newestFirst, after: query.cursor };
@@ -136,7 +136,7 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
           await sendCsv(out, await existingAccount(accounts, id, call), accounts.statement(id, call));
         });
       }
-      const page = new Page(query.limit);
+      const page = new Page(request, query.limit);
       const last = await page.fill(accounts.statement(id, { ...range, limit: query.limit + 1 }), lineText);
       if (page.isEmpty) await existingAccount(accounts, id, options);
       return page.text(last?.cursor);
@@ -166,12 +166,12 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
       partition,
     }),
     responses: json(schemas.TreePage),
-    handle: async (ledger, { query: { prefix, delimiters, cursor, limit, partition }, options }) => {
+    handle: async (ledger, { query: { prefix, delimiters, cursor, limit, partition }, options, request }) => {
       const after = cursor === undefined ? undefined : nameOfCursor(cursor).toString();
       // An extra child shows whether more follow. The largest page has no room for one, and may precede an empty page.
       const asked = Math.min(limit + 1, ACCOUNT_TREE_CHILDREN_MAX);
       const { offset, children } = await ledger.accounts({ partition }).tree({ ...options, prefix, delimiters, after, limit: asked });
-      const page = new Page(limit);
+      const page = new Page(request, limit);
       const last = (await page.fill(children, jsonText)) ?? children[asked - 1];
       return page.text(last && nameCursor(last.name), { offset });
     },

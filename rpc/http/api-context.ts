@@ -2,6 +2,7 @@
 import type { Ledgerline } from '@ledgerline/client';
 import type { FastifyRequest } from 'fastify';
 import type { Role } from '../roles.ts';
+import type { Ambiguity } from './ambiguous-values.ts';
 
 /** The roles that an HTTP caller can have. */
 export type CallerRole = Exclude<Role, 'node'>;
@@ -24,6 +25,8 @@ export interface ApiContext {
    * until the response to `request` has ended. Rejects with LedgerlineError.
    */
   ledgerFor(caller: HttpCaller, request: FastifyRequest): Ledgerline | Promise<Ledgerline>;
+  /** Called before a valid request with an ambiguous value is served. Throws a `Problem` to refuse the request. */
+  handleAmbiguity(ambiguity: Ambiguity, caller: HttpCaller, request: FastifyRequest): void;
   /** The deadline of each call to the cluster. */
   readonly deadlineMs: number;
   /** The maximum number of open event streams and exports, for each caller. */

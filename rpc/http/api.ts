@@ -4,8 +4,10 @@ import type { Server } from 'node:http';
 import type { ServerOptions as HttpsOptions } from 'node:https';
 import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { type FastifyHttpOptions, type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
+import { z } from 'zod';
 import { ROLES } from '../roles.ts';
 import { ACCOUNT_ROUTES } from './account-routes.ts';
+import { findAmbiguity } from './ambiguous-values.ts';
 import type { ApiContext, HttpCaller } from './api-context.ts';
 import { CLUSTER_ROUTES } from './cluster-routes.ts';
 import { badUrl, handleClientError, notFound, sendProblem } from './error-handlers.ts';
@@ -16,6 +18,7 @@ import { parseBody } from './json-body.ts';
 import { LOG_ROUTES } from './log-routes.ts';
 import { LOOKUP_ROUTES } from './lookup-routes.ts';
 import { openApiDocument } from './openapi.ts';
+import { resumedQuery } from './page-cursor.ts';
 import { Problem } from './problem.ts';
 import { STREAM_TIMING, Streams, type StreamTiming } from './response-stream.ts';
 import type { Call, Route } from './route.ts';
@@ -27,6 +30,7 @@ const JSON_TYPE = 'application/json; charset=utf-8';
 /** Above the 768 characters of a percent-encoded id, so that an id that is slightly too long gets a precise error. */
 const SEGMENT_LENGTH_MAX = 2_048;
 const CALLER = 'apiCaller';
+const BODY_BYTES = 'apiBodyBytes';
 
 /** Fastify's server options, such as `bodyLimit`, `loggerInstance` and `trustProxy`, and the following. */
 export interface ApiOptions extends FastifyHttpOptions<Server> {
@@ -53,12 +57,14 @@ export function createApi(context: ApiContext, { extend, streamTiming, ...server
     let body: unknown;
     try {
       body = request.is404 ? undefined : parseBody(bytes);
+      request.setDecorator(BODY_BYTES, bytes);
     } catch (error) {
       return done(error as Error);
     }
     done(null, body);
   });
   app.decorateRequest(CALLER, null);
+  app.decorateRequest(BODY_BYTES, null);
   const timing = { ...STREAM_TIMING, ...streamTiming };
   const streams = new Streams(context, timing);
   const inFlight = new InFlight({ requestsMax: context.requestsMax, stallMs: timing.stallMs });
@@ -85,9 +91,11 @@ function addRoute(
   { context, streams, inFlight }: { readonly context: ApiContext; readonly streams: Streams; readonly inFlight: InFlight },
 ): void {
   const options = { deadlineMs: context.deadlineMs };
+  const isList = route.query instanceof z.ZodObject && 'cursor' in route.query.shape;
   const callOf = (request: FastifyRequest, reply: FastifyReply): Call => {
     const caller = request.getDecorator<HttpCaller>(CALLER);
     checkEncoding(request.url);
+    if (isList) request.query = resumedQuery(request);
     return {
       params: route.params && checked(route.params, request.params, 'path'),
       query: checked(route.query, request.query, 'query'),
@@ -115,6 +123,8 @@ function addRoute(
     },
     handler: async (request, reply) => {
       const call = callOf(request, reply);
+      const ambiguity = call.body === undefined ? undefined : findAmbiguity(request.getDecorator<Buffer>(BODY_BYTES).toString());
+      if (ambiguity !== undefined) context.handleAmbiguity(ambiguity, call.caller, request);
       let body: string | undefined;
       const release = inFlight.admit(call.caller, reply);
       try {

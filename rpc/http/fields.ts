@@ -36,17 +36,21 @@ function amountError({ input }: { readonly input?: unknown }): string {
 }
 
 const AMOUNT = /^\d{1,39}$/;
-const LIMIT = /^-?\d{1,39}$/;
+const LIMIT = /^(-?\d{1,39}|none)$/;
 const AMOUNT_NOTE = 'in the smallest unit of the asset, as a string of digits. A JSON number is also accepted if it is a safe integer';
 
 export const amount = z
   .custom<string | number>((value) => isInteger(value, AMOUNT), { error: amountError })
   .meta({ type: 'string', pattern: AMOUNT.source, examples: ['1250'], description: `An amount ${AMOUNT_NOTE}.` });
 
+/** `null` is accepted but not published, because generated clients send it for a nullable field that is not set. */
 export function balanceLimit(description: string) {
   return z
-    .custom<string | number | null>((value) => value === null || isInteger(value, LIMIT), { error: amountError })
-    .meta({ type: ['string', 'null'], pattern: LIMIT.source, description: `${description} It may be negative, and is ${AMOUNT_NOTE}.` });
+    .custom<string | number | null>((value) => value === null || isInteger(value, LIMIT), {
+      error: (issue) => `${amountError(issue)}. For no limit, send "none"`,
+    })
+    .transform((value) => (value === 'none' ? null : value))
+    .meta({ type: 'string', pattern: LIMIT.source, description: `${description} A limit may be negative, and is ${AMOUNT_NOTE}.` });
 }
 
 /** Passed through unchanged: a copy would lose a member named `__proto__`. */
@@ -117,17 +121,22 @@ export function repeatedParameter<Item extends z.ZodType>(item: Item, descriptio
 
 export const partitionParameter = integerParameter('The partition, numbered from 1. Default: 1.', { min: 1, max: UINT32_MAX }).optional();
 export const partitionQuery = z.strictObject({ partition: partitionParameter });
-export const idParameter = accountId.optional().describe('Replaces the path segment, which must then be `-`. For the ids `.` and `..`.');
+export const idParameter = accountId
+  .optional()
+  .describe('Replaces the path segment, which must then be `-`. Unlike a path, it is not altered by proxies.');
 
 export const pageParameters = {
   limit: integerParameter(`The maximum number of items. Default: ${LIMIT_DEFAULT}.`, { min: 1, max: LIMIT_MAX })
     .optional()
     .transform((limit) => limit ?? LIMIT_DEFAULT),
-  cursor: z.string().optional().describe('The `next` of the previous page. Repeat the other parameters unchanged.'),
+  cursor: z
+    .string()
+    .optional()
+    .describe('The `next` of the previous page. It keeps the parameters of that page, unless they are given again.'),
 };
 
 export const keyParameters = {
-  key: text.optional().describe('Replaces the path segment, which must then be `-`. For the keys `.` and `..`.'),
+  key: text.optional().describe('Replaces the path segment, which must then be `-`. Unlike a path, it is not altered by proxies.'),
   keyBase64: base64.optional().describe('Replaces the path segment, which must then be `-`. For a key that is not UTF-8.'),
 };
 

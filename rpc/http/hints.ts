@@ -17,7 +17,7 @@ export interface FailedRequest {
   readonly hints?: RouteHints | undefined;
 }
 
-/** For the routes that search all partitions for a key. Only a key that is in several of them is part of the error. */
+/** For the routes that take a key. An error has the key only if its partition is ambiguous or wrong. */
 export const KEY_HINTS: RouteHints = {
   INVALID: ({ key }) => key && 'specify the partition. Do not submit the transaction again under another key',
 };
@@ -93,7 +93,7 @@ function generalHint({ code, reason, declined, offset }: LedgerlineError, partit
 /** These codes describe the key itself. Any other refusal describes only one attempt. */
 const KEY_CODES: readonly ErrorCode[] = ['DECLINED', 'VOID', 'KEY_REUSED', 'KEY_EXPIRED'];
 const EARLIER_ATTEMPT =
-  'An earlier attempt with this Idempotency-Key may still commit: keep the key, or call `POST /v1/keys/{key}/resolve` before you give up or use another';
+  'An earlier attempt with this Idempotency-Key may still commit: keep the key, or call `POST /v1/keys/-/resolve?key=KEY` before you give up or use another';
 
 export function httpHint(error: LedgerlineError, { isWrite, partition = 1, hints }: FailedRequest): string {
   if (error.outcome === 'unknown') return `a write under this key is in doubt: ${RETRY_READ}`;

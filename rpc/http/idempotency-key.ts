@@ -5,7 +5,7 @@ import { maybeText } from '../formats/bytes-text.ts';
 import { Problem } from './problem.ts';
 
 const HEADER = 'idempotency-key';
-const KEY_BYTES_MAX = 64;
+export const KEY_BYTES_MAX = 64;
 const HINT =
   'send one header such as `Idempotency-Key: invoice-4711`, with a value that identifies the payment and is the same in every retry';
 
@@ -16,14 +16,23 @@ export function idempotencyKey({ headers, rawHeaders }: Pick<IncomingMessage, 'h
   // Node.js joins the values of a repeated header with commas.
   if (value.includes(',') && rawHeaders.filter((name, at) => at % 2 === 0 && name.toLowerCase() === HEADER).length > 1)
     throw invalid('is repeated');
-  const isQuoted = value.length >= 2 && value.startsWith('"') && value.endsWith('"');
-  // Node.js decodes headers as Latin-1, so each character is one byte. RFC 8941 defines the escapes within quotes.
-  const bytes = isQuoted ? value.slice(1, -1).replace(/\\(["\\])/g, '$1') : value;
+  // Node.js decodes headers as Latin-1, so each character is one byte.
+  const bytes = headerForm(value);
   if (bytes === '') throw invalid('is empty');
   if (bytes.length > KEY_BYTES_MAX) throw invalid(`has ${bytes.length} bytes, but at most ${KEY_BYTES_MAX} are allowed`);
   const key = /[\x80-\xff]/.test(bytes) ? maybeText(Buffer.from(bytes, 'latin1')) : bytes;
   if (key === undefined) throw invalid('is not UTF-8', 'encode the value as UTF-8, or use an ASCII key: many HTTP clients send Latin-1');
   return key;
+}
+
+/**
+ * The key that results if `text` is sent in the header. HTTP clients and servers drop outer white space, and RFC 8941
+ * defines the quotes and the escapes within them.
+ */
+export function headerForm(text: string): string {
+  const value = /[^ \t\r\n](?:.*[^ \t\r\n])?/s.exec(text)?.[0] ?? '';
+  const isQuoted = value.length >= 2 && value.startsWith('"') && value.endsWith('"');
+  return isQuoted ? value.slice(1, -1).replace(/\\(["\\])/g, '$1') : value;
 }
 
 function invalid(why: string, hint = HINT): Problem {

@@ -8,7 +8,8 @@ import { Problem } from './problem.ts';
 const DEPTH_MAX = 64;
 /** A double holds every integer with this many digits. */
 const EXACT_DIGITS = 15;
-const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*|[:{}[\]]/g;
+export const JSON_STRING = /"[^"\\]*(?:\\.[^"\\]*)*"/;
+const TOKENS = new RegExp(String.raw`${JSON_STRING.source}|-?\d[\d.eE+-]*|[:{}[\]]`, 'g');
 
 /** Returns `undefined` for an empty body. Throws INVALID. */
 export function parseBody(bytes: Buffer): unknown {

@@ -49,10 +49,10 @@ async function placeBefore(ledger: Ledgerline, { start, first }: LogRange, optio
   return start.after ?? placeAt(ledger, first - 1, { ...options, partition: start.partition });
 }
 
-async function readPage(ledger: Ledgerline, { query, options }: Call<unknown, z.infer<typeof PageQuery>>): Promise<string> {
+async function readPage(ledger: Ledgerline, { query, options, request }: Call<unknown, z.infer<typeof PageQuery>>): Promise<string> {
   const range = await logRange(ledger, query, query.cursor, options);
   const to = Math.min(query.to ?? range.committed, range.committed);
-  const page = new Page(query.limit);
+  const page = new Page(request, query.limit);
   const end = ({ offset, place }: Pick<TailPage, 'offset' | 'place'>) => page.text(offset < to ? place : undefined, { offset, place });
   const tail = ledger.tail({ ...range.start, ...filterOf(query), to });
   try {

@@ -15,6 +15,7 @@ import {
   segmentOr,
 } from './fields.ts';
 import { KEY_HINTS } from './hints.ts';
+import { lookupKey } from './key-forms.ts';
 import { parsePlace } from './log-range.ts';
 import { Problem } from './problem.ts';
 import { nameCursor, nameOfCursor, Page, transactionText } from './response-json.ts';
@@ -66,7 +67,7 @@ export const LOOKUP_ROUTES: readonly Route[] = [
     responses: json(schemas.KeyLookup),
     hints: KEY_HINTS,
     handle: async (ledger, { params, query, options }) => {
-      const answer = await ledger.lookup(keyOfUrl(params.key, query), { ...options, partition: query.partition, linearizable: true });
+      const answer = await lookupKey(ledger, keyOfUrl(params.key, query), { ...options, partition: query.partition });
       return JSON.stringify(answer.kind === 'committed' ? { ...answer, partition: answer.partition ?? query.partition ?? 1 } : answer);
     },
   }),
@@ -132,9 +133,9 @@ export const LOOKUP_ROUTES: readonly Route[] = [
     description: 'Lists keys and values in byte order. Entries form one snapshot only if their offsets are equal.',
     query: StateQuery,
     responses: json(schemas.StatePage),
-    handle: async (ledger, { query, options }) => {
+    handle: async (ledger, { query, options, request }) => {
       const range = ledger.state({ partition: query.partition }).range({ ...options, ...stateBounds(query), limit: query.limit + 1 });
-      const page = new Page(query.limit);
+      const page = new Page(request, query.limit);
       const last = await page.fill(range, entryText);
       return page.text(last && nameCursor(last.key));
     },

@@ -30,7 +30,7 @@ function valueSchema(field: FieldDescription): z.ZodType {
     case 'amount':
       return described(amount);
     case 'limit':
-      return balanceLimit(httpDoc ?? 'A limit, or null for none.');
+      return balanceLimit(httpDoc ?? 'A limit, or `none`.');
     case 'flag':
       return described(z.boolean());
     case 'duration':

@@ -1,9 +1,10 @@
 // Serializes the results of the SDK for responses, and collects the items of a list into a bounded page.
 import type { CommittedTransaction, SubmitReceipt } from '@ledgerline/client';
+import type { FastifyRequest } from 'fastify';
 import { bytesMember } from '../formats/bytes-text.ts';
 import { deltaJson } from '../formats/delta-json.ts';
 import { jsonText, keyJson, transactionFields } from '../formats/transaction-json.ts';
-import { Problem } from './problem.ts';
+import { badCursor, nextCursor } from './page-cursor.ts';
 
 /** A page ends with the item that reaches this size, which bounds the memory of a request. */
 const PAGE_BYTES = 1024 * 1024;
@@ -36,11 +37,13 @@ export function transactionText(transaction: CommittedTransaction): string {
 /** The items of one page, as JSON. */
 export class Page {
   readonly #items: string[] = [];
+  readonly #request: FastifyRequest;
   readonly #limit: number;
   readonly #endsAt = performance.now() + PAGE_MS;
   #bytes = 0;
 
-  constructor(limit: number) {
+  constructor(request: FastifyRequest, limit: number) {
+    this.#request = request;
     this.#limit = limit;
   }
 
@@ -68,18 +71,20 @@ export class Page {
     return undefined;
   }
 
-  text(next: string | undefined, fields: object = {}): string {
-    return `{"items":[${this.#items.join(',')}],${JSON.stringify({ next: next ?? null, ...fields }).slice(1)}`;
+  /** `position` is that of the last item, or `undefined` on the last page. */
+  text(position: string | undefined, fields: object = {}): string {
+    const next = position === undefined ? null : nextCursor(this.#request, position);
+    return `{"items":[${this.#items.join(',')}],${JSON.stringify({ next, ...fields }).slice(1)}`;
   }
 }
 
-/** The cursor of a list that is ordered by name. */
+/** A position in a list that is ordered by name. */
 export function nameCursor(name: string | Uint8Array): string {
   return `n1-${Buffer.from(name).toString('base64url')}`;
 }
 
 export function nameOfCursor(cursor: string): Buffer {
   const name = Buffer.from(cursor.slice('n1-'.length), 'base64url');
-  if (nameCursor(name) !== cursor) throw new Problem('INVALID', 'the parameter `cursor` is not the `next` of a page of this list');
+  if (nameCursor(name) !== cursor) throw badCursor();
   return name;
 }

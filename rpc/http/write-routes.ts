@@ -36,6 +36,7 @@ import {
   uint32,
 } from './fields.ts';
 import { KEY_HINTS } from './hints.ts';
+import { resolveKey } from './key-forms.ts';
 import { operationShape } from './operation-schemas.ts';
 import { Problem } from './problem.ts';
 import { receiptText } from './response-json.ts';
@@ -313,7 +314,7 @@ export const WRITE_ROUTES: readonly Route[] = [
     hints: KEY_HINTS,
     handle: async (ledger, { params, query, body = {}, options }) => {
       const { partition } = partitionOf(query, body);
-      const answer = await ledger.resolve(keyOfUrl(params.key, query), { ...options, partition });
+      const answer = await resolveKey(ledger, keyOfUrl(params.key, query), { ...options, partition });
       return JSON.stringify(answer.kind === 'committed' ? { ...answer, partition: answer.partition ?? partition ?? 1 } : answer);
     },
   }),

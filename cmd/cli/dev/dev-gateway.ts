@@ -17,7 +17,7 @@ const DEADLINE_MS = 10_000;
 /** Ctrl-C also stops the nodes, so a request in flight would otherwise delay the exit until its deadline. */
 const DRAIN_MS = 1_000;
 const TOKEN_NAME = 'dev';
-const EXAMPLE_ACCOUNTS = '[{"id": "bank", "asset": "EUR/2", "min": null}, {"id": "alice", "asset": "EUR/2"}]';
+const EXAMPLE_ACCOUNTS = '[{"id": "bank", "asset": "EUR/2", "min": "none"}, {"id": "alice", "asset": "EUR/2"}]';
 const EXAMPLE_TRANSFER = '{"from": "bank", "to": "alice", "amount": "1200"}';
 
 export interface DevGateway {
@@ -37,6 +37,7 @@ export async function startDevGateway(url: string, { directory, basePort, isTls 
     cluster: { url, tls, deadlineMs: DEADLINE_MS },
     ...(tls === undefined ? {} : { https: { certificate: tls.certificate, key: tls.key, clientCa: tls.ca }, tokensFile }),
     isBehindProxy: false,
+    isStrict: false,
     allowedHosts: [],
     limits: DEFAULT_LIMITS,
   };

@@ -16,6 +16,7 @@ const GATEWAY_FLAGS = {
   tokens: text('Accept the bearer tokens of this file'),
   'behind-tls-proxy': { type: 'boolean', describe: 'A proxy terminates TLS; authentication is still required' },
   'allow-host': texts('Another name to accept in the Host header, or *; repeatable'),
+  strict: { type: 'boolean', describe: 'Refuse numbers with a decimal point or an exponent, and null as a limit' },
   'max-body': text(`Size of a request body (default ${DEFAULT_LIMITS.bodyBytesMax / 1024 ** 2}MiB)`),
   'max-rate': text(`Requests per second of one caller (default ${DEFAULT_LIMITS.requestsPerSecondMax})`),
   'max-in-flight': text(`Requests in flight of one caller (default ${DEFAULT_LIMITS.requestsMax})`),

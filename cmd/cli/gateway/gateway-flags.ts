@@ -32,6 +32,7 @@ export function gatewaySettings(
     https: httpsFiles(read),
     tokensFile: read('tokens', parsePath),
     isBehindProxy: read('behind-tls-proxy', parseBoolean) ?? false,
+    isStrict: read('strict', parseBoolean) ?? false,
     allowedHosts: read('allow-host', parseHosts) ?? [],
     limits: limits(read),
   };

@@ -84,8 +84,8 @@ function NotFound() {
       </Verdict>
       <p class="card-body muted">
         <strong>This is not final:</strong> a payment that is still in flight can commit later, and will then appear here. Do not pay again
-        under a new key. Retry under the same key, or settle the outcome with <code>POST /v1/keys/KEY/resolve</code>, which voids the key
-        unless it has committed.
+        under a new key. Retry under the same key, or settle the outcome with <code>POST /v1/keys/-/resolve?key=KEY</code>, which voids the
+        key unless it has committed.
       </p>
     </section>
   );

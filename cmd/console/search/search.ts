@@ -57,7 +57,9 @@ export async function findTransactions({ text, partitions, signal }: Search): Pr
     ...partitions.flatMap((partition) => keys.map((key) => byKey(partition, key))),
     ...(/^[1-9]\d{0,14}$/.test(trimmed) ? partitions.map((partition) => byOffset(partition, Number(trimmed))) : []),
   ]);
-  return { matches, problem: problem ?? unreadable };
+  // The gateway also looks up a key without its outer spaces, so two variants can find one transaction.
+  const distinct = new Map(matches.map((match) => [`${match.by} ${match.outcome.partition} ${match.outcome.offset}`, match]));
+  return { matches: [...distinct.values()], problem: problem ?? unreadable };
 }
 
 /** An account whose id is the text itself comes first. */

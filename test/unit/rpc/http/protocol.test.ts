@@ -92,6 +92,15 @@ test('the OpenAPI document describes a transfer with named components and typed 
   }
 });
 
+test('no request schema is nullable, because generated clients would send null for a field that is not set', () => {
+  const inlined = (schema: unknown): string =>
+    JSON.stringify(schema ?? {}).replace(/"#\/components\/schemas\/(\w+)"/g, (_, name) => inlined(document.components.schemas[name]));
+  for (const { path, method } of ROUTES)
+    assert.doesNotMatch(inlined(document.paths[path][method.toLowerCase()].requestBody), /"null"|nullable/, path);
+  assert.match(inlined(document.paths['/v1/accounts'].get.responses[200]), /"null"/);
+  assert.match('none', new RegExp(document.components.schemas.UpdateRequest.properties.min.pattern));
+});
+
 test('the check of responses detects a wrong type and an undocumented field', () => {
   const check = (json: object) => () =>
     checkResponse('GET', '/v1/caller', { status: 200, headers: { 'content-type': 'application/json' }, json });

@@ -56,6 +56,28 @@ test('each list continues from its cursor, and a full last page has no `next`', 
   }
 });
 
+test('explicit parameters take precedence over those of a cursor, and a position alone is still a cursor', async () => {
+  const second = async (first: string, then: string, field: string) =>
+    (await column(`/v1/${then}&cursor=${(await api.get(`/v1/${first}`)).json.next}`, field)).flat();
+  assert.deepEqual(await second('accounts?prefix=user:&limit=1', 'accounts?prefix=user:&limit=1', 'id'), ['user:b', 'user:c']);
+  assert.deepEqual(await second('accounts?prefix=user:&limit=1', 'accounts?prefix=user:c', 'id'), ['user:c']);
+  assert.deepEqual(await second('state?prefix=k&limit=1', 'state?to=m', 'key'), ['k2', undefined, 'l']);
+  assert.deepEqual(await second('log?from=2&limit=1&account=user:a', 'log?since=0', 'offset'), [3, 4]);
+  for (const id of ['-', 'user:a'])
+    assert.deepEqual(await second('accounts/-/statement?id=user:a&limit=1', `accounts/${id}/statement?limit=9`, 'key'), ['t2', 't3']);
+  assert.deepEqual(await column(`/v1/accounts?cursor=n1-${btoa('user:b')}`, 'id'), [['user:c']]);
+  assert.deepEqual(await column('/v1/accounts/user:a/statement?newestFirst=true&cursor=s1-1-3-0-e', 'key'), [['t1']]);
+  for (const stored of ['', 'null', '{}', '{"cursor":"n1-","limit":1}'])
+    assertProblem(await api.get(`/v1/accounts?cursor=q1-${Buffer.from(stored).toString('base64url')}`), INVALID, /not the `next`/);
+});
+
+test('a filter that is too long for a cursor must be repeated', async () => {
+  const query = `limit=1&account=user:a${`&account=${'x'.repeat(200)}`.repeat(40)}`;
+  const { next } = (await api.get(`/v1/log?${query}`)).json;
+  assertProblem(await api.get(`/v1/log?cursor=${next}`), INVALID, /`account` was too long.*repeat it/);
+  assert.equal((await api.get(`/v1/log?${query}&cursor=${next}`)).json.items.length, 1);
+});
+
 test('the log is filtered, and polled from the place of the last page', async () => {
   const offsets = async (query: string) => (await column(`/v1/log?${query}`, 'offset')).flat();
   assert.deepEqual(await offsets('type=put&type=note'), [8, 9]);

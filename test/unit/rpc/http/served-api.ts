@@ -44,6 +44,7 @@ export async function serveApi(memory: MemoryLedger, overrides: Partial<ApiConte
   const context = {
     authenticate,
     ledgerFor: () => memory.ledger,
+    handleAmbiguity: () => undefined,
     deadlineMs: 60_000,
     requestsMax: 4_096,
     streamsMax: 8,
@@ -111,14 +112,14 @@ export function assertProblem({ status, json, text }: Received, expected: readon
   assert.match(`${json.detail} | ${json.hint}`, pattern);
 }
 
-/** Follows `next` to the last page. */
+/** Follows `next` to the last page, without repeating the query. */
 export async function allPages(api: ServedApi, path: string): Promise<Received['json'][][]> {
   const pages = [];
-  for (let cursor = ''; ; ) {
-    const { json, status, text } = await api.get(path + cursor);
+  for (let url = path; ; ) {
+    const { json, status, text } = await api.get(url);
     assert.equal(status, 200, text);
     pages.push(json.items);
     if (json.next === null) return pages;
-    cursor = `&cursor=${json.next}`;
+    url = `${path.split('?')[0]}?cursor=${json.next}`;
   }
 }

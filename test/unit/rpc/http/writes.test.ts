@@ -140,6 +140,54 @@ test('resolving an unused key makes it void, and resolving a committed key finds
   assert.deepEqual((await api.send('POST', '/v1/keys/a%2Fb/resolve')).json, { kind: 'committed', offset, partition: 2 });
 });
 
+const lookup = async (key: string) => (await api.get(`/v1/keys/-?key=${encodeURIComponent(key)}`)).json;
+const resolve = async (key: string) => (await api.send('POST', `/v1/keys/${encodeURIComponent(key)}/resolve`)).json;
+
+test('a key that the header alters is found by the text that was sent, and resolving it writes nothing', async () => {
+  for (const key of ['"quoted"', ' padded\t ', ' " both \\" " ', `"${'q'.repeat(64)}"`, 'column'.padEnd(100), '"größe"']) {
+    const { offset } = (await api.post('/v1/transfers?partition=2', Buffer.from(key).toString('latin1'), PAYMENT)).json;
+    const commit = { kind: 'committed', partition: 2, offset };
+    assert.deepEqual([await lookup(key), await resolve(key)], [{ ...commit, isVoid: false }, commit], key);
+    const keyBase64 = encodeURIComponent(Buffer.from(key).toString('base64'));
+    assert.deepEqual((await api.send('POST', `/v1/keys/-/resolve?partition=2&keyBase64=${keyBase64}`)).json, commit);
+    assert.equal(await memory.ledger.committedOffset({ partition: 2 }), offset);
+  }
+});
+
+test('a key that the header alters is also found as the SDK sent it, and is void only in both forms', async () => {
+  const accounts = memory.ledger.accounts();
+  const { offset } = await accounts.transfer({ ...PAYMENT, key: '"literal"' });
+  assert.deepEqual(await resolve('"literal"'), { kind: 'committed', partition: 1, offset });
+  assert.deepEqual([await lookup('literal'), await lookup('"late"')], [{ kind: 'not-yet' }, { kind: 'not-yet' }]);
+  assert.deepEqual([await resolve('"late"'), (await lookup('"late"')).isVoid], [{ kind: 'void' }, true]);
+  assertProblem(await api.post('/v1/transfers', '"late"', PAYMENT), [409, 'VOID']);
+  await assert.rejects(accounts.transfer({ ...PAYMENT, key: '"late"' }), { code: 'VOID' });
+  await api.post('/v1/transfers', '"declined"', { ...PAYMENT, to: 'nobody' });
+  for (const call of [lookup, resolve]) assert.equal((await call('"declined"')).declined.reason, 'UNKNOWN_ACCOUNT');
+});
+
+test('a generated key from beyond the end of the log is refused at once, and is not reported as void', async () => {
+  const next = (await memory.ledger.committedOffset({ partition: 2 })) + 1;
+  const resolveAt = (offset: number) =>
+    api.send('POST', `/v1/keys/-/resolve?partition=2&generated=${offset.toString(16).padStart(14, '0').padEnd(32, 'a')}`);
+  for (const offset of [next, 2 ** 40]) assertProblem(await resolveAt(offset), INVALID, /log of partition 2 ends at.*Do not submit/);
+  assert.deepEqual((await resolveAt(next - 1)).json, { kind: 'void' });
+});
+
+test('"none" and null remove a limit, and an absent field keeps it', async () => {
+  await open({ id: 'limits', asset: 'X', min: 'none', max: '7' });
+  const update = async (key: string, body: object) => {
+    assert.equal((await api.send('PATCH', '/v1/accounts/limits', { key, body })).status, 200);
+    const { min, max } = (await api.get('/v1/accounts/limits')).json;
+    return [min, max];
+  };
+  assert.deepEqual(await update('limits-1', { metadata: {} }), [null, '7']);
+  assert.deepEqual(await update('limits-2', { min: '-1', max: 'none' }), ['-1', null]);
+  assert.deepEqual(await update('limits-3', { min: null }), [null, null]);
+  assertProblem(await open({ id: 'limits', asset: 'X', min: 'None' }), INVALID, /send "none"/);
+  assertProblem(await api.post('/v1/transfers', 'k', { ...PAYMENT, amount: 'none' }), INVALID, /digits/);
+});
+
 test('the bytes of the header are the key of the SDK', async () => {
   const cases = [
     ['größe-€', Buffer.from('größe-€').toString('latin1')],

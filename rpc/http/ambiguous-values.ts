@@ -1,0 +1,43 @@
+// Finds the values in a request body that are valid, but that clients often send by mistake: `50.00` is the integer 50,
+// and `"min": null`, which some serializers write for an unset field, removes a limit.
+import { JSON_STRING } from './json-body.ts';
+
+export interface Ambiguity {
+  /** Names the field, but not its value, so that it can be logged. */
+  readonly detail: string;
+  readonly hint: string;
+}
+
+/** Matches every body with an ambiguous value, and few others. */
+const CANDIDATE = /:\s*(?:-?\d+[.eE]|null)/;
+/** A string, with the colon and the start of a suspect value if it is the name of a member; or a bracket. */
+const TOKENS = new RegExp(String.raw`(${JSON_STRING.source})(?:\s*:\s*(-?\d+[.eE]|null|\{)?)?|[{}]`, 'g');
+
+/** Returns the first ambiguous value of a valid body. `metadata` belongs to the application, and can hold any JSON. */
+export function findAmbiguity(text: string): Ambiguity | undefined {
+  if (!CANDIDATE.test(text)) return undefined;
+  let metadataDepth = 0;
+  for (const [token, quotedName, value] of text.matchAll(TOKENS)) {
+    if (metadataDepth > 0) {
+      if (token === '{' || value === '{') metadataDepth++;
+      else if (token === '}') metadataDepth--;
+    } else if (quotedName !== undefined && value !== undefined) {
+      const name: string = JSON.parse(quotedName);
+      if (value !== '{') return value === 'null' ? nullLimit(name) : decimalNumber(name);
+      if (name === 'metadata') metadataDepth = 1;
+    }
+  }
+  return undefined;
+}
+
+/** In a valid body, only a limit can be null. */
+function nullLimit(name: string): Ambiguity {
+  return { detail: `the field \`${name}\` is null`, hint: 'send "none" for no limit, and omit a field that is not set' };
+}
+
+function decimalNumber(name: string): Ambiguity {
+  return {
+    detail: `the field \`${name}\` is a number with a decimal point or an exponent`,
+    hint: 'send only digits. Amounts are in the smallest unit of the asset: for 50.00 in EUR/2, send "5000"',
+  };
+}

@@ -1,0 +1,48 @@
+// Looks up and resolves a key that a URL names. The `Idempotency-Key` header drops quotes and outer white space, and
+// the SDK keeps them, so one text can stand for two keys. The URL does not show which was used, so both are covered.
+import type { KeyInput, Ledgerline, LookupAnswer, ResolveAnswer } from '@ledgerline/client';
+import { headerForm, KEY_BYTES_MAX } from './idempotency-key.ts';
+
+type Key = string | KeyInput;
+
+interface KeyOptions {
+  readonly deadlineMs: number;
+  readonly partition: number | undefined;
+}
+
+/** The keys that `key` can stand for. The literal one is first, unless it is too long to be a key. */
+function formsOf(key: Key): readonly [Key] | readonly [Key, Key] {
+  if (typeof key !== 'string' && !('named' in key)) return [key];
+  const literal = Buffer.from(typeof key === 'string' ? key : key.named);
+  const named = Buffer.from(headerForm(literal.toString('latin1')), 'latin1');
+  if (named.length === 0 || named.equals(literal)) return [key];
+  return literal.length > KEY_BYTES_MAX ? [{ named }] : [key, { named }];
+}
+
+/** A payment under either form takes precedence, and then a decline. */
+export async function lookupKey(ledger: Ledgerline, key: Key, options: KeyOptions): Promise<LookupAnswer> {
+  const [first, second] = formsOf(key);
+  const lookup = (form: Key) => ledger.lookup(form, { ...options, linearizable: true });
+  if (second === undefined) return lookup(first);
+  const answers = await Promise.all([lookup(first), lookup(second)]);
+  const commits = answers.filter((answer) => answer.kind === 'committed');
+  return commits.find(({ isVoid }) => !isVoid) ?? commits.find(({ declined }) => declined !== undefined) ?? answers[0];
+}
+
+/** Returns `void` only if nothing can commit under either form. Writes nothing if one of them is already paid. */
+export async function resolveKey(ledger: Ledgerline, key: Key, options: KeyOptions): Promise<ResolveAnswer> {
+  const [first, second] = formsOf(key);
+  if (second === undefined) return ledger.resolve(first, options);
+  const end = performance.now() + options.deadlineMs;
+  const resolve = (form: Key) => ledger.resolve(form, { ...options, deadlineMs: Math.max(1, Math.ceil(end - performance.now())) });
+  const found = await lookupKey(ledger, key, options);
+  if (found.kind === 'committed' && !found.isVoid) {
+    const { isVoid: _, ...commit } = found;
+    return commit;
+  }
+  // `lookupKey` reports the literal form's void. That is written last, so an interrupted call never appears complete.
+  const ofHeader = await resolve(second);
+  if (ofHeader.kind === 'committed') return ofHeader;
+  const ofLiteral = await resolve(first);
+  return ofLiteral.kind === 'void' && ofLiteral.declined === undefined ? ofHeader : ofLiteral;
+}

@@ -1,0 +1,65 @@
+// Numbers with a decimal point and null limits: a strict gateway refuses them, and any other logs them.
+import assert from 'node:assert/strict';
+import { after, type TestContext, test } from 'node:test';
+import { pino } from 'pino';
+import { gatewaySettings } from '../../../../cmd/cli/gateway/gateway-flags.ts';
+import { ambiguityHandler } from '../../../../cmd/gateway/strict-mode.ts';
+import { memoryLedger } from '../../../../cmd/testkit/index.ts';
+import { assertProblem, serveApi } from '../../rpc/http/served-api.ts';
+
+const memory = await memoryLedger();
+after(() => memory.close());
+await memory.ledger.accounts().open(['bank', 'shop'].map((id) => ({ id, asset: 'EUR/2', min: null })));
+const payment = (amount: string) => `{"from": "bank", "to": "shop", "amount": ${amount}}`;
+
+async function serve(context: TestContext, flags: Readonly<Record<string, unknown>>) {
+  const lines: Record<string, unknown>[] = [];
+  const log = pino({}, { write: (line: string) => void lines.push(JSON.parse(line)) });
+  const settings = gatewaySettings(flags, {}, { url: memory.url, deadlineMs: 1 });
+  const api = await serveApi(memory, { handleAmbiguity: ambiguityHandler(settings, log) });
+  context.after(api.close);
+  return { api, lines };
+}
+
+test('a strict gateway refuses a point, an exponent or a null limit in any field, and writes nothing', async (context) => {
+  const { api } = await serve(context, { strict: true });
+  const before = await memory.ledger.committedOffset();
+  const requests = [
+    ...['50.00', '5e1', '5E+1', '\n500e-1'].map((amount) => ['transfers', payment(amount), /`amount`.*"5000"/] as const),
+    ['transfers', `{"legs": [${payment('1')}, ${payment('1.0')}]}`, /`amount`/],
+    ['holds', payment('1, "expiresInMs" : 6e4'), /`expiresInMs`/],
+    ['accounts', '{"id": "a", "asset": "X", "min": -5.0}', /`min` is a number/],
+    ['accounts', '{"id": "a", "asset": "X", "m\\u0061x": null}', /`max` is null.*"none"/],
+    ['accounts', '[{"id": "a", "asset": "X", "metadata": {"a": [{"b": {}}], "c": "{"}, "min": null}]', /`min` is null/],
+  ] as const;
+  for (const [path, body, pattern] of requests) assertProblem(await api.post(`/v1/${path}`, 'k', body), [400, 'INVALID'], pattern);
+  assertProblem(await api.send('PATCH', '/v1/accounts/shop', { key: 'k', body: { min: null } }), [400, 'INVALID'], /`min` is null/);
+  assert.equal(await memory.ledger.committedOffset(), before);
+});
+
+test('a strict gateway accepts integers, "none", any metadata, and text that resembles JSON', async (context) => {
+  const { api } = await serve(context, { strict: true });
+  const metadata = { a: { b: '}' }, list: [{}], rate: 0.5, min: null };
+  assert.equal((await api.post('/v1/accounts', 'k', { id: 'b', asset: 'X', min: 'none', metadata })).status, 200);
+  assert.equal((await api.post('/v1/transfers', 'text', payment(`50, "data": ${JSON.stringify(payment('1.0'))}`))).status, 200);
+});
+
+test('by default such a request is served, and each caller is logged once', async (context) => {
+  const { api, lines } = await serve(context, {});
+  api.roles.set('shop:1', 'writer').set('shop:2', 'writer');
+  for (const [at, caller] of ['shop:1', 'shop:1', 'shop:2'].entries()) {
+    const sent = { key: `lenient-${at}`, body: payment(`5${at}.00`), headers: { authorization: `Bearer ${caller}` } };
+    assert.equal((await api.send('POST', '/v1/transfers', sent)).json.legs[0].amount, `5${at}`);
+  }
+  assert.equal((await api.post('/v1/transfers', 'plain', payment('50'))).status, 200);
+  assert.equal((await api.post('/v1/transfers', 'invalid', payment('50.25'))).status, 400);
+  assert.equal((await api.post('/v1/accounts', 'k', { id: 'c', asset: 'X', min: null })).status, 200);
+  assert.deepEqual(
+    lines.map(({ event, who, call }) => [event, who, call]),
+    [
+      ['ambiguous-request', 'shop:1', 'POST /v1/transfers'],
+      ['ambiguous-request', 'shop:2', 'POST /v1/transfers'],
+      ['ambiguous-request', 'service', 'POST /v1/accounts'],
+    ],
+  );
+});
