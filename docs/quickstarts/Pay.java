@@ -15,6 +15,7 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,6 +30,8 @@ public class Pay {
     static final int ATTEMPTS_MAX = 5;
     static final Duration TIMEOUT = Duration.ofSeconds(15); // Longer than the gateway's own deadline.
     static final long DELAY_MS_MAX = 30_000;
+    /** These apply to every attempt under the key. */
+    static final Set<String> FINAL_CODES = Set.of("DECLINED", "VOID", "KEY_REUSED");
 
     /** The gateway rejected the request. The document has its code, and the reason of a decline. */
     static class Problem extends Exception {
@@ -42,8 +45,8 @@ public class Pay {
 
     /** A write may have committed, or may still commit. Repeat it later with the same key. */
     static class OutcomeUnknown extends Exception {
-        OutcomeUnknown(String message) {
-            super(message);
+        OutcomeUnknown(String name, String failure) {
+            super(name + ": outcome unknown (" + failure + "); repeat it with the same key");
         }
     }
 
@@ -76,6 +79,8 @@ public class Pay {
         if (body != null) request.POST(HttpRequest.BodyPublishers.ofString(body));
         if (key != null) request.header("Idempotency-Key", key);
         if (!TOKEN.isEmpty()) request.header("Authorization", "Bearer " + TOKEN);
+        String name = key == null ? path : key;
+        boolean inDoubt = false; // Whether an earlier attempt may have committed.
         for (int attempt = 1; ; attempt++) {
             long delayMs = ThreadLocalRandom.current().nextLong(50, 100) << attempt;
             String failure;
@@ -83,17 +88,20 @@ public class Pay {
                 HttpResponse<String> response = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
                 int status = response.statusCode();
                 if (status == 200) return response.body();
-                if (status != 429 && status < 500) throw new Problem(response.body());
+                if (status != 429 && status < 500) {
+                    boolean isFinal = !inDoubt || FINAL_CODES.contains(field(response.body(), "code"));
+                    if (isFinal) throw new Problem(response.body());
+                    throw new OutcomeUnknown(name, response.body());
+                }
                 failure = "HTTP " + status;
+                inDoubt |= status >= 500;
                 String retryAfter = response.headers().firstValue("Retry-After").orElse("");
                 if (retryAfter.matches("\\d{1,9}")) delayMs = Long.parseLong(retryAfter) * 1000;
             } catch (IOException error) {
                 failure = error.toString();
+                inDoubt = true;
             }
-            if (attempt == ATTEMPTS_MAX) {
-                String name = key == null ? path : key;
-                throw new OutcomeUnknown(name + ": outcome unknown (" + failure + "); repeat it with the same key");
-            }
+            if (attempt == ATTEMPTS_MAX) throw new OutcomeUnknown(name, failure);
             Thread.sleep(Math.min(delayMs, DELAY_MS_MAX));
         }
     }
@@ -124,14 +132,14 @@ public class Pay {
         Pay ledger = new Pay();
         try {
             ledger.call("/v1/accounts", null, """
-                    [{"id": "bank", "asset": "EUR/2", "min": null},
+                    [{"id": "bank", "asset": "EUR/2", "min": "none"},
                      {"id": "alice", "asset": "EUR/2"},
                      {"id": "shop", "asset": "EUR/2"}]""");
             ledger.pay("top-up-1", "bank", "alice", 5000);
             ledger.pay("invoice-4711", "alice", "shop", 1200);
             ledger.pay("invoice-4712", "alice", "shop", 9900);
-            String id = URLEncoder.encode("alice", StandardCharsets.UTF_8).replace("+", "%20");
-            String account = ledger.call("/v1/accounts/" + id, null, null);
+            String id = URLEncoder.encode("alice", StandardCharsets.UTF_8);
+            String account = ledger.call("/v1/accounts/-?id=" + id, null, null);
             System.out.println("alice: " + new BigInteger(field(account, "balance")));
         } catch (Problem | OutcomeUnknown error) {
             System.err.println(error.getMessage());

@@ -33,6 +33,15 @@ type Problem struct{ Code, Reason, Detail string }
 
 func (p *Problem) Error() string { return p.Code + ": " + p.Detail }
 
+// isFinal reports whether the problem applies to every attempt under the key.
+func (p *Problem) isFinal() bool {
+	return p.Code == "DECLINED" || p.Code == "VOID" || p.Code == "KEY_REUSED"
+}
+
+func unknown(cause error) error {
+	return fmt.Errorf("%w (%v); repeat it with the same key", ErrUnknown, cause)
+}
+
 type Ledger struct {
 	baseURL, token string
 	client         *http.Client
@@ -63,6 +72,7 @@ func (l *Ledger) send(method, path, key string, body []byte) (*http.Response, []
 	if err != nil {
 		return nil, nil, err
 	}
+	request.GetBody = nil // Otherwise net/http resends a request with an Idempotency-Key, and hides the lost response.
 	if body != nil {
 		request.Header.Set("Content-Type", "application/json")
 	}
@@ -89,6 +99,7 @@ func (l *Ledger) call(method, path, key string, body, result any) (err error) {
 			return err
 		}
 	}
+	inDoubt := false // Whether an earlier attempt may have committed.
 	for attempt := 1; ; attempt++ {
 		delay := time.Duration((50+rand.Intn(50))<<attempt) * time.Millisecond
 		response, content, err := l.send(method, path, key, data)
@@ -103,6 +114,9 @@ func (l *Ledger) call(method, path, key string, body, result any) (err error) {
 			if json.Unmarshal(content, problem) != nil {
 				problem.Code, problem.Detail = response.Status, string(content)
 			}
+			if inDoubt && !problem.isFinal() {
+				return unknown(problem)
+			}
 			return problem
 		default:
 			err = errors.New(response.Status)
@@ -110,8 +124,9 @@ func (l *Ledger) call(method, path, key string, body, result any) (err error) {
 				delay = time.Duration(seconds) * time.Second
 			}
 		}
+		inDoubt = inDoubt || response == nil || response.StatusCode != http.StatusTooManyRequests
 		if attempt == attemptsMax {
-			return fmt.Errorf("%w (%v); repeat it with the same key", ErrUnknown, err)
+			return unknown(err)
 		}
 		time.Sleep(min(delay, delayMax))
 	}
@@ -148,7 +163,7 @@ func main() {
 	ledger, err := connect()
 	check(err)
 	check(ledger.call("POST", "/v1/accounts", "", []map[string]any{
-		{"id": "bank", "asset": "EUR/2", "min": nil},
+		{"id": "bank", "asset": "EUR/2", "min": "none"},
 		{"id": "alice", "asset": "EUR/2"},
 		{"id": "shop", "asset": "EUR/2"},
 	}, new(any)))
@@ -156,6 +171,6 @@ func main() {
 	check(ledger.pay("invoice-4711", "alice", "shop", 1200))
 	check(ledger.pay("invoice-4712", "alice", "shop", 9900))
 	var account struct{ Balance string }
-	check(ledger.call("GET", "/v1/accounts/"+url.PathEscape("alice"), "", nil, &account))
+	check(ledger.call("GET", "/v1/accounts/-?id="+url.QueryEscape("alice"), "", nil, &account))
 	fmt.Printf("alice: %s\n", account.Balance)
 }

@@ -16,6 +16,7 @@ TLS = ssl.create_default_context(cafile=os.environ.get("LEDGERLINE_TLS_CA") or N
 ATTEMPTS_MAX = 5
 TIMEOUT_SECONDS = 15  # Longer than the gateway's own deadline.
 DELAY_SECONDS_MAX = 30
+FINAL_CODES = ("DECLINED", "VOID", "KEY_REUSED")  # These apply to every attempt under the key.
 
 
 class Problem(Exception):
@@ -49,6 +50,7 @@ def call(method, path, body=None, key=None):
         request.add_header("Idempotency-Key", key)
     if TOKEN:
         request.add_header("Authorization", f"Bearer {TOKEN}")
+    in_doubt = False  # Whether an earlier attempt may have committed.
     for attempt in range(1, ATTEMPTS_MAX + 1):
         delay = 0.1 * 2**attempt * random.uniform(0.5, 1)
         try:
@@ -56,12 +58,17 @@ def call(method, path, body=None, key=None):
             if status == 200:
                 return json.loads(content)
             if status != 429 and status < 500:
-                raise Problem(json.loads(content))
+                failure = Problem(json.loads(content))
+                if in_doubt and failure.document.get("code") not in FINAL_CODES:
+                    break
+                raise failure
             failure = f"HTTP {status}"
+            in_doubt = in_doubt or status >= 500
             if headers.get("Retry-After", "").isdigit():
                 delay = int(headers["Retry-After"])
         except (OSError, http.client.HTTPException, json.JSONDecodeError) as error:
             failure = error
+            in_doubt = True
         if attempt < ATTEMPTS_MAX:
             time.sleep(min(delay, DELAY_SECONDS_MAX))
     raise OutcomeUnknown(f"{key or path}: outcome unknown ({failure}); repeat it with the same key")
@@ -79,14 +86,14 @@ def pay(key, source, destination, amount):
 
 def main():
     call("POST", "/v1/accounts", [
-        {"id": "bank", "asset": "EUR/2", "min": None},
+        {"id": "bank", "asset": "EUR/2", "min": "none"},
         {"id": "alice", "asset": "EUR/2"},
         {"id": "shop", "asset": "EUR/2"},
     ])
     pay("top-up-1", "bank", "alice", 5000)
     pay("invoice-4711", "alice", "shop", 1200)
     pay("invoice-4712", "alice", "shop", 9900)
-    account = call("GET", "/v1/accounts/" + urllib.parse.quote("alice", safe=""))
+    account = call("GET", "/v1/accounts/-?" + urllib.parse.urlencode({"id": "alice"}))
     print(f"alice: {int(account['balance'])}")
 
 

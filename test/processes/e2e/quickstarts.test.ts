@@ -28,8 +28,10 @@ interface Dev {
   readonly tls: { readonly ca: string };
 }
 
-/** What the proxy does with an attempt to pay the invoice: lose the response, respond with a status, or forward it. */
+/** What the proxy does with an attempt to pay: lose the response, respond with a status, or forward it. */
 type Fault = 'lose-response' | number | undefined;
+
+const BODIES: Readonly<Record<number, string>> = { 401: '{"code":"UNAUTHENTICATED"}', 409: '{"code":"VOID"}' };
 
 const PROGRAMS = [
   { file: 'pay.py', skip: needs('Python') },
@@ -48,14 +50,14 @@ async function startDev(scope: CleanupScope): Promise<Dev> {
 }
 
 /** Forwards plain HTTP to the gateway, and records the keys of the payments. */
-async function startProxy(scope: CleanupScope, dev: Dev, faultOf: (attempt: number) => Fault, retryAfter: string) {
+async function startProxy(scope: CleanupScope, dev: Dev, faults: Readonly<Record<string, readonly Fault[]>>) {
   const keys: string[] = [];
   const server = createServer((incoming, outgoing) => {
     const key = incoming.headers['idempotency-key'];
-    const fault = key === INVOICE ? faultOf(keys.filter((one) => one === key).length) : undefined;
+    const fault = faults[String(key)]?.[keys.filter((one) => one === key).length];
     if (typeof key === 'string') keys.push(key);
     if (typeof fault === 'number')
-      return void incoming.resume().on('end', () => outgoing.writeHead(fault, { 'Retry-After': retryAfter }).end('busy'));
+      return void incoming.resume().on('end', () => outgoing.writeHead(fault, { 'Retry-After': '0' }).end(BODIES[fault] ?? 'busy'));
     const headers = { ...incoming.headers, host: new URL(dev.http).host };
     const forwarded = request(`${dev.http}${incoming.url}`, {
       method: incoming.method,
@@ -88,22 +90,33 @@ function run(script: string, { http, token, tls }: Dev): Promise<{ isOk: boolean
 }
 
 /** Checks the failure handling of a script, and returns its output from the run with a lost response and a rerun. */
-async function exercise(scope: CleanupScope, script: string, retryAfter: string): Promise<{ first: string; second: string }> {
+async function exercise(scope: CleanupScope, script: string): Promise<{ first: string; second: string }> {
   const dev = await startDev(scope);
-  const flaky = await startProxy(scope, dev, (attempt) => (['lose-response', 429, 503] as const)[attempt], retryAfter);
+  const flaky = await startProxy(scope, dev, { [INVOICE]: ['lose-response', 429, 503], 'invoice-4712': ['lose-response'] });
   const first = await run(script, { ...dev, http: flaky.http });
   assert.ok(first.isOk, first.err);
   assert.deepEqual([...new Set(flaky.keys)], ['top-up-1', INVOICE, 'invoice-4712']);
   const second = await run(script, dev);
   assert.ok(second.isOk, second.err);
 
-  const down = await startProxy(scope, dev, () => 503, retryAfter);
+  const down = await startProxy(scope, dev, { [INVOICE]: Array(9).fill(503) });
   const unknown = await run(script, { ...dev, http: down.http });
   assert.match(unknown.err, /outcome unknown.*same key/);
   assert.deepEqual([unknown.isOk, down.keys.filter((key) => key !== 'top-up-1')], [false, Array(5).fill(INVOICE)]);
 
+  for (const [faults, isUnknown] of [
+    [['lose-response', 429, 401], true],
+    [[503, 401], true],
+    [[503, 409], false],
+  ] as const) {
+    const proxy = await startProxy(scope, dev, { [INVOICE]: faults });
+    const { isOk, err } = await run(script, { ...dev, http: proxy.http });
+    assert.deepEqual([isOk, /outcome unknown/.test(err)], [false, isUnknown], `${faults}: ${err}`);
+  }
+
   const rejected = await run(script, { ...dev, token: 'wrong' });
   assert.match(rejected.err, /UNAUTHENTICATED/);
+  assert.doesNotMatch(rejected.err, /outcome unknown/);
   assert.deepEqual([rejected.isOk, rejected.out], [false, '']);
   return { first: first.out, second: second.out };
 }
@@ -115,23 +128,22 @@ test('the code on the page is an excerpt of pay.py', () => {
 });
 
 for (const { file, skip } of PROGRAMS) {
-  test(`${file} pays once despite a lost response and a rerun, and reports an unknown outcome`, { skip }, async (context) => {
+  test(`${file} pays once despite a lost response and a rerun, and keeps an unknown outcome`, { skip }, async (context) => {
     const page = read('README.md');
     const command = new RegExp(`\\| \`(.* ${file})\``).exec(page)?.[1] ?? assert.fail('no command');
     const printed = /^```text\n([\s\S]+?)^```/m.exec(page)?.[1] ?? assert.fail('no output');
-    assert.deepEqual(await exercise(context, command, '0'), {
+    assert.deepEqual(await exercise(context, command), {
       first: printed.replace(`${INVOICE}: paid`, `${INVOICE}: already paid`),
       second: printed.replaceAll(': paid', ': already paid'),
     });
   });
 }
 
-test('the commands of curl.md pay once despite a lost response and a rerun, and report an unknown outcome', {
+test('the commands of curl.md pay once despite a lost response and a rerun, and keep an unknown outcome', {
   skip: needs('curl'),
 }, async (context) => {
   const script = [...read('curl.md').matchAll(/^```sh\n([\s\S]+?)^```/gm)].map(([, block]) => block).join('');
-  // curl ignores a Retry-After of 0, and would back off for 15 s.
-  const { first, second } = await exercise(context, script, '1');
+  const { first, second } = await exercise(context, script);
   const outcomes = (out: string): unknown[] => {
     const [, topUp, invoice, decline, message, account] = out
       .trim()
