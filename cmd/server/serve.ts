@@ -413,7 +413,7 @@ async function startNode(
     // A failure is logged, and the next applied entry retries.
     onUnmarkedAccounts: () => void format.finalize('the log holds account data').catch(() => undefined),
     joined: directory.joined,
-    introduce: (address) => formingDriver.ask(address),
+    introduce: (address, timeoutMs) => formingDriver.ask(address, timeoutMs),
     onMembersChanged: () => peers.membersChanged(),
     onLogsOpen: (opening) => peers.logsOpen(() => opening.logEnds()),
     openPartition: (partition) => files.openStorage(partition),

@@ -45,7 +45,7 @@ export interface NodeOptions extends NodeContext {
   /** The membership that this node received when it joined an existing cluster. Absent for initial members. */
   readonly joined?: MembershipAt | undefined;
   /** Probes the identity of the node at a peer address. Rejects if there is no response. */
-  readonly introduce: (peerAddress: string) => Promise<ProbedIdentity>;
+  readonly introduce: (peerAddress: string, timeoutMs?: number) => Promise<ProbedIdentity>;
   /** Called when the known members change, but not before `open` resolves. */
   readonly onMembersChanged: (view: MembersView) => void;
   /** Called once all logs are open. From then on `logEnds` may be called, even while the logs are being replayed. */
@@ -222,8 +222,8 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
   }
 
   /** See `NodeService.changeMembers`. */
-  changeMembers(change: MembersChange): Promise<MembersResult | MembersRefusal | Refusal> {
-    return this.#changer.change(change);
+  changeMembers(change: MembersChange, probeTimeoutMs?: number): Promise<MembersResult | MembersRefusal | Refusal> {
+    return this.#changer.change(change, probeTimeoutMs);
   }
 
   /** The members that this node knows. */

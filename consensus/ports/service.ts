@@ -344,9 +344,9 @@ export interface NodeService {
   members(): { readonly intended: IntendedSet; readonly members: readonly Member[] };
   /**
    * Changes the intended set. Leader of partition 1 only. Resolves when the change is committed, before the partitions
-   * have converged on it.
+   * have converged on it. `probeTimeoutMs` extends the time in which a new or moved node must respond.
    */
-  changeMembers(change: MembersChange): Promise<MembersResult | MembersRefusal | Refusal>;
+  changeMembers(change: MembersChange, probeTimeoutMs?: number): Promise<MembersResult | MembersRefusal | Refusal>;
   /** Partitions are numbered from 1. Returns `undefined` if the partition does not exist. */
   partition(number: number): PartitionService | undefined;
 }

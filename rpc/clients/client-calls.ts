@@ -142,10 +142,20 @@ export async function transferLeadership(node: NodeService, request: Buffer): Pr
   return client.encodeTransferLeadershipResponse({ hello: serverHello, answer });
 }
 
-export async function changeMembers(node: NodeService, request: Buffer): Promise<Buffer> {
+/** The longest wait for a new node to identify itself, which also applies to a call without a deadline. */
+const PROBE_MS_MAX = 60_000;
+/**
+ * The probe ends this long before the call, so that the caller learns which node did not respond. The SDK's last
+ * attempt has a deadline that is one second later than that of its caller.
+ */
+const PROBE_MARGIN_MS = 1_500;
+
+/** `deadline` is that of the gRPC call. */
+export async function changeMembers(node: NodeService, request: Buffer, deadline: Date | number): Promise<Buffer> {
   const { hello, change } = client.decodeChangeMembersRequest(request);
   const serverHello = negotiateProtocol(node, hello);
-  const answer = await node.changeMembers(checkChange(change));
+  const probeTimeoutMs = Math.min(Number(deadline) - Date.now() - PROBE_MARGIN_MS, PROBE_MS_MAX);
+  const answer = await node.changeMembers(checkChange(change), probeTimeoutMs);
   return client.encodeChangeMembersResponse({ hello: serverHello, answer });
 }
 

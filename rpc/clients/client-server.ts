@@ -222,7 +222,7 @@ export class ClientServer {
       scanAccounts: this.#readStream(openAccountScan, 'scanAccounts'),
       takeSnapshot: this.#unary('takeSnapshot', calls.takeSnapshot),
       transferLeadership: this.#unary('transferLeadership', calls.transferLeadership),
-      changeMembers: this.#unary('changeMembers', calls.changeMembers),
+      changeMembers: this.#unary('changeMembers', (node, request, call) => calls.changeMembers(node, request, call.getDeadline())),
       finalizeUpgrade: this.#unary('finalizeUpgrade', (node, request) => calls.finalizeUpgrade(node, request, this.#upgrade)),
       listSnapshots: this.#unary('listSnapshots', calls.listSnapshots),
       verifySnapshots: this.#unary('verifySnapshots', calls.verifySnapshots),

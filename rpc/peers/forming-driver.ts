@@ -88,8 +88,8 @@ export class FormingDriver {
   }
 
   /** Identifies the node at `address`, which this cluster is about to add. Rejects if it does not respond. */
-  ask(address: string): Promise<NodeIdentity> {
-    return introduceTo(address, this.#introducer());
+  ask(address: string, timeoutMs?: number): Promise<NodeIdentity> {
+    return introduceTo(address, this.#introducer(), timeoutMs);
   }
 
   /** Asks a member which cluster formats it can use. Never rejects. */

@@ -84,10 +84,11 @@ export function introduce(
 }
 
 /**
- * Identifies the node at `address`, for a cluster that is adding it. Rejects with the reason if it does not respond.
+ * Identifies the node at `address`, for a cluster that is adding it. Rejects with the reason if it does not respond
+ * within `timeoutMs`, or within `PEER_HELLO_TIMEOUT_MS` if that is longer.
  */
-export async function introduceTo(address: string, own: Introducer): Promise<NodeIdentity> {
-  const result = await introduceOnce(address, own);
+export async function introduceTo(address: string, own: Introducer, timeoutMs = 0): Promise<NodeIdentity> {
+  const result = await introduceOnce(address, own, Math.max(timeoutMs, PEER_HELLO_TIMEOUT_MS));
   if (result.kind === 'failed') throw result.isOutdated ? new OutdatedNodeError(result.reason) : new Error(result.reason);
   const { node, incarnation, state } = result.hello;
   // A node that switched to format 2 while bootstrapping another cluster would finalize this cluster's upgrade.
@@ -97,18 +98,18 @@ export async function introduceTo(address: string, own: Introducer): Promise<Nod
 
 /** Asks a member which cluster formats it can use. Never rejects. */
 export async function probeMember({ id, incarnation, peerAddress }: Member, own: Introducer): Promise<MemberUpgrade> {
-  const result = await introduceOnce(peerAddress, own);
+  const result = await introduceOnce(peerAddress, own, PEER_HELLO_TIMEOUT_MS);
   if (result.kind === 'failed') return result.isOutdated ? 'outdated' : 'unreachable';
   if (result.hello.node !== id || result.hello.incarnation !== incarnation) return 'unreachable';
   if (result.protocolMax === 1) return 'outdated';
   return result.protocolMin === 1 ? 'ready' : 'finalized';
 }
 
-async function introduceOnce(address: string, own: Introducer): Promise<IntroduceResult> {
+async function introduceOnce(address: string, own: Introducer, timeoutMs: number): Promise<IntroduceResult> {
   const client = new Client(address, own.credentials, FORMING_CHANNEL_OPTIONS);
   try {
     // The timeout includes the TCP and TLS handshakes, possibly with a node in another region.
-    return await introduce(client, address, own, PEER_HELLO_TIMEOUT_MS);
+    return await introduce(client, address, own, timeoutMs);
   } finally {
     client.close();
   }

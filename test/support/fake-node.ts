@@ -298,6 +298,8 @@ export class FakeNode implements NodeService {
   intended: IntendedSet = { voters: ['n1' as NodeId], learners: [], retired: [] };
   book: readonly Member[] = MEMBERS;
   /** The requested membership changes, in order. */
+  /** That of the last membership change. */
+  probeTimeoutMs: number | undefined;
   readonly changes: MembersChange[] = [];
   /** Returns a response to a change instead of applying it. */
   membersAnswer: ((change: MembersChange) => MembersResult | MembersRefusal | Refusal | undefined) | undefined;
@@ -315,7 +317,8 @@ export class FakeNode implements NodeService {
   }
 
   /** Behaves like a real node, but without validation. */
-  async changeMembers(change: MembersChange): Promise<MembersResult | MembersRefusal | Refusal> {
+  async changeMembers(change: MembersChange, probeTimeoutMs?: number): Promise<MembersResult | MembersRefusal | Refusal> {
+    this.probeTimeoutMs = probeTimeoutMs;
     this.changes.push(change);
     const answer = this.membersAnswer?.(change);
     if (answer !== undefined) return answer;

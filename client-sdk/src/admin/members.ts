@@ -15,8 +15,13 @@ import { refusalError } from '../submit/submit-call.ts';
 
 /** The log of this partition stores the intended membership. */
 const FIRST_PARTITION = 1;
-/** The timeout of one attempt. It is long because the leader first contacts the new node to identify it. */
+/** The minimum timeout of one attempt. */
 const ATTEMPT_MS = 5_000;
+/**
+ * The leader first contacts a new or moved node, and waits for it as long as the attempt allows. Such an attempt gets
+ * this share of the remaining time, which leaves some for a retry if the leader hangs.
+ */
+const PROBE_SHARE = 0.75;
 /**
  * A blocked change is not retried with less time left than this. If the deadline interrupted that attempt, the outcome
  * would become unknown.
@@ -124,7 +129,10 @@ export async function changeMembers(context: ClientContext, change: MembersChang
         decode: decodeChangeMembersResponse,
         writes: true,
         wroteNothing: (answer) => answer.kind === 'members-refused' || (answer.kind === 'members-changed' && !answer.changed),
-        attemptMs: ATTEMPT_MS,
+        attemptMs:
+          wire.kind === 'promote' || wire.kind === 'remove'
+            ? ATTEMPT_MS
+            : Math.max(ATTEMPT_MS, Math.floor(PROBE_SHARE * scope.remainingMs)),
       });
       if (answer.kind === 'refused') throw refusalError(scope, answer);
       if (answer.kind === 'members-changed') {

@@ -6,7 +6,7 @@ import { type CommandHost, handler, SHARED, text, toggle } from '../common/flags
 const CHANGE_FLAGS = {
   ...SHARED,
   timeout: text(
-    `How long to wait for all partitions, e.g. 30s or 10m (default ${DEFAULT_WAIT}; each call is limited to ${DEFAULT_TIMEOUT})`,
+    `How long to wait for a new node and for all partitions, e.g. 30s or 10m (default ${DEFAULT_WAIT}, and ${DEFAULT_TIMEOUT} for each call)`,
   ),
   wait: { type: 'boolean', default: true, describe: 'Wait until all partitions have converged; disable with --no-wait' },
 } as const;

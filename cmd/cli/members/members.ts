@@ -63,7 +63,7 @@ interface ChangeContext {
   readonly timeout: string;
 }
 
-/** `--timeout` applies to the whole wait. A single call is limited to the default timeout. */
+/** `--timeout` applies to the whole wait. By default, a single call is limited to the default timeout. */
 async function withWait<T>(context: Context, args: ClientFlags, body: (waiting: ChangeContext) => Promise<T>): Promise<T> {
   const timeout = args.timeout ?? DEFAULT_WAIT;
   const ms = parseDuration(timeout, '--timeout');
@@ -80,7 +80,10 @@ async function runChange(args: ChangeArguments, context: Context, change: Member
       if (already !== undefined) return finish(waiting, { changed: false, intended: already }, { wait: args.wait });
     }
     const gone = args.wait ? await removedMember(client, change) : undefined;
-    const result = await client.ledger.changeMembers(change, { signal: client.signal });
+    // The leader waits for a new or moved node for a part of the deadline, so an explicit --timeout extends that wait.
+    const isExtended = args.timeout !== undefined && change.kind !== 'promote' && change.kind !== 'remove';
+    const deadlineMs = isExtended ? parseDuration(waiting.timeout, '--timeout') : undefined;
+    const result = await client.ledger.changeMembers(change, { signal: client.signal, deadlineMs });
     return finish(waiting, result, { wait: args.wait, gone });
   });
 }

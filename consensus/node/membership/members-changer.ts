@@ -157,7 +157,7 @@ export interface MembersChangerOptions {
   /** All known members, from all partitions. */
   readonly known: () => readonly MemberRecord[];
   /** Probes the identity of the node at this address. Rejects if there is no response. */
-  readonly introduce: (peerAddress: string) => Promise<ProbedIdentity>;
+  readonly introduce: (peerAddress: string, timeoutMs?: number) => Promise<ProbedIdentity>;
 }
 
 export class MembersChanger {
@@ -168,11 +168,11 @@ export class MembersChanger {
   }
 
   /** See `NodeService.changeMembers`. */
-  async change(change: MembersChange): Promise<MembersResult | MembersRefusal | Refusal> {
+  async change(change: MembersChange, probeTimeoutMs?: number): Promise<MembersResult | MembersRefusal | Refusal> {
     const before = this.#plan(change);
     if (before.kind === 'members-changed') return this.#unchanged(change);
     if (before.kind !== 'change') return before;
-    const incarnation = before.candidate === undefined ? undefined : await this.#incarnationOf(before.candidate);
+    const incarnation = before.candidate === undefined ? undefined : await this.#incarnationOf(before.candidate, probeTimeoutMs);
     if (typeof incarnation === 'object') return incarnation;
     // Plan again, because the membership may have changed during the probe.
     const plan = this.#plan(change);
@@ -238,11 +238,11 @@ export class MembersChanger {
     return refused('CHANGE_UNDER_WAY', `${detail}: try again`);
   }
 
-  async #incarnationOf({ id, peerAddress }: Candidate): Promise<string | MembersRefusal> {
+  async #incarnationOf({ id, peerAddress }: Candidate, timeoutMs: number | undefined): Promise<string | MembersRefusal> {
     const member = this.#options.known().find((one) => one.id === id);
     let response: ProbedIdentity;
     try {
-      response = await this.#options.introduce(peerAddress);
+      response = await this.#options.introduce(peerAddress, timeoutMs);
     } catch (error) {
       if (error instanceof OutdatedNodeError) return refused('UNREACHABLE', `the node at ${peerAddress} ${error.message}`);
       const next = member === undefined ? 'start it with cluster.join first' : 'start it there first';

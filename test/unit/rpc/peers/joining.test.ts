@@ -11,13 +11,14 @@ import type { FormingMachine } from '../../../../consensus/ports/forming-protoco
 import { genesisTextOf, parseGenesis } from '../../../../consensus/ports/genesis.ts';
 import type { MembershipAt } from '../../../../consensus/ports/members-view.ts';
 import { genesisMembership, type MemberRecord, membershipOf } from '../../../../consensus/ports/membership.ts';
-import { DEFAULT_CLUSTER_LIMITS, FORMING_INTRODUCE_MS } from '../../../../consensus/vocabulary/limits.ts';
+import { DEFAULT_CLUSTER_LIMITS, FORMING_INTRODUCE_MS, PEER_HELLO_TIMEOUT_MS } from '../../../../consensus/vocabulary/limits.ts';
 import type { NodeId } from '../../../../consensus/vocabulary/types.ts';
 import { clusterIdOf } from '../../../../log/identity/genesis-file.ts';
 import { FormingDriver } from '../../../../rpc/peers/forming-driver.ts';
 import { PeerDirectory } from '../../../../rpc/peers/peer-directory.ts';
 import { PeerServer } from '../../../../rpc/peers/peer-server.ts';
 import { GrpcPeerTransport } from '../../../../rpc/peers/peer-transport.ts';
+import { FaultyLink } from '../../../support/faulty-link.ts';
 import { until } from '../../../support/until.ts';
 
 const N1 = 'n1' as NodeId;
@@ -179,4 +180,16 @@ test('a node reaches a peer whose connections take longer to establish than the 
   const comer = await nodeOf(t, joiningOf(N4, [address]), [address]);
   comer.introducer.form().catch(() => {});
   await until(() => comer.introducer.waitingFor().includes('members add n4'), 'the peer has responded');
+});
+
+test('a probe with a longer timeout reaches a node that is slow to connect', async (t) => {
+  const founder = await nodeOf(t, joiningOf(N1, ['unused:1']), []);
+  const slow = await nodeOf(t, joiningOf(N4, [founder.address]), []);
+  const link = await FaultyLink.to(t, slow.server.port);
+  const address = `127.0.0.1:${link.port}`;
+  const paused = link.pause(PEER_HELLO_TIMEOUT_MS + 500);
+  const patient = founder.introducer.ask(address, 30_000);
+  await assert.rejects(founder.introducer.ask(address), /does not respond/);
+  await paused;
+  assert.equal((await patient).id, N4);
 });

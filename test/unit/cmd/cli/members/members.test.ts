@@ -31,6 +31,19 @@ test('add prints the intended set once all partitions have converged, and is ide
   assert.deepEqual(kinds(host), ['add', 'promote', 'promote']);
 });
 
+test('--timeout extends the time in which the leader waits for the new node', async (t) => {
+  const host = await hostOf(t);
+  for (const [timeout, seconds] of [
+    [undefined, 6],
+    ['30s', 21],
+    ['10m', 60],
+  ] as const) {
+    await host.run(runAdd, { ...N4, id: `n${seconds}`, timeout });
+    const { probeTimeoutMs = 0 } = host.world.node;
+    assert.ok(Math.abs(probeTimeoutMs - seconds * 1000) < 2_000, `${timeout}: ${probeTimeoutMs} ms`);
+  }
+});
+
 test('adding a member with a different address is a change that the node must decide', async (t) => {
   const host = await hostOf(t);
   await host.run(runAdd, N4);
