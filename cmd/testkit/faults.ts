@@ -7,7 +7,7 @@ import type { Committed, SubmitResult } from '../../consensus/vocabulary/types.t
 import type { Delays } from './delays.ts';
 
 /** Replaces a lost response, as if the leader had crashed before it could respond. */
-const LOST: SubmitResult = { kind: 'refused', code: 'LEADERSHIP_LOST', outcome: 'unknown' };
+const LOST: SubmitResult = { kind: 'refused', code: 'LEADERSHIP_LOST', outcome: 'unknown', detail: 'the test ledger dropped the response' };
 
 export class Faults {
   readonly #delays: Delays;

@@ -101,7 +101,7 @@ withLedger('while responses are lost, a submit has an unknown outcome, which its
   const { ledger } = testing;
   const payment = { type: 'pay.v1', key: 'invoice-1', data: '' };
   await testing.loseAnswers(() =>
-    assert.rejects(ledger.submit(payment, { deadlineMs: 300 }), (error) => LedgerlineError.is(error) && error.outcome === 'unknown'),
+    assert.rejects(ledger.submit(payment, { deadlineMs: 300 }), { outcome: 'unknown', message: /the test ledger dropped the response/ }),
   );
   const { offset, duplicate } = await ledger.submit(payment);
   assert.equal(duplicate, true);

@@ -152,6 +152,9 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
     if (last?.code === 'NO_SPACE' || last?.code === 'OVERLOADED') this.#fail(call, call.error(last.code, busyText(last, deadlineMs)));
     else if (last?.code === 'SEEN_AHEAD' && (call.seen ?? 0) > cluster.appliedOffset(this.partition))
       this.#fail(call, call.refusalError(last, false));
+    // Only the test ledger explains a lost leadership: it drops responses that way, and always has a leader.
+    else if (refusal?.code === 'LEADERSHIP_LOST' && refusal.detail !== undefined)
+      this.#fail(call, call.error(code, `no response within ${deadlineMs} ms: ${refusal.detail}`));
     else this.#fail(call, call.error(code, message, this.#lastFailure ?? cluster.lastFailure, hint));
   }
 
