@@ -11,7 +11,7 @@ import { addChaosCommands } from './chaos/chaos-commands.ts';
 import { addClientCommands } from './client/client-commands.ts';
 import { addReceiptCommands } from './client/receipt-commands.ts';
 import { addStorageCommands } from './client/storage-commands.ts';
-import { checkEncoding, checkValues, usageHint } from './common/argument-checks.ts';
+import { checkEncoding, checkSwitches, checkValues, usageHint } from './common/argument-checks.ts';
 import { type ClientFlags, outputFormat } from './common/client-settings.ts';
 import type { Context } from './common/context.ts';
 import type { CommandHost } from './common/flags.ts';
@@ -40,7 +40,6 @@ export async function runCommandLine(args: readonly string[], outer: Context): P
     let help = '';
     await parser({ args, context, done })
       .middleware((argv) => {
-        checkValues(argv, args);
         flags = { ...(argv as ClientFlags), ...(WITH_NODE_CONFIG.includes(argv._[0]) ? { config: undefined } : {}) };
       })
       .parseAsync(withLiterals(args), {}, (_error, _argv, output) => {
@@ -66,7 +65,8 @@ function checkedHelp(args: readonly string[], help: string): string {
   throw usageError("'help' is ambiguous here", 'write --help for the help, or put -- before help to use it as a value');
 }
 
-function parser(host: CommandHost): Argv {
+/** The parser of all commands. It rejects invalid arguments before it calls a handler. */
+export function parser(host: CommandHost): Argv {
   const { args } = host;
   const base = yargs()
     .scriptName('ledgerline')
@@ -74,6 +74,10 @@ function parser(host: CommandHost): Argv {
     .parserConfiguration({ 'greedy-arrays': false, 'dot-notation': false })
     // Runs before validation, and after the words that follow `--` have been assigned to positionals.
     .middleware(takeLiterals, true)
+    .middleware((argv) => {
+      checkSwitches(argv, args);
+      checkValues(argv, args);
+    })
     .version(VERSION)
     .help()
     .alias('help', 'h')

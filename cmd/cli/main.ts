@@ -2,6 +2,7 @@
 // The entry point of the `ledgerline` command: sets up the process's streams and signals, and runs the command line.
 import { EXIT } from '../shared/exit.ts';
 import { runCommandLine } from './command-line.ts';
+import { prompt } from './common/standard-input.ts';
 import { watchInterrupts } from './interrupts.ts';
 
 // The `exit` listeners still clean up after an immediate exit.
@@ -24,6 +25,7 @@ process.exitCode = await runCommandLine(process.argv.slice(2), {
   signal,
   isTerminal: process.stderr.isTTY === true,
   isStdoutTerminal: process.stdout.isTTY === true,
+  ask: process.stderr.isTTY && process.stdin.isTTY ? (question) => prompt(question, signal) : undefined,
 });
 // grpc-js cannot cancel a connection attempt, so an unresponsive address would keep the process alive for two minutes.
 setInterval(() => {

@@ -14,6 +14,7 @@ import type { NodeKeyIndex } from '../../log/keys/node-key-index.ts';
 import { STATE_DIRECTORY } from '../../log/level/directories.ts';
 import { openLevelStateStore } from '../../log/level/level-state-store.ts';
 import { ClientServer } from '../../rpc/clients/client-server.ts';
+import { escapedText } from '../../rpc/formats/printable.ts';
 import { FormingDriver, FormingError } from '../../rpc/peers/forming-driver.ts';
 import { PeerServer } from '../../rpc/peers/peer-server.ts';
 import { VERSION } from '../../rpc/version.ts';
@@ -459,7 +460,7 @@ function exitNowWith(log: Log, { supervised }: ServeArguments): (error: unknown)
     const { code, message, hint, exit } = describeError(supervised === true ? supervisedError(mapped) : mapped);
     const next = hint === '' ? undefined : hint;
     log('failed', { code, next, error: stackOf(error) }, message);
-    process.stderr.write(`ledgerline: ${code}: ${message}${next === undefined ? '' : `\n  ${next}`}\n`);
+    process.stderr.write(escapedText(`ledgerline: ${code}: ${message}${next === undefined ? '' : `\n  ${next}`}\n`));
     process.exit(exit === EXIT.ok ? EXIT.failed : exit);
   };
 }

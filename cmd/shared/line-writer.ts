@@ -2,6 +2,7 @@
 // stalled, lines wait in a bounded buffer. Pino's own writer would block the whole process instead.
 import { writeSync } from 'node:fs';
 import type { DestinationStream } from 'pino';
+import { escapedText } from '../../rpc/formats/printable.ts';
 
 /** The buffer limit. Further lines are dropped, and their number is logged once writing resumes. */
 const BUFFER_BYTES_MAX = 1024 * 1024;
@@ -39,7 +40,8 @@ class LineWriter implements DestinationStream {
   }
 
   write(line: string): void {
-    const bytes = Buffer.from(line);
+    // JSON leaves C1 controls and direction characters unescaped, and logs are read on terminals.
+    const bytes = Buffer.from(escapedText(line));
     if (this.#bufferedBytes > 0 && this.#bufferedBytes + bytes.length > BUFFER_BYTES_MAX) {
       this.#dropped++;
       return;

@@ -5,7 +5,7 @@ import { AMOUNT_MAX } from '../../consensus/vocabulary/accounts.ts';
 /** An amount that cannot be converted. The message continues a sentence that begins with the amount. */
 export class AmountError extends RangeError {
   override readonly name = 'AmountError';
-  readonly problem: 'syntax' | 'no-point' | 'too-fine' | 'too-large';
+  readonly problem: 'syntax' | 'no-point' | 'too-fine' | 'too-large' | 'unknown-decimals';
 
   constructor(problem: AmountError['problem'], message: string) {
     super(message);
@@ -23,6 +23,17 @@ export interface Decimal {
 /** The number of decimals that the suffix of an asset declares: 2 for `EUR/2`, 0 for `JPY`. */
 export function decimalsOf(asset: string): number {
   return Number(/\/(\d{1,2})$/.exec(asset)?.[1] ?? 0);
+}
+
+/** False for an asset such as `EUR/100`, whose suffix is not understood. A pair such as `BTC/USD` has no suffix. */
+export function hasKnownDecimals(asset: string): boolean {
+  return !asset.normalize('NFKC').includes('/') || /\/(?:\d{1,2}|[A-Z]{3,})$/.test(asset);
+}
+
+/** Like `unitsOf`, for an amount that moves money: it does not assume that an unknown suffix means no decimals. */
+export function paymentUnitsOf(decimal: Decimal, asset: string): bigint {
+  if (hasKnownDecimals(asset)) return unitsOf(decimal, asset);
+  throw new AmountError('unknown-decimals', `cannot be converted, because the suffix of the asset '${asset}' is not a number of decimals`);
 }
 
 /** Formats an amount with all decimals of its asset: `-0.05` for -5 of `EUR/2`. */

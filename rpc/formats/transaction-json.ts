@@ -2,6 +2,7 @@
 import type { CommittedTransaction, KeyInput, Lock } from '@ledgerline/client';
 import { maybeText } from './bytes-text.ts';
 import { deltaJson } from './delta-json.ts';
+import { escapedLine } from './printable.ts';
 
 /** A named key is a string. Keys that are not UTF-8, and generated keys, are tagged objects. */
 export type KeyJson = string | { readonly base64: string } | { readonly generated: string };
@@ -46,7 +47,7 @@ export function keyText(key: KeyInput): string {
  * Formats a transaction as one line of JSON: the fields of `TransactionJson`, any account effects or decline, and then
  * its content. That is `deltas` if there are any, `data` if the data is JSON, and `dataBase64` otherwise. Apart from
  * white space, `data` is copied verbatim, because a number may have more digits than a double holds. With `isExact`,
- * `dataBase64` is added if white space was removed.
+ * `dataBase64` is added if white space was removed, or if a character is escaped when the line is printed.
  */
 export function transactionJson(transaction: CommittedTransaction, { isExact = false } = {}): string {
   const content =
@@ -85,7 +86,7 @@ function dataMembers(data: Uint8Array, isExact: boolean): string {
   const bytes = (): string => `"dataBase64":${JSON.stringify(Buffer.from(data).toString('base64'))}`;
   if (text === undefined || !isJson(text)) return bytes();
   const compact = withoutWhiteSpace(text);
-  return isExact && compact !== text ? `"data":${compact},${bytes()}` : `"data":${compact}`;
+  return isExact && escapedLine(compact) !== text ? `"data":${compact},${bytes()}` : `"data":${compact}`;
 }
 
 export function isJson(text: string): boolean {

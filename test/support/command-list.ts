@@ -9,6 +9,8 @@ export interface ListedCommand {
   /** Its flags that take a value, without dashes. */
   readonly flags: readonly string[];
   readonly requiredFlags: readonly string[];
+  /** Its flags that take no value. */
+  readonly switches: readonly string[];
 }
 
 export async function allCommands(path: readonly string[] = []): Promise<ListedCommand[]> {
@@ -30,6 +32,7 @@ export async function allCommands(path: readonly string[] = []): Promise<ListedC
       name: path.join(' '),
       positionals: [...(out.split('\n')[0] ?? '').matchAll(/<(\w+)/g)].map(([, name = '']) => name),
       flags: namesOf(withValue),
+      switches: namesOf(options.filter((text) => !withValue.includes(text))),
       requiredFlags: namesOf(withValue.filter((text) => text.includes('[required]'))),
     },
   ];

@@ -10,6 +10,7 @@ import { after } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
 import { runCommandLine } from '../../cmd/cli/command-line.ts';
 import { waitForLeaders } from '../../cmd/cli/common/cluster-ready.ts';
+import type { Context } from '../../cmd/cli/common/context.ts';
 import { DevCluster, type DevClusterOptions, freePorts } from '../../cmd/testkit/dev-cluster.ts';
 
 export const MAIN = join(process.cwd(), 'build', 'bin', 'ledgerline.js');
@@ -183,13 +184,17 @@ function cleanEnvironment(options: CommandOptions): NodeJS.ProcessEnv {
  * Runs a command line in this process, because starting a process costs more than most commands. Use `command` for
  * behaviour that needs a real process, such as signals, standard input, or starting a node.
  */
-export function commandInProcess(args: readonly string[], options: Pick<CommandOptions, 'url' | 'env'> = {}): Promise<CommandResult> {
-  return runHere(args, cleanEnvironment(options));
+export function commandInProcess(
+  args: readonly string[],
+  options: Pick<CommandOptions, 'url' | 'env'> & Pick<Context, 'ask'> = {},
+): Promise<CommandResult> {
+  return runHere(args, cleanEnvironment(options), options.ask);
 }
 
-async function runHere(args: readonly string[], env: NodeJS.ProcessEnv): Promise<CommandResult> {
+async function runHere(args: readonly string[], env: NodeJS.ProcessEnv, ask?: Context['ask']): Promise<CommandResult> {
   const result = { out: '', err: '' };
   const code = await runCommandLine(args, {
+    ask,
     env,
     streams: {
       out: (text) => {

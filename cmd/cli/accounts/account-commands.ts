@@ -78,7 +78,7 @@ function addReadCommands(parser: Argv, { context, done }: CommandHost): Argv {
           .positional('accounts', IDS)
           .options({
             id: texts(POSITIONAL_ALIAS),
-            'as-of': text('Print the balance at this offset or time, e.g. 1200, 2h or 2026-12-23T14:03Z'),
+            'as-of': text('Print the balance at this offset or time, e.g. 1200, 2h or 2026-12-23T14:03Z; a date is the start of that day'),
           })
           .options(CONNECTION),
       handler(done, ['accounts', 'id'], async (argv) => (await import('./reads.ts')).runShow(argv, context)),

@@ -1,6 +1,6 @@
 // Parses the arguments that several account commands share: ids, amounts, limits, metadata and positions in the log.
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
-import { AmountError, decimalText, parseDecimal, parseUnits, unitsOf } from '../../../rpc/formats/amounts.ts';
+import { AmountError, decimalText, parseDecimal, parseUnits, paymentUnitsOf, unitsOf } from '../../../rpc/formats/amounts.ts';
 import { usageError } from '../../shared/exit.ts';
 import { type ClientFlags, parseInteger } from '../common/client-settings.ts';
 import { parseTime } from '../common/parse-time.ts';
@@ -61,14 +61,16 @@ export function maybeAmount({ amount, units }: AmountFlags): TypedAmount | undef
     () => parseDecimal(amount),
     () => 'write digits and a decimal point only, without a sign',
   );
-  const hintFor = (asset: string, { problem }: AmountError): string =>
-    problem === 'no-point'
+  const hintFor = (asset: string, { problem }: AmountError): string => {
+    if (problem === 'unknown-decimals') return 'nothing was sent: give the amount in the smallest unit with --units';
+    return problem === 'no-point'
       ? `write --amount ${wholeText(amount, asset)}, or --units ${amount} for ${decimalText(BigInt(amount), asset)}`
       : `write the amount like ${wholeText('12', asset)}; amounts are never rounded`;
+  };
   return (asset) =>
     asUsageError(
       what,
-      () => unitsOf(decimal, asset),
+      () => paymentUnitsOf(decimal, asset),
       (error) => hintFor(asset, error),
     );
 }
@@ -101,7 +103,7 @@ export function parseLimit(text: string | undefined, { flag }: { flag: string })
     asUsageError(
       what,
       () => unitsOf(decimal, asset),
-      () => `write the limit like ${wholeText('100', asset)}`,
+      () => `write the limit like ${wholeText(text.replace(/\..*/, '').replace(/^-?$/, '$&0'), asset)}`,
     );
 }
 

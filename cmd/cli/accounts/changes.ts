@@ -1,12 +1,14 @@
 // `ledgerline accounts open` and `ledgerline accounts update`.
 import type { AccountStatus } from '@ledgerline/client';
+import { hasKnownDecimals } from '../../../rpc/formats/amounts.ts';
+import { escapedLine } from '../../../rpc/formats/printable.ts';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
 import type { CommandHost } from '../common/flags.ts';
-import { escapedLine } from '../common/printable.ts';
 import { type AccountFlags, accountIds, either, type IdsFlags, parseLimit, parseMetadata, type TypedAmount } from './arguments.ts';
 import { receiptJson, runWrite, type WriteFlags, withAccounts } from './write.ts';
 
 const STATUSES: readonly AccountStatus[] = ['open', 'frozen', 'closed'];
+const STRAY = 'has control characters, or white space at an end';
 
 interface SettingFlags {
   readonly min?: string | undefined;
@@ -28,10 +30,15 @@ export interface UpdateArguments extends WriteFlags, SettingFlags {
 export async function runOpen(args: OpenArguments, host: CommandHost): Promise<ExitCode> {
   const ids = accountIds(args);
   const { asset } = args;
+  if (hasStrayCharacters(asset))
+    throw usageError(`--asset '${escapedLine(asset)}' ${STRAY}`, 'remove them; a file from Windows ends each line with a carriage return');
   const min = limitIn(asset, parseLimit(args.min, { flag: '--min' }));
   const max = limitIn(asset, parseLimit(args.max, { flag: '--max' }));
   const metadata = parseMetadata(args.metadata);
   return withAccounts(args, host, async ({ accounts, render, signal }) => {
+    for (const id of ids.filter(hasStrayCharacters)) render.note(`warning: the id '${id}' ${STRAY}`);
+    if (!hasKnownDecimals(asset))
+      render.note(`warning: the suffix of '${asset}' is not a number of decimals, as in EUR/2: amounts must be given with --units`);
     const receipt = await accounts.open(
       ids.map((id) => ({ id, asset, min, max, metadata })),
       { signal },
@@ -56,6 +63,10 @@ export async function runUpdate(args: UpdateArguments, host: CommandHost): Promi
     const asset = typeof min === 'function' || typeof max === 'function' ? await assets.find([id]) : '';
     return accounts.update({ ...common, id, min: limitIn(asset, min), max: limitIn(asset, max), status, metadata });
   });
+}
+
+function hasStrayCharacters(text: string): boolean {
+  return escapedLine(text).trim() !== text;
 }
 
 function limitIn(asset: string, limit: TypedAmount | null | undefined): bigint | null | undefined {

@@ -1,6 +1,6 @@
 // `ledgerline hold`, `ledgerline capture` and `ledgerline release`.
 import { LedgerlineError } from '@ledgerline/client';
-import { decimalsOf } from '../../../rpc/formats/amounts.ts';
+import { decimalsOf, hasKnownDecimals } from '../../../rpc/formats/amounts.ts';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
 import { parseMilliseconds } from '../../shared/units.ts';
 import type { CommandHost } from '../common/flags.ts';
@@ -98,11 +98,11 @@ async function debitedAccount({ ledger, accounts, signal }: WriteContext, { hold
 
 /** If the hold is not open, but all assets have the same number of decimals, returns any one of those assets. */
 async function searchOpenHolds({ accounts, signal }: WriteContext, hold: string): Promise<string | undefined> {
-  const assetByDecimals = new Map<number, string>();
+  const assetByDecimals = new Map<number | undefined, string>();
   let searched = 0;
   for await (const { id, asset, heldDebits } of accounts.list({ signal })) {
     if (++searched > SEARCHED_ACCOUNTS_MAX) return undefined;
-    assetByDecimals.set(decimalsOf(asset), asset);
+    assetByDecimals.set(hasKnownDecimals(asset) ? decimalsOf(asset) : undefined, asset);
     if (heldDebits === 0n) continue;
     for await (const open of accounts.holds(id, { signal })) if (open.id === hold) return asset;
   }

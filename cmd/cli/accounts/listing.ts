@@ -1,6 +1,7 @@
 // Prints any number of records in bounded memory: as JSON, or as a table with a header and right-aligned numbers.
+
+import { escapedLine } from '../../../rpc/formats/printable.ts';
 import { jsonText } from '../../../rpc/formats/transaction-json.ts';
-import { escapedLine } from '../common/printable.ts';
 import type { Renderer } from '../common/render.ts';
 
 /** The number of rows that are buffered and aligned together. Columns never shrink from one page to the next. */

@@ -67,7 +67,7 @@ export async function runShow(args: ShowArguments, context: Context): Promise<Ex
     const shown = asOf === undefined ? await showCurrent(client, accounts, ids) : await showPast(client, accounts, { ids, asOf });
     const found = new Set(shown.map(({ id }) => id));
     const missing = ids.filter((id) => !found.has(id));
-    if (missing.length > 0) throw unknownAccounts(missing, { partition, asOf: args.asOf });
+    if (missing.length > 0) throw unknownAccounts(missing, { partition, asOf: asOf instanceof Date ? asOf.toISOString() : args.asOf });
     return EXIT.ok;
   });
 }
@@ -97,7 +97,10 @@ async function showPast(
 ): Promise<readonly AccountBalance[]> {
   const rows = (await accounts.get(ids, { asOf, signal })).filter((row) => row !== undefined);
   const offset: Column<AccountBalance> = { name: 'offset', isNumber: true, cell: (row) => String(row.offset) };
-  await printListing(render, rows, { columns: [...BALANCE_COLUMNS, offset], json: (row) => row });
+  // A date means the start of that day, and a time may be local or relative, so the output names the instant.
+  const instant = typeof asOf === 'number' ? undefined : asOf.toISOString();
+  const columns = [...BALANCE_COLUMNS, offset, ...(instant === undefined ? [] : [{ name: 'as of', cell: () => instant }])];
+  await printListing(render, rows, { columns, json: (row) => ({ ...row, asOf: instant }) });
   return rows;
 }
 

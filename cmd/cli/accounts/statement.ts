@@ -1,12 +1,12 @@
 // `ledgerline accounts statement`: the posted legs of one account as a table, as JSON or as CSV.
 import type { AccountStatementLine } from '@ledgerline/client';
+import { escapedLine } from '../../../rpc/formats/printable.ts';
 import { csvHeader, csvRow, type StatementColumn, statementColumns, textCell } from '../../../rpc/formats/statement-csv.ts';
 import { keyJson } from '../../../rpc/formats/transaction-json.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { parseInteger } from '../common/client-settings.ts';
 import { type Context, withClient } from '../common/context.ts';
 import { parsePartition } from '../common/flags.ts';
-import { escapedLine } from '../common/printable.ts';
 import { type AccountFlags, either, parsePosition } from './arguments.ts';
 import { printListing } from './listing.ts';
 import { unknownAccounts } from './reads.ts';

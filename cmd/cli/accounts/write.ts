@@ -2,12 +2,12 @@
 // whose outcome is unknown.
 import { type AccountHoldChange, type AccountReceipt, type Accounts, LedgerlineError } from '@ledgerline/client';
 import { decimalText } from '../../../rpc/formats/amounts.ts';
+import { escapedLine } from '../../../rpc/formats/printable.ts';
 import { jsonText, keyJson } from '../../../rpc/formats/transaction-json.ts';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { receiptText } from '../client/submit.ts';
 import { type ClientContext, withClient } from '../common/context.ts';
 import { type CommandHost, parsePartition } from '../common/flags.ts';
-import { escapedLine } from '../common/printable.ts';
 import { repeatedCommand } from '../common/printed-commands.ts';
 import type { AccountFlags } from './arguments.ts';
 import { Assets } from './assets.ts';

@@ -1,7 +1,6 @@
 // Prepares a chaos run on an existing cluster: reads the commands file, identifies the cluster, and has the user
 // confirm its id. Nothing is written or stopped before that.
 import { randomBytes } from 'node:crypto';
-import { createInterface } from 'node:readline/promises';
 import { type ChaosSettings, selectFaults } from '../../chaos/plan.ts';
 import type { ChaosOptions } from '../../chaos/run.ts';
 import { readCommandsFile } from '../../chaos/targets/commands-file.ts';
@@ -48,15 +47,7 @@ export async function prepareStaging(
 
 async function confirm(cluster: string, flags: StagingFlags, context: Context): Promise<void> {
   const warning = `this run stops and isolates the nodes of cluster ${cluster} at ${flags.url}, and writes to its log`;
-  let answer = flags.confirm;
-  if (answer === undefined && context.isTerminal && process.stdin.isTTY === true) {
-    const terminal = createInterface({ input: process.stdin, output: process.stderr, terminal: false });
-    try {
-      answer = await terminal.question(`Warning: ${warning}.\nType the id of the cluster to continue: `, { signal: context.signal });
-    } finally {
-      terminal.close();
-    }
-  }
+  const answer = flags.confirm ?? (await context.ask?.(`Warning: ${warning}.\nType the id of the cluster to continue: `));
   if (answer === undefined) throw usageError(warning, 'if it is a staging cluster, pass its id with --confirm');
   if (answer.trim() !== cluster)
     throw usageError(`'${answer}' is not the id of the cluster at ${flags.url}`, 'check the URL; `ledgerline status` prints the id');

@@ -1,10 +1,11 @@
 // Shows the progress of a chaos run on stderr: a line for each fault and election and, on a terminal, a live status
 // line below them.
+
+import { escapedLine, escapedText } from '../../../rpc/formats/printable.ts';
 import { type Call, isWrite } from '../../chaos/record/calls.ts';
 import type { RunEvent } from '../../chaos/record/run-record.ts';
 import type { RunObserver } from '../../chaos/run.ts';
 import type { Context } from '../common/context.ts';
-import { escapedLine, escapedText } from '../common/printable.ts';
 
 const REFRESH_MS = 250;
 /** The number of refreshes over which the rate is averaged. */

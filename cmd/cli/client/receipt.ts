@@ -7,13 +7,13 @@ import { type CommittedTransaction, LedgerlineError, verifyReceipt } from '@ledg
 import { type HistoryEnd, parseTrustedDigest, readReceipt, trustedEnd } from '@ledgerline/client/internal';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { deltaText } from '../../../rpc/formats/delta-json.ts';
+import { escapedLine } from '../../../rpc/formats/printable.ts';
 import { dataText, keyText, transactionJson } from '../../../rpc/formats/transaction-json.ts';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { bytesAmount } from '../../shared/units.ts';
 import { type ClientFlags, outputFormat } from '../common/client-settings.ts';
 import { type Context, withClient } from '../common/context.ts';
-import { escapedLine } from '../common/printable.ts';
 import { Renderer } from '../common/render.ts';
 import { readStandardInput } from '../common/standard-input.ts';
 import { accountRows } from '../common/transaction-text.ts';

@@ -26,6 +26,23 @@ export function checkValues(argv: Readonly<Record<string, unknown>>, args: reado
   }
 }
 
+/** A flag with an attached value: `--name=value`, `-n=value` or `-n1`. */
+const WITH_VALUE = /^(?:--([^=]+)=|-[a-z]*([a-z])(?:=|(?=[^a-z])))(.*)$/is;
+/** The parser turns a switch on for `true`, and off for every other value. That is correct only for these. */
+const SWITCH_VALUE = { on: 'true', off: /^(?:false|f|no|n|off|0)$/i };
+
+/** Rejects a value that the parser would misread, as in `--dry-run=1`. Every boolean in `argv` is a switch. */
+export function checkSwitches(argv: Readonly<Record<string, unknown>>, args: readonly string[]): void {
+  for (const word of args) {
+    if (word === '--') return;
+    const [, long, short, value = ''] = WITH_VALUE.exec(word) ?? [];
+    const name = long ?? short;
+    if (name === undefined || typeof argv[name] !== 'boolean' || value === SWITCH_VALUE.on || SWITCH_VALUE.off.test(value)) continue;
+    const flag = long === undefined ? `-${name}` : `--${name}`;
+    throw usageError(`${flag} is a switch, and does not take the value '${value}'`, `write ${flag} to turn it on, or ${flag}=false`);
+  }
+}
+
 /**
  * Node.js replaces invalid UTF-8 in an argument with U+FFFD, so different keys could become equal. Only Linux exposes
  * the original bytes.

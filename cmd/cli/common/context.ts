@@ -13,6 +13,8 @@ export interface Context {
   readonly isTerminal: boolean;
   /** True if stdout is a terminal. Defaults to false, in which case data is never truncated. */
   readonly isStdoutTerminal?: boolean;
+  /** Prompts the user, and returns the answer. Absent unless both stdin and stderr are terminals. */
+  readonly ask?: ((question: string) => Promise<string>) | undefined;
 }
 
 /** The context of a command that is connected to a cluster. */

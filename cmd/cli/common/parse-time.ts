@@ -20,9 +20,16 @@ const UNITS: readonly (readonly [names: string, ms: number])[] = [
   ['w week weeks', 604_800_000],
 ];
 
+/** The possible meanings of a time, in ascending order: none for invalid text, and two around a clock change. */
+interface Readings {
+  readonly instants: readonly number[];
+  /** The clocks never showed this time. */
+  readonly isSkipped?: boolean;
+}
+
 /**
  * Returns Unix time in milliseconds. `name` is the flag's name. Throws a usage error if the time is malformed, is
- * ambiguous because daylight saving time ended, or is in the future: `14:03`, entered in the morning, may mean
+ * skipped or repeated by a daylight saving change, or is in the future: `14:03`, entered in the morning, may mean
  * yesterday. `mayBeFuture` allows a future time for an upper bound.
  */
 export function parseTime(
@@ -31,11 +38,15 @@ export function parseTime(
 ): number {
   const input = text.trim().replace(/\s+/g, ' ');
   const known = parseEpoch(input) ?? parseRelative(input, now) ?? namedDay(input, now);
-  const [instant, later] = known === undefined ? parseDateTime(input, now) : [known];
+  const { instants, isSkipped } = known === undefined ? parseDateTime(input, now) : { instants: [known] };
+  const [instant, later] = instants;
   if (instant === undefined) throw usageError(`${name} '${text}' is not a time`, EXAMPLES);
   if (later !== undefined) {
     const both = [instant, later].map((one) => new Date(one).toISOString()).join(' or ');
-    throw usageError(`${name} '${text}' is ambiguous: daylight saving time ended`, `write ${both}`);
+    const problem = isSkipped
+      ? 'does not exist in this time zone: daylight saving time skips it'
+      : 'is ambiguous: daylight saving time ended';
+    throw usageError(`${name} '${text}' ${problem}`, `write ${both}`);
   }
   if (instant > now + AHEAD_MS_MAX && !mayBeFuture)
     throw usageError(`${name} '${text}' is ${new Date(instant).toISOString()}, which is in the future`, EXAMPLES);
@@ -71,10 +82,10 @@ function namedDay(input: string, now: number): number | undefined {
   return new Date(day.getFullYear(), day.getMonth(), day.getDate() - (word === 'today' ? 0 : 1)).getTime();
 }
 
-/** Parses a date, a time of day, or both. Returns no result for invalid text, and two for ambiguous text. */
-function parseDateTime(input: string, now: number): readonly number[] {
+/** Parses a date, a time of day, or both. A date alone is the first instant of that day, which may not be midnight. */
+function parseDateTime(input: string, now: number): Readings {
   const parts = input === '' ? undefined : DATE_TIME.exec(input)?.groups;
-  if (parts === undefined) return [];
+  if (parts === undefined) return { instants: [] };
   const { year, month, day, hour = '0', minute = '0', second = '0', fraction = '0', zone } = parts;
   const offset = zone === undefined ? undefined : zoneMinutes(zone.trim());
   const here = new Date(offset === undefined ? now : now + offset * 60_000);
@@ -88,18 +99,18 @@ function parseDateTime(input: string, now: number): readonly number[] {
   const asUtc = new Date(Date.UTC(...fields));
   const isValid =
     asUtc.getUTCMonth() === m - 1 && asUtc.getUTCDate() === d && Number(hour) < 24 && Number(minute) < 60 && Number(second) < 60;
-  if (!isValid) return [];
-  return offset === undefined ? localInstants(asUtc.getTime()) : [asUtc.getTime() - offset * 60_000];
+  if (!isValid) return { instants: [] };
+  if (parts.hour === undefined) return { instants: [new Date(y, m - 1, d).getTime()] };
+  return offset === undefined ? localInstants(asUtc.getTime()) : { instants: [asUtc.getTime() - offset * 60_000] };
 }
 
-/**
- * Converts a local wall-clock time, encoded as if it were UTC, to Unix time. Returns two results, the earlier first, in
- * the hour that a daylight saving change repeats, and none in the hour that it skips.
- */
-function localInstants(wallMs: number): readonly number[] {
+/** Converts a local wall-clock time, encoded as if it were UTC, to Unix time. */
+function localInstants(wallMs: number): Readings {
   const minutesAt = (instant: number) => new Date(instant).getTimezoneOffset();
   const around = new Set([minutesAt(wallMs - DAY_MS), minutesAt(wallMs + DAY_MS)]);
-  return [...around].map((minutes) => wallMs + minutes * 60_000).filter((instant) => instant - minutesAt(instant) * 60_000 === wallMs);
+  const candidates = [...around].map((minutes) => wallMs + minutes * 60_000).sort((left, right) => left - right);
+  const instants = candidates.filter((instant) => instant - minutesAt(instant) * 60_000 === wallMs);
+  return instants.length > 0 ? { instants } : { instants: candidates, isSkipped: true };
 }
 
 /** The zone's offset from UTC, positive to the east. */

@@ -1,4 +1,5 @@
 // Progress bars on stderr, shown only on a terminal and with table output.
+import { escapedLine } from '../../../rpc/formats/printable.ts';
 import type { ClientContext } from './context.ts';
 
 export interface Progress {
@@ -24,5 +25,8 @@ export async function maybeProgress(
     hideCursor: true,
   });
   bar.start(options.total, 0, { note: '' });
-  return { update: (value, note) => bar.update(value, { note: note === undefined ? '' : ` | ${note}` }), stop: () => bar.stop() };
+  return {
+    update: (value, note) => bar.update(value, { note: note === undefined ? '' : ` | ${escapedLine(note)}` }),
+    stop: () => bar.stop(),
+  };
 }

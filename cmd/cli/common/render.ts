@@ -1,7 +1,8 @@
 // The renderer of every command, for `-o table|json|ndjson`. Data goes to stdout; notes, progress and errors go to
 // stderr.
+
+import { escapedLine, escapedText } from '../../../rpc/formats/printable.ts';
 import type { ErrorReport } from '../../shared/exit.ts';
-import { escapedLine, escapedText } from './printable.ts';
 
 export const OUTPUT_FORMATS = ['table', 'json', 'ndjson'] as const;
 export type OutputFormat = (typeof OUTPUT_FORMATS)[number];
@@ -21,14 +22,17 @@ export interface RecordWriter {
   end(): void;
 }
 
-/** Escapes control characters in text output, because transaction data could use them to hide preceding text. */
+/**
+ * Escapes control and direction characters in all output, because users' text could use them to hide or reorder other
+ * text. Output to a pipe is escaped too, because a pager or `ssh` passes it on to a terminal.
+ */
 export class Renderer {
   readonly format: OutputFormat;
   readonly #streams: Streams;
 
   constructor(format: OutputFormat, streams: Streams) {
     this.format = format;
-    this.#streams = streams;
+    this.#streams = { ...streams, out: (text) => streams.out(escapedText(text)), err: (text) => streams.err(escapedText(text)) };
   }
 
   /** Prints the result of a command: one line of JSON, or `text()` for table output. */
@@ -38,7 +42,7 @@ export class Renderer {
 
   /** Like `document`, for serialized JSON. The text may contain user data, so no flags are added to it. */
   jsonDocument(json: string, text: () => string): void {
-    this.#streams.out(`${this.format === 'table' ? escapedText(text()) : json}\n`);
+    this.#streams.out(`${this.format === 'table' ? text() : json}\n`);
   }
 
   /** Streams records. `table` prints each one immediately and unaligned, because a tail is unbounded. */
@@ -66,9 +70,9 @@ export class Renderer {
     };
   }
 
-  /** Prints an informational message to stderr. */
+  /** Prints an informational message to stderr, as one line. */
   note(text: string): void {
-    this.#streams.err(`${escapedText(this.withFlags(text))}\n`);
+    this.#streams.err(`${escapedLine(this.withFlags(text))}\n`);
   }
 
   /** The text with the connection flags of the running command added to each command in it. */
@@ -82,7 +86,9 @@ export class Renderer {
     if (this.format === 'table') {
       const unknown = report.outcome === 'unknown' ? ' (outcome unknown)' : '';
       const hint = report.hint === '' ? '' : `\n  next step: ${report.hint}`;
-      this.#streams.err(escapedText(`ledgerline: ${report.code}: ${report.message}${unknown}${hint}\n`));
+      // A line break in a quoted value must not begin a line that looks like a result or a next step.
+      const message = report.message.replaceAll('\t', '\\t').replace(/\n(?: {1,4})?/g, '\n    ');
+      this.#streams.err(`ledgerline: ${report.code}: ${message}${unknown}${hint}\n`);
       return;
     }
     this.#streams.err(`${JSON.stringify({ error: report })}\n`);

@@ -1,5 +1,7 @@
-// Reads standard input into memory.
+// Reads standard input into memory: all of it, or the answer to a prompt.
+import { createInterface } from 'node:readline';
 import { addAbortSignal } from 'node:stream';
+import { escapedText } from '../../../rpc/formats/printable.ts';
 import { usageError } from '../../shared/exit.ts';
 
 /** No cluster accepts a transaction above 4 MiB, so larger input is a mistake. */
@@ -17,4 +19,18 @@ export async function readStandardInput(signal: AbortSignal, limit = TRANSACTION
     chunks.push(part);
   }
   return Buffer.concat(chunks);
+}
+
+/** Prints the question to stderr and reads one line. At the end of the input, the answer is empty. */
+export async function prompt(question: string, signal: AbortSignal): Promise<string> {
+  if (process.stdin.readableEnded) return '';
+  process.stderr.write(escapedText(question));
+  const lines = createInterface({ input: process.stdin, terminal: false, signal });
+  try {
+    for await (const line of lines) return line;
+    signal.throwIfAborted();
+    return '';
+  } finally {
+    lines.close();
+  }
 }

@@ -1,5 +1,6 @@
 // Text tables. This is a separate module so that commands without tables do not load the library.
 import Table from 'cli-table3';
+import { escapedLine } from '../../../rpc/formats/printable.ts';
 
 export interface TableData {
   readonly columns: readonly string[];
@@ -30,7 +31,7 @@ export function tableText(table: TableData): string {
       middle: ' ',
     },
   });
-  for (const row of table.rows) drawn.push([...row]);
+  for (const row of table.rows) drawn.push(row.map(escapedLine));
   return drawn
     .toString()
     .split('\n')

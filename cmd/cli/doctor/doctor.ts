@@ -67,7 +67,10 @@ export async function runDoctor(args: DoctorArguments, context: Context): Promis
   new Renderer(outputFormat(output, context.env), context.streams).document({ checks: checks.map(diagnosisJson) }, () =>
     tableText({
       columns: ['result', 'check', 'found'],
-      rows: checks.map((one) => [one.result, one.check, 'remedy' in one ? `${one.message}: ${one.remedy}` : one.message]),
+      rows: checks.flatMap((one) => {
+        const lines = ('remedy' in one ? `${one.message}: ${one.remedy}` : one.message).split('\n');
+        return lines.map((line, at) => (at === 0 ? [one.result, one.check, line] : ['', '', line]));
+      }),
     }),
   );
   return checks.some(({ result }) => result === 'FAIL') ? EXIT.failed : EXIT.ok;

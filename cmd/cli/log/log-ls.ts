@@ -15,7 +15,7 @@ export async function runLogLs(args: LogArguments, context: Context): Promise<Ex
   const partitions = inventory.partitions.filter(({ partition }) => log.partition === undefined || log.partition === partition);
   log.render.document(inventoryJson(inventory, partitions), () => inventoryText(inventory, partitions));
   const findings = [...inventory.findings, ...partitions.flatMap((partition) => partition.findings)];
-  for (const finding of findings) log.render.note(findingText(inventory.path, finding));
+  for (const line of findings.flatMap((finding) => findingText(inventory.path, finding).split('\n'))) log.render.note(line);
   return EXIT.ok;
 }
 

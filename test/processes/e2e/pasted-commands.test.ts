@@ -6,9 +6,9 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { withResolveHint } from '../../../cmd/cli/client/submit.ts';
-import { escapedText } from '../../../cmd/cli/common/printable.ts';
 import { describeError } from '../../../cmd/shared/exit.ts';
 import { shellLine } from '../../../cmd/shared/shell.ts';
+import { escapedText } from '../../../rpc/formats/printable.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { command, commandInProcess, MAIN, programInProcess, startCluster } from '../../support/processes.ts';
 

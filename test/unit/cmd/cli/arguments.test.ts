@@ -43,6 +43,26 @@ describe('the arguments of commands', () => {
     assert.deepEqual(await readdir(directory), []);
   });
 
+  test('every switch of every command refuses a value that the parser would misread as off', async () => {
+    for (const { name, positionals, switches, requiredFlags } of await allCommands()) {
+      const required = [...positionals.map(() => '1'), ...requiredFlags.flatMap((flag) => [`--${flag}`, 'reader'])];
+      assert.ok(switches.includes('help'), name);
+      for (const flag of switches) {
+        const { code, err } = await run(...name.split(' '), ...required, `--${flag}=1`);
+        assert.deepEqual([code, err.includes(`--${flag} is a switch`)], [2, true], `${name} --${flag}: ${err}`);
+      }
+    }
+    for (const word of ['--follow=yes', '--follow=True', '--follow=', '-f=1', '-f1', '--onlyGivenAddresses=on'])
+      assert.match((await run('tail', word)).err, /is a switch/, word);
+  });
+
+  test('a switch accepts true and the words for off, and other arguments keep their values', async () => {
+    for (const value of ['false', 'False', '0', 'no', 'off']) assert.equal((await run('submit', 'x', `--stdin=${value}`)).code, 0, value);
+    assert.match((await run('import', 'absent.csv', '--dry-run=true')).err, /--dry-run requires --transfers/);
+    assert.equal((await run('submit', '--key=--stdin=1', '--', '--stdin=1')).code, 0);
+    assert.doesNotMatch((await run('health', '--check=liveness')).err, /is a switch/);
+  });
+
   test('submit commits an empty argument as the releases did, with a note', async () => {
     const { code, out, err } = await run('submit', '', '--key', 'marker');
     assert.deepEqual([code, /^committed/.test(out), /the data is empty/.test(err)], [0, true, true]);

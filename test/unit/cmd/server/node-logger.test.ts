@@ -11,6 +11,16 @@ import type { ServerConfig } from '../../../../cmd/server/server-config.ts';
 import { lineWriter } from '../../../../cmd/shared/line-writer.ts';
 import { needs } from '../../../support/prerequisites.ts';
 
+test('a log line has no control or direction characters, and keeps its value', async (context) => {
+  const folder = await mkdtemp(join(tmpdir(), 'ledgerline-lines-'));
+  context.after(() => rm(folder, { recursive: true, force: true }));
+  const path = join(folder, 'node.log');
+  const fd = openSync(path, 'w');
+  lineWriter(fd).write(`${JSON.stringify({ msg: 'a\u009b\u202eb' })}\n`);
+  closeSync(fd);
+  assert.equal(await readFile(path, 'utf8'), '{"msg":"a\\u009b\\u202eb"}\n');
+});
+
 test('a rotated log is reopened, optionally with another level or destination', async (context) => {
   const folder = await mkdtemp(join(tmpdir(), 'ledgerline-lines-'));
   context.after(() => rm(folder, { recursive: true, force: true }));

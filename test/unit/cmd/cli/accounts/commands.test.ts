@@ -249,3 +249,47 @@ test('the command for a retry has absolute paths, no key material, and its liter
   const command = repeatedCommand(args, { tlsCa: 'ca.pem', tlsKey }, {});
   assert.match(command, /^ledgerline release --key 'a b' --tls-ca '?\/.*\/ca\.pem'? --tls-key FILE -- -h1$/);
 });
+
+test('show --as-of names the instant that a time means', async (context) => {
+  const { run, out, json } = await openBank(context);
+  const instant = new Date(Date.now() + 30_000).toISOString();
+  assert.match(await out(`accounts show alice --as-of ${instant}`), new RegExp(`AS OF\\nalice .* ${instant}\\n$`));
+  assert.equal((await json(`accounts show alice --as-of ${instant}`))[0].asOf, instant);
+  assert.ok((await run('accounts show alice --as-of 2020-03-01')).err.includes(`as of ${new Date(2020, 2, 1).toISOString()}`));
+});
+
+test('a decimal amount is refused for an asset whose suffix is not understood', async (context) => {
+  const { accounts, run, out, file, balance } = await openBank(context);
+  for (const [at, asset] of ['EUR/2\r', 'EUR/2 ', 'EUR/100', 'EUR/', 'EUR/two', 'EUR/2.0', 'EUR／2'].entries()) {
+    await accounts.open([`a${at}`, `b${at}`].map((id) => ({ id, asset, min: null })));
+    const leg = `--from a${at} --to b${at}`;
+    await out(`hold --key h${at} ${leg} --units 20`);
+    for (const line of [`transfer ${leg}`, `hold ${leg}`, `capture h${at}`]) {
+      const { code, err } = await run(`${line} --key k${at} --amount 12`);
+      assert.deepEqual([code, /not a number of decimals.*--units/s.test(err)], [2, true], `${asset}: ${err}`);
+    }
+    const { code, err } = await run('import --transfers', await file(`id,from,to,amount\nk${at},a${at},b${at},12\n`));
+    assert.deepEqual([code, /line 2: .*not a number of decimals/.test(err)], [1, true], err);
+    await out(`transfer --key k${at} ${leg} --units 12`);
+    assert.equal(await balance(`b${at}`), 12n);
+  }
+  for (const asset of ['JPY', 'JPY/0', 'BTC/USD']) {
+    await out(`accounts open a${asset} b${asset} --asset ${asset} --min none`);
+    await out(`transfer --key ${asset} --from a${asset} --to b${asset} --amount 12`);
+  }
+});
+
+test('open refuses an asset with control characters or outer white space, and warns about other likely typos', async (context) => {
+  const { run, accounts } = await openBank(context);
+  for (const asset of ['EUR/2\r', 'EUR/2 ', ' EUR/2', 'EUR\u00a0', 'E\tUR/2', '\ufeffEUR/2', 'EUR\u200f/2'])
+    assert.equal((await run('accounts open new --asset', asset)).code, 2, asset);
+  assert.equal(await accounts.get('new'), undefined);
+  const { code, err } = await run('accounts open --asset EUR/100', 'new\r');
+  assert.deepEqual([code, /warning: the id 'new\\r'.*warning: the suffix of 'EUR\/100'/s.test(err)], [0, true], err);
+  assert.deepEqual((await run('accounts open miles --asset', 'air miles')).err, '');
+});
+
+test('the hint for a limit keeps its sign and its digits', async (context) => {
+  const { run } = await openBank(context);
+  assert.match((await run('accounts open credit --asset EUR/2 --min -250')).err, /write the limit like -250\.00/);
+});

@@ -94,9 +94,16 @@ test('a time that daylight saving repeats or skips is rejected unless it has a z
     message: "--since '2026-10-25T02:30' is ambiguous: daylight saving time ended",
     hint: 'write 2026-10-25T00:30:00.000Z or 2026-10-25T01:30:00.000Z',
   });
-  assert.throws(() => parse('2026-03-29 02:30'), { message: "--since '2026-03-29 02:30' is not a time" });
+  assert.throws(() => parse('2026-03-29 02:30'), {
+    message: "--since '2026-03-29 02:30' does not exist in this time zone: daylight saving time skips it",
+    hint: 'write 2026-03-29T00:30:00.000Z or 2026-03-29T01:30:00.000Z',
+  });
   assert.equal(parse('2026-10-25T02:30+01:00'), Date.UTC(2026, 9, 25, 1, 30));
   assert.equal(parse('2026-10-25T01:59'), Date.UTC(2026, 9, 24, 23, 59));
   assert.equal(parse('2026-10-25T03:00'), Date.UTC(2026, 9, 25, 2));
   assert.equal(parse('2026-03-29T03:00'), Date.UTC(2026, 2, 29, 1));
+  process.env.TZ = 'America/Santiago';
+  assert.equal(parse('2024-09-08'), Date.UTC(2024, 8, 8, 4), 'a day whose midnight is skipped begins at 01:00');
+  process.env.TZ = 'America/Havana';
+  assert.equal(parse('2024-11-03'), Date.UTC(2024, 10, 3, 4), 'a day whose midnight repeats begins at the first');
 });

@@ -81,7 +81,7 @@ test('a table is aligned and has no trailing blanks', () => {
 });
 
 // Regression test: a carriage return in a transaction's data hid its offset, time and type.
-test('text output has no control characters and one line per record, and JSON is unchanged', () => {
+test('text output has no control characters and one line per record, and JSON keeps its value', () => {
   const data = 'a\r\u001b[2Kb\nc\u202ed';
   const use = (render: Renderer): void => {
     const records = render.records();
@@ -91,6 +91,6 @@ test('text output has no control characters and one line per record, and JSON is
   };
   const { out, err } = rendered('table', use);
   assert.equal(out, '7  a\\r\\u001b[2Kb\\nc\\u202ed\n');
-  assert.equal(err, 'a\\r\\u001b[2Kb\nc\\u202ed\n');
+  assert.equal(err, 'a\\r\\u001b[2Kb\\nc\\u202ed\n');
   assert.deepEqual(JSON.parse(rendered('ndjson', use).out), { data });
 });

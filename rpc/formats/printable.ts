@@ -1,8 +1,8 @@
 // Makes untrusted text safe for a terminal, by escaping characters that would move the cursor, change colors or reorder
-// the line.
+// the line. The escapes are those of JSON, so a line of JSON keeps its value.
 
 /** C0 and C1 control characters, line and paragraph separators, and bidirectional controls. */
-const UNPRINTABLE = /[\p{Cc}\u2028\u2029\u200e\u200f\u202a-\u202e\u2066-\u2069]/gu;
+const UNPRINTABLE = /[\p{Cc}\u2028\u2029\p{Bidi_Control}\u206a-\u206f]/gu;
 const SHORT: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
 
 /** Escapes a single line, including any newlines in it. */
