@@ -8,7 +8,11 @@ import { literalsIn } from '../common/literals.ts';
 const KEY_PARTITION = text('Partition that the key was submitted to (default: all partitions)');
 /** The single-valued flags that only `import` has. */
 const IMPORT = {
-  transfers: { type: 'boolean', describe: 'Commit the rows as transfers, in file order; columns: id, from, to, and amount or units' },
+  transfers: {
+    type: 'boolean',
+    describe:
+      'Commit the rows as transfers, in file order; columns: id, from, to, and amount or units; --no-transfers commits such rows as plain records without asking',
+  },
   'decimal-separator': text('With --transfers: point or comma; also allows 12 for 12.00'),
   'dry-run': { type: 'boolean', describe: 'With --transfers: validate the file and its accounts, and send nothing' },
   'equal-rows': text('How to treat identical rows: count (separate payments) or once (duplicates of one payment)'),

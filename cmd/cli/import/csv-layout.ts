@@ -32,6 +32,8 @@ export interface LayoutOptions {
   readonly keyFields: readonly string[];
   /** Other required columns. */
   readonly otherFields: readonly string[];
+  /** The next step if one of `otherFields` is missing or ambiguous. */
+  readonly columnHint?: string | undefined;
   /** The separator and header line that the user specified, if any. */
   readonly separator: string | undefined;
   readonly headerLine: number | undefined;
@@ -129,12 +131,15 @@ function layoutOf({ cells, line, separator }: Candidate, candidates: readonly Ca
   return { separator, headerLine: line, header: cells, columns, titles };
 }
 
-function checkField(cells: readonly string[], name: string, { file, line }: { readonly file: string; readonly line: number }): void {
+function checkField(cells: readonly string[], name: string, options: LayoutOptions & { readonly line: number }): void {
+  const { file, line } = options;
+  const hint = options.otherFields.includes(name) ? options.columnHint : undefined;
   const found = name === '*' ? [0] : positionsOf(cells, name);
   if (found.length === 1) return;
   const names = found.map((at) => `'${cells[at]}'`).join(' and ');
-  if (found.length > 1) throw usageError(`${file}: '${name}' may mean ${names} in line ${line}`, 'spell the name exactly as in the header');
-  throw usageError(`${file}: line ${line} has no column '${name}'; it has ${listed(cells)}`, 'name one of these columns');
+  if (found.length > 1)
+    throw usageError(`${file}: '${name}' may mean ${names} in line ${line}`, hint ?? 'spell the name exactly as in the header');
+  throw usageError(`${file}: line ${line} has no column '${name}'; it has ${listed(cells)}`, hint ?? 'name one of these columns');
 }
 
 /** Trims the names, numbers duplicates, and names an unnamed column by its position. */
@@ -153,8 +158,7 @@ function columnsOf(cells: readonly string[]): Column[] {
 function withoutHeader(candidates: readonly Candidate[], options: LayoutOptions): CsvLayout {
   const first = widest(candidates.filter(({ line }) => line === candidates[0]?.line));
   const cells = (first?.cells ?? []).map((_, at) => `column ${at + 1}`);
-  for (const name of [...options.keyFields, ...options.otherFields])
-    checkField(cells, name, { file: options.file, line: first?.line ?? 1 });
+  for (const name of [...options.keyFields, ...options.otherFields]) checkField(cells, name, { ...options, line: first?.line ?? 1 });
   return {
     separator: first?.separator ?? ',',
     headerLine: 0,

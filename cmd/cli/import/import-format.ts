@@ -28,6 +28,8 @@ export interface FormatOptions {
   readonly keepSummaries: boolean;
   readonly keyFields: readonly string[];
   readonly otherFields: readonly string[];
+  /** The next step if a CSV file lacks one of `otherFields`. Default: to correct the flag that names it. */
+  readonly columnHint?: string | undefined;
   /** If the encoding cannot be detected, read the file as UTF-8 and skip the invalid lines. */
   readonly skipBad: boolean;
 }
@@ -75,7 +77,7 @@ export async function detectFormat(file: Bytes, options: FormatOptions): Promise
   const encoding = options.encoding ?? (await encodingOf(file, options));
   const { text, isWhole } = await headOf(decoded(file.read(), encoding));
   const format = options.format ?? formatOf(text, file.name);
-  const { keyFields, otherFields, delimiter: separator, headerLine } = options;
+  const { keyFields, otherFields, columnHint, delimiter: separator, headerLine } = options;
   if (format !== 'csv') {
     const isDeclaredNdjson = options.format === 'ndjson' || /\.(?:ndjson|jsonl)(?:\.gz)?$/i.test(file.name);
     const records =
@@ -84,7 +86,7 @@ export async function detectFormat(file: Bytes, options: FormatOptions): Promise
     return { encoding, format, records: records === TOP_LEVEL ? undefined : records };
   }
   if (options.records !== undefined) throw usageError(`${file.name}: --records selects a list in JSON, and this is CSV`, 'omit the flag');
-  const layout = findLayout(text, { file: file.name, isWhole, keyFields, otherFields, separator, headerLine });
+  const layout = findLayout(text, { file: file.name, isWhole, keyFields, otherFields, columnHint, separator, headerLine });
   return { encoding, format, layout, keyFields: options.keepSummaries ? undefined : keyFields };
 }
 

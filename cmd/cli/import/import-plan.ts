@@ -21,6 +21,8 @@ const SUMMARY_ROWS = ['skip', 'keep'] as const;
 
 export interface ImportArguments extends ClientFlags {
   readonly file: string;
+  /** `false` for `--no-transfers`, which confirms that records with the fields of transfers are plain records. */
+  readonly transfers?: boolean | undefined;
   readonly format?: string | undefined;
   readonly encoding?: string | undefined;
   readonly delimiter?: string | undefined;

@@ -13,7 +13,6 @@ import { columnField, type ImportArguments, oneOf, parseFormatOptions, parseImpo
 import { importRecords } from './import-records.ts';
 import { type ImportSource, openImport } from './import-source.ts';
 import { checkTransfers, type FileCheck, type TransferFile } from './transfer-file.ts';
-import { TRANSFER_COLUMNS } from './transfer-rows.ts';
 import { type SenderOptions, TransferSender, type TransferTotals } from './transfer-sending.ts';
 
 export interface TransferImportArguments extends Omit<ImportArguments, 'type'> {
@@ -27,14 +26,17 @@ export async function runTransferImport(args: TransferImportArguments, context: 
   checkFlags(args);
   // Summary row detection is off: a total has no accounts, so it is reported as a bad line.
   const common = { ...args, type: args.type ?? 'import', summaryRows: 'keep' };
-  const requested = { plan: parseImport(common), options: { ...parseFormatOptions(common), otherFields: ['from', 'to'] } };
+  const required = {
+    otherFields: ['from', 'to'],
+    columnHint: "name the columns of the accounts 'from' and 'to' in the header of the file",
+  };
+  const requested = { plan: parseImport(common), options: { ...parseFormatOptions(common), ...required } };
   const separator = args.decimalSeparator === '.' ? 'point' : args.decimalSeparator === ',' ? 'comma' : args.decimalSeparator;
   const decimalSeparator = separator === undefined ? undefined : oneOf(separator, ['point', 'comma'] as const, '--decimal-separator');
   await using source = await openImport(args.file, context.signal);
   const { plan, fileFormat, counts } = await checkImport(source, { ...requested, output: args.output, context });
-  const ignored = ignoredColumns(fileFormat, { file: source.name, used: plan.keyFields.map(({ name }) => name) });
+  checkAmountColumn(fileFormat, source.name);
   return await withClient(context, args, async (client) => {
-    if (ignored.length > 0) client.render.note(`ignored columns: ${ignored.join(', ')}`);
     const accounts = client.ledger.accounts({ partition: plan.partition });
     const file: TransferFile = {
       ...plan,
@@ -61,10 +63,10 @@ function checkFlags({ lockField, deltasField, header, summaryRows }: TransferImp
   throw usageError(`${given} does not apply to --transfers`, given === '--summary-rows' ? 'skip totals with --skip-bad' : 'omit the flag');
 }
 
-/** The columns of a CSV file that the import does not read. Throws if the amount column is missing or ambiguous. */
-function ignoredColumns(fileFormat: FileFormat, { file, used }: { readonly file: string; readonly used: readonly string[] }): string[] {
-  if (fileFormat.format !== 'csv') return [];
-  const { header, columns, headerLine } = fileFormat.layout;
+/** Throws if a CSV file has no amount column, or an ambiguous one. */
+function checkAmountColumn(fileFormat: FileFormat, file: string): void {
+  if (fileFormat.format !== 'csv') return;
+  const { header, headerLine } = fileFormat.layout;
   const [amount = [], units = []] = ['amount', 'units'].map((name) => positionsOf(header, name));
   if (amount.length > 1 || units.length > 1 || amount.length + units.length === 0) {
     throw usageError(
@@ -72,8 +74,6 @@ function ignoredColumns(fileFormat: FileFormat, { file, used }: { readonly file:
       "name the column 'amount' if it holds decimals such as 12.00, or 'units' if it holds the smallest unit",
     );
   }
-  const read = new Set(TRANSFER_COLUMNS.flatMap((name) => positionsOf(header, name)));
-  return columns.filter(({ name, isNamed }, at) => isNamed && !read.has(at) && !used.includes(name)).map(({ name }) => name);
 }
 
 function reportDryRun({ rows, bad, mismatched }: FileCheck, { render }: ClientContext): ExitCode {
@@ -96,6 +96,7 @@ async function send(
     await new TransferSender({ ...file, records: () => importRecords(withProgress(source, progress).read(), fileFormat) }, options).run();
   } finally {
     progress.stop();
+    totals.declined.sort((left, right) => left.line - right.line);
     const seconds = Math.round(performance.now() - started) / 1000;
     client.render.jsonDocument(JSON.stringify({ ...totals, seconds }), () => totalsText(totals, seconds));
   }

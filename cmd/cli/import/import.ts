@@ -13,6 +13,7 @@ import { importRecords } from './import-records.ts';
 import { Importer, type ImportTotals } from './import-sending.ts';
 import { type ImportSource, openImport } from './import-source.ts';
 import { type RowCounts, surveyImport } from './import-survey.ts';
+import { confirmPlainImport } from './plain-transfers.ts';
 
 /** The result of checking a file, before anything is sent. */
 export interface PreparedImport {
@@ -77,6 +78,8 @@ async function send(
   { args, context }: { readonly args: ImportArguments; readonly context: Context },
 ): Promise<ExitCode> {
   return withClient(context, args, async (client) => {
+    if (args.transfers === undefined && plan.deltasField === undefined)
+      await confirmPlainImport({ name: source.name, partition: plan.partition, records: importRecords(source.read(), fileFormat) }, client);
     const started = performance.now();
     const totals: ImportTotals = { submitted: 0, committed: 0, duplicates: 0, notDurable: 0, bad: 0, summaries: 0 };
     const progress = await maybeProgress(client, { label: 'import', total: source.bytes, unit: 'bytes' });

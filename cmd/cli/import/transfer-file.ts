@@ -3,15 +3,21 @@
 import { CommandError, EXIT } from '../../shared/exit.ts';
 import type { Assets } from '../accounts/assets.ts';
 import type { ClientContext } from '../common/context.ts';
+import { AssetCheck, isAssetField } from './declared-assets.ts';
+import { positionsOf } from './field-path.ts';
 import type { BadLine, ImportLine } from './import-records.ts';
-import { type RowOptions, type TransferRow, TransferRows } from './transfer-rows.ts';
+import { type RowOptions, TRANSFER_COLUMNS, type TransferRow, TransferRows } from './transfer-rows.ts';
 
 /** Bad lines and unknown accounts beyond this many are only counted. */
 const REPORTED_MAX = 20;
+/** Limits the memory for field names, which can differ in every line of JSON. */
+const FIELD_NAMES_MAX = 1_000;
 
-export interface FileTransfer extends Omit<TransferRow, 'amount'> {
+export interface FileTransfer extends Omit<TransferRow, 'amount' | 'declaredAssets'> {
   readonly kind: 'transfer';
   readonly amount: bigint;
+  /** The account of the row that does not exist, if any. Such a row is not sent, so its id stays unused. */
+  readonly unknownAccount: string | undefined;
 }
 
 export interface TransferFile extends RowOptions {
@@ -28,11 +34,19 @@ export interface TransferFile extends RowOptions {
 export async function* transfersOf(file: TransferFile): AsyncGenerator<readonly (FileTransfer | BadLine)[]> {
   const { assets } = file;
   const reader = new TransferRows(file);
+  const assetCheck = new AssetCheck();
   const transferOf = (row: TransferRow): FileTransfer => {
-    const asset = assets.of(row.from) ?? assets.of(row.to);
+    const { line, key, from, to } = row;
+    const asset = assets.of(from) ?? assets.of(to);
     // Do not send it: a declined transfer consumes its id. The likely cause is a wrong partition or unopened accounts.
-    if (asset === undefined) throw new RangeError(`partition ${file.partition} has neither account '${row.from}' nor '${row.to}'`);
-    return { kind: 'transfer', line: row.line, key: row.key, from: row.from, to: row.to, amount: reader.unitsOf(row, asset) };
+    if (asset === undefined) throw new RangeError(`partition ${file.partition} has neither account '${from}' nor '${to}'`);
+    let unknownAccount: string | undefined;
+    for (const id of [from, to]) {
+      const held = assets.of(id);
+      if (held === undefined) unknownAccount = id;
+      else assetCheck.check(row.declaredAssets, { id, asset: held });
+    }
+    return { kind: 'transfer', line, key, from, to, amount: reader.unitsOf(row, asset), unknownAccount };
   };
   for await (const items of file.records()) {
     const rows = items.map((item) => (item.kind === 'bad' ? item : orBadLine(item, (record) => reader.rowOf(record))));
@@ -62,7 +76,8 @@ export interface FileCheck {
 export async function checkTransfers(file: TransferFile, { render }: Pick<ClientContext, 'render'>): Promise<FileCheck> {
   const found = { rows: 0, bad: 0, mismatched: 0 };
   let first: BadLine | undefined;
-  for await (const items of transfersOf(file)) {
+  const names = new Set<string>();
+  for await (const items of transfersOf({ ...file, records: () => collectingNames(file.records(), names) })) {
     for (const item of items) {
       if (item.kind === 'bad') {
         first ??= item;
@@ -75,6 +90,8 @@ export async function checkTransfers(file: TransferFile, { render }: Pick<Client
         render.note(`warning: ${file.name}: line ${item.line}: ${mismatch}`);
     }
   }
+  const ignored = ignoredFields([...names], file);
+  if (ignored.length > 0) render.note(`ignored ${file.isCsv ? 'columns' : 'fields'}: ${ignored.join(', ')}`);
   if (first === undefined || file.skipBad) return found;
   const more = found.bad === 1 ? '' : ` (${found.bad} bad lines in all)`;
   throw new CommandError(`${file.name}: line ${first.line}: ${first.reason}${more}`, {
@@ -84,9 +101,27 @@ export async function checkTransfers(file: TransferFile, { render }: Pick<Client
   });
 }
 
-function mismatchOf({ from, to }: FileTransfer, assets: Assets): string | undefined {
+/** Passes the records on, and adds the names of their fields to `names`. */
+async function* collectingNames(records: AsyncIterable<readonly ImportLine[]>, names: Set<string>): AsyncGenerator<readonly ImportLine[]> {
+  for await (const items of records) {
+    for (const item of items) {
+      if (item.kind === 'bad') continue;
+      for (const name of Object.keys(item.value ?? {})) if (names.size < FIELD_NAMES_MAX) names.add(name);
+    }
+    yield items;
+  }
+}
+
+function ignoredFields(names: readonly string[], { keyFields }: TransferFile): string[] {
+  const used = [...TRANSFER_COLUMNS, ...keyFields.flatMap(({ name, path }) => [name, path?.[0] ?? name])];
+  const positions = new Set(used.flatMap((name) => positionsOf(names, name)));
+  return names.filter((name, at) => !positions.has(at) && !isAssetField(name));
+}
+
+function mismatchOf({ from, to, unknownAccount }: FileTransfer, assets: Assets): string | undefined {
+  if (unknownAccount !== undefined)
+    return `the account '${unknownAccount}' does not exist, so the row is not sent; open it, and import the row under the same id`;
   const [debited, credited] = [assets.of(from), assets.of(to)];
   if (debited === credited) return undefined;
-  if (debited === undefined || credited === undefined) return `the account '${debited === undefined ? from : to}' does not exist`;
   return `'${from}' holds ${debited}, and '${to}' holds ${credited}`;
 }

@@ -1,7 +1,8 @@
 // Turns a record of `import --transfers` into a transfer. Everything here throws a `RangeError` that explains why the
 // line is bad.
 import { KEY_BYTES_MAX } from '../../../consensus/vocabulary/limits.ts';
-import { AmountError, type Decimal, decimalsOf, parseUnits, parseWithNumbersAsText, unitsOf } from '../../../rpc/formats/amounts.ts';
+import { AmountError, type Decimal, decimalsOf, parseUnits, parseWithNumbersAsText, paymentUnitsOf } from '../../../rpc/formats/amounts.ts';
+import { type DeclaredAsset, declaredAssets } from './declared-assets.ts';
 import { type Field, fieldValues, parseField } from './field-path.ts';
 import { keyOf, keyParts, trimmed } from './import-key.ts';
 import type { ImportRecord } from './import-records.ts';
@@ -9,6 +10,10 @@ import type { RowCounts } from './import-survey.ts';
 import { type DecimalSeparator, WrittenAmounts } from './written-amounts.ts';
 
 const ACCOUNT_ID_BYTES_MAX = 256;
+const FIXES: Partial<Record<AmountError['problem'], string>> = {
+  'no-point': " (pass --decimal-separator to confirm whole amounts, or name the column 'units' if it holds the smallest unit)",
+  'unknown-decimals': " (give the smallest unit in the column 'units')",
+};
 
 /** The columns of a transfer besides its id. */
 export const TRANSFER_COLUMNS = ['from', 'to', 'amount', 'units'] as const;
@@ -21,6 +26,7 @@ export interface TransferRow {
   readonly to: string;
   /** In the smallest unit, or a decimal that is converted once its asset is known. */
   readonly amount: bigint | (Decimal & { readonly text: string });
+  readonly declaredAssets: readonly DeclaredAsset[];
 }
 
 export interface RowOptions {
@@ -51,7 +57,7 @@ export class TransferRows {
     const from = this.#account(record, 'from');
     const to = this.#account(record, 'to');
     if (from === to) throw new RangeError(`from and to are the same account '${from}'`);
-    return { line: record.line, key, from, to, amount: this.#amount(record) };
+    return { line: record.line, key, from, to, amount: this.#amount(record), declaredAssets: declaredAssets(record.value) };
   }
 
   /** The amount in the smallest unit. */
@@ -59,7 +65,7 @@ export class TransferRows {
     if (typeof amount === 'bigint') return amount;
     // A spreadsheet saves 12.00 as 12. With a declared separator, the user has confirmed that the column is decimal.
     const isWhole = amount.fraction === undefined && this.#options.decimalSeparator !== undefined && decimalsOf(asset) > 0;
-    return withAmountContext(`the amount '${amount.text}'`, () => unitsOf(isWhole ? { ...amount, fraction: '' } : amount, asset));
+    return withAmountContext(`the amount '${amount.text}'`, () => paymentUnitsOf(isWhole ? { ...amount, fraction: '' } : amount, asset));
   }
 
   #account(record: ImportRecord, name: 'from' | 'to'): string {
@@ -100,7 +106,6 @@ function withAmountContext<T>(what: string, convert: () => T): T {
     return convert();
   } catch (error) {
     if (!(error instanceof AmountError)) throw error;
-    const fix = " (pass --decimal-separator to confirm whole amounts, or name the column 'units' if it holds the smallest unit)";
-    throw new RangeError(`${what} ${error.message}${error.problem === 'no-point' ? fix : ''}`);
+    throw new RangeError(`${what} ${error.message}${FIXES[error.problem] ?? ''}`);
   }
 }

@@ -70,6 +70,7 @@ export class TransferSender {
 
   /** The first row is sent alone, so a file that reuses another file's ids fails before it commits anything. */
   async *#chunks(): AsyncGenerator<readonly FileTransfer[]> {
+    const { totals } = this.#options;
     let chunk: FileTransfer[] = [];
     let size = 1;
     for await (const items of transfersOf(this.#file)) {
@@ -78,6 +79,12 @@ export class TransferSender {
           if (this.#file.skipBad) continue;
           const hint = 'the file changed after it was validated: run the same command again';
           throw new CommandError(`${this.#file.name}: line ${item.line}: ${item.reason}`, { exit: EXIT.failed, code: 'BAD_LINE', hint });
+        }
+        if (item.unknownAccount !== undefined) {
+          // The cluster would decline the row in the same way, but that would consume its id.
+          totals.submitted++;
+          totals.declined.push({ line: item.line, id: item.key, reason: 'UNKNOWN_ACCOUNT', account: item.unknownAccount });
+          continue;
         }
         if (chunk.push(item) < size) continue;
         yield chunk;
@@ -122,7 +129,7 @@ export class TransferSender {
     const { code, message, hint, exit } = describeError(error);
     const rerun = 'run the same command again: it skips the committed rows, and continues in file order';
     const next = TAKEN_ID_CODES.includes(code)
-      ? `${hint}. Correct the row and run the same command again, or skip such rows with --skip-bad`
+      ? `${hint}. A row that was imported without --transfers has moved no money. Correct the row and run the same command again, or skip such rows with --skip-bad`
       : error.outcome === 'unknown' || ['DEADLINE', 'ABORTED'].includes(code)
         ? rerun
         : `${hint}. Then ${rerun}`;

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { WrittenAmounts } from '../../../../../cmd/cli/import/written-amounts.ts';
+import { commandInProcess } from '../../../../support/processes.ts';
 import { useSteadyTime } from '../../../../support/steady-time.ts';
 import { openBank } from '../accounts/bank.ts';
 
@@ -122,4 +123,66 @@ test('after an unknown outcome nothing more is sent, and a rerun continues in or
   assert.deepEqual([code, /line 2: .*run the same command again/s.test(err), await balance('alice')], [7, true, 100n], err);
   const { committed, duplicates } = await json('import --transfers --window 1', path);
   assert.deepEqual([committed, duplicates, await balance('fees')], [2, 1, 100n]);
+});
+
+test('a currency or asset that contradicts the accounts makes the line bad', async (context) => {
+  const { file, run, offset } = await openBank(context);
+  const before = await offset();
+  const csv = (name: string, value: string) => `id,from,to,amount,${name}\na,bank,alice,1.00,${value}\n`;
+  const json = (name: string, value: string) => JSON.stringify({ id: 'a', from: 'bank', to: 'alice', units: 1, [name]: value });
+  for (const format of [csv, json]) {
+    for (const [name, value] of Object.entries({ currency: 'JPY', Currency: '¥', asset: 'EUR/3', CCY: 'usd', currency_code: '392' })) {
+      const { code, err } = await run('import --transfers', await file(format(name, value), 'export'));
+      assert.deepEqual([code, err.includes(`'${name}' is '${value}', but the account 'bank' holds EUR/2`)], [1, true], err);
+    }
+    for (const value of ['EUR', ' eur ', 'EUR/2', '€', '']) {
+      const { code, err } = await run('import --transfers --dry-run', await file(format('currency', value), 'export'));
+      assert.deepEqual([code, /ignored/.test(err)], [0, false], err);
+    }
+  }
+  assert.equal(await offset(), before);
+});
+
+test('ignored fields are listed for every format', async (context) => {
+  const { file, run } = await openBank(context);
+  const rows = ['{"id":"a","from":"bank","to":"alice","units":1,"memo":"x"}', '{"id":"b","from":"bank","to":"alice","units":1,"fee":1}'];
+  for (const content of ['ID,From,To,Units,memo,fee\na,bank,alice,1,x,\n', rows.join('\n'), `[${rows}]`, `{"data":[${rows}]}`])
+    assert.match(
+      (await run('import --transfers --dry-run', await file(content, 'export'))).err,
+      /^ignored (?:columns|fields): memo, fee$/m,
+    );
+});
+
+test('a row with an unopened account is not sent, so it commits under its id once the account exists', async (context) => {
+  const { file, run, json, accounts, balance } = await openBank(context);
+  const path = await file(`${HEADER}a,bank,carol,25.00\nb,bank,alice,1.00\nc,carol,shop,5.00\n`);
+  const { code, err } = await run('import --transfers', path);
+  assert.deepEqual([code, /line 2: .*'carol'.* not sent/.test(err), await balance('alice')], [8, true, 100n], err);
+  await accounts.open({ id: 'carol', asset: 'EUR/2' });
+  const { committed, duplicates } = await json('import --transfers', path);
+  assert.deepEqual([committed, duplicates, await balance('carol')], [2, 1, 2000n]);
+});
+
+test('a file of transfers without --transfers needs a confirmation on a terminal, and otherwise gets a warning', async (context) => {
+  const { testing, file, run, offset } = await openBank(context);
+  const answering = async (answer: string, content: string, ...flags: string[]) => {
+    let questions = 0;
+    const ask = async () => (++questions === 1 ? answer : '');
+    const before = await offset();
+    const { code } = await commandInProcess(['import', await file(content, 'export'), ...flags], { url: testing.url, ask });
+    return { code, questions, sent: (await offset()) - before };
+  };
+  for (const content of [`${HEADER}a,bank,alice,1.00\n`, '{"id":"a","From":"bank","To":"carol","units":1}'])
+    assert.deepEqual(await answering('', content), { code: 2, questions: 1, sent: 0 });
+  assert.deepEqual(await answering('y', `${HEADER}a,bank,alice,1.00\n`), { code: 0, questions: 1, sent: 1 });
+  assert.deepEqual(await answering('', `${HEADER}b,bank,alice,1.00\n`, '--no-transfers'), { code: 0, questions: 0, sent: 1 });
+  assert.deepEqual(await answering('', `${HEADER}c,Paris,Rome,1.00\n`), { code: 0, questions: 0, sent: 1 });
+  const { code, err } = await run('import', await file(`${HEADER}d,bank,alice,1.00\n`));
+  assert.deepEqual([code, /warning: .*without --transfers, no money moves/.test(err)], [0, true], err);
+  assert.doesNotMatch((await run('import', await file('id,from,to\ne,bank,alice\n'))).err, /warning/);
+});
+
+test('the hint for a missing account column is to rename it', async (context) => {
+  const { file, run } = await openBank(context);
+  assert.match((await run('import --transfers', await file('id,payer,payee,amount\n'))).err, /'from' and 'to' in the header/);
 });
