@@ -13,6 +13,12 @@ import { Explanation, Verdict, verdictOf } from './verdict.tsx';
 
 /** A transaction can have thousands of legs or deltas. Each table grows by this many rows at a time. */
 const ROWS_STEP = 50;
+const RECEIPT_WARNING = `A receipt is a proof for an auditor, not a confirmation for a customer.
+
+It discloses, in full and unencrypted, all other transactions that were committed together with this one. These can be \
+hundreds of payments of other customers, with their accounts, amounts, keys and data.
+
+Give it only to someone who may read the whole partition. Download it?`;
 
 interface Props {
   readonly transaction: Transaction;
@@ -30,6 +36,7 @@ export function TransactionCard({ transaction }: Props) {
   const receipt = place !== undefined && (
     <DownloadButton
       label="Download receipt"
+      confirmation={RECEIPT_WARNING}
       path={withQuery(`v1/receipts/${place}`, { partition })}
       file={`receipt-${partition}-${offset}.txt`}
     />

@@ -1,18 +1,40 @@
 // Downloads a file from the gateway. A plain link would not send the bearer token.
 import { useState } from 'preact/hooks';
-import { type ProblemDocument, problemOf, request } from '../api/http.ts';
+import { ApiError, type ProblemDocument, problemOf, request } from '../api/http.ts';
 import { Text } from './text.tsx';
 
 /** The browser must have started to save the file before its URL is revoked. */
 const REVOKE_AFTER_MS = 60_000;
 
-export function DownloadButton({ path, file, label }: { readonly path: string; readonly file: string; readonly label: string }) {
+const CUT_SHORT: ProblemDocument = {
+  status: 0,
+  code: 'CUT_SHORT',
+  detail: 'The download was cut short, so no file was saved',
+  hint: 'Try again',
+};
+
+interface Props {
+  readonly path: string;
+  readonly file: string;
+  readonly label: string;
+  /** A question that the user must confirm before anything is requested. */
+  readonly confirmation?: string;
+}
+
+async function fetchFile(path: string): Promise<Blob> {
+  const response = await request(path);
+  return response.blob().catch((cause: unknown) => {
+    throw new ApiError(CUT_SHORT, { cause });
+  });
+}
+
+export function DownloadButton({ path, file, label, confirmation }: Props) {
   const [state, setState] = useState<'idle' | 'busy' | ProblemDocument>('idle');
   const download = async (): Promise<void> => {
-    if (state === 'busy') return;
+    if (state === 'busy' || (confirmation !== undefined && !confirm(confirmation))) return;
     setState('busy');
     try {
-      const href = URL.createObjectURL(await (await request(path)).blob());
+      const href = URL.createObjectURL(await fetchFile(path));
       Object.assign(document.createElement('a'), { href, download: file.replace(/[^\w.-]+/g, '-') }).click();
       setTimeout(() => URL.revokeObjectURL(href), REVOKE_AFTER_MS);
       setState('idle');
