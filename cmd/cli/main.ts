@@ -26,6 +26,7 @@ process.exitCode = await runCommandLine(process.argv.slice(2), {
   isTerminal: process.stderr.isTTY === true,
   isStdoutTerminal: process.stdout.isTTY === true,
   ask: process.stderr.isTTY && process.stdin.isTTY ? (question) => prompt(question, signal) : undefined,
+  writeBytes: (bytes) => new Promise((resolve) => process.stdout.write(bytes, () => resolve())),
 });
 // grpc-js cannot cancel a connection attempt, so an unresponsive address would keep the process alive for two minutes.
 setInterval(() => {

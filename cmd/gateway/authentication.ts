@@ -16,8 +16,8 @@ export interface Credentials {
 }
 
 /**
- * Throws UNAUTHENTICATED. A token takes precedence, even if it is invalid, so that a revoked token cannot fall back to
- * the certificate of a proxy.
+ * Throws UNAUTHENTICATED, or UNAVAILABLE if a token cannot be checked. A token takes precedence, even if it is invalid,
+ * so that a revoked token cannot fall back to the certificate of a proxy.
  */
 export function authenticate(request: FastifyRequest, { tokens, certificates }: Credentials): HttpCaller {
   if (tokens === undefined && certificates === undefined) return ANONYMOUS;
@@ -40,7 +40,10 @@ function byToken(authorization: string, tokens: NonNullable<Credentials['tokens'
   if (token === undefined) throw unauthenticated('the Authorization header has no bearer token', 'write `Authorization: Bearer TOKEN`');
   const caller = tokens.callerOf(token);
   if (caller !== undefined) return caller;
-  if (tokens.hasFault) throw unauthenticated('the gateway cannot use its tokens file', "correct the file: the gateway's log has the cause");
+  if (tokens.hasFault) {
+    const hint = "repeat the request when the operator has corrected the file: the gateway's log has the cause";
+    throw new Problem('UNAVAILABLE', 'the gateway cannot use its tokens file', { hint });
+  }
   throw unauthenticated('the token is unknown or was revoked', 'create one with `ledgerline gateway token create`');
 }
 

@@ -1,5 +1,5 @@
-// Assembles a gateway: the HTTP API of rpc/http, its credentials, its clients of the cluster, the probes and the
-// console. Owns the listening port and the order of shutdown.
+// Assembles a gateway: the HTTP API of rpc/http, its credentials, its clients of the cluster, the probes, the
+// metrics and the console. Owns the listening port and the order of shutdown.
 import { setMaxListeners } from 'node:events';
 import type { Server } from 'node:https';
 import { type AddressInfo, isIPv6 } from 'node:net';
@@ -13,6 +13,7 @@ import { CommandError, EXIT } from '../shared/exit.ts';
 import { authenticate } from './authentication.ts';
 import { ClientPool, type Use } from './client-pool.ts';
 import { addConsoleFiles } from './console-files.ts';
+import { addMetrics } from './gateway-metrics.ts';
 import { addGuards } from './guards.ts';
 import { HttpsPort } from './https-port.ts';
 import { OpenConnections } from './open-connections.ts';
@@ -45,6 +46,7 @@ interface Parts {
   readonly https: HttpsPort | undefined;
   readonly pool: ClientPool;
   readonly readiness: Readiness;
+  readonly connections: OpenConnections;
   readonly closing: AbortSignal;
 }
 
@@ -69,8 +71,8 @@ export async function startGateway(settings: GatewaySettings, log: Logger): Prom
   try {
     if (settings.tokensFile !== undefined) tokens = await TokenStore.open(settings.tokensFile, log);
     if (settings.https !== undefined) https = await HttpsPort.open(settings.https, log);
-    const app = createApp({ settings, log, tokens, https, pool, readiness, closing: closing.signal });
-    const connections = new OpenConnections(app.server);
+    const connections = new OpenConnections();
+    const app = createApp({ settings, log, tokens, https, pool, readiness, connections, closing: closing.signal });
     const url = await listen(app, settings);
     log.info({ event: 'listening', url, authentication: hasAuthentication(settings) }, 'the gateway is listening');
     // Logs whether the cluster is reachable, and never rejects.
@@ -96,7 +98,7 @@ declare module 'fastify' {
   }
 }
 
-function createApp({ settings, log, tokens, https, pool, readiness, closing }: Parts): FastifyInstance {
+function createApp({ settings, log, tokens, https, pool, readiness, connections, closing }: Parts): FastifyInstance {
   const { limits, isBehindProxy } = settings;
   const credentials = { tokens, certificates: settings.https?.clientCa === undefined ? undefined : https };
   const context: ApiContext = {
@@ -119,6 +121,10 @@ function createApp({ settings, log, tokens, https, pool, readiness, closing }: P
     requestTimeout: limits.requestTimeoutMs,
     connectionsCheckingInterval: TIMEOUT_CHECK_MS,
   };
+  const state = async (): Promise<string> => {
+    if (closing.aborted) return 'STOPPING';
+    return tokens?.hasFault ? 'TOKENS' : readiness.state();
+  };
   const app = createApi(context, {
     ...(https === undefined
       ? { http: timeouts }
@@ -130,18 +136,20 @@ function createApp({ settings, log, tokens, https, pool, readiness, closing }: P
     trustProxy: isBehindProxy && ((_address: string, hop: number) => hop === 0),
     loggerInstance: log.child({}, { level: 'warn' }),
     childLoggerFactory: (logger) => logger,
-    extend: (server) => {
+    extend: (server, usage) => {
       server.decorateRequest('response', null);
       server.addHook('onRequest', (request, reply, done) => {
         request.response = reply.raw;
         done();
       });
       addGuards(server, { hosts, scheme, limits, authenticate: context.authenticate, log });
+      addMetrics(server, async () => ({ isReady: (await state()) === 'READY', connections: connections.count, ...usage() }));
     },
   });
-  addProbes(app, { readiness, closing });
+  addProbes(app, state);
   addConsoleFiles(app);
   app.server.maxConnections = limits.connectionsMax;
+  connections.attachTo(app.server);
   https?.attachTo(app.server as Server);
   return app;
 }
@@ -153,10 +161,10 @@ function useOf({ response, raw: { socket } }: FastifyRequest): Use {
   };
 }
 
-function addProbes(app: FastifyInstance, { readiness, closing }: Pick<Parts, 'readiness' | 'closing'>): void {
+function addProbes(app: FastifyInstance, readState: () => Promise<string>): void {
   app.get('/livez', async () => 'ok\n');
   app.get('/readyz', async (_request, reply) => {
-    const state = closing.aborted ? 'STOPPING' : await readiness.state();
+    const state = await readState();
     return state === 'READY' ? 'ok\n' : reply.code(503).send(`not ready: ${state}\n`);
   });
 }

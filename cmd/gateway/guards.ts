@@ -6,6 +6,7 @@ import type { Logger } from 'pino';
 import type { HttpCaller } from '../../rpc/http/api-context.ts';
 import { Problem } from '../../rpc/http/problem.ts';
 import { RepeatSuppressor } from '../shared/repeat-suppressor.ts';
+import { METRICS_PATH } from './gateway-metrics.ts';
 import { type HostRules, isAllowedHost, isSameOrigin } from './hosts.ts';
 import type { GatewayLimits } from './settings.ts';
 
@@ -51,7 +52,7 @@ export function addGuards(app: FastifyInstance, options: GuardOptions): void {
     const route = request.routeOptions.url ?? '';
     if (!PROBES.includes(route)) checkHost(request, options);
     checkOrigin(request, options);
-    if (route.startsWith('/v1/')) await limitRate(request);
+    if (route.startsWith('/v1/') || route === METRICS_PATH) await limitRate(request);
   });
   logRefusals(app, options.log);
 }
@@ -92,7 +93,8 @@ function rateLimiter(app: FastifyInstance, { limits, authenticate }: GuardOption
     try {
       request.authenticated = authenticate(request);
     } catch (error) {
-      check(await countFailure(request), tooManyFailures, 'correct the credentials: valid ones are accepted at once');
+      const isCallersFault = error instanceof Problem && error.code === 'UNAUTHENTICATED';
+      if (isCallersFault) check(await countFailure(request), tooManyFailures, 'correct the credentials: valid ones are accepted at once');
       throw error;
     }
     check(await countRequest(request), tooManyRequests, 'wait for Retry-After and retry under the same key, or raise --max-rate');

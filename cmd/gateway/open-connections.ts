@@ -12,7 +12,11 @@ export class OpenConnections {
   /** Responses are sent in order, so a connection is idle if its latest one has finished. */
   readonly #latestResponses = new Map<Socket, ServerResponse>();
 
-  constructor(server: Server) {
+  get count(): number {
+    return this.#sockets.size;
+  }
+
+  attachTo(server: Server): void {
     server.on('connection', (socket: Socket) => {
       this.#sockets.add(socket);
       socket.once('close', () => this.#sockets.delete(socket));

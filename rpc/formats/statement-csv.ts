@@ -33,12 +33,23 @@ export function statementColumns(asset: string): readonly StatementColumn[] {
   ];
 }
 
-export function csvHeader(columns: readonly StatementColumn[]): string {
+function csvHeader(columns: readonly StatementColumn[]): string {
   return `${BYTE_ORDER_MARK}${columns.map(({ name }) => name).join(',')}\r\n`;
 }
 
-export function csvRow(line: AccountStatementLine, columns: readonly StatementColumn[], quote = textCell): string {
+function csvRow(line: AccountStatementLine, columns: readonly StatementColumn[], quote: typeof textCell): string {
   return `${columns.map(({ cell, isNumber }) => (isNumber ? cell(line) : quote(cell(line)))).join(',')}\r\n`;
+}
+
+/** Yields nothing until the first line has been read, so that a failed request does not look like an empty statement. */
+export async function* statementCsv(lines: AsyncIterable<AccountStatementLine>, asset: string, quote = textCell): AsyncGenerator<string> {
+  const columns = statementColumns(asset);
+  let header = csvHeader(columns);
+  for await (const line of lines) {
+    yield header + csvRow(line, columns, quote);
+    header = '';
+  }
+  if (header !== '') yield header;
 }
 
 /** Escapes untrusted text as a CSV cell. Inserts an apostrophe before anything that could start a formula. */

@@ -3,7 +3,7 @@
 import type { Account, AccountStatementLine, Accounts, CallOptions } from '@ledgerline/client';
 import { z } from 'zod';
 import { ACCOUNT_TREE_CHILDREN_MAX } from '#protocol';
-import { csvHeader, csvRow, statementColumns } from '../formats/statement-csv.ts';
+import { XLSX_TYPE } from '../formats/statement-xlsx.ts';
 import { jsonText, keyJson } from '../formats/transaction-json.ts';
 import {
   accountId,
@@ -18,8 +18,8 @@ import {
 import { Problem } from './problem.ts';
 import { nameCursor, nameOfCursor, Page } from './response-json.ts';
 import * as schemas from './response-schemas.ts';
-import type { ResponseStream } from './response-stream.ts';
 import { json, type Route, route } from './route.ts';
+import { sendStatement } from './statement-export.ts';
 
 const COMPACTED = 'the retained log begins at `offset`: pass a later `since` or `asOf`, or restore a backup to read the earlier history';
 const READ = { method: 'GET', role: 'reader', tag: 'Accounts', hints: { COMPACTED } } as const;
@@ -38,22 +38,6 @@ async function existingAccount(accounts: Accounts, id: string, { deadlineMs, sig
 
 function lineText(line: AccountStatementLine): string {
   return jsonText({ ...line, key: typeof line.key === 'string' ? line.key : keyJson(line.key) });
-}
-
-/** Defers the headers until the first line, so that an early failure is an ordinary problem. */
-async function sendCsv(stream: ResponseStream, { id, asset }: Account, lines: AsyncIterable<AccountStatementLine>): Promise<void> {
-  const columns = statementColumns(asset);
-  const begin = (): Promise<void> => {
-    const file = `statement-${id.replace(/[^\w.-]+/g, '_').slice(0, 100)}.csv`;
-    stream.begin({ 'content-type': 'text/csv; charset=utf-8', 'content-disposition': `attachment; filename="${file}"` });
-    return stream.write(csvHeader(columns));
-  };
-  for await (const line of lines) {
-    if (!stream.hasBegun) await begin();
-    await stream.write(csvRow(line, columns));
-  }
-  if (!stream.hasBegun) await begin();
-  stream.end();
 }
 
 export const ACCOUNT_ROUTES: readonly Route[] = [
@@ -115,25 +99,28 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
     operationId: 'getStatement',
     summary: 'Get a statement',
     description:
-      'Lists the posted legs of the account. With `format=csv`, it streams the whole statement with decimal amounts, ignores `limit`, and aborts the connection if it cannot finish.',
+      'Lists the posted legs of the account. With `format=csv` or `format=xlsx`, it streams the whole statement with decimal amounts, ignores `limit`, and aborts the connection if it cannot finish.',
     query: z.strictObject({
       since: numberOrTimeParameter('an offset', 'The start of the statement, inclusive.').optional(),
       until: numberOrTimeParameter('an offset', 'The end of the statement, exclusive.').optional(),
       newestFirst: booleanParameter('Reverses the order. Default: false.').optional(),
-      format: z.enum(['json', 'csv']).optional().describe('Default: `json`.'),
+      format: z.enum(['json', 'csv', 'xlsx']).optional().describe('Default: `json`.'),
       ...pageParameters,
       id: idParameter,
       partition,
     }),
-    responses: { ...json(schemas.StatementPage), 'text/csv': z.string() },
+    responses: { ...json(schemas.StatementPage), 'text/csv': z.string(), [XLSX_TYPE]: z.string().meta({ format: 'binary' }) },
     handle: async (ledger, { params, query, options, request, stream }) => {
       const id = segmentOr(params.id, [query.id]);
       const accounts = ledger.accounts({ partition: query.partition });
       const range = { ...options, since: query.since, until: query.until, newestFirst: query.newestFirst, after: query.cursor };
-      if (query.format === 'csv') {
+      const { format = 'json' } = query;
+      if (format !== 'json') {
         return stream(async (out) => {
           const call = { ...range, signal: out.signal };
-          await sendCsv(out, await existingAccount(accounts, id, call), accounts.statement(id, call));
+          const account = await existingAccount(accounts, id, call);
+          const { httpVersion } = request.raw;
+          await sendStatement(out, { account, format, httpVersion, read: (end) => accounts.statement(id, { ...call, ...end }) });
         });
       }
       const page = new Page(request, query.limit);

@@ -13,7 +13,7 @@ import { CLUSTER_ROUTES } from './cluster-routes.ts';
 import { badUrl, handleClientError, notFound, sendProblem } from './error-handlers.ts';
 import { checked } from './fields.ts';
 import { idempotencyKey } from './idempotency-key.ts';
-import { InFlight } from './in-flight.ts';
+import { type Admission, InFlight } from './in-flight.ts';
 import { parseBody } from './json-body.ts';
 import { LOG_ROUTES } from './log-routes.ts';
 import { LOOKUP_ROUTES } from './lookup-routes.ts';
@@ -22,6 +22,7 @@ import { resumedQuery } from './page-cursor.ts';
 import { Problem } from './problem.ts';
 import { STREAM_TIMING, Streams, type StreamTiming } from './response-stream.ts';
 import type { Call, Route } from './route.ts';
+import { EVENTS_TYPE, sendRetryableProblemAsEvent } from './server-events.ts';
 import { WRITE_ROUTES } from './write-routes.ts';
 
 export const ROUTES: readonly Route[] = [...WRITE_ROUTES, ...ACCOUNT_ROUTES, ...LOOKUP_ROUTES, ...LOG_ROUTES, ...CLUSTER_ROUTES];
@@ -31,12 +32,20 @@ const JSON_TYPE = 'application/json; charset=utf-8';
 const SEGMENT_LENGTH_MAX = 2_048;
 const CALLER = 'apiCaller';
 const BODY_BYTES = 'apiBodyBytes';
+const ADMISSION = 'apiAdmission';
+
+/** What the requests of all callers currently hold. */
+export interface ApiUsage {
+  readonly requests: number;
+  readonly streams: number;
+  readonly bodyBytes: number;
+}
 
 /** Fastify's server options, such as `bodyLimit`, `loggerInstance` and `trustProxy`, and the following. */
 export interface ApiOptions extends FastifyHttpOptions<Server> {
   readonly https?: HttpsOptions | null | undefined;
   /** Adds the host's hooks, plugins and routes. They apply to the routes of the API, which are registered later. */
-  readonly extend?: (app: FastifyInstance) => void;
+  readonly extend?: (app: FastifyInstance, usage: () => ApiUsage) => void;
   readonly streamTiming?: Partial<StreamTiming>;
 }
 
@@ -52,11 +61,14 @@ export function createApi(context: ApiContext, { extend, streamTiming, ...server
   });
   app.setErrorHandler(sendProblem);
   app.setNotFoundHandler((request, reply) => sendProblem(notFound(request), request, reply));
+  // No route admits such a request, so its body must not be read. This hook follows those of the host.
+  app.addHook('preParsing', (request, _, payload, done) => (request.is404 ? done(notFound(request)) : done(null, payload)));
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('application/json', { parseAs: 'buffer' }, (request, bytes: Buffer, done) => {
+    request.getDecorator<Admission | null>(ADMISSION)?.body?.shrink(bytes.length);
     let body: unknown;
     try {
-      body = request.is404 ? undefined : parseBody(bytes);
+      body = parseBody(bytes);
       request.setDecorator(BODY_BYTES, bytes);
     } catch (error) {
       return done(error as Error);
@@ -65,6 +77,7 @@ export function createApi(context: ApiContext, { extend, streamTiming, ...server
   });
   app.decorateRequest(CALLER, null);
   app.decorateRequest(BODY_BYTES, null);
+  app.decorateRequest(ADMISSION, null);
   const timing = { ...STREAM_TIMING, ...streamTiming };
   const streams = new Streams(context, timing);
   const inFlight = new InFlight({ requestsMax: context.requestsMax, stallMs: timing.stallMs });
@@ -73,7 +86,7 @@ export function createApi(context: ApiContext, { extend, streamTiming, ...server
     done();
   });
   app.addHook('onClose', async () => inFlight.close());
-  extend?.(app);
+  extend?.(app, () => ({ ...inFlight.usage, streams: streams.count }));
   void app.register(async (scope) => {
     for (const route of ROUTES) addRoute(scope, route, { context, streams, inFlight });
     let document: string | undefined;
@@ -114,19 +127,24 @@ function addRoute(
     config: { hints: route.hints },
     // A HEAD request would hold a stream open without ever reading it.
     exposeHeadRoute: Object.keys(route.responses).every((type) => type === 'application/json'),
-    onRequest: (request, _, done) => {
+    onRequest: (request, reply, done) => {
       const caller = context.authenticate(request);
       if (ROLES.indexOf(caller.role) < ROLES.indexOf(route.role))
         throw new Problem('FORBIDDEN', `${route.method} ${route.path} requires the role ${route.role}, but the caller is a ${caller.role}`);
       request.setDecorator(CALLER, caller);
-      done();
+      const admission = inFlight.admit(caller, reply);
+      if (admission === undefined) reply.hijack();
+      else request.setDecorator(ADMISSION, admission);
+      if (admission?.body === undefined) done();
+      else void admission.body.granted.then(() => done());
     },
+    onSend: EVENTS_TYPE in route.responses ? [sendRetryableProblemAsEvent] : [],
     handler: async (request, reply) => {
       const call = callOf(request, reply);
       const ambiguity = call.body === undefined ? undefined : findAmbiguity(request.getDecorator<Buffer>(BODY_BYTES).toString());
       if (ambiguity !== undefined) context.handleAmbiguity(ambiguity, call.caller, request);
       let body: string | undefined;
-      const release = inFlight.admit(call.caller, reply);
+      const release = request.getDecorator<Admission>(ADMISSION).hold();
       try {
         if ('handle' in route) {
           const ledger = context.ledgerFor(call.caller, request);

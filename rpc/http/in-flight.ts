@@ -1,14 +1,27 @@
-// Bounds the memory that unfinished requests can pin: their number on each connection and for each caller, and the time
-// that a complete response may wait for its reader.
+// Bounds the memory that unfinished requests can pin: their number on each connection and for each caller, the size of
+// their bodies, and the time that a complete response may wait for its reader.
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import type { FastifyReply } from 'fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { HttpCaller } from './api-context.ts';
+import { MemoryBudget, type Reservation } from './memory-budget.ts';
 import { Problem } from './problem.ts';
 
 /** The maximum number of unfinished responses on one connection. */
 export const PIPELINE_MAX = 32;
+/** The total size of the large bodies that one caller can have in memory. */
+export const BODIES_BYTES_MAX = 32 * 1024 * 1024;
+/** Node.js reads this much together with the headers, so delaying a smaller body would save nothing. */
+const SMALL_BODY_BYTES = 64 * 1024;
 const SWEEP_MS = 1_000;
+
+/** The slot of a request among those of its caller. */
+export interface Admission {
+  /** Defined for a large body, which must not be read until it is granted. */
+  readonly body: Reservation | undefined;
+  /** Keeps the slot until the returned function is called, so that disconnecting does not free that of a running call. */
+  hold(): () => void;
+}
 
 interface Unfinished {
   /** When a sweep first found the response complete, and first in the queue of its connection. */
@@ -21,12 +34,17 @@ export class InFlight {
   /** The responses of each connection are in the order in which they are sent. */
   readonly #connections = new Map<Socket, Map<ServerResponse, Unfinished>>();
   readonly #counts = new Map<string | undefined, number>();
+  readonly #bodies = new MemoryBudget(BODIES_BYTES_MAX);
   readonly #timer: NodeJS.Timeout;
 
   constructor({ requestsMax, stallMs }: { readonly requestsMax: number; readonly stallMs: number }) {
     this.#requestsMax = requestsMax;
     // One sweep is cheaper than a timer for each response.
     this.#timer = setInterval(() => this.#closeStalled(stallMs), Math.min(SWEEP_MS, stallMs)).unref();
+  }
+
+  get usage(): { readonly requests: number; readonly bodyBytes: number } {
+    return { requests: [...this.#counts.values()].reduce((sum, count) => sum + count, 0), bodyBytes: this.#bodies.usedBytes };
   }
 
   /**
@@ -50,27 +68,38 @@ export class InFlight {
   }
 
   /**
-   * Counts a request until its response is finished and the returned function has been called, so that disconnecting
-   * does not free the slot of a call that is still running. Throws RATE_LIMITED.
+   * Counts a request from its headers until its response is finished. Returns `undefined` if its connection has closed.
+   * Throws RATE_LIMITED.
    */
-  admit({ name }: HttpCaller, { raw: response, request }: FastifyReply): () => void {
-    const count = this.#counts.get(name) ?? 0;
-    if (count >= this.#requestsMax) throw new Problem('RATE_LIMITED', `a caller can have at most ${this.#requestsMax} requests in flight`);
-    this.#counts.set(name, count + 1);
+  admit({ name }: HttpCaller, { raw: response, request }: FastifyReply): Admission | undefined {
     const unfinished = this.#connections.get(request.raw.socket)?.get(response);
-    let awaited = unfinished === undefined ? 1 : 2;
+    if (unfinished === undefined) return undefined;
+    if ((this.#counts.get(name) ?? 0) >= this.#requestsMax)
+      throw new Problem('RATE_LIMITED', `a caller can have at most ${this.#requestsMax} requests in flight`);
+    const bytes = bodyBytesOf(request);
+    const body = bytes === 0 ? undefined : this.#bodies.reserve(name, bytes);
+    let holders = 0;
     const release = (): void => {
-      if (--awaited > 0) return;
-      const left = (this.#counts.get(name) ?? 1) - 1;
-      if (left === 0) this.#counts.delete(name);
-      else this.#counts.set(name, left);
+      if (--holders > 0) return;
+      this.#count(name, -1);
+      body?.release();
     };
-    if (unfinished !== undefined) unfinished.onFinish = release;
-    return release;
+    const hold = (): (() => void) => {
+      if (holders++ === 0) this.#count(name, 1);
+      return release;
+    };
+    unfinished.onFinish = hold();
+    return { body, hold };
   }
 
   close(): void {
     clearInterval(this.#timer);
+  }
+
+  #count(name: string | undefined, change: number): void {
+    const count = (this.#counts.get(name) ?? 0) + change;
+    if (count === 0) this.#counts.delete(name);
+    else this.#counts.set(name, count);
   }
 
   #watch(socket: Socket): Map<ServerResponse, Unfinished> {
@@ -97,4 +126,12 @@ export class InFlight {
       if (now - unfinished.stalledAt >= stallMs) socket.destroy();
     }
   }
+}
+
+/** The bytes to reserve. A chunked body can reach the limit, and one that declares more is refused without being read. */
+function bodyBytesOf(request: FastifyRequest): number {
+  const { 'content-length': length = 0, 'transfer-encoding': encoding } = request.headers;
+  if (encoding !== undefined) return request.routeOptions.bodyLimit;
+  const bytes = Number(length);
+  return bytes > SMALL_BODY_BYTES && bytes <= request.routeOptions.bodyLimit ? bytes : 0;
 }

@@ -6,15 +6,19 @@ import { Problem } from './problem.ts';
 
 /** Bounds the recursion of everything that walks a body. */
 const DEPTH_MAX = 64;
+/** Far more than any valid object has, including `metadata`. */
+const MEMBERS_MAX = 1_024;
+const [QUOTE, BACKSLASH, COLON, OPEN_OBJECT, CLOSE_OBJECT, OPEN_ARRAY, CLOSE_ARRAY] = Buffer.from('"\\:{}[]');
 /** A double holds every integer with this many digits. */
 const EXACT_DIGITS = 15;
 export const JSON_STRING = /"[^"\\]*(?:\\.[^"\\]*)*"/;
-const TOKENS = new RegExp(String.raw`${JSON_STRING.source}|-?\d[\d.eE+-]*|[:{}[\]]`, 'g');
+const TOKENS = new RegExp(String.raw`${JSON_STRING.source}|-?\d[\d.eE+-]*|:`, 'g');
 
 /** Returns `undefined` for an empty body. Throws INVALID. */
 export function parseBody(bytes: Buffer): unknown {
   if (bytes.length === 0) return undefined;
   if (!isUtf8(bytes)) throw new Problem('INVALID', 'the body is not UTF-8', { hint: 'encode the JSON as UTF-8' });
+  checkShape(bytes);
   const text = bytes.toString();
   let value: unknown;
   try {
@@ -27,16 +31,29 @@ export function parseBody(bytes: Buffer): unknown {
   return value;
 }
 
-/** Checks the numbers and the depth of valid JSON, and returns how many members its objects have. */
+/** Precedes parsing, because a huge object takes long to parse and to validate, and blocks all other requests. */
+function checkShape(bytes: Buffer): void {
+  const enclosing: number[] = [];
+  let members = 0;
+  for (let at = 0; at < bytes.length; at++) {
+    const byte = bytes[at];
+    if (byte === QUOTE) {
+      for (at++; at < bytes.length && bytes[at] !== QUOTE; at++) if (bytes[at] === BACKSLASH) at++;
+    } else if (byte === OPEN_OBJECT || byte === OPEN_ARRAY) {
+      if (enclosing.push(members) > DEPTH_MAX) throw new Problem('INVALID', `the body is nested more than ${DEPTH_MAX} levels deep`);
+      members = 0;
+    } else if (byte === CLOSE_OBJECT || byte === CLOSE_ARRAY) members = enclosing.pop() ?? 0;
+    else if (byte === COLON && ++members > MEMBERS_MAX)
+      throw new Problem('INVALID', `an object in the body has more than ${MEMBERS_MAX} fields`);
+  }
+}
+
+/** Checks the numbers of valid JSON, and returns how many members its objects have. */
 function checkTokens(text: string): number {
   let members = 0;
-  let depth = 0;
   for (const token of text.match(TOKENS) ?? []) {
     if (token === ':') members++;
-    else if (token === '}' || token === ']') depth--;
-    else if (token === '{' || token === '[') depth++;
     else if (!token.startsWith('"')) checkExact(token);
-    if (depth > DEPTH_MAX) throw new Problem('INVALID', `the body is nested more than ${DEPTH_MAX} levels deep`);
   }
   return members;
 }

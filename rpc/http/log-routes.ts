@@ -8,10 +8,9 @@ import { Page, transactionText } from './response-json.ts';
 import { LogPage } from './response-schemas.ts';
 import type { ResponseStream } from './response-stream.ts';
 import { type Call, json, type Route, route } from './route.ts';
+import { beginEvents, EVENTS_TYPE, problemEvent, progressBlock, sendPage } from './server-events.ts';
 
 const READ = { method: 'GET', role: 'reader', tag: 'Log' } as const;
-/** How long a browser waits before it reconnects. */
-const RECONNECT_MS = 1_000;
 
 const EventsQuery = z.strictObject({
   from: integerParameter('The first offset. Default: 1.', { min: 1 }).optional(),
@@ -76,37 +75,49 @@ async function sendEvents(ledger: Ledgerline, call: Call<unknown, z.infer<typeof
   const { signal } = stream;
   const lastEventId = request.headers['last-event-id'];
   const range = await logRange(ledger, query, lastEventId ? String(lastEventId) : undefined, { ...options, signal });
-  const tail = ledger.tail({ ...range.start, ...filterOf(query), signal });
   try {
-    const pages = tail.pages();
-    const first =
-      range.first <= range.committed
-        ? await nextPage(tail, pages, options.deadlineMs)
-        : { transactions: [], place: await placeBefore(ledger, range, options) };
-    // The connection is not reused, so that a stream that ends during shutdown does not leave it idle.
-    stream.begin({ 'content-type': 'text/event-stream; charset=utf-8', connection: 'close' }, { heartbeat: ': heartbeat\n\n' });
-    await stream.write(`retry: ${RECONNECT_MS}\n\n`);
-    await sendPage(stream, first);
-    for await (const page of pages) await sendPage(stream, page);
+    if (range.first > range.committed) {
+      const place = await placeBefore(ledger, range, options);
+      await beginEvents(stream);
+      stream.buffer(progressBlock(place));
+    }
+    for (let start: LogRange['start'] | undefined = range.start; start !== undefined; ) {
+      if (stream.hasBegun) await stream.flush();
+      start = await sendUntilPause(ledger, stream, { start, filter: filterOf(query), deadlineMs: options.deadlineMs });
+    }
     stream.end();
   } catch (error) {
     if (!stream.hasBegun) throw error;
     const { document } = problemResponse(stream.causeOf(error), { isWrite: false, partition: range.start.partition });
     if (document.code === 'INTERNAL') request.log.error({ err: error }, 'an event stream failed unexpectedly');
-    stream.end(`event: problem\ndata: ${JSON.stringify(document)}\n\n`);
-  } finally {
-    tail.close();
+    stream.end(problemEvent(JSON.stringify(document)));
   }
 }
 
-/** A block without `data` dispatches no event, but moves `Last-Event-ID` past filtered transactions. */
-async function sendPage(stream: ResponseStream, { transactions, place }: Pick<TailPage, 'transactions' | 'place'>): Promise<void> {
-  for (const transaction of transactions) {
-    const id = transaction.place === undefined ? '' : `id: ${transaction.place}\n`;
-    await stream.write(`${id}data: ${transactionText(transaction)}\n\n`);
+/**
+ * Sends events until the reader pauses, and returns where to resume, or `undefined` if the tail has ended. A tail reads
+ * megabytes ahead, so a stream holds none while it waits for its reader.
+ */
+async function sendUntilPause(
+  ledger: Ledgerline,
+  stream: ResponseStream,
+  { start, filter, deadlineMs }: { readonly start: LogRange['start']; readonly filter: TailFilter; readonly deadlineMs: number },
+): Promise<LogRange['start'] | undefined> {
+  const { partition } = start;
+  const release = await stream.reserveReadAhead();
+  const tail = ledger.tail({ ...start, ...filter, signal: stream.signal, onState: ({ kind }) => kind === 'live' && release() });
+  try {
+    for (const pages = tail.pages(); ; ) {
+      const page = stream.hasBegun ? (await pages.next()).value : await nextPage(tail, pages, deadlineMs);
+      if (page === undefined) return undefined;
+      if (!stream.hasBegun) await beginEvents(stream);
+      const last = await sendPage(stream, page);
+      if (last !== undefined) return last.place === undefined ? { partition, from: last.offset + 1 } : { partition, after: last.place };
+    }
+  } finally {
+    tail.close();
+    release();
   }
-  if (place !== undefined && place !== transactions.at(-1)?.place) await stream.write(`id: ${place}\n\n`);
-  await stream.flush();
 }
 
 export const LOG_ROUTES: readonly Route[] = [
@@ -126,10 +137,10 @@ export const LOG_ROUTES: readonly Route[] = [
     operationId: 'streamTransactions',
     summary: 'Follow the log',
     description:
-      'Sends each transaction as a server-sent event whose `data` is a Transaction and whose `id` is its `place`. A stream that fails sends an event named `problem`, and ends.',
+      'Sends each transaction as a server-sent event whose `data` is a Transaction and whose `id` is its `place`. A stream that fails sends an event named `problem`, and ends. With `Accept: text/event-stream`, a 429 or 5xx is also sent as such an event, with the status 200.',
     query: EventsQuery,
     headers: { 'Last-Event-ID': z.string().optional().describe('The last `id` received. It overrides `from`, `after` and `since`.') },
-    responses: { 'text/event-stream': z.string() },
+    responses: { [EVENTS_TYPE]: z.string() },
     handle: (ledger, call) => call.stream((stream) => sendEvents(ledger, call, stream)),
   }),
 ];

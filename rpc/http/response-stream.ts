@@ -1,9 +1,9 @@
 // A response that is written incrementally, with backpressure: an event stream or an export. It is interrupted when
 // the caller disconnects, stops reading or loses its credentials, and when the gateway shuts down.
-import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import type { FastifyReply } from 'fastify';
 import type { ApiContext, HttpCaller } from './api-context.ts';
+import { MemoryBudget, type Reservation } from './memory-budget.ts';
 import { Problem } from './problem.ts';
 
 export interface StreamTiming {
@@ -11,27 +11,40 @@ export interface StreamTiming {
   readonly authenticateMs: number;
   /** How often an event stream sends a comment, which keeps proxies from closing an idle connection. */
   readonly heartbeatMs: number;
+  /** How long a reader may accept no data before an event stream discards what it has read ahead. */
+  readonly pauseMs: number;
   /**
    * How long a reader may accept no data of a stream, or take to read any other response, before it is disconnected.
    */
   readonly stallMs: number;
 }
 
-export const STREAM_TIMING: StreamTiming = { authenticateMs: 1_000, heartbeatMs: 15_000, stallMs: 60_000 };
+export const STREAM_TIMING: StreamTiming = { authenticateMs: 1_000, heartbeatMs: 15_000, pauseMs: 500, stallMs: 60_000 };
 
 /** Text is collected up to this length before it is written. With one item, it bounds what a slow reader can pin. */
 const CHUNK_LENGTH = 32 * 1024;
+/** How far the SDK reads ahead of a stream. */
+const READ_AHEAD_BYTES = 4 * 1024 * 1024;
+/** The read-ahead of those streams of one caller that are not yet known to have a working reader. */
+const READ_AHEAD_BYTES_MAX = 4 * READ_AHEAD_BYTES;
+/** A stream that has not paused after this time has a working reader, and no longer delays the others. */
+const PROBATION_MS = 2_000;
 
 /** Counts the open streams of each caller. */
 export class Streams {
   readonly #context: ApiContext;
   readonly #timing: StreamTiming;
   readonly #open = new Map<string | undefined, Set<ResponseStream>>();
+  readonly #readAhead = new MemoryBudget(READ_AHEAD_BYTES_MAX);
 
   constructor(context: ApiContext, timing: StreamTiming) {
     this.#context = context;
     this.#timing = timing;
     context.closing.addEventListener('abort', () => this.#interruptAll(), { once: true });
+  }
+
+  get count(): number {
+    return [...this.#open.values()].reduce((sum, { size }) => sum + size, 0);
   }
 
   #interruptAll(): void {
@@ -44,7 +57,7 @@ export class Streams {
     if (closing.aborted) throw shuttingDown();
     const open = this.#open.get(name) ?? new Set();
     if (open.size >= streamsMax) throw new Problem('TOO_MANY_STREAMS', `a caller can have at most ${streamsMax} open streams and exports`);
-    const stream = new ResponseStream(reply, this.#timing);
+    const stream = new ResponseStream(reply, this.#timing, () => this.#readAhead.reserve(name, READ_AHEAD_BYTES));
     this.#open.set(name, open.add(stream));
     const timer = setInterval(() => this.#authenticate(stream, reply), this.#timing.authenticateMs);
     try {
@@ -75,13 +88,15 @@ export class ResponseStream {
   readonly #reply: FastifyReply;
   readonly #response: ServerResponse;
   readonly #timing: StreamTiming;
+  readonly #reserve: () => Reservation;
   readonly #interruption = new AbortController();
   readonly #onClose = (): void => this.interrupt(new Problem('UNAVAILABLE', 'the caller disconnected'));
   #heartbeat: NodeJS.Timeout | undefined;
   #chunk = '';
   #hasBegun = false;
 
-  constructor(reply: FastifyReply, timing: StreamTiming) {
+  constructor(reply: FastifyReply, timing: StreamTiming, reserve: () => Reservation) {
+    this.#reserve = reserve;
     this.#reply = reply;
     this.#response = reply.raw;
     this.#timing = timing;
@@ -114,6 +129,7 @@ export class ResponseStream {
     this.#hasBegun = true;
     this.#reply.headers({ 'cache-control': 'no-store', 'x-accel-buffering': 'no', ...headers }).hijack();
     for (const [name, value] of Object.entries(this.#reply.getHeaders())) if (value !== undefined) this.#response.setHeader(name, value);
+    this.#response.strictContentLength = true;
     this.#response.writeHead(200).flushHeaders();
     if (heartbeat === undefined) return;
     this.#heartbeat = setInterval(() => {
@@ -121,24 +137,58 @@ export class ResponseStream {
     }, this.#timing.heartbeatMs);
   }
 
-  /** Buffers whole items, so that a heartbeat never splits one. */
-  async write(item: string): Promise<void> {
+  /** Waits until the stream may start to read from the cluster. The returned function ends its reservation. */
+  async reserveReadAhead(): Promise<() => void> {
+    const { granted, release } = this.#reserve();
+    await granted;
+    const timer = setTimeout(release, PROBATION_MS);
+    return () => {
+      clearTimeout(timer);
+      release();
+    };
+  }
+
+  /** Buffers whole items, so that a heartbeat never splits one. Returns whether it is time to flush. */
+  buffer(item: string): boolean {
     this.#chunk += item;
-    if (this.#chunk.length >= CHUNK_LENGTH) await this.flush();
+    return this.#chunk.length >= CHUNK_LENGTH;
+  }
+
+  /** A response is either text or bytes. Bytes are not buffered. */
+  async write(item: string | Uint8Array): Promise<void> {
+    if (typeof item !== 'string') this.#response.write(item);
+    else if (!this.buffer(item)) return;
+    await this.flush();
   }
 
   /** Resolves when the connection accepts more data. Rejects if the stream is interrupted. */
   async flush(): Promise<void> {
+    if (await this.tryFlush(this.#timing.stallMs)) return;
+    this.interrupt(new Problem('REQUEST_TIMEOUT', 'the caller stopped reading'));
     this.signal.throwIfAborted();
-    const chunk = this.#chunk;
+  }
+
+  /** Like `flush`, but resolves with false if the connection accepts no more data in time. */
+  async tryFlush(waitMs = this.#timing.pauseMs): Promise<boolean> {
+    const { signal } = this;
+    const response = this.#response;
+    signal.throwIfAborted();
+    if (this.#chunk !== '') response.write(this.#chunk);
     this.#chunk = '';
-    if (chunk === '' || this.#response.write(chunk)) return;
-    const stall = setTimeout(() => this.interrupt(new Problem('REQUEST_TIMEOUT', 'the caller stopped reading')), this.#timing.stallMs);
-    try {
-      await once(this.#response, 'drain', { signal: this.signal });
-    } finally {
-      clearTimeout(stall);
-    }
+    if (!response.writableNeedDrain) return true;
+    await new Promise<void>((resolve) => {
+      const settle = (): void => {
+        clearTimeout(timer);
+        response.off('drain', settle);
+        signal.removeEventListener('abort', settle);
+        resolve();
+      };
+      const timer = setTimeout(settle, waitMs);
+      response.once('drain', settle);
+      signal.addEventListener('abort', settle);
+    });
+    signal.throwIfAborted();
+    return !response.writableNeedDrain;
   }
 
   /** Ends the response as complete. A reader that is not accepting data is disconnected instead. */

@@ -103,7 +103,10 @@ function addReadCommands(parser: Argv, { context, done }: CommandHost): Argv {
             limit: text('Maximum number of lines'),
             'newest-first': toggle('Begin with the newest line'),
           })
-          .options({ ...CONNECTION, output: { ...SHARED.output, describe: 'Output format: table, json, ndjson or csv (default table)' } }),
+          .options({
+            ...CONNECTION,
+            output: { ...SHARED.output, describe: 'Output format: table, json, ndjson, csv or xlsx (default table)' },
+          }),
       handler(done, [], async (argv) => (await import('./statement.ts')).runStatement(argv, context)),
     )
     .command(

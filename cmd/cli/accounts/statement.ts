@@ -1,9 +1,9 @@
-// `ledgerline accounts statement`: the posted legs of one account as a table, as JSON or as CSV.
-import type { AccountStatementLine } from '@ledgerline/client';
+// `ledgerline accounts statement`: the posted legs of one account as a table, as JSON, as CSV or as a workbook.
 import { escapedLine } from '../../../rpc/formats/printable.ts';
-import { csvHeader, csvRow, type StatementColumn, statementColumns, textCell } from '../../../rpc/formats/statement-csv.ts';
+import { statementColumns, statementCsv, textCell } from '../../../rpc/formats/statement-csv.ts';
+import { statementXlsx } from '../../../rpc/formats/statement-xlsx.ts';
 import { keyJson } from '../../../rpc/formats/transaction-json.ts';
-import { EXIT, type ExitCode } from '../../shared/exit.ts';
+import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { parseInteger } from '../common/client-settings.ts';
 import { type Context, withClient } from '../common/context.ts';
 import { parsePartition } from '../common/flags.ts';
@@ -32,34 +32,27 @@ export async function runStatement(args: StatementArguments, context: Context): 
     limit: args.limit === undefined ? undefined : parseInteger(args.limit, { name: '--limit', min: 1, max: Number.MAX_SAFE_INTEGER }),
     newestFirst: args.newestFirst,
   };
-  const isCsv = args.output === 'csv';
-  return withClient(context, isCsv ? { ...args, output: 'table' } : args, async ({ ledger, render, signal }) => {
-    const accounts = ledger.accounts({ partition });
-    const account = await accounts.get(id, { signal });
-    if (account === undefined) throw unknownAccounts([id], { partition });
-    const lines = accounts.statement(id, { ...range, signal });
-    const columns = statementColumns(account.asset);
-    if (isCsv) await printCsv(context, lines, columns);
-    else
-      await printListing(render, lines, {
-        columns,
-        json: (line) => ({ ...line, key: typeof line.key === 'string' ? line.key : keyJson(line.key) }),
-      });
-    return EXIT.ok;
-  });
-}
-
-/** Defers the header until the first row, so that a failed request does not look like an empty statement. */
-async function printCsv(
-  { streams, isStdoutTerminal }: Context,
-  rows: AsyncIterable<AccountStatementLine>,
-  columns: readonly StatementColumn[],
-): Promise<void> {
+  const { output } = args;
+  const { streams, isStdoutTerminal, writeBytes } = context;
+  if (output === 'xlsx' && (isStdoutTerminal || writeBytes === undefined))
+    throw usageError('-o xlsx writes a binary file, which a terminal cannot show', 'redirect the output: add > statement.xlsx');
   const quoted = (text: string): string => textCell(isStdoutTerminal ? escapedLine(text) : text);
-  let header = csvHeader(columns);
-  for await (const row of rows) {
-    streams.out(header + csvRow(row, columns, quoted));
-    header = '';
-  }
-  if (header !== '') streams.out(header);
+  return withClient(
+    context,
+    output === 'csv' || output === 'xlsx' ? { ...args, output: 'table' } : args,
+    async ({ ledger, render, signal }) => {
+      const accounts = ledger.accounts({ partition });
+      const account = await accounts.get(id, { signal });
+      if (account === undefined) throw unknownAccounts([id], { partition });
+      const lines = accounts.statement(id, { ...range, signal });
+      if (output === 'csv') for await (const text of statementCsv(lines, account.asset, quoted)) streams.out(text);
+      else if (output === 'xlsx') for await (const bytes of statementXlsx(lines, account.asset)) await writeBytes?.(bytes);
+      else
+        await printListing(render, lines, {
+          columns: statementColumns(account.asset),
+          json: (line) => ({ ...line, key: typeof line.key === 'string' ? line.key : keyJson(line.key) }),
+        });
+      return EXIT.ok;
+    },
+  );
 }

@@ -15,6 +15,8 @@ export interface Context {
   readonly isStdoutTerminal?: boolean;
   /** Prompts the user, and returns the answer. Absent unless both stdin and stderr are terminals. */
   readonly ask?: ((question: string) => Promise<string>) | undefined;
+  /** Writes binary data to stdout, with backpressure. Absent if stdout takes only text. */
+  readonly writeBytes?: (bytes: Uint8Array) => Promise<void>;
 }
 
 /** The context of a command that is connected to a cluster. */

@@ -1,4 +1,4 @@
-// The statement of an account: newest first, in pages, limited to a range of dates, and exported as CSV.
+// The statement of an account: newest first, in pages, limited to a range of dates, and exported as a file.
 import { accountPath, type StatementLine } from '../api/ledger.ts';
 import { useResource } from '../api/use-resource.ts';
 import { DownloadButton } from '../ui/download.tsx';
@@ -37,11 +37,13 @@ export function Statement({ route, asset }: { readonly route: Route; readonly as
     cursor === undefined ? REFRESH_MS : undefined,
   );
   const retainedFrom = page.value?.retainedFrom;
-  const csv = accountPath(id, '/statement', { partition, since: retainedFrom ?? period.since, until: period.until, format: 'csv' });
+  const exportPath = (format: string): string =>
+    accountPath(id, '/statement', { partition, since: retainedFrom ?? period.since, until: period.until, format });
   const actions = (
     <div class="actions">
       <FilterForm fields={FIELDS} query={query} linkFor={(dates) => linkTo('accounts', { ...dates, id, partition })} />
-      <DownloadButton label="Export CSV" path={csv} file={`statement-${id}.csv`} />
+      <DownloadButton label="Export CSV" path={exportPath('csv')} file={`statement-${id}.csv`} />
+      <DownloadButton label="Export Excel" path={exportPath('xlsx')} file={`statement-${id}.xlsx`} />
     </div>
   );
   return (

@@ -2,14 +2,17 @@
 // sample ledger, partition 2 takes unusual and bulk data, and partition 3 starts empty.
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { after, afterEach, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { Ledgerline, verifyReceipt } from '@ledgerline/client';
 import { parse } from 'csv-parse/sync';
-import type { Download, Locator, Page, Request } from 'playwright-core';
+import type { Dialog, Download, Locator, Page, Request } from 'playwright-core';
 import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
 import { accessibilityViolations, openBrowser, TRANSIENT_FAILURE } from '../../support/browser.ts';
 import { startGateway } from '../../support/gateway.ts';
@@ -66,12 +69,14 @@ async function shows(elements: Locator, expected: readonly string[]): Promise<vo
 /** The console does not retry a download, so this clicks again if an election made it fail. */
 async function download(name: string): Promise<string> {
   const files: Download[] = [];
-  page.once('download', (file) => files.push(file));
+  const accept = (dialog: Dialog) => dialog.accept();
+  page.on('dialog', accept).once('download', (file) => files.push(file));
   await button(name).click();
   await until(`${name} starts a download`, async () => {
     if (await page.locator('.failure').isVisible()) await button(name).click();
     return files.length > 0;
   });
+  page.off('dialog', accept);
   return readFileSync(await (files[0] ?? assert.fail()).path(), 'utf8');
 }
 
@@ -135,6 +140,38 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     await shows(page.locator('pre'), ['{"order":"A-20931","channel":"web"}']);
     const proven = verifyReceipt(await download('Download receipt'), invoice.place);
     assert.deepEqual([proven.offset, proven.legs?.map(({ amount }) => amount)], [invoice.offset, [116400n, 3600n]]);
+  });
+
+  test('a receipt is requested only after a confirmation that says what it discloses', async (t) => {
+    await open(`transactions/${invoice.offset}`);
+    let isRequested = false;
+    const record = (request: Request): void => {
+      isRequested ||= request.url().includes('/v1/receipts/');
+    };
+    page.on('request', record);
+    t.after(() => void page.off('request', record));
+    const asked = page.waitForEvent('dialog').then((dialog) => dialog.dismiss().then(() => dialog.message()));
+    await button('Download receipt').click();
+    assert.match(await asked, /auditor.*discloses.*other customers/s);
+    await searchFor('invoice-4712');
+    await heading('Declined').waitFor();
+    assert.equal(isRequested, false);
+  });
+
+  test('a statement is exported as a workbook, and an export that is cut short is reported instead of saved', async (t) => {
+    await open('accounts/customers:alice');
+    assert.match(await download('Export Excel'), /^PK.*xl\/workbook\.xml/s);
+    const dying = createServer((_, response) =>
+      response.writeHead(200, { 'content-length': 100 }).write('offset\r\n', () => response.destroy()),
+    );
+    await once(dying.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => void dying.close());
+    const origin = `http://127.0.0.1:${(dying.address() as AddressInfo).port}`;
+    origins.push(origin);
+    await page.route(/format=csv/, (route) => route.continue({ url: origin }), { times: 1 });
+    await button('Export CSV').click();
+    await shows(page.locator('.failure'), ['The download was cut short, so no file was saved: Try again']);
+    expectedFailures.push(/ERR_CONTENT_LENGTH_MISMATCH/);
   });
 
   test('a decline, a void key and a hold each have their own verdict', async () => {

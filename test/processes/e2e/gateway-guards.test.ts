@@ -1,5 +1,6 @@
 // The gateway's `Host` and `Origin` checks, its limits, its behaviour without a cluster, and its shutdown.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { request } from 'node:http';
 import { connect, createServer, type Socket } from 'node:net';
@@ -13,6 +14,7 @@ import { type DevCluster, freePorts } from '../../../cmd/testkit/dev-cluster.ts'
 import { startGateway, type TestGateway } from '../../support/gateway.ts';
 import { HttpClient } from '../../support/http-client.ts';
 import { roundRobin, startLoadBalancer } from '../../support/load-balancer.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandInProcess, READY_MS, SETTLE_MS, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
 
 const cleanups = new Cleanups();
@@ -218,4 +220,25 @@ test('SIGTERM finishes a request in flight, ends the streams, and ignores idle c
   assert.equal(await stopped, 0);
   await idle.closed;
   assert.match(gateway.log(), /"event":"stopped","interrupted":0/);
+});
+
+test('the metrics count responses by route and open streams, and need the credentials of any caller', async (t) => {
+  const { http } = await startGateway(t, cluster, { args: ['--tokens', tokensFile] });
+  const client = new HttpClient(http, { token: tokens[0] });
+  assert.equal((await new HttpClient(http).get('/metrics')).status, 401);
+  await until('the account is looked up', async () => (await client.get('/v1/accounts/secret-id')).status === 404);
+  await client.get('/secret-path');
+  await client.open('/v1/log/events');
+  const text = String((await client.get('/metrics')).bytes);
+  for (const line of [
+    'responses_total{method="GET",route="/v1/accounts/:id",status="404"} 1',
+    'responses_total{method="GET",route="/metrics",status="401"} 1',
+    'request_duration_seconds_count{method="GET",route="unknown"} 1',
+    ...['ready 1', 'requests_in_flight 1', 'streams 1', 'body_bytes 0'],
+  ])
+    assert.ok(text.includes(`\nledgerline_gateway_${line}\n`), line);
+  assert.doesNotMatch(text, /secret/);
+  await t.test('promtool accepts them', { skip: needs('promtool') }, () => {
+    execFileSync('promtool', ['check', 'metrics'], { input: text });
+  });
 });

@@ -155,16 +155,24 @@ test('a certificate from another CA is refused with the reason', async (t) => {
   assert.match(String(json.detail), /from a CA that the gateway does not trust/);
 });
 
-test('no token is accepted while the tokens file is corrupt or missing', async () => {
+test('while the tokens file is corrupt or missing, a token gets 503 and the gateway is not ready', async () => {
   const client = await newToken('steady', 'reader');
   const file = at('tokens.txt');
   await copyFile(file, at('good.txt'));
   for (const damage of [() => appendFile(file, 'truncated writer sha256:12'), () => rename(file, at('gone.txt'))]) {
     await damage();
-    await until('the token is rejected', hasStatus(client, 401));
+    await until('the token cannot be checked', hasStatus(client, 503));
+    // More often than --max-failed-auth allows failures.
+    for (let retry = 0; retry < 101; retry++) {
+      const { status, json } = await client.post('/v1/transfers', {}, { 'idempotency-key': 'paid' });
+      assert.deepEqual([status, json.code, json.outcome], [503, 'UNAVAILABLE', 'unknown']);
+    }
+    const ready = await admin.get('/readyz');
+    assert.deepEqual([ready.status, String(ready.bytes)], [503, 'not ready: TOKENS\n']);
     assert.equal((await admin.get('/v1/caller')).status, 200);
     await writeFile(file, await readFile(at('good.txt')));
     await until('the token is accepted again', hasStatus(client, 200));
+    await until('the gateway is ready again', async () => (await admin.get('/readyz')).status === 200);
   }
   assert.match(gateway.log(), /"tokens-unusable".*line \d+: the hash must be/);
 });

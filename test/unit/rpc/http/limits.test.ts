@@ -1,18 +1,20 @@
-// What one caller can cost the gateway: long lists, pipelined requests and unread responses. Also the refusals that a
-// caller must not misread.
+// What one caller can cost the gateway: long lists, uploads, pipelined requests and unread responses. Also the refusals
+// that a caller must not misread.
 import assert from 'node:assert/strict';
+import { request } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { after, type TestContext, test } from 'node:test';
 import { LedgerlineError } from '@ledgerline/client';
 import { memoryLedger } from '../../../../cmd/testkit/index.ts';
-import { ROUTES } from '../../../../rpc/http/api.ts';
+import { type ApiOptions, type ApiUsage, ROUTES } from '../../../../rpc/http/api.ts';
 import type { ApiContext } from '../../../../rpc/http/api-context.ts';
-import { PIPELINE_MAX } from '../../../../rpc/http/in-flight.ts';
+import { BODIES_BYTES_MAX, PIPELINE_MAX } from '../../../../rpc/http/in-flight.ts';
 import { problemResponse } from '../../../../rpc/http/problem.ts';
 import { until } from '../../../support/processes.ts';
 import { assertProblem, serveApi } from './served-api.ts';
 
 const WAIT_MS = 60_000;
+const BODY_BYTES = 4 * 1024 * 1024;
 const memory = await memoryLedger();
 after(() => memory.close());
 
@@ -100,4 +102,62 @@ test("a refusal of the gateway's own certificate is a 503, and a refusal of a ro
   const statusOf = (message: string) => problemResponse(new LedgerlineError('FORBIDDEN', message), { isWrite: true }).document.status;
   assert.equal(statusOf("the certificate of 'gateway' has been revoked"), 503);
   assert.equal(statusOf("Submit needs a certificate with O=ledgerline-writer; the certificate of 'gateway' has O=ledgerline-reader"), 403);
+});
+
+/** Serves the API, and starts uploads that lack their last byte. */
+async function uploads(t: TestContext, context: Partial<ApiContext> = {}) {
+  let usage = (): ApiUsage => assert.fail('the API was not extended');
+  const extend: ApiOptions['extend'] = (_, read) => {
+    usage = read;
+  };
+  const api = await serveApi(memory, context, { bodyLimit: BODY_BYTES, extend });
+  t.after(api.close);
+  const served: Socket[] = [];
+  api.app.server.on('connection', (socket) => served.push(socket));
+  const start = (bytes: number, { isChunked = false, path = '/v1/transactions' } = {}) => {
+    const length = isChunked ? {} : { 'content-length': bytes };
+    const headers = { 'content-type': 'application/json', 'idempotency-key': `upload-${bytes}`, ...length };
+    const upload = request({ host: '127.0.0.1', port: api.port, method: 'POST', path, headers, agent: false });
+    const status = new Promise((resolve) =>
+      upload.on('error', resolve).on('response', (response) => resolve(response.resume().statusCode)),
+    );
+    t.after(() => upload.destroy());
+    upload.write('{"type":"t","data":"x"}'.padEnd(bytes - 1));
+    return { upload, status };
+  };
+  return { api, usage, served, start };
+}
+
+test('an unfinished upload is in flight from its headers until its connection closes', async (t) => {
+  const { api, usage, start } = await uploads(t, { requestsMax: 2 });
+  const started = [start(100), start(100, { isChunked: true })];
+  await until('both are counted', () => usage().requests === 2, WAIT_MS);
+  assert.equal(await start(100).status, 429);
+  assert.equal(await start(100, { path: '/v1/missing' }).status, 404);
+  for (const { upload } of started) upload.destroy();
+  await until('nothing is counted', () => usage().requests + usage().bodyBytes === 0, WAIT_MS);
+  assert.equal((await api.get('/v1/caller')).status, 200);
+});
+
+test('large bodies beyond the budget of their caller are not read until there is room', async (t) => {
+  const { api, usage, served, start } = await uploads(t);
+  const fitting = BODIES_BYTES_MAX / BODY_BYTES;
+  const started = Array.from({ length: fitting + 4 }, (_, at) => start(BODY_BYTES, { isChunked: at % 2 === 0 }));
+  const read = () => served.filter(({ bytesRead }) => bytesRead >= BODY_BYTES).length;
+  await until('the budget is used', () => usage().requests === started.length && read() >= fitting, WAIT_MS);
+  assert.equal((await api.post('/v1/transactions', 'small', { type: 't', data: 'x' })).status, 200);
+  assert.deepEqual([read(), usage().bodyBytes], [fitting, BODIES_BYTES_MAX]);
+  for (const { upload } of started) upload.end(' ');
+  for (const { status } of started) assert.equal(await status, 200);
+  await until('the budget is free', () => usage().bodyBytes === 0, WAIT_MS);
+});
+
+test('an object with too many fields is refused before its fields are validated', async (t) => {
+  const api = await serveApi(memory);
+  t.after(api.close);
+  const fields = (count: number) => Object.fromEntries(Array.from({ length: count }, (_, at) => [`f${at}`, { at }]));
+  assertProblem(await api.post('/v1/transfers', 'k', fields(1_024)), [400, 'INVALID'], /unknown field/);
+  for (const body of [fields(1_025), { legs: [fields(1_025)] }])
+    assertProblem(await api.post('/v1/transfers', 'k', body), [400, 'INVALID'], /more than 1024 fields/);
+  assert.equal((await api.post('/v1/transactions', 'quoted', { type: 't', data: JSON.stringify(fields(1_025)) })).status, 200);
 });

@@ -3,9 +3,10 @@ import assert from 'node:assert/strict';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { after, type TestContext, test } from 'node:test';
-import { Ledgerline } from '@ledgerline/client';
+import { Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { memoryLedger } from '../../../../cmd/testkit/index.ts';
 import type { ApiContext } from '../../../../rpc/http/api-context.ts';
+import { Problem } from '../../../../rpc/http/problem.ts';
 import { Transaction } from '../../../../rpc/http/response-schemas.ts';
 import type { StreamTiming } from '../../../../rpc/http/response-stream.ts';
 import { until } from '../../../support/processes.ts';
@@ -153,4 +154,42 @@ test('an export that is interrupted aborts its connection, so that it cannot pas
     interrupt(api);
     await assert.rejects(text(response), { code: 'ECONNRESET' });
   }
+});
+
+test('a stream holds no tail while its reader is paused, and then resumes without a gap or a repeat', async (t) => {
+  const tails = t.mock.method(ledger, 'tail');
+  const closes = t.mock.method(Object.getPrototypeOf(ledger.tail()), 'close');
+  const { response, served } = await stalled(await serve(t, {}, { pauseMs: 5 }), `${EVENTS}&type=ledgerline.account.transfer`);
+  const tail = tails.mock.calls.at(-1)?.result;
+  await until('the tail is closed', () => closes.mock.calls.some((call: { this: unknown }) => call.this === tail), WAIT_MS);
+  Reflect.deleteProperty(served, 'write');
+  while (served.socket?.writableCorked) served.socket.uncork();
+  assert.deepEqual(
+    offsetsOf(await blocksUntil(response, `"offset":${LINES + 1},`)),
+    Array.from({ length: LINES }, (_, at) => at + 2),
+  );
+});
+
+test('an EventSource gets a retryable problem as a stream that ends, so that it reconnects', async (t) => {
+  const headers = { accept: 'text/event-stream' };
+  const unreachable = () => Promise.reject(new LedgerlineError('UNREACHABLE', 'no node responds'));
+  const unavailable = (): never => {
+    throw new Problem('UNAVAILABLE', 'the tokens cannot be read');
+  };
+  for (const [context, status, code] of [
+    [{ ledgerFor: unreachable }, 503, 'UNREACHABLE'],
+    [{ authenticate: unavailable }, 503, 'UNAVAILABLE'],
+    [{ closing: AbortSignal.abort() }, 503, 'SHUTTING_DOWN'],
+    [{ streamsMax: 0 }, 429, 'TOO_MANY_STREAMS'],
+    [{ requestsMax: 0 }, 429, 'RATE_LIMITED'],
+  ] as const) {
+    const api = await serve(t, context);
+    const ended = await api.send('GET', EVENTS, { headers });
+    const refused = await api.get(EVENTS);
+    assertProblem(refused, [status, code]);
+    assert.deepEqual([ended.status, ended.text], [200, `retry: 1000\n\nevent: problem\ndata: ${refused.text}\n\n`]);
+  }
+  const api = await serve(t);
+  assertProblem(await api.send('GET', `${EVENTS}&from=0`, { headers }), [400, 'INVALID']);
+  assertProblem(await api.send('GET', EVENTS, { headers: { ...headers, authorization: 'Bearer wrong' } }), [401, 'UNAUTHENTICATED']);
 });

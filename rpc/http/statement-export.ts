@@ -1,0 +1,60 @@
+// Sends a whole statement as a file, framed so that a reader or a proxy can detect a file that was cut short.
+import type { Account, AccountStatementLine } from '@ledgerline/client';
+import { statementCsv } from '../formats/statement-csv.ts';
+import { statementXlsx, XLSX_TYPE } from '../formats/statement-xlsx.ts';
+import type { ResponseStream } from './response-stream.ts';
+
+const FORMATS = {
+  csv: { type: 'text/csv; charset=utf-8', encode: statementCsv },
+  xlsx: { type: XLSX_TYPE, encode: statementXlsx },
+} as const;
+
+/** How long measuring a file may delay its headers. Proxies commonly wait 60 s for them. */
+const MEASURE_MS = 20_000;
+
+type Lines = AsyncIterable<AccountStatementLine>;
+
+export interface StatementExport {
+  readonly account: Account;
+  readonly format: keyof typeof FORMATS;
+  readonly httpVersion: string;
+  /** Reads the statement. `until` replaces the end of its range. */
+  read(range?: { readonly until: number }): Lines;
+}
+
+/** The headers wait for the first line, so that an early failure is an ordinary problem. */
+export async function sendStatement(stream: ResponseStream, file: StatementExport): Promise<void> {
+  const { account, format } = file;
+  const { type, encode } = FORMATS[format];
+  const { framing, lines } = file.httpVersion === '1.0' ? await measure(file) : { framing: {}, lines: file.read() };
+  const name = `statement-${account.id.replace(/[^\w.-]+/g, '_').slice(0, 100)}.${format}`;
+  for await (const part of encode(lines, account.asset)) {
+    if (!stream.hasBegun) stream.begin({ 'content-type': type, 'content-disposition': `attachment; filename="${name}"`, ...framing });
+    await stream.write(part);
+  }
+  stream.end();
+}
+
+/**
+ * In HTTP/1.0, which nginx uses by default, a body without a length ends with its connection, so a crash looks like
+ * the end of the file. This reads the statement once for its length, and returns the same lines again. If that takes
+ * too long, it selects chunks, which HTTP/1.0 does not define but proxies accept.
+ */
+async function measure({ account, format, read }: StatementExport): Promise<{ framing: Record<string, string>; lines: Lines }> {
+  const deadline = performance.now() + MEASURE_MS;
+  let lastOffset = 0;
+  async function* observed(): Lines {
+    for await (const line of read()) {
+      lastOffset = Math.max(lastOffset, line.offset);
+      yield line;
+    }
+  }
+  let bytes = 0;
+  for await (const part of FORMATS[format].encode(observed(), account.asset)) {
+    if (performance.now() > deadline) return { framing: { 'transfer-encoding': 'chunked' }, lines: read() };
+    bytes += Buffer.byteLength(part);
+  }
+  return { framing: { 'content-length': String(bytes) }, lines: lastOffset === 0 ? noLines() : read({ until: lastOffset + 1 }) };
+}
+
+async function* noLines(): Lines {}
