@@ -145,6 +145,8 @@ export async function revoke(directory: string, names: readonly string[]): Promi
   const authority = await openAuthority(directory);
   const file = join(directory, REVOKED_FILE);
   const before = await crlIn(file);
+  if (before !== undefined && !before.isComplete)
+    throw certsError(`${file} is not a full CRL, so a new one would omit revocations`, 'restore the full CRL from the copy on a node');
   const entries = before?.entries() ?? new Map<string, Date>();
   const issued = (await textIn(join(directory, ISSUED_FILE))).split('\n').map((line) => line.split(' '));
   for (const name of names) {

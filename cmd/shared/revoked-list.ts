@@ -36,11 +36,12 @@ export class RevokedList {
     this.#options = options;
   }
 
-  /** Rejects with an operator-facing `Error` if a configured file has no usable CRL. */
+  /** Rejects with an operator-facing `Error` if a configured file has no usable CRL, or only unusable ones of a CA. */
   static async open(file: string, options: RevokedOptions): Promise<RevokedList> {
     const list = new RevokedList(file, options);
     const failure = await list.#load(options.ca);
-    if (list.isEmpty && options.isOptional !== true) throw new Error(failure);
+    const isIncomplete = list.#lists.some((one) => list.#isOfKnownAuthority(one) && completeLike(one, list.#lists).length === 0);
+    if ((list.isEmpty || isIncomplete) && options.isOptional !== true) throw new Error(failure);
     list.#report(failure);
     return list;
   }
@@ -133,7 +134,8 @@ export class RevokedList {
     }
     for (const list of lists) {
       const start = `${this.file}: the CRL of ${list.issuer}`;
-      if (list.isIndirect) faults.push(`${start} is indirect, which is not supported: use the CRL of each CA`);
+      if (list.unsupported !== undefined) faults.push(`${start} ${list.unsupported}, which is not supported: use the full CRL of each CA`);
+      if (list.lacksBase(lists)) faults.push(`${start} is a delta CRL without its base: add the current full CRL to the file`);
       if (!this.#isOfKnownAuthority(list) && this.#authorities.some((authority) => list.names(authority)))
         faults.push(`${start} is not signed by the CA of that name: replace it or remove it`);
     }
@@ -141,9 +143,18 @@ export class RevokedList {
       faults.push(`${this.file} has a CRL from ${lists.map(({ issuer }) => issuer).join(' and from ')}, which is not a CA in tls.ca`);
     const isReplaced = (old: Crl): boolean => {
       const signers = this.#authorities.filter((authority) => old.names(authority) && old.isSignedBy(authority));
-      return lists.some((list) => list.scope === old.scope && signers.every((signer) => list.isSignedBy(signer)));
+      const successors = lists.filter(
+        (list) => list.scope === old.scope && (list.unsupported === undefined || old.unsupported !== undefined),
+      );
+      return successors.some((list) => signers.every((signer) => list.isSignedBy(signer)));
     };
-    this.#lists = [...lists, ...(faults.length === 0 ? [] : this.#lists.filter((old) => !isReplaced(old)))];
+    const unreplaced = this.#lists.filter((old) => !isReplaced(old));
+    const narrowed = unreplaced.find((old) => isNarrowed(old, lists));
+    if (narrowed !== undefined)
+      faults.push(
+        `${this.file}: the CRL of ${narrowed.issuer} has a limited scope, and omits earlier revocations: add the CA's other CRLs`,
+      );
+    this.#lists = [...lists, ...(faults.length === 0 ? [] : unreplaced)];
     return faults;
   }
 
@@ -152,6 +163,17 @@ export class RevokedList {
     if (named.length > 0) return named.some((authority) => list.isSignedBy(authority));
     return this.#authorities.some((authority) => list.covers(authority));
   }
+}
+
+/** The complete CRLs among `lists` that have the issuer of `list`. */
+function completeLike(list: Crl, lists: readonly Crl[]): Crl[] {
+  return lists.filter((other) => other.isComplete && other.hasIssuerOf(list));
+}
+
+/** Whether `lists` would lift revocations of `old` with CRLs that may not cover the revoked certificates. */
+function isNarrowed(old: Crl, lists: readonly Crl[]): boolean {
+  const next = completeLike(old, lists);
+  return old.isComplete && next.length > 0 && next.every((list) => list.isScoped) && old.hasEntryBeyond(next);
 }
 
 /** The certificates that can verify a CRL: the trusted CAs and the intermediates of the node's own chain. */

@@ -6,9 +6,24 @@ import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { childrenOf, contentOf, type Element, elementAt, hexOf, required, TAG, timeOf } from './der.ts';
 
 /** Object identifiers are compared as the hexadecimal form of their DER content. */
-const OID = { crlNumber: '551d14', reasonCode: '551d15', certificateIssuer: '551d1d', rsaPss: '2a864886f70d01010a' } as const;
-/** Extensions that distinguish CRLs with one issuer name: delta indicator, distribution point, key identifier. */
-const SCOPE_OIDS = ['551d1b', '551d1c', '551d23'];
+const OID = {
+  crlNumber: '551d14',
+  reasonCode: '551d15',
+  deltaIndicator: '551d1b',
+  distributionPoint: '551d1c',
+  certificateIssuer: '551d1d',
+  keyIdentifier: '551d23',
+  rsaPss: '2a864886f70d01010a',
+} as const;
+/** Extensions that distinguish CRLs with one issuer name. As in OpenSSL, no other extension may be critical. */
+const SCOPE_OIDS: readonly string[] = [OID.deltaIndicator, OID.distributionPoint, OID.keyIdentifier];
+const INDIRECT = 'is indirect';
+/** The unsupported fields of an issuing distribution point (RFC 5280 §5.2.5), by their tag. */
+const UNSUPPORTED_SCOPES: Readonly<Record<number, string>> = {
+  131: 'covers only some revocation reasons',
+  132: INDIRECT,
+  133: 'covers only attribute certificates',
+};
 /** The reason code removeFromCRL as DER: the entry lifts a hold. */
 const REMOVE_FROM_CRL = '0a0108';
 
@@ -44,12 +59,16 @@ export class Crl {
   readonly number: bigint;
   /** Equal for successive versions of one CRL. A CA can publish several CRLs, each with a part of its revocations. */
   readonly scope: string;
+  /** For a delta CRL, the number of the CRL since which it lists the changes (RFC 5280 §5.2.4). */
+  readonly #baseNumber: bigint | undefined;
+  /** The issuing distribution point, which can limit the CRL to some certificates of its CA. */
+  readonly #distributionPoint: string | undefined;
   readonly #entries: Element | undefined;
   readonly #serials = new Set<string>();
   readonly #isSignedBy: (key: KeyObject) => boolean;
   /** Cached signature checks, keyed by the fingerprint of the CA certificate. */
   readonly #verified = new Map<string, boolean>();
-  #isIndirect = false;
+  #unsupported: string | undefined;
 
   /** Rejects if the bytes are not a CRL, or if its signature algorithm is unknown. */
   static async parse(der: Buffer): Promise<Crl> {
@@ -73,19 +92,48 @@ export class Crl {
     this.issuer = nameText(required(issuer, TAG.sequence));
     const nextUpdate = optional.find(({ tag }) => tag === TAG.utcTime || tag === TAG.generalizedTime);
     this.nextUpdate = nextUpdate === undefined ? undefined : timeOf(nextUpdate);
-    const extensions = extensionsIn(childrenOf(optional.find(({ tag }) => tag === TAG.context0))[0]);
+    const extensions = this.#readExtensions(childrenOf(optional.find(({ tag }) => tag === TAG.context0))[0], SCOPE_OIDS);
     this.scope = [this.issuer, ...SCOPE_OIDS.map((oid) => extensions.get(oid)).map((value) => value && hexOf(value))].join('/');
-    const number = extensions.get(OID.crlNumber);
-    this.number = number === undefined ? 0n : BigInt(`0x${hexOf(elementAt(contentOf(number)))}`);
+    this.number = integerIn(extensions.get(OID.crlNumber)) ?? 0n;
+    this.#baseNumber = integerIn(extensions.get(OID.deltaIndicator));
+    const point = extensions.get(OID.distributionPoint);
+    this.#distributionPoint = point && hexOf(point);
+    // Some encoders write the default value of a flag, which is a zero byte.
+    const limits = childrenOf(point && required(elementAt(contentOf(point)), TAG.sequence)).filter((field) => hexOf(field) !== '00');
+    for (const { tag } of limits) this.#unsupported ??= UNSUPPORTED_SCOPES[tag];
     this.#entries = optional.find(({ tag }) => tag === TAG.sequence);
   }
 
-  /**
-   * Whether the CRL lists certificates issued by other CAs (RFC 5280 §5.3.3). Such entries do not revoke those
-   * certificates here.
-   */
-  get isIndirect(): boolean {
-    return this.#isIndirect;
+  /** Why the CRL cannot be fully interpreted, as the rest of a sentence that starts with "the CRL". */
+  get unsupported(): string | undefined {
+    return this.#unsupported;
+  }
+
+  /** Whether the CRL lists every revocation in its scope. */
+  get isComplete(): boolean {
+    return this.#unsupported === undefined && this.#baseNumber === undefined;
+  }
+
+  /** Whether the scope of the CRL may exclude some certificates of its CA. */
+  get isScoped(): boolean {
+    return this.#distributionPoint !== undefined;
+  }
+
+  /** Whether this is a delta CRL, and none of `lists` has the revocations that precede it. */
+  lacksBase(lists: readonly Crl[]): boolean {
+    const number = this.#baseNumber;
+    if (number === undefined) return false;
+    const sameScope = lists.filter((list) => list.hasIssuerOf(this) && list.#distributionPoint === this.#distributionPoint);
+    return !sameScope.some((list) => list.isComplete && list.number >= number);
+  }
+
+  /** Whether this CRL has an entry that is in none of `lists`. */
+  hasEntryBeyond(lists: readonly Crl[]): boolean {
+    return [...this.#serials].some((serial) => !lists.some((list) => list.#serials.has(serial)));
+  }
+
+  hasIssuerOf(other: Crl): boolean {
+    return other.issuer.toLowerCase() === this.issuer.toLowerCase();
   }
 
   /** The serial numbers in hexadecimal, with their revocation dates. */
@@ -117,10 +165,22 @@ export class Crl {
 
   #index(entry: Element): void {
     const [serial, , more] = childrenOf(entry);
-    const extensions = extensionsIn(more);
+    const extensions = this.#readExtensions(more, [OID.certificateIssuer]);
     const reason = extensions.get(OID.reasonCode);
-    this.#isIndirect ||= extensions.has(OID.certificateIssuer);
+    if (extensions.has(OID.certificateIssuer)) this.#unsupported ??= INDIRECT;
     if (reason === undefined || hexOf(reason) !== REMOVE_FROM_CRL) this.#serials.add(hexOf(required(serial, TAG.integer)));
+  }
+
+  /** The value of each extension, by its object identifier. A critical one that is not `known` is unsupported. */
+  #readExtensions(extensions: Element | undefined, known: readonly string[]): Map<string, Element> {
+    const values = new Map<string, Element>();
+    for (const [id, ...rest] of childrenOf(extensions).map(childrenOf)) {
+      const oid = hexOf(required(id, TAG.oid));
+      const isCritical = rest.length > 1 && hexOf(required(rest[0])) !== '00';
+      if (isCritical && !known.includes(oid)) this.#unsupported ??= 'has an unknown critical extension';
+      values.set(oid, required(rest.at(-1)));
+    }
+    return values;
   }
 
   /** Like OpenSSL, ignores case, extra white space and the string type. */
@@ -154,10 +214,8 @@ function verifierOf({ signed, algorithm, signature }: Record<'signed' | 'algorit
   };
 }
 
-/** The value of each extension, by its object identifier. */
-function extensionsIn(extensions: Element | undefined): Map<string, Element> {
-  const fields = childrenOf(extensions).map(childrenOf);
-  return new Map(fields.map((parts) => [hexOf(required(parts[0], TAG.oid)), required(parts.at(-1))]));
+function integerIn(extension: Element | undefined): bigint | undefined {
+  return extension && BigInt(`0x${hexOf(elementAt(contentOf(extension)))}`);
 }
 
 function fieldsOf({ raw }: Pick<X509Certificate, 'raw'>): Record<'serial' | 'issuer' | 'subject', Element> {

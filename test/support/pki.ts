@@ -92,6 +92,12 @@ export class Pki {
     this.#ca(by, `-revoke ${name}.crt -crl_reason keyCompromise`);
   }
 
+  /** Numbers the further CRLs of this CA from 1, and adds `sections` to its configuration, for the option `-crlexts`. */
+  numberCrls(authority: string, sections: string): void {
+    this.write(`${authority}.number`, '01\n');
+    this.write(`${authority}.cnf`, this.read(`${authority}.cnf`).replace('[c]\n', `[c]\ncrlnumber=${authority}.number\n`) + sections);
+  }
+
   /** The CRL of this CA as PEM, with `others` further entries. */
   crl(authority: string, { others = 0, options = '' } = {}): string {
     const serials = Array.from({ length: others }, (_, at) => `7A${at.toString(16).toUpperCase().padStart(30, '0')}`);

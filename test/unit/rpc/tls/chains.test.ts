@@ -239,7 +239,7 @@ test('a damaged CRL lifts no revocation although the file has another CRL with t
   pki.issue('split', { by: 'root' });
   pki.issue('of-split', { by: 'split', role: 'writer' });
   const scopes = '[delta]\n2.5.29.27=critical,DER:020101\n[part]\nissuingDistributionPoint=critical,fullname:URI:urn:part\n';
-  pki.write('split.cnf', pki.read('split.cnf') + scopes);
+  pki.numberCrls('split', scopes);
   const base = pki.crl('split');
   pki.revoke('of-split', { by: 'split' });
   const cases = [
