@@ -5,7 +5,7 @@ export * from '../protocol/index.ts';
 export { NodeConnection, TransportError } from './cluster/connection.ts';
 export { handshakeOptions } from './cluster/dial-credentials.ts';
 export { holdOneMessage } from './cluster/hold-one-message.ts';
-export { readOnBehalfOf } from './cluster/on-behalf-of.ts';
+export { CERTIFICATE_IDS, readCertificateIds, readOnBehalfOf } from './cluster/on-behalf-of.ts';
 export { certificatesIn, isDer, isInlinePem, pemBlocks } from './cluster/pem.ts';
 export {
   ANY_NODE,

@@ -2,6 +2,7 @@
 import type { FastifyRequest } from 'fastify';
 import type { HttpCaller } from '../../rpc/http/api-context.ts';
 import { Problem } from '../../rpc/http/problem.ts';
+import { encodeIds } from '../../rpc/tls/crl.ts';
 import type { HttpsPort } from './https-port.ts';
 import type { TokenStore } from './token-store.ts';
 
@@ -32,7 +33,7 @@ export function authenticate(request: FastifyRequest, { tokens, certificates }: 
   if ('why' in owner) throw unauthenticated(owner.why.replace('this node', 'the gateway'), hint);
   if (owner.name === '' || Buffer.byteLength(owner.name) > NAME_BYTES_MAX)
     throw unauthenticated(`the common name (CN) of the certificate must have 1 to ${NAME_BYTES_MAX} bytes`, hint);
-  return { name: owner.name, role: owner.role === 'node' ? 'admin' : owner.role };
+  return { name: owner.name, role: owner.role === 'node' ? 'admin' : owner.role, certificateIds: encodeIds(owner.path) };
 }
 
 function byToken(authorization: string, tokens: NonNullable<Credentials['tokens']>): HttpCaller {

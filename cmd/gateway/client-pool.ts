@@ -1,6 +1,7 @@
 // The gateway's clients of the cluster: one for each caller, so that the nodes apply its role and limits, and audit it
 // by name. All clients belong to the first cluster that any of them reached.
 import { Ledgerline, LedgerlineError } from '@ledgerline/client';
+import { CERTIFICATE_IDS } from '@ledgerline/client/internal';
 import type { HttpCaller } from '../../rpc/http/api-context.ts';
 import type { ClusterSettings } from './settings.ts';
 
@@ -37,7 +38,8 @@ export class ClientPool {
 
   /** The caller's client, which stays open during `use`. Throws OVERLOADED, or rejects as `connect` does. */
   clientFor(caller: HttpCaller, use: Use): Ledgerline | Promise<Ledgerline> {
-    const key = `${caller.role} ${caller.name ?? ''}`;
+    // A revoked certificate must not share a client with its replacement, or with a token of the same name.
+    const key = `${caller.role} ${caller.certificateIds?.toString('base64') ?? ''} ${caller.name ?? ''}`;
     const pooled = this.#pooled.get(key) ?? this.#add(key, caller);
     pooled.usedAt = performance.now();
     if (use.isOpen()) {
@@ -51,9 +53,9 @@ export class ClientPool {
   }
 
   /** Connects a client outside the pool, which the caller must close. Rejects with LedgerlineError. */
-  async connect({ name, role }: HttpCaller): Promise<Ledgerline> {
+  async connect({ name, role, certificateIds }: HttpCaller): Promise<Ledgerline> {
     const { url, tls, deadlineMs } = this.#cluster;
-    const onBehalfOf = name === undefined ? {} : { onBehalfOf: { name, role } };
+    const onBehalfOf = name === undefined ? {} : { onBehalfOf: { name, role, [CERTIFICATE_IDS]: certificateIds } };
     const options = { name: 'ledgerline-gateway', tls, deadlineMs, defaultDeadlineMs: deadlineMs, signal: this.#closed.signal };
     const ledger = await Ledgerline.connect(url, { ...options, ...onBehalfOf });
     this.#clusterId ??= ledger.cluster;

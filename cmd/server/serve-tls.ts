@@ -115,7 +115,7 @@ async function openIdentity(
   identity.follow(({ ca }) => {
     authorities = certificatesIn(String(ca));
   });
-  const connections = new Connections({ log: logRpc, isRevoked, authorities: () => authorities });
+  const connections = new Connections({ log: logRpc, isRevoked, isIdRevoked: (id) => revoked.hasId(id), authorities: () => authorities });
   const checkOwn = certificateChecker(identity, log, isRevoked);
   const warn = dailyWarnings(log);
   const check = async (): Promise<void> => {

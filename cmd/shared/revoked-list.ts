@@ -6,7 +6,7 @@ import type { SecureContextOptions } from 'node:tls';
 import { certificatesIn, isDer, pemBlocks } from '@ledgerline/client/internal';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { hasCode } from '../../log/format/errors.ts';
-import { Crl } from '../../rpc/tls/crl.ts';
+import { type CertificateId, Crl, idOf } from '../../rpc/tls/crl.ts';
 
 export interface RevokedOptions {
   /** The node's CA certificates, as PEM. They verify the signatures of CRLs. */
@@ -74,8 +74,13 @@ export class RevokedList {
    * serial number are compared.
    */
   has(certificate: Pick<X509Certificate, 'raw'>, issuer?: X509Certificate): boolean {
+    return this.hasId(idOf(certificate), issuer);
+  }
+
+  /** Like `has`, for a certificate that a proxy has verified. */
+  hasId(id: CertificateId, issuer?: X509Certificate): boolean {
     return this.#lists.some((list) => {
-      if (!list.lists(certificate)) return false;
+      if (!list.lists(id)) return false;
       const signers = issuer === undefined ? this.#authorities.filter((authority) => list.names(authority)) : [issuer];
       return signers.length === 0 || signers.some((signer) => list.isSignedBy(signer));
     });

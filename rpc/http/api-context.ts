@@ -12,6 +12,8 @@ export interface HttpCaller {
   /** The name of its token, or the CN of its certificate. `undefined` if the gateway runs without authentication. */
   readonly name: string | undefined;
   readonly role: CallerRole;
+  /** If a certificate authenticated it: the encoded ids of the path, which the nodes check against their CRLs. */
+  readonly certificateIds?: Buffer;
 }
 
 export interface ApiContext {

@@ -19,7 +19,7 @@ import { LOG_ROUTES } from './log-routes.ts';
 import { LOOKUP_ROUTES } from './lookup-routes.ts';
 import { openApiDocument } from './openapi.ts';
 import { resumedQuery } from './page-cursor.ts';
-import { Problem } from './problem.ts';
+import { isCallerRevoked, Problem } from './problem.ts';
 import { STREAM_TIMING, Streams, type StreamTiming } from './response-stream.ts';
 import type { Call, Route } from './route.ts';
 import { EVENTS_TYPE, sendRetryableProblemAsEvent } from './server-events.ts';
@@ -173,7 +173,7 @@ async function connected(connecting: Promise<Ledgerline>): Promise<Ledgerline> {
   try {
     return await connecting;
   } catch (error) {
-    if (!LedgerlineError.is(error) || (error.code !== 'FORBIDDEN' && error.code !== 'INVALID')) throw error;
+    if (!LedgerlineError.is(error) || isCallerRevoked(error) || (error.code !== 'FORBIDDEN' && error.code !== 'INVALID')) throw error;
     throw new Problem('UNAVAILABLE', `the gateway cannot connect to the cluster: ${error.message}`);
   }
 }

@@ -1,6 +1,7 @@
 // Authorizes each call on a TLS port by the role in the caller's certificate. Every connection is accepted, so that an
 // unauthorized call can be refused with a reason. Its request is not read. After a refusal the connection accepts no
 // more calls. The client reconnects, and is verified against the current certificate files and time.
+// If the caller is a proxy, the certificate of the party for which it acts must not be revoked either.
 import {
   Metadata,
   ServerInterceptingCall,
@@ -8,12 +9,13 @@ import {
   type ServerInterceptor,
   status as Status,
 } from '@grpc/grpc-js';
-import { readOnBehalfOf } from '@ledgerline/client/internal';
+import { readCertificateIds, readOnBehalfOf } from '@ledgerline/client/internal';
 import { CODE_TRAILER } from '#protocol';
 import type { CallerFields, LogRpc } from '../events.ts';
 import { hasRole, lowerRole, organizationOf, type Role } from '../roles.ts';
 import { safeText, setTrailer } from '../safe-status.ts';
-import { type Caller, Connections } from './connections.ts';
+import { type Caller, Connections, type Party } from './connections.ts';
+import { decodeIds } from './crl.ts';
 
 export interface Access {
   readonly connections: Connections;
@@ -27,10 +29,11 @@ export interface Access {
 export function accessBy(roles: ReadonlyMap<string, Role>, log: LogRpc, connections = new Connections()): Access {
   const interceptor: ServerInterceptor = ({ path }, call) => {
     // grpc-js exposes only valid certificates, and the refusal has to describe an invalid one.
-    const { session, caller } = connections.at(call.getConnectionInfo()) ?? { caller: { why: 'the connection is closed' } };
+    const { session, caller, parties } = connections.at(call.getConnectionInfo()) ?? { caller: { why: 'the connection is closed' } };
     const name = path.slice(path.lastIndexOf('/') + 1);
     const minimumRole = roles.get(path) ?? 'node';
-    if ('role' in caller && hasRole(caller.role, minimumRole)) return new ServerInterceptingCall(call);
+    if (parties !== undefined && 'role' in caller && hasRole(caller.role, minimumRole))
+      return checkingParty(call, { connections, parties, caller, log, name });
     const refuse = (metadata: Metadata): void => {
       forbid(call, { log, name, ...refusalOf(caller, { name, minimumRole, metadata }) });
       // Calls in flight continue.
@@ -39,6 +42,40 @@ export function accessBy(roles: ReadonlyMap<string, Role>, log: LogRpc, connecti
     return new ServerInterceptingCall(call, { start: (next) => next({ onReceiveMetadata: refuse }) });
   };
   return { connections, interceptor };
+}
+
+interface AuthorizedCall {
+  readonly connections: Connections;
+  readonly parties: Set<Party>;
+  readonly caller: { readonly name: string; readonly role: Role };
+  readonly log: LogRpc;
+  readonly name: string;
+}
+
+/** Refuses a call for a party whose certificate is revoked. Otherwise the party is in `parties` until the call ends. */
+function checkingParty(call: ServerInterceptingCallInterface, authorized: AuthorizedCall): ServerInterceptingCall {
+  const { connections, parties, caller, log, name } = authorized;
+  let party: Party | undefined;
+  const onReceiveMetadata = (metadata: Metadata, proceed: (metadata: Metadata) => void) => {
+    const encoded = readCertificateIds(metadata);
+    const named = encoded.length === 0 ? undefined : readOnBehalfOf(metadata);
+    // proxied-calls.ts refuses an invalid name or role.
+    if (named === undefined || 'why' in named) return proceed(metadata);
+    const fields = { who: caller.name, onBehalfOf: named.name, role: lowerRole(caller.role, named.role) };
+    const refuse = (why: string): void => forbid(call, { log, name, caller: fields, why });
+    try {
+      party = { name: named.name, path: decodeIds(encoded) };
+    } catch {
+      return refuse("the metadata with the caller's certificates is malformed: see client.proto");
+    }
+    // The gateway recognizes this message, so its wording must not change.
+    if (connections.isPartyRevoked(party)) return refuse(`the certificate of the caller '${party.name}', or its CA, was revoked`);
+    parties.add(party);
+    return proceed(metadata);
+  };
+  // grpc-js calls `onCancel` whenever a call ends, even after a reply.
+  const onCancel = (): void => void (party !== undefined && parties.delete(party));
+  return new ServerInterceptingCall(call, { start: (next) => next({ onReceiveMetadata, onCancel }) });
 }
 
 interface Refusal {

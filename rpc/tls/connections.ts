@@ -9,9 +9,16 @@ import { organizationOf, type Role, roleAmong } from '../roles.ts';
 import { certificateFault } from './certificate-fault.ts';
 import { authorityFault, type Chain, expiryOf, type IsRevoked, pathOf, presentedBy, revocationFault } from './chain.ts';
 import { type ClientCertificate, ClientCertificates } from './client-certificates.ts';
+import type { CertificateId } from './crl.ts';
 
 /** If `why` is set, every call is refused for that reason. */
-export type Caller = { readonly name: string; readonly role: Role } | { readonly why: string };
+export type Caller = { readonly name: string; readonly role: Role; readonly path: Chain } | { readonly why: string };
+
+/** The party for which a proxy makes a call, and the certification path that it presented to the proxy. */
+export interface Party {
+  readonly name: string;
+  readonly path: readonly CertificateId[];
+}
 
 /** The two ends of a connection, which identify it while it is open. */
 type Endpoints = { readonly [End in 'localAddress' | 'localPort' | 'remoteAddress' | 'remotePort']?: TLSSocket[End] | undefined };
@@ -20,6 +27,8 @@ type Endpoints = { readonly [End in 'localAddress' | 'localPort' | 'remoteAddres
 export interface Connection {
   readonly session: Http2Session;
   readonly caller: Caller;
+  /** The parties of its open calls. The connection is closed when the certificate of one is revoked. */
+  readonly parties: Set<Party>;
 }
 
 interface Verified {
@@ -39,12 +48,14 @@ interface OpenConnection extends Verified {
 export interface ConnectionsOptions {
   readonly log?: LogRpc;
   readonly isRevoked?: IsRevoked;
+  readonly isIdRevoked?: (id: CertificateId) => boolean;
   /** The CAs that are trusted now, as a new array after each change. `undefined`: presented chains are used as is. */
   readonly authorities?: () => readonly X509Certificate[] | undefined;
 }
 
 export class Connections {
   readonly #isRevoked: IsRevoked;
+  readonly #isIdRevoked: (id: CertificateId) => boolean;
   readonly #log: LogRpc;
   readonly #authorities: () => readonly X509Certificate[] | undefined;
   readonly #accepted = new Map<string, Connection>();
@@ -52,10 +63,16 @@ export class Connections {
   readonly #clients = new ClientCertificates();
   #refusals = 0;
 
-  constructor({ log = () => undefined, isRevoked = () => false, authorities = () => undefined }: ConnectionsOptions = {}) {
+  constructor({
+    log = () => undefined,
+    isRevoked = () => false,
+    isIdRevoked = () => false,
+    authorities = () => undefined,
+  }: ConnectionsOptions = {}) {
     this.#log = log;
     this.#authorities = authorities;
     this.#isRevoked = isRevoked;
+    this.#isIdRevoked = isIdRevoked;
   }
 
   /** The number of connections refused because of the remote certificate. */
@@ -68,7 +85,7 @@ export class Connections {
     const socket = session.socket as TLSSocket;
     const endpoints = keyOf(socket);
     const close = (): void => session.destroy(undefined, constants.NGHTTP2_CANCEL);
-    const connection = { session, caller: this.#register(socket, session, close) };
+    const connection = { session, caller: this.#register(socket, session, close), parties: new Set<Party>() };
     this.#accepted.set(endpoints, connection);
     session.once('close', () => {
       // A newer connection may already have reused the same address and port.
@@ -84,6 +101,10 @@ export class Connections {
   /** Returns `undefined` if the connection is closed. */
   at(endpoints: Endpoints): Connection | undefined {
     return this.#accepted.get(keyOf(endpoints));
+  }
+
+  isPartyRevoked({ path }: Party): boolean {
+    return path.some((id) => this.#isIdRevoked(id));
   }
 
   /**
@@ -106,6 +127,13 @@ export class Connections {
       if (why === undefined) continue;
       this.#log({ kind: 'certificate-ended', name: open.name, remote: open.remote, why });
       open.close();
+    }
+    for (const { session, parties } of this.#accepted.values()) {
+      const party = [...parties].find((one) => this.isPartyRevoked(one));
+      if (party === undefined || session.destroyed) continue;
+      const { remoteAddress, remotePort } = session.socket;
+      this.#log({ kind: 'certificate-ended', name: party.name, remote: `${remoteAddress}:${remotePort}`, why: 'revoked' });
+      session.destroy(undefined, constants.NGHTTP2_CANCEL);
     }
   }
 
@@ -131,7 +159,7 @@ export class Connections {
     this.#open.add(open);
     closing.once('close', () => this.#open.delete(open));
     if (open.role !== 'node') this.#clients.record([open], Date.now());
-    return { name: open.name, role: open.role };
+    return { name: open.name, role: open.role, path: open.path };
   }
 
   #verify(socket: TLSSocket): Verified | { readonly why: string } {

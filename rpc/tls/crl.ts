@@ -50,6 +50,12 @@ const ATTRIBUTE_NAMES: Readonly<Record<string, string>> = { '550403': 'CN', '550
 /** The number of entries to index before yielding to the event loop: a few milliseconds of work. */
 const ENTRIES_PER_ITERATION = 2_000;
 
+/** What a CRL identifies a certificate by: the serial number in hexadecimal, and the name of the issuer. */
+export interface CertificateId {
+  readonly serial: string;
+  readonly issuer: string;
+}
+
 export class Crl {
   /** The distinguished name of the issuer, for messages. */
   readonly issuer: string;
@@ -132,7 +138,8 @@ export class Crl {
     return [...this.#serials].some((serial) => !lists.some((list) => list.#serials.has(serial)));
   }
 
-  hasIssuerOf(other: Crl): boolean {
+  /** Like OpenSSL, ignores case, extra white space and the string type. */
+  hasIssuerOf(other: { readonly issuer: string }): boolean {
     return other.issuer.toLowerCase() === this.issuer.toLowerCase();
   }
 
@@ -143,18 +150,18 @@ export class Crl {
   }
 
   /** Whether the certificate has the issuer name of this CRL and a listed serial number. */
-  lists(certificate: Pick<X509Certificate, 'raw'>): boolean {
-    return this.#serials.has(hexOf(fieldsOf(certificate).serial)) && this.covers(certificate);
+  lists(id: CertificateId): boolean {
+    return this.#serials.has(id.serial) && this.hasIssuerOf(id);
   }
 
   /** Whether the certificate has the issuer name of this CRL. */
   covers(certificate: Pick<X509Certificate, 'raw'>): boolean {
-    return this.#isIssuer(fieldsOf(certificate).issuer);
+    return this.hasIssuerOf(idOf(certificate));
   }
 
   /** Whether the subject of the CA is the issuer name of this CRL. */
   names(authority: X509Certificate): boolean {
-    return this.#isIssuer(fieldsOf(authority).subject);
+    return this.hasIssuerOf({ issuer: nameText(fieldsOf(authority).subject) });
   }
 
   isSignedBy(authority: X509Certificate): boolean {
@@ -182,11 +189,29 @@ export class Crl {
     }
     return values;
   }
+}
 
-  /** Like OpenSSL, ignores case, extra white space and the string type. */
-  #isIssuer(name: Element): boolean {
-    return nameText(name).toLowerCase() === this.issuer.toLowerCase();
+export function idOf(certificate: Pick<X509Certificate, 'raw'>): CertificateId {
+  const { serial, issuer } = fieldsOf(certificate);
+  return { serial: hexOf(serial), issuer: nameText(issuer) };
+}
+
+/** Encodes the ids of a path for the metadata of a proxy (client.proto). Whole certificates could exceed its limit. */
+export function encodeIds(path: readonly X509Certificate[]): Buffer {
+  const elements = path.map(fieldsOf).flatMap(({ serial, issuer }) => [serial, issuer]);
+  return Buffer.concat(elements.map(({ bytes, start, end }) => bytes.subarray(start, end)));
+}
+
+/** Throws if the bytes are malformed. */
+export function decodeIds(bytes: Buffer): CertificateId[] {
+  const ids: CertificateId[] = [];
+  for (let at = 0; at < bytes.length; ) {
+    const serial = required(elementAt(bytes, at), TAG.integer);
+    const issuer = required(elementAt(bytes, serial.end), TAG.sequence);
+    ids.push({ serial: hexOf(serial), issuer: nameText(issuer) });
+    at = issuer.end;
   }
+  return ids;
 }
 
 /** Consecutive object identifiers that differ in their last byte. */

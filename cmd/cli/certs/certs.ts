@@ -97,7 +97,7 @@ export async function runRevoke(args: CertsArguments & { readonly names: readonl
   new Renderer(outputFormat(args.output, context.env), context.streams).document(
     { revoked: args.names, file },
     () =>
-      `revoked ${args.names.join(', ')}: this takes effect when you copy ${file} to each node, beside its ca.crt or to the path in tls.revoked`,
+      `revoked ${args.names.join(', ')}: this takes effect when you copy ${file} to each node and gateway, beside its ca.crt or to the path in tls.revoked or --https-revoked`,
   );
   return EXIT.ok;
 }

@@ -147,6 +147,34 @@ test('a revoked token, a revoked certificate and an expired one lose their open 
   assert.equal((await admin.get('/v1/caller')).status, 200);
 });
 
+test('the nodes refuse a revoked caller whose gateway has an outdated CRL', { timeout: SETTLE_MS }, async (t) => {
+  await copyFile(at('certs/crl.pem'), at('outdated.pem'));
+  const { ca, certificate, key } = tlsFilesOf('gateway', directory);
+  const https = ['--https-certificate', certificate, '--https-key', key, '--https-client-ca', ca, '--https-revoked', at('outdated.pem')];
+  const { http } = await startGateway(t, cluster, { args: [...https, '--timeout', '3s'] });
+  const callerNamed = async (name: string, isNew = true): Promise<HttpClient> => {
+    await issue(at('certs'), { name, role: 'writer', days: 1 }, { isNew });
+    return new HttpClient(http, tlsFilesOf(name, directory));
+  };
+  const submit = (client: HttpClient, key: string) => client.post('/v1/transactions', { type: 't', data: 'x' }, { 'idempotency-key': key });
+  const [active, idle] = [await callerNamed('active'), await callerNamed('idle')];
+  await until('the caller writes', async () => (await submit(active, 'before')).status === 200);
+  await revoke(at('certs'), ['active', 'idle']);
+  const audits = async () => Promise.all(cluster.ids().map((id) => readFile(at(`${id}.audit`), 'utf8')));
+  await until('the open submit stream is refused', async () => (await submit(active, 'before')).status !== 200);
+  const refusal = await submit(active, 'after');
+  assert.match(
+    `${refusal.status} ${refusal.json.outcome} ${refusal.json.detail}`,
+    /^(401 none|503 unknown) .*'active', or its CA, was revoked/,
+  );
+  assert.equal((await admin.get('/v1/keys/after')).json.kind, 'not-yet');
+  await until('a read is refused', async () => (await active.get('/v1/accounts/alice')).status === 401);
+  await until('a new client is refused', async () => (await submit(idle, 'idle')).status === 401);
+  assert.match((await audits()).join(), /"event":"refused".*"onBehalfOf":"active"/);
+  const renewed = await callerNamed('active', false);
+  await until('a new certificate of that name writes', async () => (await submit(renewed, 'renewed')).status === 200);
+});
+
 test('a certificate from another CA is refused with the reason', async (t) => {
   const files = await (await Authority.make(t)).issue('/O=ledgerline-admin/CN=operator');
   const foreign = new HttpClient(gateway.http, { ...files, ca: at('certs/ca.crt') });

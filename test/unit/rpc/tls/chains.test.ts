@@ -1,14 +1,16 @@
 // Certificate chains and CRLs made by openssl. `openssl verify` is the oracle for what the client port, the peer port,
 // the peer dialler and the SDK accept.
 import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { after, before, type TestContext, test } from 'node:test';
 import { connect as connectTls } from 'node:tls';
 import type { ChannelCredentials } from '@grpc/grpc-js';
 import { Ledgerline, type TlsOptions } from '@ledgerline/client';
-import { dialCredentials, loadTls, TlsIdentity } from '@ledgerline/client/internal';
+import { CERTIFICATE_IDS, dialCredentials, loadTls, TlsIdentity } from '@ledgerline/client/internal';
 import { frameLength, preambleOf } from '../../../../rpc/peers/pipe-format.ts';
+import { encodeIds } from '../../../../rpc/tls/crl.ts';
 import { receiverAt, startFrame } from '../../../support/peer-world.ts';
 import { type KEY_TYPES, Pki, stamp } from '../../../support/pki.ts';
 import { needs } from '../../../support/prerequisites.ts';
@@ -282,4 +284,28 @@ test('without tls.revoked a node applies crl.pem beside its ca, also if the file
   assert.match(await pay(url, rootedFiles('stolen')), /was revoked/);
   own.write('crl.pem', 'something else');
   assert.match((await tlsNode(t, { ...rootedFiles('good'), ca })).lines.join(), /^certificates-refused/, 'it starts anyway');
+});
+
+function connectFor(url: string, ids: Buffer): Promise<Ledgerline> {
+  const onBehalfOf = { name: 'shop', role: 'writer', [CERTIFICATE_IDS]: ids } as const;
+  return Ledgerline.connect(url, { tls: rootedFiles('good'), onBehalfOf });
+}
+
+const idsOf = (...names: string[]): Buffer => encodeIds(names.map((name) => new X509Certificate(pki.read(`${name}.crt`))));
+
+test("a node checks every certificate in the path of a proxy's caller", { skip }, async (t) => {
+  const { url } = await nodeWith(t, pki.read('all.crl'));
+  await (await connectFor(url, idsOf('of-sibling', 'sibling', 'root'))).close();
+  for (const ids of [idsOf('stolen', ...FULL), idsOf('of-lost', 'lost', 'root')])
+    await assert.rejects(connectFor(url, ids), { code: 'FORBIDDEN', message: /the caller 'shop', or its CA, was revoked/ });
+  await assert.rejects(connectFor(url, idsOf('good').subarray(0, -1)), { code: 'FORBIDDEN', message: /is malformed/ });
+});
+
+test("the revocation of a proxy's caller ends its open submit stream", { skip }, async (t) => {
+  const { url, lines } = await nodeWith(t, pki.crl('root'), { reloadIntervalMs: 50 });
+  await using ledger = await connectFor(url, idsOf('stolen', ...FULL));
+  await ledger.submit({ type: 'pay.v1', data: 'x' });
+  pki.write('node.crl', pki.read('all.crl'));
+  await until('the connection is closed', () => lines.some((line) => /^certificate-ended shop .* revoked$/.test(line)));
+  await assert.rejects(ledger.submit({ type: 'pay.v1', data: 'x' }), { code: 'FORBIDDEN' });
 });
