@@ -20,7 +20,6 @@ x-node: &node
     test: ["CMD", "node", "/app/build/bin/ledgerline.js", "health", "--url", "ledgerline://127.0.0.1:7401", "--timeout", "4s"]
 
 x-environment: &environment
-  LEDGERLINE_STORAGE_RETENTION: snapshot
   # This port is not published on the host.
   LEDGERLINE_METRICS_LISTEN: 0.0.0.0:7601
   LEDGERLINE_TLS_CA: /etc/ledgerline/certs/ca.crt

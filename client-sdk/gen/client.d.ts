@@ -5164,6 +5164,9 @@ export namespace ledgerline {
                 /** DescribeResponse clusterFormat. */
                 clusterFormat: number;
 
+                /** DescribeResponse dropsAccountHistory. */
+                dropsAccountHistory: boolean;
+
                 /**
                  * Creates a new DescribeResponse instance using the specified properties.
                  * @param [properties] Properties to set
@@ -5234,6 +5237,9 @@ export namespace ledgerline {
 
                     /** DescribeResponse clusterFormat */
                     clusterFormat?: number;
+
+                    /** DescribeResponse dropsAccountHistory */
+                    dropsAccountHistory?: boolean;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];

@@ -12536,6 +12536,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {ledgerline.client.v1.Protection} [protection] DescribeResponse protection
                  * @property {Array.<ledgerline.client.v1.ExpiringClient.$Properties>} [expiringClients] DescribeResponse expiringClients
                  * @property {number} [clusterFormat] DescribeResponse clusterFormat
+                 * @property {boolean} [dropsAccountHistory] DescribeResponse dropsAccountHistory
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -12677,6 +12678,14 @@ export const ledgerline = $root.ledgerline = (() => {
                 DescribeResponse.prototype.clusterFormat = 0;
 
                 /**
+                 * DescribeResponse dropsAccountHistory.
+                 * @member {boolean} dropsAccountHistory
+                 * @memberof ledgerline.client.v1.DescribeResponse
+                 * @instance
+                 */
+                DescribeResponse.prototype.dropsAccountHistory = false;
+
+                /**
                  * Creates a new DescribeResponse instance using the specified properties.
                  * @function create
                  * @memberof ledgerline.client.v1.DescribeResponse
@@ -12739,6 +12748,8 @@ export const ledgerline = $root.ledgerline = (() => {
                             $root.ledgerline.client.v1.ExpiringClient.encode(message.expiringClients[i], writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
                     if (message.clusterFormat != null && $Object.hasOwnProperty.call(message, "clusterFormat") && message.clusterFormat !== 0)
                         writer.uint32(/* id 30, wireType 0 =*/240).uint32(message.clusterFormat);
+                    if (message.dropsAccountHistory != null && $Object.hasOwnProperty.call(message, "dropsAccountHistory") && message.dropsAccountHistory !== false)
+                        writer.uint32(/* id 40, wireType 0 =*/320).bool(message.dropsAccountHistory);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -12884,6 +12895,15 @@ export const ledgerline = $root.ledgerline = (() => {
                                     message.clusterFormat = value;
                                 else
                                     delete message.clusterFormat;
+                                continue;
+                            }
+                        case 40: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.dropsAccountHistory = value;
+                                else
+                                    delete message.dropsAccountHistory;
                                 continue;
                             }
                         }

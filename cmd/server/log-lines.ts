@@ -40,6 +40,10 @@ const PROCESS_LINES = {
     'warn',
     'ACKNOWLEDGE: RECEIVED: this cluster acknowledges transactions before they are on disk; a crash or power cut can lose acknowledged transactions',
   ],
+  'account-history-dropped': [
+    'warn',
+    'this node has accounts, and its retention deletes history without an archive: older statements and reversals will fail',
+  ],
   'format-raised': ['info', 'this node has cluster format 2: it supports accounts, and earlier versions cannot open its data'],
   'keys-migrated': ['info', 'moved the named keys of this partition from LevelDB to sorted runs'],
   'format-not-raised': ['error', 'cannot write cluster format 2 to the data directory: free space or repair the disk'],

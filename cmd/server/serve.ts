@@ -26,6 +26,7 @@ import { NodeAudit } from './audit/node-audit.ts';
 import { checkUsableDirectory, openKeyIndex } from './directory-guard.ts';
 import { FreeSpace } from './free-bytes.ts';
 import { tuneGc } from './gc-tuning.ts';
+import { watchAccountHistory } from './history-warning.ts';
 import type { Log } from './log-lines.ts';
 import type { NodeMetrics } from './metrics/node-metrics.ts';
 import { newIncarnation, reassignTo, wipeIfReassigned } from './next-identity.ts';
@@ -204,7 +205,8 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
   const removed = new AbortController();
   node = await startNode({ ...storage, genesis, files, config, formingDriver }, servers, { ...context, removed, tls });
   const probe = formingDriver.probe.bind(formingDriver);
-  servers.client.serve(node, new UpgradeFinalizer({ node, format, probe, pause: () => delay(FINALIZE_POLL_MS) }));
+  const finalizer = new UpgradeFinalizer({ node, format, probe, pause: () => delay(FINALIZE_POLL_MS) });
+  servers.client.serve(node, finalizer, watchAccountHistory(node, config, log));
   metrics?.serve({
     node,
     keyIndexStats: () => storage.keyIndex.stats(),

@@ -6,6 +6,6 @@ cluster:
     first: 3
     peer: "ledgerline-{n}.ledgerline:7501"
     client: "ledgerline-{n}.ledgerline:7401"
-storage: { retention: snapshot }
+# The nodes keep the whole log. To limit it, first add an archive: docs/operating/archive.md.
 # For Prometheus, and for the probes, which cannot present a certificate.
 metrics: { listen: "0.0.0.0:7601" }

@@ -57,7 +57,7 @@ export function describe(
   node: NodeService,
   request: Buffer,
   { isProtected, clientCertificates }: TlsStatus,
-  clusterFormat: ClusterFormat,
+  state: { readonly clusterFormat: ClusterFormat; readonly dropsAccountHistory: boolean },
 ): Buffer {
   const hello = negotiateProtocol(node, client.decodeDescribeRequest(request).hello);
   const { limits, partitions, acknowledge = 'durable' } = node.genesis;
@@ -77,7 +77,7 @@ export function describe(
     partitions: descriptions,
     acknowledge,
     clocks: node.clocks(),
-    clusterFormat,
+    ...state,
     ...(isProtected === undefined ? {} : { isProtected }),
     expiringClients: clientCertificates?.().filter(({ expiresSoon }) => expiresSoon) ?? [],
   });

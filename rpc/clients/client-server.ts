@@ -99,6 +99,7 @@ export class ClientServer {
   #isTimerIdle = true;
   #node: NodeService | undefined;
   #upgrade = ALWAYS_FINALIZED;
+  #dropsAccountHistory = (): boolean => false;
   #isClosing = false;
   #port = 0;
 
@@ -153,9 +154,10 @@ export class ClientServer {
   }
 
   /** Starts serving this node. Call it only once. */
-  serve(node: NodeService, upgrade = ALWAYS_FINALIZED): void {
+  serve(node: NodeService, upgrade = ALWAYS_FINALIZED, dropsAccountHistory = () => false): void {
     this.#node = node;
     this.#upgrade = upgrade;
+    this.#dropsAccountHistory = dropsAccountHistory;
     this.#health.formed();
     this.#health.update(node);
     for (let partition = 1; partition <= node.genesis.partitions; partition++) this.noteRaftEvent(partition);
@@ -315,7 +317,8 @@ export class ClientServer {
     negotiateProtocol(node, hello);
     const partition = leaderOf === undefined ? undefined : node.partition(leaderOf.partition);
     if (partition !== undefined) await this.#leaderLookups.waitForLeader({ partition, except: leaderOf?.except, call });
-    return calls.describe(this.#requireNode(), request, this.#options, this.#upgrade.format());
+    const state = { clusterFormat: this.#upgrade.format(), dropsAccountHistory: this.#dropsAccountHistory() };
+    return calls.describe(this.#requireNode(), request, this.#options, state);
   }
 
   #reportActivity(node: NodeService, request: Buffer): Buffer {

@@ -61,6 +61,7 @@ const NodeStatus = z
     version: optionalText,
     isProtected: z.boolean().optional(),
     expiringClients: z.array(z.object({ name: z.string(), expiresAt: time })).optional(),
+    dropsAccountHistory: z.boolean().optional().describe('True if the node has accounts, and deletes history without an archive.'),
     refusal: optionalText.describe('Why the node rejects the gateway, or is not trusted by it.'),
     isCutOff: z.boolean().optional().describe('True if the node has no contact with the leader.'),
   })

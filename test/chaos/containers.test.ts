@@ -101,7 +101,7 @@ async function makeCertificates(directory: string): Promise<void> {
 async function startNode(node: NodeName): Promise<void> {
   await containerOf(node)
     .withNetworkAliases(node)
-    .withEnvironment({ ...composeFile().services[node]?.environment, LEDGERLINE_STORAGE_RETENTION: 'everything' })
+    .withEnvironment({ ...composeFile().services[node]?.environment })
     .withExposedPorts({ container: 7401, host: ports[node] })
     .withBindMounts([
       { source: nameOf(node), target: '/var/lib/ledgerline' },

@@ -117,6 +117,7 @@ async function partitionStatus(
       ...(await nodeStatus(id, view.get(id), nodeOptions)),
       ...versionField(descriptions.get(id)?.hello?.version),
       ...protectionField(descriptions.get(id)),
+      ...(descriptions.get(id)?.dropsAccountHistory ? { dropsAccountHistory: true } : {}),
     })),
   ]);
   // Without a quorum there is no leader to be cut off from.

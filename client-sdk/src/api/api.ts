@@ -258,6 +258,8 @@ export interface NodeStatus {
    * if there are none.
    */
   readonly expiringClients?: readonly { readonly name: string; readonly expiresAt: number }[];
+  /** True if the node has accounts, and its retention deletes history without an archive. Otherwise absent. */
+  readonly dropsAccountHistory?: boolean;
   /** For a node that is running but unreachable, the reason why it rejects this client or is not trusted by it. */
   readonly refusal?: string;
   /**

@@ -17,6 +17,7 @@ import { type Check, type Diagnosis, diagnosisJson, type Finding, fail } from '.
 import { clusterLogFindings, logFileFindings, machineLogFindings } from './log.ts';
 import { lagFindings, leaderFindings, reachabilityFindings, votersFindings } from './nodes.ts';
 import { clusterProtectionFindings, portFindings, protectionFindings } from './ports.ts';
+import { clusterRetentionFindings, machineRetentionFindings } from './retention.ts';
 import { type Cluster, clusterOf, type Machine, machineOf } from './subjects.ts';
 
 export interface DoctorArguments extends ClientFlags {
@@ -31,6 +32,7 @@ export const MACHINE_CHECKS: readonly Check<Machine>[] = [
   { name: 'disk speed', run: syncFindings },
   { name: 'log', run: machineLogFindings },
   { name: 'archive', run: machineArchiveFindings },
+  { name: 'retention', run: machineRetentionFindings },
   { name: 'messages', run: logFileFindings },
   { name: 'open files', run: openFilesFindings },
   { name: 'ports', run: portFindings },
@@ -48,6 +50,7 @@ const CLUSTER_CHECKS: readonly Check<Cluster>[] = [
   { name: 'lag', run: lagFindings },
   { name: 'log', run: clusterLogFindings },
   { name: 'archive', run: clusterArchiveFindings },
+  { name: 'retention', run: clusterRetentionFindings },
   { name: 'clocks', run: clusterClockFindings },
   { name: 'protection', run: clusterProtectionFindings },
   { name: 'certificates', run: clusterCertificateFindings },

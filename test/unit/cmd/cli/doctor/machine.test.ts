@@ -74,7 +74,7 @@ test('before the first start, a healthy machine fails no check, every check repo
     found.filter(({ check, result }) => result === 'FAIL' && check !== 'disk speed'),
     [],
   );
-  const applicable = MACHINE_CHECKS.map(({ name }) => name).filter((name) => name !== 'archive');
+  const applicable = MACHINE_CHECKS.map(({ name }) => name).filter((name) => name !== 'archive' && name !== 'retention');
   assert.deepEqual([...new Set(found.map(({ check }) => check))], ['configuration', ...applicable]);
   assert.deepEqual(await readdir(directory), ['node.yaml']);
 });
