@@ -1,4 +1,4 @@
-# The image of a node or a gateway. Build it from the repository: docker build -f deploy/Dockerfile -t ledgerline .
+# The image of a node or a gateway. In a checkout or the package: docker build -f deploy/Dockerfile -t ledgerline .
 # BASE is any image with Node.js >= 20.19 and glibc. It needs no shell. It needs npm and a network only if the build
 # context has no node_modules, which is the default, because .dockerignore excludes it.
 ARG BASE=node:26-slim

@@ -1,5 +1,5 @@
 // Collects a node's runtime files into a directory, for the Dockerfile. It needs no shell, and is plain JavaScript
-// because it runs before compilation. Usage, from the repository root: node deploy/build-image.mjs TARGET
+// because it runs before compilation. Usage, in a checkout or the package: node deploy/build-image.mjs TARGET
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -8,7 +8,9 @@ const target = process.argv[2];
 if (target === undefined) throw new Error('usage: node deploy/build-image.mjs TARGET');
 const app = join(target, 'app');
 
-execFileSync(process.execPath, ['deploy/build.mjs'], { stdio: 'inherit' });
+// The package is already built, and has neither sources nor a lock file.
+const isCheckout = existsSync('deploy/build.mjs');
+if (isCheckout) execFileSync(process.execPath, ['deploy/build.mjs'], { stdio: 'inherit' });
 
 /** Copies a repository path to the same relative path in the application directory. */
 function copy(path) {
@@ -16,20 +18,34 @@ function copy(path) {
   cpSync(path, join(app, path), { recursive: true, dereference: true });
 }
 
-for (const path of ['build/bin', 'package.json', 'LICENSE']) copy(path);
+for (const path of ['build/bin', 'LICENSE']) copy(path);
 cpSync('deploy/health-check.mjs', join(app, 'health-check.mjs'));
 
-// All runtime dependencies, in the versions of the lock file. The command loads only `level` and `@grpc/reflection`
-// from them; the others are in its bundle. Image scanners identify packages by their package.json files.
-const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8'));
-for (const [path, entry] of Object.entries(packages)) {
-  if (!path.startsWith('node_modules/') || entry.dev || entry.devOptional || entry.link || !existsSync(path)) continue;
-  copy(path);
+if (isCheckout) copyLockedDependencies();
+// A global installation contains its dependencies. An unpacked or local one does not.
+else if (existsSync('node_modules/level')) copy('node_modules');
+else installDependencies();
+copy('package.json');
+
+function copyLockedDependencies() {
+  // All runtime dependencies, in the versions of the lock file. The command loads only `level` and `@grpc/reflection`
+  // from them; the others are in its bundle. Image scanners identify packages by their package.json files.
+  const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8'));
+  for (const [path, entry] of Object.entries(packages)) {
+    if (!path.startsWith('node_modules/') || entry.dev || entry.devOptional || entry.link || !existsSync(path)) continue;
+    copy(path);
+  }
+
+  // The SDK, for programs that run in the image.
+  const sdk = 'node_modules/@ledgerline/client';
+  for (const name of ['package.json', 'dist', 'gen']) cpSync(join('client-sdk', name), join(app, sdk, name), { recursive: true });
 }
 
-// The SDK, for programs that run in the image.
-const sdk = 'node_modules/@ledgerline/client';
-for (const name of ['package.json', 'dist', 'gen']) cpSync(join('client-sdk', name), join(app, sdk, name), { recursive: true });
+function installDependencies() {
+  const { dependencies } = JSON.parse(readFileSync('package.json', 'utf8'));
+  writeFileSync(join(app, 'package.json'), JSON.stringify({ dependencies }));
+  execFileSync('npm', ['install', '--ignore-scripts', '--no-audit', '--no-fund'], { cwd: app, stdio: 'inherit' });
+}
 
 // Puts the command on the PATH, for `docker exec NODE ledgerline status`.
 mkdirSync(join(target, 'bin'), { recursive: true });

@@ -256,9 +256,9 @@ async function installByPage(): Promise<void> {
 }
 
 /** Starts the dev cluster of docs/first-service.md from the same package. */
-async function startDev(): Promise<string> {
+async function startDev(command = join(scratch, 'global/bin/ledgerline')): Promise<string> {
   const args = ['dev', '--nodes', '1', '--base-port', '0', '-o', 'json'];
-  const child = spawn(join(scratch, 'global/bin/ledgerline'), args, { cwd: scratch, stdio: ['ignore', 'pipe', 'ignore'] });
+  const child = spawn(command, args, { cwd: scratch, stdio: ['ignore', 'pipe', 'ignore'] });
   const ended = once(child, 'exit');
   cleanups.after(async () => {
     child.kill('SIGTERM');
@@ -335,6 +335,19 @@ test('the packages include their licence, omit development files, and depend onl
     const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { dependencies: object };
     assert.deepEqual(Object.keys(dependencies).sort(), needs);
   }
+});
+
+test('the package has everything that its Compose file needs to build the image', async (context) => {
+  if (trouble !== undefined) return context.skip(`needs the npm registry: ${trouble}`);
+  const deploy = join(scratch, 'global/lib/node_modules/ledgerline/deploy');
+  const compose = parse(readFileSync(join(deploy, 'compose.yaml'), 'utf8')) as Record<string, { build: Record<string, string> }>;
+  const { context: relative = '', dockerfile = '' } = compose['x-image']?.build ?? {};
+  const cwd = join(deploy, relative);
+  const [, script = ''] = /^RUN \["node", "(.*)", "\/image"\]$/m.exec(readFileSync(join(cwd, dockerfile), 'utf8')) ?? [];
+  const image = join(scratch, 'image');
+  await execute(process.execPath, [script, image], { cwd });
+  assert.ok(existsSync(join(image, 'app/health-check.mjs')));
+  await startDev(join(image, 'app/build/bin/ledgerline.js'));
 });
 
 test('the server installs from a git URL without a C compiler', { skip: IS_LONG ? false : 'long form: make packages' }, async (context) => {
