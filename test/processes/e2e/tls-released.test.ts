@@ -8,6 +8,8 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { startGateway } from '../../support/gateway.ts';
+import { HttpClient } from '../../support/http-client.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandInProcess, READY_MS, temporaryDirectory } from '../../support/processes.ts';
 import { releasedVersion } from '../../support/released.ts';
@@ -48,4 +50,13 @@ test('released and current nodes and clients accept each other’s certificates 
       }
     }
   }
+
+  // The released node ignores the metadata with the certificates of a gateway's caller.
+  const { ca, certificate, key } = filesOf('n1');
+  const url = `${cluster.url.split(',')[0]}?onlyGivenAddresses=true`;
+  const https = ['--https-certificate', certificate, '--https-key', key, '--https-client-ca', ca];
+  const { http } = await startGateway(cleanups, url, {
+    args: ['--tls-ca', ca, '--tls-certificate', certificate, '--tls-key', key, ...https],
+  });
+  assert.equal((await new HttpClient(http, filesOf('operator')).get('/v1/status')).status, 200);
 });

@@ -66,7 +66,9 @@ async function replaceBase(crl: string): Promise<{ isRevoked: boolean; failure: 
   pki.write('node.crl', crl);
   await list.reload(authorities());
   const isRevoked = list.has(stolen());
-  assert.equal(isRevoked, !pki.verifies(pki.files('stolen', { ca: ['root'] }), ['-crl_check', '-CRLfile', list.file]));
+  // OpenSSL 3.0 recognizes a delta CRL only with -extended_crl, and refuses an indirect one only without it.
+  const verifies = (mode: string[]) => pki.verifies(pki.files('stolen', { ca: ['root'] }), ['-crl_check', '-CRLfile', list.file, ...mode]);
+  assert.equal(isRevoked, ![[], ['-extended_crl']].every(verifies));
   return { isRevoked, failure: failures.join() };
 }
 
