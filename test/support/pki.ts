@@ -92,7 +92,7 @@ export class Pki {
     this.#ca(by, `-revoke ${name}.crt -crl_reason keyCompromise`);
   }
 
-  /** Numbers the further CRLs of this CA from 1, and adds `sections` to its configuration, for the option `-crlexts`. */
+  /** Numbers the further CRLs of this CA from 1, and adds `sections` to its configuration, for `-crlexts`. */
   numberCrls(authority: string, sections: string): void {
     this.write(`${authority}.number`, '01\n');
     this.write(`${authority}.cnf`, this.read(`${authority}.cnf`).replace('[c]\n', `[c]\ncrlnumber=${authority}.number\n`) + sections);
