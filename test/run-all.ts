@@ -11,7 +11,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { EXPECTED_SKIPS } from './runner/expected-skips.ts';
-import { BACKGROUND, FOREGROUND, jobsOf, type Phase, takesBranches, testSources } from './runner/suites.ts';
+import { BACKGROUND, EXCLUSIVE, FOREGROUND, jobsOf, type Phase, takesBranches, testSources } from './runner/suites.ts';
 import { hasFailed, progressLine, summarize } from './runner/summary.ts';
 import { compiledOf, type Folders, type Job, type JobOutcome, runJob } from './runner/test-process.ts';
 import { isAt, TIER_PATHS, TIERS, tierOf } from './runner/tiers.ts';
@@ -68,10 +68,11 @@ const plans = TIERS.map((tier) => {
   const plan = (phase: Phase) => ({ concurrency: phase.concurrency, jobs: jobsOf(phase, ofTier, coverage) });
   // In the slow tier only the last phase leaves CPU time idle, so the background suites start with it.
   const start = tier === 'slow' ? -1 : 0;
-  return { before: FOREGROUND.slice(0, start).map(plan), foreground: FOREGROUND.slice(start).map(plan), background: plan(BACKGROUND) };
+  const [before, foreground] = [FOREGROUND.slice(0, start).map(plan), FOREGROUND.slice(start).map(plan)];
+  return { before, foreground, exclusive: plan(EXCLUSIVE), background: plan(BACKGROUND) };
 });
 const total = plans
-  .flatMap(({ before, foreground, background }) => [...before, ...foreground, background])
+  .flatMap(({ before, foreground, exclusive, background }) => [...before, ...foreground, exclusive, background])
   .flatMap(({ jobs }) => jobs).length;
 const outcomes: JobOutcome[] = [];
 
@@ -82,9 +83,9 @@ async function runPhases(phases: readonly { readonly concurrency: number; readon
   }
 }
 
-async function runQueue(queue: Iterable<Job>): Promise<void> {
+async function runQueue(queue: Iterable<Job>, turn?: Promise<void>): Promise<void> {
   for (const job of queue) {
-    const outcome = await runJob(job, FOLDERS);
+    const outcome = await runJob(job, FOLDERS, turn);
     outcomes.push(outcome);
     console.log(progressLine(job, outcome, { done: outcomes.length, total }));
     if (sources.length === 1) console.log(readFileSync(outcome.log, 'utf8'));
@@ -93,9 +94,10 @@ async function runQueue(queue: Iterable<Job>): Promise<void> {
 }
 
 console.log(`Test files: ${sources.length}. Their output is kept in ${relative('.', FOLDERS.logs)}.`);
-for (const { before, foreground, background } of plans) {
-  await runPhases(before);
-  await Promise.all([runPhases(foreground), runPhases([background])]);
+for (const { before, foreground, exclusive, background } of plans) {
+  const beforeDone = runPhases(before);
+  const foregroundDone = beforeDone.then(() => runPhases(foreground));
+  await Promise.all([foregroundDone, runQueue(exclusive.jobs, foregroundDone), beforeDone.then(() => runPhases([background]))]);
 }
 const { text, hasPassed } = summarize(outcomes, performance.now(), options.strict === true ? EXPECTED_SKIPS : undefined);
 console.log(text);

@@ -18,6 +18,7 @@ import type { CommandName, NodeCommands } from '../../cmd/chaos/targets/node-com
 import { WORKLOAD_NAMES } from '../../cmd/chaos/workloads/workloads.ts';
 import { waitForLeaders } from '../../cmd/cli/common/cluster-ready.ts';
 import { freePorts } from '../../cmd/testkit/dev-cluster.ts';
+import { awaitTurn } from '../runner/turn.ts';
 import { buildImage, IMAGE, removeImages } from '../support/container-image.ts';
 import { RUN_NAME, removeLeftovers } from '../support/container-leftovers.ts';
 import { checkPayment } from '../support/deployed-gateway.ts';
@@ -50,6 +51,7 @@ before(async () => {
   cleanups.after(() => removeImages(client));
   const directory = await temporaryDirectory(cleanups);
   await buildImage(client, directory);
+  await awaitTurn();
   network = await new Network({ nextUuid: () => RUN }).start();
   cleanups.after(async () => {
     await network.stop();

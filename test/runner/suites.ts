@@ -22,9 +22,14 @@ export const FOREGROUND: readonly Phase[] = [
   { folders: ['unit', 'conformance'], concurrency: 3, together: 12, timeoutMs: 10 * MINUTE_MS },
   // Process tests wait more than they compute.
   { folders: ['processes'], concurrency: 3, timeoutMs: 20 * MINUTE_MS },
-  // A chaos run keeps a core busy, and an overloaded cluster holds elections without any fault.
-  { folders: ['chaos'], concurrency: 1, timeoutMs: 30 * MINUTE_MS },
+  // A chaos run can keep a core busy, and an overloaded cluster holds elections without any fault.
+  { folders: ['chaos'], concurrency: 2, timeoutMs: 30 * MINUTE_MS },
 ];
+/**
+ * The nodes in containers share one scheduler group, and get too little CPU beside another cluster. This file therefore
+ * runs after the foreground phases. Its process starts before them, and builds the image while it waits for its turn.
+ */
+export const EXCLUSIVE: Phase = { folders: ['chaos/containers.test.ts'], concurrency: 1, timeoutMs: 30 * MINUTE_MS };
 /**
  * These suites are CPU-bound and independent of real time. They run beside the others with a lower priority, on the
  * CPU time that is left, which may be very little on a loaded machine.
@@ -50,6 +55,13 @@ const LONG = [
   'processes/real-disk/injected-errors.test.ts',
   'processes/e2e/damage.test.ts',
   'processes/kill/kill-points.test.ts',
+  'processes/object-stores/s3-store.test.ts',
+  'chaos/staging.test.ts',
+  'chaos/run.test.ts',
+  'chaos/service.test.ts',
+  'chaos/payment-service.test.ts',
+  'chaos/faults.test.ts',
+  'chaos/gateway.test.ts',
 ];
 
 /** The slow unit tests of the log, which are not needed for branch coverage. */
@@ -70,7 +82,8 @@ export function testSources(testFolder: string): string[] {
 /** The processes that run the phase's share of these files, in the order in which they start. */
 export function jobsOf(phase: Phase, sources: readonly string[], coverage: string | undefined): Job[] {
   const { folders, timeoutMs, together = 1 } = phase;
-  const ofPhase = folders.flatMap((folder) => sources.filter((source) => isAt(source, folder)));
+  const candidates = phase === EXCLUSIVE ? sources : sources.filter((source) => !EXCLUSIVE.folders.includes(source));
+  const ofPhase = folders.flatMap((folder) => candidates.filter((source) => isAt(source, folder)));
   const ordered = new Set([...LONG.filter((source) => ofPhase.includes(source)), ...ofPhase]);
   const jobs: Job[] = [];
   const open = new Map<string, [string, ...string[]]>();

@@ -7,9 +7,12 @@ import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { ReportLine, TestResult } from './reporter.ts';
+import { TURN_VARIABLE } from './turn.ts';
 
 const REPORTER = new URL('./reporter.js', import.meta.url).href;
 const PROPERTY_SEED = new URL('../support/property-seed.js', import.meta.url).href;
+/** The only test that connects to a server outside this machine, whose certificate may be from a private CA. */
+const USES_REGISTRY = 'processes/e2e/package.test.ts';
 
 export interface Job {
   /** The files that share the process, such as `unit/log/frame.test.ts`. */
@@ -44,7 +47,8 @@ export function compiledOf(source: string, { compiled }: Pick<Folders, 'compiled
   return join(compiled, source.replace(/\.ts$/, '.js'));
 }
 
-export async function runJob(job: Job, folders: Folders): Promise<JobOutcome> {
+/** With `turn`, the process starts at once, and its call of `awaitTurn` returns when that promise resolves. */
+export async function runJob(job: Job, folders: Folders, turn?: Promise<void>): Promise<JobOutcome> {
   const stem = join(folders.logs, job.sources[0].replace(/\.test\.ts$/, '').replaceAll('/', '-'));
   const files = { entry: `${stem}.mjs`, report: `${stem}.ndjson`, log: `${stem}.log` };
   mkdirSync(folders.logs, { recursive: true });
@@ -52,8 +56,11 @@ export async function runJob(job: Job, folders: Folders): Promise<JobOutcome> {
   const imports = [...(job.isSeeded ? [PROPERTY_SEED] : []), ...job.sources.map((one) => pathToFileURL(compiledOf(one, folders)).href)];
   writeFileSync(files.entry, imports.map((url) => `import ${JSON.stringify(url)};\n`).join(''));
 
-  const startMs = performance.now();
-  const exitProblem = await execute(job, files);
+  let startMs = performance.now();
+  void turn?.then(() => {
+    startMs = performance.now();
+  });
+  const exitProblem = await execute(job, files, turn);
   const elapsedMs = performance.now() - startMs;
 
   const lines = readReport(files.report);
@@ -67,7 +74,11 @@ export async function runJob(job: Job, folders: Folders): Promise<JobOutcome> {
 }
 
 /** Returns why the process failed, if it did. */
-async function execute(job: Job, files: Readonly<Record<'entry' | 'report' | 'log', string>>): Promise<string | undefined> {
+async function execute(
+  job: Job,
+  files: Readonly<Record<'entry' | 'report' | 'log', string>>,
+  turn: Promise<void> | undefined,
+): Promise<string | undefined> {
   const reporters = [
     ...['--test-reporter=spec', '--test-reporter-destination=stdout'],
     ...[`--test-reporter=${REPORTER}`, `--test-reporter-destination=${files.report}`],
@@ -75,12 +86,22 @@ async function execute(job: Job, files: Readonly<Record<'entry' | 'report' | 'lo
   // The output goes to a file, because a leftover child of the test would keep a pipe open.
   const output = openSync(files.log, 'w');
   const child = spawn(process.execPath, [...reporters, files.entry], {
-    stdio: ['ignore', output, output],
-    env: { ...process.env, NODE_TEST_CONTEXT: undefined, NODE_V8_COVERAGE: job.coverage },
-    timeout: job.timeoutMs,
-    killSignal: 'SIGKILL',
+    stdio: [turn === undefined ? 'ignore' : 'pipe', output, output],
+    env: {
+      ...process.env,
+      NODE_TEST_CONTEXT: undefined,
+      NODE_V8_COVERAGE: job.coverage,
+      // With this variable, every Node.js process parses the root certificates at startup, which takes about 70 ms.
+      ...(job.sources.includes(USES_REGISTRY) ? {} : { NODE_EXTRA_CA_CERTS: undefined }),
+      [TURN_VARIABLE]: turn === undefined ? undefined : '1',
+    },
   });
   closeSync(output);
+  // The timeout excludes the wait for the turn. A process that has already exited ignores the signal.
+  void Promise.resolve(turn).then(() => {
+    child.stdin?.destroy();
+    setTimeout(() => child.kill('SIGKILL'), job.timeoutMs).unref();
+  });
   if (job.isBackground && child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
   const [code, signal] = (await once(child, 'exit')) as [number | null, string | null];
   if (child.killed) return `timed out after ${job.timeoutMs / 1000} s`;

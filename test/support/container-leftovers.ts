@@ -4,8 +4,8 @@ import type { ContainerRuntimeClient } from 'testcontainers';
 
 export const RUN_NAME = 'ledgerline-test-';
 const IMAGE_NAME = /^localhost\/ledgerline[a-z-]*:test-\d+$/;
-/** Longer than the runner's timeout for a test file. */
-const LEFT_MS = 15 * 60_000;
+/** Longer than a run of all tests, whose image is built at the start and used at the end. */
+const LEFT_MS = 120 * 60_000;
 
 /** Removes the containers, networks, volumes and images of finished runs. */
 export async function removeLeftovers(client: ContainerRuntimeClient): Promise<void> {

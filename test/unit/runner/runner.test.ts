@@ -1,22 +1,23 @@
 // The test runner reports every way in which a test file can fail, and in CI a skip that is not expected.
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { BACKGROUND, FOREGROUND, jobsOf, testSources } from '../../runner/suites.ts';
+import { BACKGROUND, EXCLUSIVE, FOREGROUND, jobsOf, testSources } from '../../runner/suites.ts';
 import { summarize } from '../../runner/summary.ts';
 import { type JobOutcome, runJob } from '../../runner/test-process.ts';
+import { until } from '../../support/processes.ts';
 
 /** Runs the given bodies as a.test.ts and b.test.ts, in one process. */
-async function outcomeOf(bodies: readonly string[], timeoutMs = 120_000): Promise<JobOutcome> {
+async function outcomeOf(bodies: readonly string[], timeoutMs = 120_000, turnOf?: (folder: string) => Promise<void>): Promise<JobOutcome> {
   const folder = mkdtempSync(join(tmpdir(), 'runner-'));
   try {
     for (const [at, body] of bodies.entries())
       writeFileSync(join(folder, `${'ab'[at]}.test.js`), `const { describe, test } = require('node:test');\n${body}\n`);
     const sources = bodies.length === 1 ? (['a.test.ts'] as const) : (['a.test.ts', 'b.test.ts'] as const);
     const job = { sources, isSeeded: false, isBackground: false, timeoutMs, coverage: undefined };
-    return await runJob(job, { compiled: folder, logs: folder });
+    return await runJob(job, { compiled: folder, logs: folder }, turnOf?.(folder));
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -59,6 +60,21 @@ describe('the test runner', { concurrency: true }, () => {
     assert.deepEqual(results, [{ kind: 'failed', source: 'a.test.ts', name: 'the process', detail: 'timed out after 0.1 s' }]);
   });
 
+  test('lets a file prepare early, and continue only at its turn', async () => {
+    const body = `const fs = require('node:fs');
+      test('a', async () => {
+        const turn = (await import('${new URL('../../runner/turn.js', import.meta.url)}')).awaitTurn();
+        fs.writeFileSync(__dirname + '/prepared', '');
+        await turn;
+        fs.readFileSync(__dirname + '/turn');
+      });`;
+    const { results } = await outcomeOf([body], 120_000, async (folder) => {
+      await until('the file has prepared', () => existsSync(join(folder, 'prepared')));
+      writeFileSync(join(folder, 'turn'), '');
+    });
+    assert.deepEqual(results, [{ kind: 'passed', source: 'a.test.ts', name: 'a', detail: '' }]);
+  });
+
   test('lists a skip, and in CI fails unless its file and reason are expected', async () => {
     const outcomes = [await outcomeOf(["test('a', () => {}); test('b', { skip: 'needs x' }, () => {});"])];
     const local = summarize(outcomes, 61_000);
@@ -75,7 +91,7 @@ describe('the test runner', { concurrency: true }, () => {
 
   test('schedules every test file exactly once', () => {
     const sources = testSources('test');
-    const jobs = [...FOREGROUND, BACKGROUND].flatMap((phase) => jobsOf(phase, sources, 'coverage'));
+    const jobs = [...FOREGROUND, EXCLUSIVE, BACKGROUND].flatMap((phase) => jobsOf(phase, sources, 'coverage'));
     assert.deepEqual(jobs.flatMap((job) => job.sources).sort(), sources);
   });
 });
