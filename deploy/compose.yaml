@@ -20,9 +20,9 @@ x-node: &node
     test: ["CMD", "node", "/app/build/bin/ledgerline.js", "health", "--url", "ledgerline://127.0.0.1:7401", "--timeout", "4s"]
 
 x-environment: &environment
+  LEDGERLINE_TLS_CA: /etc/ledgerline/certs/ca.crt
   # This port is not published on the host.
   LEDGERLINE_METRICS_LISTEN: 0.0.0.0:7601
-  LEDGERLINE_TLS_CA: /etc/ledgerline/certs/ca.crt
   # For commands in the container: docker compose -f deploy/compose.yaml exec n1 ledgerline status
   LEDGERLINE_URL: ledgerline://n1:7401,n2:7401,n3:7401
 
