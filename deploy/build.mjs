@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-const BUNDLERS = ['client-sdk/commonjs.mjs', 'client-sdk/testing.mjs', 'deploy/bundle.mjs'];
+const BUNDLERS = ['client-sdk/commonjs.mjs', 'client-sdk/testing.mjs', 'client-sdk/released-paths.mjs', 'deploy/bundle.mjs'];
 /** Everything that the bundlers read or write. The lock file stands for the dependencies. */
 const BUNDLED = [
   ...BUNDLERS,
