@@ -5,7 +5,7 @@ import { invalid, LedgerlineError } from '../api/errors.ts';
 import { checkList, checkRecord, shown } from '../input/arguments.ts';
 import { fieldsOf } from '../input/copy-input.ts';
 import { decodeJson, encodeJson } from './json.ts';
-import { runSchema } from './run-schema.ts';
+import { type Parsed, runSchema } from './run-schema.ts';
 import { addedFields, firstDifference } from './schema-output.ts';
 import { withoutStripped } from './strip.ts';
 
@@ -18,6 +18,11 @@ const CLOCK_TICK_MS = 2;
 const CLOCK_SHIFTS_MS = [400 * 86_400_000, 25 * 3_600_000, 1_000];
 /** Bounds the memory, and the total pause, for schemas that generate field names. */
 const CLOCK_CHECKED_MAX = 1_000;
+/**
+ * When a writer may have validated a payload, relative to the timestamp of its transaction. The two times differ by
+ * clock skew, and by the time that the request spent in queues and retries.
+ */
+const WRITER_CLOCK_OFFSETS_MS = [0, -1_000, 1_000, -60_000, 60_000];
 
 /** A valid payload as JSON. */
 export interface EncodedPayload {
@@ -154,9 +159,20 @@ function payloadOf(transaction: CommittedTransaction, schema: PayloadSchema): un
   } catch (cause) {
     throw new PayloadError(transaction, 'is not JSON', cause);
   }
-  const result = runSchema(schema, () => decoded.pop() ?? decodeJson(text));
+  const result = parseCommitted(transaction.timestamp, () => runSchema(schema, () => decoded.pop() ?? decodeJson(text)));
   if (result.failure !== undefined) throw new PayloadError(transaction, result.failure, result.cause);
   return result.value;
+}
+
+/** A payload that was valid when it was committed stays valid, even under a rule such as "must be in the future". */
+function parseCommitted(timestamp: number, parse: () => Parsed): Parsed {
+  const current = parse();
+  if (current.failure === undefined) return current;
+  for (const offsetMs of WRITER_CLOCK_OFFSETS_MS) {
+    const result = withEarlierClock(Date.now() - (timestamp + offsetMs), parse);
+    if (result.failure === undefined) return result;
+  }
+  return current;
 }
 
 /** The transaction with the encoded payload as its data, or as its first record if it has deltas. Throws INVALID. */
@@ -173,9 +189,9 @@ function unstableError(type: string, path: readonly string[]): LedgerlineError {
 }
 
 /**
- * Runs synchronous code as if it were earlier, to find schemas whose output depends on the date. The clock goes back,
- * never forward, because generators of monotonic IDs remember the latest time that they have seen. Replaces the global
- * `Date` for the duration of `run`. Has no effect if the global object is frozen.
+ * Runs a schema as if it were earlier. A writer never sets the clock forward, because generators of monotonic IDs
+ * remember the latest time that they have seen. Replaces the global `Date` for the duration of `run`. Has no effect if
+ * the global object is frozen.
  */
 function withEarlierClock<T>(earlierMs: number, run: () => T): T {
   const original = Date;
