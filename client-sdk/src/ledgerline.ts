@@ -46,6 +46,7 @@ import { LogConsumer } from './derive/consume/consumer.ts';
 import { LedgerView } from './derive/view/view.ts';
 import { viewPlanOf } from './derive/view/view-plan.ts';
 import { checkOptionalText, checkOptions, checkTracer, checkTransactionRecord } from './input/arguments.ts';
+import { checkNoAsOf } from './input/as-of.ts';
 import { partitionOf } from './input/route.ts';
 import { checkOffset, checkPartition } from './input/transaction-input.ts';
 import { Payloads } from './payload/payloads.ts';
@@ -392,6 +393,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
    * the call. With `node`, returns the offset that the given node has applied.
    */
   async committedOffset(options: ReadOptions = {}): Promise<number> {
+    checkNoAsOf(options, 'use `offsetAt` for the offset of a time');
     return this.#call(options, (scope) => endOfLog(this.#context.cluster, scope, options.node));
   }
 

@@ -32,6 +32,7 @@ import type {
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import type { ClientContext } from '../cluster/call-scope.ts';
 import type { NodeConnection } from '../cluster/connection.ts';
+import { checkAsOfSpelling, checkNoAsOf } from '../input/as-of.ts';
 import { CursorFormatter } from '../input/cursor.ts';
 import { type AccountReadOptions, type Answered, queryAccounts, scanAccounts, unexpectedAnswer } from './account-read-calls.ts';
 import {
@@ -51,6 +52,7 @@ import {
 } from './account-read-input.ts';
 
 const UINT32_MAX = 2 ** 32 - 1;
+const PAST_BALANCES = 'for past balances, pass the ids to `get` with `asOf`';
 
 type Found = Account | AccountBalance | undefined;
 
@@ -76,6 +78,7 @@ export class AccountReader implements AccountReads {
   get(ids: readonly string[], options?: AccountGetOptions): Promise<Found[]>;
   async get(idOrIds: string | readonly string[], options: AccountGetOptions = {}): Promise<Found | Found[]> {
     const call = checkReadOptions(options, this.#partition);
+    checkAsOfSpelling(options);
     const asOf = checkBound(options.asOf, 'asOf');
     const isList = Array.isArray(idOrIds);
     const ids = checkAccountIds(isList ? idOrIds : [idOrIds]);
@@ -86,6 +89,7 @@ export class AccountReader implements AccountReads {
 
   list(options: AccountListOptions = {}): AsyncIterable<Account> {
     const call = checkReadOptions(options, this.#partition);
+    checkNoAsOf(options, PAST_BALANCES);
     const prefix = checkIdPart(options.prefix, 'prefix');
     const page = { after: checkIdPart(options.after, 'after'), limit: checkLimit(options.limit) };
     return { [Symbol.asyncIterator]: () => this.#list(prefix, page, call) };
@@ -93,6 +97,7 @@ export class AccountReader implements AccountReads {
 
   holds(id: string, options: AccountHoldsOptions = {}): AsyncIterable<AccountHold> {
     const call = checkReadOptions(options, this.#partition);
+    checkNoAsOf(options, 'it lists only the holds that are open now');
     const account = checkAccountId(id);
     const after = options.after === undefined ? undefined : parseHoldCursor(options.after, this.#partition);
     const page = { after, limit: checkLimit(options.limit) };
@@ -101,12 +106,14 @@ export class AccountReader implements AccountReads {
 
   statement(id: string, options: AccountStatementOptions = {}): AsyncIterable<AccountStatementLine> {
     const call = checkReadOptions(options, this.#partition);
+    checkNoAsOf(options, 'end the statement with `until`, which is exclusive');
     const query = checkStatement(id, options, this.#partition);
     return { [Symbol.asyncIterator]: () => this.#statement(query, call) };
   }
 
   async totals(options: AccountPrefixOptions = {}): Promise<AccountTotals> {
     const call = checkReadOptions(options, this.#partition);
+    checkNoAsOf(options, PAST_BALANCES);
     const prefix = checkIdPart(options.prefix, 'prefix');
     let totals: WireAssetTotal[] = [];
     let offset = 0;
@@ -123,6 +130,7 @@ export class AccountReader implements AccountReads {
 
   async tree(options: AccountTreeOptions = {}): Promise<AccountTree> {
     const call = checkReadOptions(options, this.#partition);
+    checkNoAsOf(options, PAST_BALANCES);
     const query = checkTree(options);
     let found: (WireTreeChild & { readonly totals: WireAssetTotal[] })[] = [];
     let offset = 0;

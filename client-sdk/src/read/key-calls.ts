@@ -7,6 +7,7 @@ import type { KeyInput, LookupAnswer, LookupOptions, PartitionOptions, ResolveAn
 import { asUnknown, LedgerlineError } from '../api/errors.ts';
 import { type CallScope, type ClientContext, checkDeadline, withScope } from '../cluster/call-scope.ts';
 import { checkOptions } from '../input/arguments.ts';
+import { checkNoAsOf } from '../input/as-of.ts';
 import { maybeBareKey, partitionedKey } from '../input/keys.ts';
 import type { InDoubtKeys } from '../submit/in-doubt-keys.ts';
 import { type BareKeyCalls, lookupEverywhere, resolveEverywhere } from './bare-key.ts';
@@ -31,6 +32,7 @@ export class KeyCalls {
   }
 
   async lookup(key: string | KeyInput, options: LookupOptions): Promise<LookupAnswer> {
+    checkNoAsOf(options, 'compare the `offset` of the result instead');
     const bare = this.#maybeBare(key, options);
     if (bare !== undefined) return lookupEverywhere(bare);
     return this.#inPartition(key, options, (scope, wire) => this.#parts.resolver.lookup(scope, wire, options));

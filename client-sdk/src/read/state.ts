@@ -10,6 +10,7 @@ import { type CallScope, type ClientContext, withScope } from '../cluster/call-s
 import { callNode } from '../cluster/leader-call.ts';
 import { NodeChoice } from '../cluster/node-choice.ts';
 import { checkList, checkOptions, shown } from '../input/arguments.ts';
+import { checkNoAsOf } from '../input/as-of.ts';
 import { bytesOf, checkOffset, stateKey } from '../input/transaction-input.ts';
 import { refusalError } from '../submit/submit-call.ts';
 
@@ -19,6 +20,7 @@ const KEYS_MAX = 1_024;
 const PAGE_ENTRIES_MAX = 1_000;
 /** How long a node may wait for its state to be fresh enough. Shorter than the timeout of an attempt. */
 const WAIT_MS = 800;
+const NO_PAST_STATE = 'the state has only current values; read earlier ones from the log with `tail`';
 
 type Answer<K> = Extract<ReadStateAnswer, { readonly kind: K }>;
 
@@ -54,6 +56,7 @@ export class PartitionState {
    */
   range(options: StateRangeOptions = {}): StateRange {
     const { from, to } = bounds(checkOptions(options));
+    checkNoAsOf(options, NO_PAST_STATE);
     const limit = options.limit === undefined ? Number.POSITIVE_INFINITY : checkOffset(options.limit, { min: 0, what: 'limit' });
     const { at: first, node, deadlineMs, signal } = options;
     wireAt(first);
@@ -67,6 +70,7 @@ export class PartitionState {
 
   #read(query: WireStateQuery, options: StateReadOptions): Promise<Exclude<ReadStateAnswer, WireRefusal>> {
     const at = wireAt(checkOptions(options).at);
+    checkNoAsOf(options, NO_PAST_STATE);
     const { node } = options;
     const from = node === undefined && at.kind === 'linearizable' ? 'leader' : { node };
     return withScope(this.#context, { ...options, partition: this.partition }, (scope) =>

@@ -7,6 +7,7 @@ import { invalid, LedgerlineError } from '../../api/errors.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
 import { type ClientContext, withScope } from '../../cluster/call-scope.ts';
 import { checkOptions, checkRecord, shown } from '../../input/arguments.ts';
+import { checkNoAsOf } from '../../input/as-of.ts';
 import { isOfCluster, parseCursor } from '../../input/cursor.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
 import { type DecisionRows, type HasRows, ROWS } from '../../transact/rows.ts';
@@ -73,6 +74,7 @@ export class LedgerView<Db> implements View<Db>, HasRows {
   async read<T>(query: (db: Db) => T | Promise<T>, options: ViewReadOptions = {}): Promise<T> {
     if (typeof query !== 'function') throw invalid(`read: expected a function, found ${shown(query)}`);
     const { after = 'everything' } = checkOptions(options);
+    checkNoAsOf(options, 'a view has only its current rows; store the history in its tables');
     return this.#call(options, async (call) => this.#readAt(await this.#requiredOffsets(after, call), (db) => query(db), call));
   }
 

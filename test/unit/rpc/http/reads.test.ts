@@ -39,6 +39,13 @@ test('an account is read now, at an offset and at a time', async () => {
   assertProblem(await api.get('/v1/accounts/user:a?partition=2'), [404, 'NOT_FOUND']);
 });
 
+test('`asOf` is INVALID on a route that cannot return the past, and when it is misspelled', async () => {
+  const account = 'accounts/user:a';
+  for (const path of ['accounts', 'totals', 'account-tree', `${account}/statement`, `${account}/holds`, 'state', 'state/j', 'log'])
+    assertProblem(await api.get(`/v1/${path}?asOf=3`), INVALID, /asOf/);
+  for (const name of ['asof', 'as_of', 'as-of']) assertProblem(await api.get(`/v1/${account}?${name}=3`), INVALID, new RegExp(name));
+});
+
 test('each list continues from its cursor, and a full last page has no `next`', async () => {
   assert.deepEqual(await column('/v1/accounts?prefix=user:&limit=2', 'id'), [['user:a', 'user:b'], ['user:c']]);
   assert.deepEqual(await column('/v1/accounts?prefix=user:&limit=3', 'id'), [USERS]);

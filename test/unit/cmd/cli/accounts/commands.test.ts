@@ -170,6 +170,20 @@ test('capture --amount of an unknown hold is declined if all assets have the sam
   assert.deepEqual([code, /UNKNOWN_HOLD/.test(err)], [8, true]);
 });
 
+test('--as-of is a usage error in a command that cannot print the past, and when it is misspelled', async (context) => {
+  const { run } = await openBank(context);
+  for (const command of [
+    'totals --as-of 1',
+    'list --as-of 1',
+    'statement alice --as-of 1',
+    'show alice --asof 1',
+    'show alice --as_of=1',
+  ]) {
+    const { code, out } = await run(`accounts ${command}`);
+    assert.deepEqual([code, out], [2, ''], command);
+  }
+});
+
 test('show prints open holds and past balances, and exits with 1 for an unknown account', async (context) => {
   const { run, out, json } = await openBank(context);
   const { offset } = await json(DEPOSIT);

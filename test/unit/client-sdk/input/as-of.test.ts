@@ -1,0 +1,55 @@
+// No read returns current figures for a request that names a past time.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { memoryStore } from '@ledgerline/client/memory';
+import { memoryLedger } from '@ledgerline/client/testing';
+import { collect } from '../../../support/account-journal.ts';
+
+const memory = await memoryLedger();
+after(() => memory.close());
+const { ledger } = memory;
+const accounts = ledger.accounts();
+await accounts.open([
+  { id: 'bank', asset: 'EUR/2', min: null },
+  { id: 'ann', asset: 'EUR/2' },
+]);
+const { offset } = await accounts.transfer({ key: 'january', from: 'bank', to: 'ann', amount: 100n });
+await accounts.transfer({ key: 'february', from: 'bank', to: 'ann', amount: 900n });
+const view = ledger.view({ name: 'empty', store: memoryStore(), apply: () => {}, clear: () => {} });
+
+const READS: Record<string, (options: object) => Promise<unknown>> = {
+  totals: (options) => accounts.totals(options),
+  tree: (options) => accounts.tree(options),
+  list: async (options) => collect(accounts.list(options)),
+  holds: async (options) => collect(accounts.holds('ann', options)),
+  statement: async (options) => collect(accounts.statement('ann', options)),
+  'state.get': (options) => ledger.state().get('key', options),
+  'state.multiGet': (options) => ledger.state().multiGet(['key'], options),
+  'state.range': async (options) => collect(ledger.state().range(options)),
+  'view.read': (options) => view.read(() => 1, options),
+  tail: async (options) => collect(ledger.tail({ to: 1, ...options })),
+  lookup: (options) => ledger.lookup('february', options),
+  committedOffset: (options) => ledger.committedOffset(options),
+};
+const MISSPELLINGS = ['asof', 'AsOf', 'as_of', 'as-of', 'AS_OF', 'asOff', 'asFo', 'asAt', 'asOfDate', 'as_of_time', 'asOfOffset'];
+
+test('a read that cannot return the past rejects `asOf` in any spelling', async () => {
+  for (const [read, call] of Object.entries(READS)) {
+    for (const name of ['asOf', ...MISSPELLINGS])
+      await assert.rejects(call({ [name]: offset }), { code: 'INVALID', message: new RegExp(`does not support \`${name}\`: \\w`) }, read);
+  }
+});
+
+test('get rejects a misspelled `asOf`, unless the correct one is set too', async () => {
+  for (const name of MISSPELLINGS) {
+    const options: object = { [name]: 0 };
+    await assert.rejects(accounts.get('ann', options), { code: 'INVALID', message: /write `asOf`/ }, name);
+    assert.equal((await accounts.get('ann', { ...options, asOf: offset }))?.balance, 100n);
+  }
+});
+
+test('an unset `asOf` and other extra options are ignored', async () => {
+  const options: object = { asOf: undefined, as_of: null, asOfLabel: 'January', asset: 'EUR/2', date: new Date(0) };
+  for (const [read, call] of Object.entries(READS)) assert.deepEqual(await call(options), await call({}), read);
+  assert.equal((await accounts.get('ann', options))?.balance, 1_000n);
+});
