@@ -11,6 +11,7 @@ type Ledger = Ledgerline<typeof types>;
 type Payment = z.infer<(typeof types)['remittance.v1']> & { fromPartition: number; amount: bigint };
 
 const clearing = (peer: number) => `clearing:${peer}`;
+const suspenseStep = (attempt: number) => `suspense${attempt || ''}`;
 
 /** Idempotency keys are unique only within a partition, so the digest includes the payer's. */
 function keyOf(step: string, fromPartition: number, id: string) {
@@ -41,36 +42,45 @@ export function settle(ledger: Ledger, store: Store<unknown>) {
     concurrency: 64,
     handle: async ({ partition, legs = [], payload: { id, from, to, toPartition } }, { signal }) => {
       const amount = legs[0]?.amount ?? 0n;
-      const post = async (step: string, where: number, leg: { from: string; to: string }) => {
+      const post = (step: string, where: number, leg: { from: string; to: string }) => {
         const key = keyOf(step, partition, id);
-        await ledger.accounts({ partition: where }).transfer({ key, ...leg, amount, signal });
+        return declineOf(ledger.accounts({ partition: where }).transfer({ key, ...leg, amount, signal }));
       };
       const back = clearing(toPartition);
-      if (await unlessDeclined(post('credit', toPartition, { from: clearing(partition), to }))) return;
-      if (await unlessDeclined(post('refund', partition, { from: back, to: from }))) return;
-      await post('suspense', partition, { from: back, to: 'suspense' });
+      if ((await post('credit', toPartition, { from: clearing(partition), to })) === undefined) return;
+      if ((await post('refund', partition, { from: back, to: from })) === undefined) return;
+      // A decline is permanent under its key. Skip the attempts that earlier calls made, and make one more.
+      for (let attempt = 0; ; attempt++) {
+        const decline = await post(suspenseStep(attempt), partition, { from: back, to: 'suspense' });
+        if (decline === undefined) return;
+        if (!decline.duplicate) throw decline;
+      }
     },
   });
 }
 
 /** Only a decline is final. After any other error the write may have committed, so the consumer must retry it. */
-async function unlessDeclined(write: Promise<void>): Promise<boolean> {
+async function declineOf(write: Promise<unknown>) {
   try {
     await write;
-    return true;
+    return undefined;
   } catch (error) {
-    if (LedgerlineError.is(error) && error.code === 'DECLINED') return false;
+    if (LedgerlineError.is(error) && error.code === 'DECLINED') return error;
     throw error;
   }
 }
 
 export async function statusOf(ledger: Ledger, { id, fromPartition, toPartition }: Payment) {
-  const isPosted = async (step: string, partition: number) => {
+  const stateOf = async (step: string, partition: number) => {
     const found = await ledger.lookup(keyOf(step, fromPartition, id), { partition });
-    return found.kind === 'committed' && !found.isVoid;
+    if (found.kind !== 'committed') return 'unused';
+    return found.isVoid ? 'declined' : 'posted';
   };
-  if (await isPosted('credit', toPartition)) return 'paid';
-  if (await isPosted('refund', fromPartition)) return 'refunded';
-  if (await isPosted('suspense', fromPartition)) return 'in suspense';
-  return (await isPosted('debit', fromPartition)) ? 'in flight' : 'not sent';
+  if ((await stateOf('credit', toPartition)) === 'posted') return 'paid';
+  if ((await stateOf('refund', fromPartition)) === 'posted') return 'refunded';
+  for (let attempt = 0; ; attempt++) {
+    const state = await stateOf(suspenseStep(attempt), fromPartition);
+    if (state === 'posted') return 'in suspense';
+    if (state === 'unused') return (await stateOf('debit', fromPartition)) === 'posted' ? 'in flight' : 'not sent';
+  }
 }

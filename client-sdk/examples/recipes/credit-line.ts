@@ -7,8 +7,8 @@ export async function openCreditLine(accounts: Accounts, user: string): Promise<
   await accounts.open([
     { id: `loans:${user}`, asset: 'EUR/2', max: 0n },
     { id: `interest:${user}`, asset: 'EUR/2', min: null, max: 0n },
+    { id: `repayments:${user}`, asset: 'EUR/2' },
     { id: 'income', asset: 'EUR/2' },
-    { id: 'repayments', asset: 'EUR/2' },
   ]);
 }
 
@@ -29,15 +29,27 @@ export async function chargeInterest(accounts: Accounts, user: string, periodEnd
   await accounts.transfer({ key, from: `interest:${user}`, to: 'income', amount: -loan.balance / 100n });
 }
 
-/** Pays the interest first, then the loan. Any excess returns to the wallet. */
+/** Pays the interest first, then the loan. Any excess returns to the wallet, as far as its `max` allows. */
 export async function repay(accounts: Accounts, { id, user, amount }: Request): Promise<void> {
+  const repayments = `repayments:${user}`;
   await accounts.transfer({
     key: `repay:${id}`,
     legs: [
-      { from: `wallets:${user}`, to: 'repayments', amount },
-      { from: 'repayments', to: `interest:${user}`, amount, upTo: true },
-      { from: 'repayments', to: `loans:${user}`, amount, upTo: true },
-      { from: 'repayments', to: `wallets:${user}`, amount, upTo: true },
+      { from: `wallets:${user}`, to: repayments, amount },
+      { from: repayments, to: `interest:${user}`, amount, upTo: true },
+      { from: repayments, to: `loans:${user}`, amount, upTo: true },
+      { from: repayments, to: `wallets:${user}`, amount, upTo: true },
     ],
+  });
+}
+
+/** Returns up to `amount` of an excess for which the wallet had no room. */
+export async function returnExcess(accounts: Accounts, { id, user, amount }: Request): Promise<void> {
+  await accounts.transfer({
+    key: `excess:${id}`,
+    from: `repayments:${user}`,
+    to: `wallets:${user}`,
+    amount,
+    upTo: true,
   });
 }

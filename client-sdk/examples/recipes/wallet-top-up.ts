@@ -15,12 +15,24 @@ export async function openWallet(accounts: Accounts, user: string): Promise<void
 /** Call this for every delivery of the provider's "charge succeeded" webhook. If it rejects, call it again. */
 export async function topUp(accounts: Accounts, charge: { id: string; user: string; amount: bigint }) {
   const { id, user, amount } = charge;
+  const post = (step: string, to: string) =>
+    declineOf(accounts.transfer({ key: `${step}:${id}`, from: 'provider', to, amount }));
+  if ((await post('top-up', `wallets:${user}`)) === undefined) return 'credited';
+  // A decline is permanent under its key. Skip the attempts that earlier calls made, and make one more.
+  for (let attempt = 0; ; attempt++) {
+    const decline = await post(`return${attempt || ''}`, 'to-return');
+    if (decline === undefined) return 'to be returned';
+    if (!decline.duplicate) throw decline;
+  }
+}
+
+/** Returns `undefined` if the write committed. After any error but a decline, it may have committed too. */
+async function declineOf(write: Promise<unknown>) {
   try {
-    await accounts.transfer({ key: `top-up:${id}`, from: 'provider', to: `wallets:${user}`, amount });
-    return 'credited';
+    await write;
+    return undefined;
   } catch (error) {
-    if (!LedgerlineError.is(error) || error.code !== 'DECLINED') throw error;
-    await accounts.transfer({ key: `return:${id}`, from: 'provider', to: 'to-return', amount });
-    return 'to be returned';
+    if (LedgerlineError.is(error) && error.code === 'DECLINED') return error;
+    throw error;
   }
 }

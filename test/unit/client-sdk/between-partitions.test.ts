@@ -1,5 +1,6 @@
 // The recipe docs/recipes/between-partitions.md, with a consumer that crashes before and after each of its writes.
 import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import { type AccountsOptions, Ledgerline } from '@ledgerline/client';
@@ -101,6 +102,31 @@ for (const { status, writes, balances } of OUTCOMES) {
     assert.equal((await balanceOf(1, 'suspense')) - suspense, status === 'in suspense' ? 180n : 0n);
   });
 }
+
+test('a payment leaves the clearing account once the accounts that declined every step are corrected', async () => {
+  const accounts = testing.ledger.accounts();
+  const restrictions = [
+    { id: 'clearing:2', status: 'frozen' },
+    { id: 'suspense', status: 'closed' },
+    { id: 'suspense', max: 0n },
+  ] as const;
+  for (const [at, restriction] of restrictions.entries()) {
+    const payment = await prepare(`stuck-${at}`);
+    const suspense = await balanceOf(1, 'suspense');
+    await testing.ledger.accounts({ partition: 2 }).update({ key: `close-payee-${at}`, id: payment.to, status: 'closed' });
+    await accounts.update({ key: `limit-payer-${at}`, id: payment.from, max: 70n });
+    await send(testing.ledger, payment);
+    await accounts.update({ key: `restrict-${at}`, ...restriction });
+    const consumer = settle(testing.ledger, memoryStore());
+    const key = `suspense:${hash('sha256', `1:${payment.id}`, 'base64url')}`;
+    await until('the last step is declined', async () => (await testing.ledger.lookup(key, { partition: 1 })).kind === 'committed');
+    await consumer.close();
+    assert.deepEqual([await statusOf(testing.ledger, payment), await inFlight()], ['in flight', 30n]);
+    await accounts.update({ key: `correct-${at}`, id: restriction.id, status: 'open', max: null });
+    await recover();
+    assert.deepEqual([await statusOf(testing.ledger, payment), await balanceOf(1, 'suspense')], ['in suspense', suspense + 30n]);
+  }
+});
 
 test('payments with the same id in opposite directions are distinct', async () => {
   const payments = [await prepare('same'), { ...(await prepare('same', { fromPartition: 2, toPartition: 1 })), amount: 5n }];

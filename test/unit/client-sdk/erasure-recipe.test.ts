@@ -74,6 +74,22 @@ test('retries pay once, and other bytes under the same key are KEY_REUSED', asyn
   assert.equal(await sales(), 30_00n);
 });
 
+test('a frozen wallet or a limit declines a payment for good, and the balance can be paid out after erasure', async (context) => {
+  const { ledger, accounts, keys, alice, payment, sales } = await shop(context);
+  const wallet = `wallets:${alice}`;
+  const frozen = payment();
+  await accounts.update({ key: 'freeze', id: wallet, status: 'frozen' });
+  assert.equal(await pay(ledger, keys, frozen), 'declined');
+  await accounts.update({ key: 'unfreeze', id: wallet, status: 'open' });
+  await accounts.update({ key: 'limit', id: 'shop', max: 60_00n });
+  const results = await Promise.all([1, 2, 3].map(() => pay(ledger, keys, payment())));
+  assert.deepEqual([results.sort(), await sales()], [['declined', 'paid', 'paid'], 60_00n]);
+  await keys.erase(alice);
+  assert.equal(await pay(ledger, keys, frozen), 'declined');
+  const { balances } = await accounts.transfer({ key: 'payout', from: wallet, to: 'bank', amount: 40_00n });
+  assert.equal(balances?.[wallet], 0n);
+});
+
 test('a retry after erasure gets the first result, and neither recreates the key nor pays', async (context) => {
   const { ledger, keys, alice, payment, sales } = await shop(context);
   const payments = [payment(), payment({ amount: 500_00n })];

@@ -6,7 +6,7 @@ import { describe, type TestContext, test } from 'node:test';
 import type { AccountOpen } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
 import { authorise, cancel, capture } from '../../../client-sdk/examples/recipes/card-authorisation.ts';
-import { chargeInterest, draw, openCreditLine, repay, setLimit } from '../../../client-sdk/examples/recipes/credit-line.ts';
+import { chargeInterest, draw, openCreditLine, repay, returnExcess, setLimit } from '../../../client-sdk/examples/recipes/credit-line.ts';
 import { convert, exchange, type Quote } from '../../../client-sdk/examples/recipes/currency-exchange.ts';
 import { checkout } from '../../../client-sdk/examples/recipes/marketplace-checkout.ts';
 import { pay, refund } from '../../../client-sdk/examples/recipes/partial-refund.ts';
@@ -217,7 +217,7 @@ describe('recipe: credit line', () => {
     const world = await ledgerWith(context, { 'wallets:alice': 100_00n });
     await openCreditLine(world.accounts, 'alice');
     await setLimit(world.accounts, of('l1', 500_00n));
-    return { ...world, all: () => world.balances('wallets:alice', 'loans:alice', 'interest:alice', 'repayments') };
+    return { ...world, all: () => world.balances('wallets:alice', 'loans:alice', 'interest:alice', 'repayments:alice') };
   }
 
   test('a repayment covers interest, then the loan, and returns the excess', async (context) => {
@@ -240,6 +240,21 @@ describe('recipe: credit line', () => {
     assert.deepEqual(draws.filter(Boolean), Array(3).fill('INSUFFICIENT_FUNDS'));
     await concurrently(8, (at) => repay(accounts, of(`r${at}`, 90_00n)));
     assert.deepEqual(await all(), [100_00n, 0n, 0n, 0n]);
+  });
+
+  test('an excess for which the wallet has no room stays with its customer, and is returned later', async (context) => {
+    const { accounts, all, balances } = await withLine(context);
+    await accounts.open({ id: 'wallets:bob', asset: 'EUR/2' });
+    await accounts.transfer({ key: 'fund bob', from: 'bank', to: 'wallets:bob', amount: 50_00n });
+    await openCreditLine(accounts, 'bob');
+    await draw(accounts, of('d1', 20_00n));
+    await accounts.update({ key: 'lower tier', id: 'wallets:alice', max: 70_00n });
+    await repay(accounts, of('r1', 100_00n));
+    await repay(accounts, { id: 'r2', user: 'bob', amount: 50_00n });
+    assert.deepEqual([await all(), await balances('wallets:bob')], [[70_00n, 0n, 0n, 30_00n], [50_00n]]);
+    await accounts.transfer({ key: 'spend', from: 'wallets:alice', to: 'bank', amount: 70_00n });
+    await concurrently(3, (at) => returnExcess(accounts, of(`e${at}`, 30_00n)));
+    assert.deepEqual(await all(), [30_00n, 0n, 0n, 0n]);
   });
 
   test('a lowered limit stops draws, and late retries do not restore it', async (context) => {
