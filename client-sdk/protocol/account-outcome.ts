@@ -5,7 +5,10 @@ import { textOfBytes, type WireAccountOperation, type WireDecline } from './mess
 import type { AccountDecline, AccountEffects, AccountHoldChange, AccountLeg } from './types/account-effects.ts';
 import { latin1, tag, WIRE_BYTES, WIRE_VARINT, WireError, WireReader } from './wire.ts';
 
-/** An item's index in these lists is its numeric value on the wire. */
+/**
+ * An item's index in these lists is its numeric code on the wire and on disk, so only append to them. `make proto`
+ * generates their enums in client.proto and their copies in consensus.
+ */
 export const DECLINE_REASONS = [
   undefined,
   'UNKNOWN_ACCOUNT',

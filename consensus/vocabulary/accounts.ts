@@ -1,8 +1,10 @@
 // The server's types for account operations and declines. The operations are generated from their description in the
 // protocol, whose parser has validated them.
+import { ACCOUNT_STATUSES, DECLINE_REASONS, HOLD_STATES } from './account-codes.gen.ts';
 import type { AccountStatus, SubmittedOperation } from './account-operations.gen.ts';
 
 export type { AccountStatus };
+export { ACCOUNT_STATUSES, DECLINE_REASONS, HOLD_STATES };
 
 /** Bytes as a string with one character for each byte. Such strings compare like their bytes, and can key a `Map`. */
 export type ByteString = string;
@@ -10,31 +12,7 @@ export type ByteString = string;
 /** The largest amount and the largest counter. */
 export const AMOUNT_MAX = 2n ** 128n - 1n;
 
-export type HoldState = 'open' | 'captured' | 'released' | 'expired';
-
-/** In these lists, the index of a value is its numeric code on the wire and on disk. */
-export const ACCOUNT_STATUSES = [undefined, 'open', 'frozen', 'closed'] as const;
-export const HOLD_STATES = [undefined, 'open', 'captured', 'released', 'expired'] as const;
-export const DECLINE_REASONS = [
-  undefined,
-  'UNKNOWN_ACCOUNT',
-  'ASSET_MISMATCH',
-  'ACCOUNT_CLOSED',
-  'ACCOUNT_FROZEN',
-  'OVERFLOW',
-  'INSUFFICIENT_FUNDS',
-  'LIMIT_EXCEEDED',
-  'ACCOUNT_EXISTS',
-  'HOLD_EXISTS',
-  'UNKNOWN_HOLD',
-  'HOLD_CAPTURED',
-  'HOLD_RELEASED',
-  'HOLD_EXPIRED',
-  'EXCEEDS_HOLD',
-  'UNKNOWN_TRANSFER',
-  'ALREADY_REVERSED',
-] as const;
-
+export type HoldState = NonNullable<(typeof HOLD_STATES)[number]>;
 export type DeclineReason = NonNullable<(typeof DECLINE_REASONS)[number]>;
 
 export interface Decline {
