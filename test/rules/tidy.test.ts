@@ -260,4 +260,11 @@ test('the version is the same everywhere', () => {
     const { version } = JSON.parse(read(path)) as { version: string };
     assert.equal(version, VERSION, path);
   }
+  const { version, packages } = JSON.parse(read('package-lock.json'));
+  assert.deepEqual([version, packages[''].version, packages['client-sdk'].version], [VERSION, VERSION, VERSION]);
+  // The names of package files and images.
+  for (const path of [...files('*.md'), ...files('*.yaml')]) {
+    for (const [name, named] of read(path).matchAll(/(?:ledgerline(?:-client)?[-:]|newTag: )(\d+\.\d+\.\d+)/g))
+      assert.equal(named, VERSION, `${path}: ${name}`);
+  }
 });
