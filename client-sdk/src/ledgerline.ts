@@ -306,10 +306,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     return changeMembers(this.#context, change, checkOptions(options));
   }
 
-  /**
-   * Returns 2 if the cluster supports accounts, because it was created by version 0.2.0 or later or its upgrade was
-   * finalized. Otherwise returns 1.
-   */
+  /** Returns 2 if the cluster supports accounts: it was finalized, or created by 0.2.0 or later. Otherwise 1. */
   async clusterFormat(options: CallOptions = {}): Promise<ClusterFormat> {
     this.#checkOpen();
     return clusterFormat(this.#context, checkOptions(options));
