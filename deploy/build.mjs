@@ -14,6 +14,8 @@ const BUNDLED = [
   ...['bin', 'cmd', 'consensus', 'log', 'rpc'].map((folder) => join('build', folder)),
 ];
 const FINGERPRINT = join('build', '.bundled');
+/** The client's entry point up to 0.2.0. Programs that import the client by its path still use it. */
+const RELEASED_ENTRY = 'client-sdk/dist/index.js';
 
 process.chdir(dirname(import.meta.dirname));
 // `npx ledgerline` in a clone runs this script every time. Keep the existing build, which may be in use.
@@ -25,6 +27,7 @@ if (!existsSync('node_modules/typescript')) {
   execFileSync('npm', ['ci', ...flags], { stdio: 'inherit' });
 }
 run('node_modules/typescript/bin/tsc', '-b', ...(process.argv.includes('--all') ? [] : ['cmd/cli', 'log/journal']));
+if (!existsSync(RELEASED_ENTRY)) writeFileSync(RELEASED_ENTRY, "export * from './src/index.js';\n");
 if (!existsSync(FINGERPRINT) || readFileSync(FINGERPRINT, 'utf8') !== fingerprint()) {
   rmSync(FINGERPRINT, { force: true });
   for (const script of BUNDLERS) run(script);
