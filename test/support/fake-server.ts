@@ -108,6 +108,8 @@ export class FakeNode {
   tailScript: ((batch: TailBatch) => TailBatch) | undefined;
   tailStatus: TailStatus | undefined;
   lookupScript: ((key: WireKey) => LookupAnswer) | undefined;
+  /** If set, unary calls fail as if their request could not be decoded. */
+  invalidReason: string | undefined;
   resolveScript: ((key: WireKey) => ResolveAnswer) | undefined;
   committedScript: (() => CommittedOffsetAnswer) | undefined;
   changeScript: ((change: WireMembersChange) => ChangeMembersAnswer) | undefined;
@@ -233,7 +235,8 @@ export class FakeNode {
       if (this.forbiddenReason !== undefined) {
         this.refusals++;
         callback({ code: status.PERMISSION_DENIED, details: this.forbiddenReason, metadata: FORBIDDEN });
-      } else if (!this.isSilent) callback(null, answer(call.request));
+      } else if (this.invalidReason !== undefined) callback({ code: status.INVALID_ARGUMENT, details: this.invalidReason });
+      else if (!this.isSilent) callback(null, answer(call.request));
     };
   }
 

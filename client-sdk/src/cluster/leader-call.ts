@@ -3,7 +3,7 @@
 
 import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import type { ServerHello } from '../../protocol/hello.ts';
-import { invalid, LedgerlineError } from '../api/errors.ts';
+import { LedgerlineError } from '../api/errors.ts';
 import { aborted } from './backoff.ts';
 import { type CallScope, READ_RETRY } from './call-scope.ts';
 import { ATTEMPT_MS, type Cluster } from './cluster.ts';
@@ -118,7 +118,8 @@ async function attempt<T extends Tagged>(cluster: Cluster, options: Attempt<T>):
   } catch (cause) {
     if (call.unimplemented !== undefined && isUnimplemented(cause)) return call.unimplemented;
     const isWrongCluster = cause instanceof TransportError && cause.code === 'WRONG_CLUSTER';
-    if (isForbidden(cause) || isWrongCluster) scope.isInDoubt = wasInDoubt;
+    const isInvalid = cause instanceof TransportError && cause.isInvalid;
+    if (isForbidden(cause) || isWrongCluster || isInvalid) scope.isInDoubt = wasInDoubt;
     if (isForbidden(cause) && PRIVILEGED.includes(call.method)) throw scope.failure('FORBIDDEN', cause.message);
     // The node may be hung. Probes detect that and find the new leader, even if every call has a short deadline.
     if (scope.hasExpired) cluster.probe();
@@ -127,8 +128,8 @@ async function attempt<T extends Tagged>(cluster: Cluster, options: Attempt<T>):
     scope.lastBusy = undefined;
     cluster.suspect(scope.partition, connection);
     cluster.noteFailure(connection, cause);
-    if (cause instanceof LedgerlineError && cause.code === 'VERSION_SKEW') throw cause;
-    if (cause instanceof TransportError && cause.isInvalid) throw invalid(cause.message);
+    if (cause instanceof LedgerlineError && cause.code === 'VERSION_SKEW') throw scope.failure(cause.code, cause.message);
+    if (isInvalid) throw scope.failure('INVALID', cause.message);
     return undefined;
   }
 }

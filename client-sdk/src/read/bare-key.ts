@@ -113,7 +113,7 @@ async function commitInOtherPartitions(
 
 /** The error carries the bare key, so that `resolve(error.key)` covers every partition again. */
 function withBareKey(error: unknown, key: KeyInput, outcome?: 'unknown'): unknown {
-  if (!LedgerlineError.is(error) || error.code === 'INVALID') return error;
+  if (!LedgerlineError.is(error) || (error.code === 'INVALID' && error.outcome === 'none')) return error;
   const { code, message, attempts, offset, hint, cause } = error;
   const details = { outcome: outcome ?? error.outcome, key, attempts, offset, hint, unknownHint: UNRESOLVED_HINT, cause };
   return new LedgerlineError(code, message, details);

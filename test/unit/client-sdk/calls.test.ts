@@ -156,6 +156,24 @@ describe('calls', () => {
     assert.equal((await failureOf(ledger.resolve({ named: 'k' }, { deadlineMs: 300 }))).outcome, 'none');
   });
 
+  test('a resolve whose response has an incompatible protocol version has an unknown outcome', async () => {
+    cluster.protocol = 2;
+    const { code, outcome } = await failureOf(ledger.resolve({ named: 'k' }));
+    assert.deepEqual([code, outcome], ['VERSION_SKEW', 'unknown']);
+  });
+
+  for (const outcome of ['none', 'unknown'] as const) {
+    test(`a resolve whose retry cannot be decoded keeps the outcome ${outcome} of its first attempt`, async () => {
+      const leader = cluster.node('n1');
+      leader.resolveScript = () => {
+        leader.invalidReason = 'cannot decode the request';
+        return { kind: 'refused', code: 'OVERLOADED', outcome };
+      };
+      const error = await failureOf(ledger.resolve({ named: 'k' }));
+      assert.deepEqual([error.code, error.outcome], ['INVALID', outcome]);
+    });
+  }
+
   /** Otherwise a caller that fails to resolve a payment would conclude that it was not made. */
   test('no call reports the outcome none for an in-doubt payment until one gets a response', async () => {
     // Aborts only after the node has received the submit, however slow the machine is.
