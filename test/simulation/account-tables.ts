@@ -1,5 +1,4 @@
 // Compares the accounts that a node has applied with the model at the same offset.
-import { isDeepStrictEqual } from 'node:util';
 import { textOfBytes } from '@ledgerline/client/internal';
 import type { AccountBook } from '../../consensus/accounts/account-book.ts';
 import type { Account, Books, Hold } from '../support/account-model.ts';
@@ -24,7 +23,7 @@ export function differenceOf({ table, holds }: AccountBook, books: Books): strin
       metadata: metadata === '' ? {} : JSON.parse(textOfBytes(metadata)),
       openedWith: { min: minAtOpening, max: maxAtOpening },
     };
-    if (!isDeepStrictEqual(found, expected) || table.find(id) !== number) return `${show(found)}, not ${show(expected)}`;
+    if (!isSame(found, expected) || table.find(id) !== number) return `${show(found)}, not ${show(expected)}`;
   }
   const idOf = (account: number) => textOfBytes(table.idOf(account));
   const found = holds.all().map(
@@ -38,5 +37,18 @@ export function differenceOf({ table, holds }: AccountBook, books: Books): strin
     }),
   );
   const expected = [...books.holds.values()].filter(({ state }) => state === 'open');
-  return isDeepStrictEqual(found, expected) ? undefined : `the open holds ${show(found)}, not ${show(expected)}`;
+  return isSame(found, expected) ? undefined : `the open holds ${show(found)}, not ${show(expected)}`;
+}
+
+/** Deep equality of primitives, arrays and plain objects. `isDeepStrictEqual` is too slow to run after every entry. */
+function isSame(left: unknown, right: unknown): boolean {
+  if (!isObject(left) || !isObject(right)) return Object.is(left, right);
+  if (Object.getPrototypeOf(left) !== Object.getPrototypeOf(right)) return false;
+  if (Object.keys(left).length !== Object.keys(right).length) return false;
+  for (const key in left) if (!Object.hasOwn(right, key) || !isSame(left[key], right[key])) return false;
+  return true;
+}
+
+function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null;
 }

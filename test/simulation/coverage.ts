@@ -12,9 +12,14 @@ export class Coverage {
   readonly #counts = new Map<string, number>();
   /** Counts by message kind and role. They are kept separately for speed, because messages are frequent. */
   readonly #received = new Map<MessageKind, Map<Role, number>>();
+  readonly #sent = new Map<MessageKind, number>();
 
   hit(what: string): void {
     this.#counts.set(what, (this.#counts.get(what) ?? 0) + 1);
+  }
+
+  sent(kind: MessageKind): void {
+    this.#sent.set(kind, (this.#sent.get(kind) ?? 0) + 1);
   }
 
   /** Records that a node in this role received a message of this kind. */
@@ -30,6 +35,7 @@ export class Coverage {
   counts(): Readonly<Record<string, number>> {
     const counts = new Map(this.#counts);
     for (const [kind, roles] of this.#received) for (const [role, count] of roles) counts.set(receivedBy(kind, role), count);
+    for (const [kind, count] of this.#sent) counts.set(`message: ${kind}`, count);
     return Object.fromEntries(counts);
   }
 }

@@ -63,7 +63,7 @@ export class OwnLog {
     }
     const expected = model.pairsAt(answer.offset, { from: '', to: undefined }).map(([key, value]) => `${key}=${value}`);
     const found = answer.pairs.map(({ key, value }) => `${textOf(key)}=${textOf(value)}`);
-    const wrong = found.find((pair) => !expected.includes(pair)) ?? expected.find((pair) => !found.includes(pair));
+    const wrong = firstMissing(found, new Set(expected)) ?? firstMissing(expected, new Set(found));
     if (wrong !== undefined)
       this.#report('state', `the state of ${node} at offset ${answer.offset} differs from its own log: ${printable(wrong)}`);
     return true;
@@ -77,6 +77,10 @@ export class OwnLog {
     }
     return false;
   }
+}
+
+function firstMissing(pairs: readonly string[], from: ReadonlySet<string>): string | undefined {
+  return pairs.find((pair) => !from.has(pair));
 }
 
 function addTo(model: StateModel, { payload, count, firstOffset }: Entry): void {

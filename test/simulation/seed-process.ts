@@ -1,9 +1,11 @@
 // A child process that runs seeds and scripts sequentially. With a planted bug, it may hang or crash. That counts as a
 // node failure, and the next seed gets a new process.
 import { type ChildProcess, fork } from 'node:child_process';
+import { pathToFileURL } from 'node:url';
 import { watchForHang } from '../support/hang-watch.ts';
 import type { Limits, Script } from './script.ts';
 import type { SimulationResult } from './simulation.ts';
+import { workerFlags } from './worker-flags.ts';
 
 export interface SeedProcessOptions {
   /** The root directory of the build to run, with a trailing slash. */
@@ -65,12 +67,11 @@ export class SeedProcess {
 
   #start(): ChildProcess {
     const { root, invariants, limits, beyond = false } = this.#options;
-    const small = limits === 'small' ? ['--import', `file://${root}test/simulation/small-limits.js`] : [];
     const args = [invariants, 'quiet', beyond ? 'beyond' : 'within'];
     return fork(`${root}test/simulation/seed-worker.js`, args, {
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
-      execArgv: [`--max-old-space-size=${HEAP_MIB}`, ...small],
+      execArgv: [`--max-old-space-size=${HEAP_MIB}`, ...workerFlags(pathToFileURL(root), limits)],
     });
   }
 }

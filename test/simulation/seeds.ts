@@ -4,9 +4,10 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { watchForHang } from '../support/hang-watch.ts';
 import type { SimulationResult } from './simulation.ts';
+import { workerFlags } from './worker-flags.ts';
 
 const WORKER = fileURLToPath(new URL('./seed-worker.js', import.meta.url));
-const SMALL_LIMITS = new URL('./small-limits.js', import.meta.url).href;
+const BUILD = new URL('../../', import.meta.url);
 
 /** Far more than any seed needs. Exceeding it indicates a hang. */
 const SEED_CPU_MS_MAX = 120_000;
@@ -54,10 +55,9 @@ function runWorker(
 ): Promise<void> {
   const { kind, seeds, trace, beyond, oldCopies } = options;
   const what = oldCopies === true ? 'old-copies' : beyond === true ? 'beyond' : 'within';
-  const execArgv = kind === 'small' ? ['--import', SMALL_LIMITS] : [];
   const worker: ChildProcess = fork(WORKER, ['all', trace === true ? 'trace' : 'quiet', what], {
     serialization: 'advanced',
-    execArgv,
+    execArgv: workerFlags(BUILD, kind),
   });
   let current: number | undefined;
   let endWatch = (): void => {};

@@ -423,7 +423,7 @@ export class SimNode {
     const { id, checkers, network, trace, scheduler, coverage } = this.#options;
     const { kind, term } = message.message;
     trace.add(scheduler.now, id, kind, to, message.partition, term);
-    coverage.hit(`message: ${kind}`);
+    coverage.sent(kind);
     checkers.get(message.partition)?.sent(id, message, this.#node?.partition(message.partition)?.status());
     if (!this.belonging.knows(to)) {
       coverage.hit('members: a message to an unknown peer');
