@@ -41,7 +41,7 @@ function csvRow(line: AccountStatementLine, columns: readonly StatementColumn[],
   return `${columns.map(({ cell, isNumber }) => (isNumber ? cell(line) : quote(cell(line)))).join(',')}\r\n`;
 }
 
-/** Yields nothing until the first line has been read, so that a failed request does not look like an empty statement. */
+/** Yields nothing until the first line has been read, so that a failure does not look like an empty statement. */
 export async function* statementCsv(lines: AsyncIterable<AccountStatementLine>, asset: string, quote = textCell): AsyncGenerator<string> {
   const columns = statementColumns(asset);
   let header = csvHeader(columns);

@@ -19,7 +19,7 @@ const SWEEP_MS = 1_000;
 export interface Admission {
   /** Defined for a large body, which must not be read until it is granted. */
   readonly body: Reservation | undefined;
-  /** Keeps the slot until the returned function is called, so that disconnecting does not free that of a running call. */
+  /** Keeps the slot until the returned function is called, even if the caller disconnects. */
   hold(): () => void;
 }
 
@@ -128,7 +128,7 @@ export class InFlight {
   }
 }
 
-/** The bytes to reserve. A chunked body can reach the limit, and one that declares more is refused without being read. */
+/** The bytes to reserve. A chunked body can reach the limit, and one that declares more is refused unread. */
 function bodyBytesOf(request: FastifyRequest): number {
   const { 'content-length': length = 0, 'transfer-encoding': encoding } = request.headers;
   if (encoding !== undefined) return request.routeOptions.bodyLimit;
