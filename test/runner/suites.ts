@@ -56,12 +56,13 @@ const LONG = [
   'processes/e2e/damage.test.ts',
   'processes/kill/kill-points.test.ts',
   'processes/object-stores/s3-store.test.ts',
-  'chaos/staging.test.ts',
+  // The files `run` and `staging` are the most sensitive to load, so each starts beside a light one.
   'chaos/run.test.ts',
   'chaos/service.test.ts',
-  'chaos/payment-service.test.ts',
-  'chaos/faults.test.ts',
   'chaos/gateway.test.ts',
+  'chaos/payment-service.test.ts',
+  'chaos/staging.test.ts',
+  'chaos/application.test.ts',
 ];
 
 /** The slow unit tests of the log, which are not needed for branch coverage. */
