@@ -1,5 +1,6 @@
 // The connection pools of an AWS client, which connect directly or through an HTTP proxy. Node.js 20 has no proxy
-// support of its own. HTTPS uses a CONNECT tunnel. Plain HTTP is forwarded, because proxies often tunnel only to port 443.
+// support of its own. HTTPS uses a CONNECT tunnel. Plain HTTP is forwarded, because many proxies tunnel only to
+// port 443.
 import { type ClientRequest, Agent as HttpAgent, request } from 'node:http';
 import { type AgentOptions, Agent as HttpsAgent, type RequestOptions } from 'node:https';
 import { connect, isIP, isIPv6, type Socket } from 'node:net';
@@ -41,7 +42,7 @@ export function agentsOf(proxy: URL | undefined, options: AgentOptions, closed?:
 }
 
 function forward(pool: HttpAgent, { dial, headers }: Route): void {
-  // Node.js passes every request to `addRequest` before it writes the request line. The type declarations omit the method.
+  // Node.js passes every request to `addRequest` before it writes the request line. Its types omit the method.
   const agent = pool as HttpAgent & { addRequest(outgoing: ClientRequest, options: RequestOptions): void };
   const addRequest = agent.addRequest.bind(agent);
   agent.addRequest = (outgoing, options) => {

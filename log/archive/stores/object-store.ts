@@ -17,7 +17,7 @@ export interface StoreSettings {
    * the instance metadata service, the container credentials endpoint, or STS.
    */
   readonly credentials?: 'static' | 'instance' | 'container' | 'web-identity' | undefined;
-  /** The URL of an HTTP proxy, without credentials. Default: with `NODE_USE_ENV_PROXY=1`, `HTTPS_PROXY` or `HTTP_PROXY`. */
+  /** An HTTP proxy, without credentials. Default: with `NODE_USE_ENV_PROXY=1`, `HTTPS_PROXY` or `HTTP_PROXY`. */
   readonly proxy?: string | undefined;
   /** The encryption that uploads request. Default: `aws:kms` if there is a `kmsKeyId`, and otherwise the bucket's. */
   readonly serverSideEncryption?: (typeof SERVER_SIDE_ENCRYPTIONS)[number] | undefined;

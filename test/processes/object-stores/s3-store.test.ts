@@ -18,8 +18,9 @@ import { S3Store } from '../../../log/archive/stores/s3-store.ts';
 import { Authority } from '../../support/certificates.ts';
 import { startForwardProxy } from '../../support/forward-proxy.ts';
 import { assertHolds, bytesOf, LARGE_BYTES, openFor, streamed, testObjectStore } from '../../support/object-store-contract.ts';
+import { Page } from '../../support/page.ts';
 import { needs } from '../../support/prerequisites.ts';
-import { Cleanups, temporaryDirectory, until } from '../../support/processes.ts';
+import { Cleanups, commandInProcess, temporaryDirectory, until } from '../../support/processes.ts';
 import { TestS3 } from '../../support/s3.ts';
 import type { S3Fault, S3Proxy, S3Request } from '../../support/s3-proxy.ts';
 
@@ -362,4 +363,25 @@ s3Test('doctor --config fails for a store without conditional writes, and writes
     (await s3.list(url)).map(({ name }) => name),
     ['.conditional-write-probe'],
   );
+});
+
+s3Test('the commands of docs/operating/object-store.md check a store through a proxy', async ({ t, s3, url }) => {
+  const page = new Page('docs/operating/object-store.md');
+  const [doctor, exports] = [page.next('ledgerline doctor --config'), page.next('export ')];
+  page.end();
+  const authority = await Authority.make(t);
+  const { endpoint } = await s3.proxy(t, await authority.issueForLoopback());
+  const proxy = await startForwardProxy(t, { destination: endpoint, login: 'ledger:PASSWORD' });
+  const assignments = exports
+    .replace(/@\S+/, `@${new URL(proxy.url).host}`)
+    .split(' ')
+    .slice(1);
+  const env = { ...s3.env, AWS_CA_BUNDLE: authority.ca, ...Object.fromEntries(assignments.map((one) => one.split('='))) };
+  const file = join(await temporaryDirectory(t), 'node.yaml');
+  const [client, peer] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
+  const cluster = { initialMembers: [{ id: 'n1', client, peer }] };
+  await writeFile(file, JSON.stringify({ node: { id: 'n1', data: 'data' }, cluster, archive: { url, endpoint } }));
+  const { out } = await commandInProcess([...doctor.split(' ').slice(1, -1), file], { env });
+  assert.match(out, /is reachable, and holds no archive yet/);
+  assert.ok(proxy.requests.length > 0);
 });
