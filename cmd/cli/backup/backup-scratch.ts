@@ -59,8 +59,12 @@ async function checkFreeSpace(parent: string, bytes: number): Promise<void> {
 /** What the restored node reports for a partition after it has applied the whole log. */
 export interface LivePartition {
   readonly partition: number;
+  /**
+   * The last restored offset, taken from the next entry that the node appended. The committed offset may be higher,
+   * because the node expires the holds that are due.
+   */
   readonly lastOffset: number;
-  /** The chain digest of the last restored entry, taken from the next entry that the node appended. */
+  /** The chain digest of the last restored entry, also taken from the next entry. */
   readonly digest: Uint8Array;
   /** The state digest, or `undefined` if the node took no snapshot. */
   readonly stateDigest: Uint8Array | undefined;
@@ -93,7 +97,7 @@ export async function queryRestoredNode(
       const [next] = await entriesAt(ledger, { partition, index: last.index + 1, signal: stopSignal });
       live.push({
         partition,
-        lastOffset: await ledger.committedOffset({ partition, signal: stopSignal }),
+        lastOffset: (next?.firstOffset ?? 0) - 1,
         digest: next?.previousDigest ?? new Uint8Array(0),
         stateDigest: await stateDigest(ledger.snapshots({ partition }), stopSignal),
       });

@@ -167,6 +167,19 @@ test('a backup that begins with a snapshot is verified and restored with all acc
   await checkHistory(copy, 'last');
 });
 
+test('a backup is sound although one of its holds has expired since it was saved', async () => {
+  const backup = join(directory, 'due-hold');
+  // Repeats with a later expiry if the hold expired before the save ended.
+  for (let expiresInMs = 500, isOpen = false; !isOpen; expiresInMs *= 2) {
+    const hold = { key: `due:${expiresInMs}`, from: 'last:alice', to: 'last:shop', amount: 1n, expiresInMs };
+    const { offset } = await ledger.accounts().hold(hold);
+    await succeeds('backup', 'save', backup);
+    isOpen = (await ledger.committedOffset()) === offset;
+    await until('the hold has expired', async () => (await ledger.committedOffset()) > offset, READY_MS);
+  }
+  assert.match(await succeeds('backup', 'verify', backup), /^sound: /m);
+});
+
 test('all nodes end with the same snapshot', async () => {
   await snapshot();
   await checkSnapshots(cluster);
