@@ -29,6 +29,7 @@ import { KnownCommitted } from './peers/known-committed.ts';
 import { Outbox } from './peers/outbox.ts';
 import { ReceivedAppends } from './peers/received-appends.ts';
 import { SnapshotCompleter } from './snapshots/snapshot-completer.ts';
+import { SnapshotHandover } from './snapshots/snapshot-handover.ts';
 import { progressOf } from './snapshots/snapshot-loading.ts';
 import { SnapshotPoints } from './snapshots/snapshot-points.ts';
 import { SnapshotRestorer } from './snapshots/snapshot-restorer.ts';
@@ -61,6 +62,7 @@ export class Replica implements RunningReplica {
   readonly #reads = new LinearizableReads(PENDING_READS_MAX);
   readonly #outbox: Outbox;
   readonly #spaceGuard: SpaceGuard;
+  readonly #handover: SnapshotHandover;
   readonly #receivedAppends: ReceivedAppends;
   /** The index of the no-op entry that this node appended when it became leader. */
   #noOpIndex = 0;
@@ -100,10 +102,11 @@ export class Replica implements RunningReplica {
     const taker = new SnapshotTaker(context, { ledger, state, applier, membership, host, onIdle: () => this.points.schedule() });
     const onRestored = (info: SnapshotInfo) => core.guard(() => this.#handleRestored(info));
     this.points = new SnapshotPoints(context, core, taker);
-    const completer = new SnapshotCompleter(context, host);
+    this.leadershipTransfer = new LeadershipTransferer(context, core);
+    this.#handover = new SnapshotHandover(context, core, this.leadershipTransfer);
+    const completer = new SnapshotCompleter(context, host, this.#handover);
     this.completer = completer;
     this.restorer = new SnapshotRestorer(context, { core, ledger, reader, state, applier, taker, completer, onRestored });
-    this.leadershipTransfer = new LeadershipTransferer(context, core);
     this.#spaceGuard = new SpaceGuard(context, core, this.leadershipTransfer);
     this.historyReader = new HistoryReader(context, reader, () => core.bases.readers);
     this.history = new AccountHistory(context, { core, ledger, reader: this.historyReader, isRestoring: () => this.restorer.isActive });
@@ -195,7 +198,7 @@ export class Replica implements RunningReplica {
   }
 
   canTransferTo(node: NodeId): boolean {
-    return this.#core.leadership === 'ready' && this.#core.raft.canTransferTo(node);
+    return this.#core.leadership === 'ready' && !this.#handover.isFollowerWaiting && this.#core.raft.canTransferTo(node);
   }
 
   leaderHint(): { readonly leader?: NodeId } {

@@ -9,11 +9,13 @@ import type { PartitionContext, ReplicaHost } from '../background/context.ts';
 import { isSnapshotInLog } from '../log/starting-log.ts';
 import { canCatchUp } from './follower-hold.ts';
 import { PacedWriter, reportFailure, SnapshotWriteError, writing } from './paced-writer.ts';
+import type { SnapshotHandover } from './snapshot-handover.ts';
 import { isCompletionDue } from './snapshot-kinds.ts';
 
 export class SnapshotCompleter {
   readonly #context: PartitionContext;
   readonly #host: ReplicaHost;
+  readonly #handover: SnapshotHandover;
   #running: Promise<void> | undefined;
   #isCancelled = false;
   /** Cancels the timer that ends the retry delay after a failure. */
@@ -25,7 +27,8 @@ export class SnapshotCompleter {
   /** The monotonic time since which the archive is known to be unrestorable. */
   #unrestorableSince: number | undefined;
 
-  constructor(context: PartitionContext, host: ReplicaHost) {
+  constructor(context: PartitionContext, host: ReplicaHost, handover: SnapshotHandover) {
+    this.#handover = handover;
     this.#context = context;
     this.#host = host;
   }
@@ -76,13 +79,15 @@ export class SnapshotCompleter {
    */
   offerFor(offer: InstallSnapshot, baseIndex: number): InstallSnapshot | undefined {
     const { snapshots, replica } = this.#context;
+    const followers = replica()?.membership.followers() ?? [];
+    const isWaiting = followers.some((follower) => follower.id === offer.to && canCatchUp(this.#context, follower));
+    if (isWaiting) this.#handover.handleFollowerWaiting();
     const thin = this.#inLog(snapshots.thin.list()).find(({ index }) => index >= baseIndex);
     const complete = this.#inLog(snapshots.list()).find(({ index }) => index >= baseIndex);
     if (complete !== undefined) return { ...offer, index: complete.index, indexTerm: complete.term };
     // All snapshots are damaged. The follower may fetch the offered one from another node.
     if (thin === undefined) return offer;
-    const followers = replica()?.membership.followers() ?? [];
-    if (followers.some((follower) => follower.id === offer.to && canCatchUp(this.#context, follower))) this.#start(thin);
+    if (isWaiting) this.#start(thin);
     return undefined;
   }
 
@@ -132,6 +137,8 @@ export class SnapshotCompleter {
     } catch (error) {
       reportFailure(this.#context, thin.index, error);
       if (this.#isCancelled || closableTimers.isClosed) return;
+      const baseIndex = this.#context.storage.base.index;
+      if (!this.#context.snapshots.list().some(({ index }) => index >= baseIndex)) this.#handover.handleNoSnapshot();
       this.#cancelRetryDelay = timers.after(SNAPSHOT_COMPLETION_RETRY_MS, () => {
         this.#cancelRetryDelay = undefined;
       });
