@@ -122,6 +122,7 @@ const DRIVER_LINES: Lines<Exclude<NodeEvent['kind'], 'core'>> = {
   'snapshot-failed': ['warn', 'failed to take a snapshot: will retry'],
   'snapshot-skipped': ['info', 'skipped a snapshot'],
   'snapshot-damaged': ['warn', 'found a damaged snapshot and quarantined it: `ledgerline snapshot now` takes a new one'],
+  'store-rebuilding': ['warn', 'rebuilding a store that is not known to match the log: the partition is available afterwards'],
   installing: ['info', 'fetching a snapshot: the leader no longer has the entries that this node needs'],
   'install-failed': ['warn', 'failed to fetch a snapshot: will retry'],
   installed: ['info', 'installed a snapshot'],

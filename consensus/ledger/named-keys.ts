@@ -92,7 +92,8 @@ export class NamedKeys {
     if (at === this.#rows.length) this.#rebuild({ from: 0, capacity: 2 * this.#count });
     const hash = hashId(bytes, idAt, this.#seed);
     const slot = this.#slotOf(bytes, idAt, hash);
-    assert(this.#slots[slot + 1] === 0, 'a named key commits at most once');
+    // The runbook needs the offset. The message is built only on failure, because this runs for every key.
+    if (this.#slots[slot + 1] !== 0) assert(false, `a named key commits at most once, but offset ${offset} repeats one`);
     this.#slots[slot] = hash;
     this.#slots[slot + 1] = ++this.#count;
     copyId(bytes, idAt, this.#rows, at);

@@ -1,6 +1,6 @@
 // Chooses where a partition starts: the newest valid snapshot within its log, plus the entries after it, or else the
 // whole log. A thin snapshot is usable only if the key index holds its keys. Startup fails if the log lacks entries
-// that were applied before.
+// that were applied before. Stores that were derived from another history are rebuilt.
 
 import { DamagedEntriesError } from '../ports/errors.ts';
 import type { Membership } from '../ports/membership.ts';
@@ -10,11 +10,11 @@ import type { StateProgress } from '../ports/state-store.ts';
 import { messageOf } from '../vocabulary/message-of.ts';
 import type { PartitionContext } from './background/context.ts';
 import { MissingKeysError, MissingSnapshotError } from './background/events.ts';
-import { checkNothingLost } from './log/log-checks.ts';
 import { isSnapshotInLog, type StartingLog } from './log/starting-log.ts';
 import type { StartingPoint } from './log/starting-point.ts';
 import { membershipsInLog } from './membership/stored-memberships.ts';
 import { loadSnapshot, progressOf, UnusableSnapshotError } from './snapshots/snapshot-loading.ts';
+import { type CheckedStores, checkSnapshots, checkStores } from './state/derived-data.ts';
 
 /**
  * Restores the newest usable snapshot. Rejects with `MissingSnapshotError`, `LostEntriesError`, store errors, or
@@ -22,15 +22,16 @@ import { loadSnapshot, progressOf, UnusableSnapshotError } from './snapshots/sna
  */
 export async function restoreAtStart(context: PartitionContext, log: StartingLog): Promise<StartingPoint> {
   const { partition, genesis, initialMembership, storage, snapshots, keyIndex, stateStore, observe } = context;
+  await checkSnapshots(context);
   for (const { index, why } of [...snapshots.thin.damaged(), ...snapshots.damaged()])
     observe({ kind: 'snapshot-damaged', partition, index, why });
   const { base, lastIndex } = log;
   const last = lastIndex === base.index ? undefined : (await storage.read({ from: lastIndex, to: lastIndex, bytesMax: 1 }))[0];
   const lastOffset = last === undefined ? base.nextOffset - 1 : last.firstOffset + last.count - 1;
-  const applied = { indexedThrough: await keyIndex.appliedOffset(partition), state: await stateStore.progress(partition) };
-  checkNothingLost({ partition, last: { index: lastIndex, offset: lastOffset }, claim: log.claim, ...applied });
-  const committed = { index: await appliedIndex(storage, applied), termMax: log.claim?.term ?? storage.hardState.term };
-  await dropThinSnapshotsWithoutKeys(context, log, applied.indexedThrough);
+  const checked = await checkStores(context, log, lastOffset);
+  const committed = { index: await appliedIndex(storage, checked.applied), termMax: log.claim?.term ?? storage.hardState.term };
+  await dropThinSnapshotsWithoutKeys(context, log, checked);
+  await clearStores(context, checked);
   const restored = await restoreNewest(context, log);
   const snapshot = restored?.snapshot;
   if (snapshot === undefined && base.index > 0) throw missingSnapshot(context);
@@ -45,16 +46,41 @@ export async function restoreAtStart(context: PartitionContext, log: StartingLog
   return { log, snapshot, committed, progress, indexedThrough, membership, laterMemberships, last };
 }
 
+/** Empties the stores that failed the check. They are then rebuilt as if they had been deleted. */
+async function clearStores(
+  { partition, keyIndex, stateStore, observe }: PartitionContext,
+  { keysWhy, stateWhy }: CheckedStores,
+): Promise<void> {
+  if (keysWhy !== undefined) {
+    observe({ kind: 'store-rebuilding', partition, store: 'key-index', why: keysWhy });
+    await keyIndex.load(partition, noRows(), 0);
+    await keyIndex.bind(partition, undefined);
+  }
+  if (stateWhy !== undefined) {
+    observe({ kind: 'store-rebuilding', partition, store: 'state', why: stateWhy });
+    await stateStore.clear(partition);
+  }
+}
+
+async function* noRows(): AsyncGenerator<Uint8Array> {
+  yield* [];
+}
+
 /**
- * If the key index was deleted, thin snapshots can be used neither for startup nor to skip damaged entries. They are
- * kept while the index cannot be rebuilt, because the operator may still put it back.
+ * If the key index was deleted or belongs to another history, thin snapshots can be used neither for startup nor to
+ * skip damaged entries. They are kept while the index cannot be rebuilt, because the operator may still put it back.
  */
-async function dropThinSnapshotsWithoutKeys(context: PartitionContext, log: StartingLog, indexedThrough: number): Promise<void> {
+async function dropThinSnapshotsWithoutKeys(
+  context: PartitionContext,
+  log: StartingLog,
+  { applied, keysWhy }: CheckedStores,
+): Promise<void> {
   const { partition, snapshots } = context;
-  if (snapshots.thin.list().every((info) => progressOf(info).offset <= indexedThrough)) return;
+  if (snapshots.thin.list().every((info) => progressOf(info).offset <= applied.indexedThrough)) return;
   if (log.base.index > 0 && !(await hasValidCompleteSnapshot(context, log))) {
+    const problem = keysWhy === undefined ? 'lacks the keys of the thin snapshots' : `belongs to another history (${keysWhy})`;
     throw new MissingKeysError(
-      `partition ${partition}: the key index lacks the keys of the thin snapshots, and cannot be rebuilt from this node: ` +
+      `partition ${partition}: the key index ${problem}, and cannot be rebuilt from this node: ` +
         `the usable log begins after entry ${log.base.index}, and there is no complete snapshot at or after that entry`,
     );
   }

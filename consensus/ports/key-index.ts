@@ -1,6 +1,7 @@
 // The index of named idempotency keys, which permanently records the offset at which each key committed.
 import type { KeyRows } from '../vocabulary/key-rows.ts';
 import type { NamedKeyRecord } from '../vocabulary/types.ts';
+import type { Binding } from './binding.ts';
 
 /**
  * All named keys of a partition at one point, in chunks of rows sorted by id. It is iterated at most once, while writes
@@ -23,7 +24,7 @@ export interface KeyBatching {
 }
 
 /** Maps id to record for each partition, with the offset up to which the index is complete. */
-export interface KeyIndex {
+export interface KeyStore {
   /** May change while the index is open. */
   readonly batching: KeyBatching;
   /**
@@ -48,4 +49,12 @@ export interface KeyIndex {
    */
   load(partition: number, chunks: AsyncIterable<KeyRows>, appliedOffset: number): Promise<void>;
   close(): Promise<void>;
+}
+
+/** The keys, and the history from which they were derived. */
+export interface KeyIndex extends KeyStore {
+  /** The last binding that was stored, if any. */
+  binding(partition: number): Promise<Binding | undefined>;
+  /** Replaces or deletes the binding, after a `put` or `load`. On a full disk, the previous binding may stay. */
+  bind(partition: number, binding: Binding | undefined): Promise<void>;
 }

@@ -64,6 +64,8 @@ export interface SnapshotStore {
    * used, and deleted only on request.
    */
   damaged(): readonly { readonly index: number; readonly why: string }[];
+  /** Moves a snapshot from `list` to `damaged`, until the store is reopened. */
+  quarantine(index: number, why: string): void;
   /**
    * Starts a snapshot at an index that is not in `list`. Rejects while another one at that index is being written or
    * received. When it finishes, it replaces a corrupt one at that index.

@@ -1,5 +1,6 @@
 // The storage interface for the key-value state that results from the applied transactions.
 import type { Delta } from '../vocabulary/types.ts';
+import type { Binding } from './binding.ts';
 
 /** The log position up to which the state of a partition is applied. Both are 0 before the first entry. */
 export interface StateProgress {
@@ -43,14 +44,18 @@ export interface StateView {
 export interface StateStore {
   /** As of the last durable `apply` or `load`. Both values are 0 after an interrupted `load`. */
   progress(partition: number): Promise<StateProgress>;
-  /** Applies the changes in order and records `progress`, in one atomic, fsynced batch. */
-  apply(partition: number, changes: readonly StateChange[], progress: StateProgress): Promise<void>;
+  /** Applies the changes in order and records `progress` and `binding`, in one atomic, fsynced batch. */
+  apply(partition: number, changes: readonly StateChange[], progress: StateProgress, binding?: Binding): Promise<void>;
   view(partition: number): Promise<StateView>;
   /**
    * Replaces the whole state of a partition with these pairs, which are sorted by key. If it is interrupted, or `pairs`
    * rejects, the state is left empty, with progress 0.
    */
-  load(partition: number, pairs: AsyncIterable<StatePair>, progress: StateProgress): Promise<void>;
+  load(partition: number, pairs: AsyncIterable<StatePair>, progress: StateProgress, binding?: Binding): Promise<void>;
+  /** The last binding that `apply` or `load` recorded, if any. */
+  binding(partition: number): Promise<Binding | undefined>;
+  /** Deletes the state of a partition, with its progress and binding. */
+  clear(partition: number): Promise<void>;
   /** The last value saved by `saveNote`. `undefined` if there is none, or the store was deleted since. */
   note(): Promise<Uint8Array | undefined>;
   /** Replaces the node-local data that is stored next to the state. Atomic, and durable when it resolves. */

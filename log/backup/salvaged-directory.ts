@@ -15,7 +15,7 @@ import { overlayDisk } from '../inspect/overlay-disk.ts';
 import { findBackup } from './generations.ts';
 import type { BackupManifest } from './manifest.ts';
 import type { BackupSource } from './reading.ts';
-import { indexedOffset } from './salvaged-keys.ts';
+import { foreignKeysError, indexedOffset } from './salvaged-keys.ts';
 import { SalvagedLog } from './salvaged-log.ts';
 import { SalvagedSnapshots } from './salvaged-snapshots.ts';
 import { BACKUP_NODE } from './saving.ts';
@@ -102,7 +102,9 @@ export class SalvagedDirectory {
     }
     const keys = { disk: this.#disk, path: this.dataPath, partition };
     const log = SalvagedLog.ofStorage(this.path, storage);
-    return { log, storage, snapshots: new SalvagedSnapshots(snapshots, log, keys), indexedOffset: await indexedOffset(keys) };
+    const foreign = await foreignKeysError(keys, { cluster: this.cluster, log });
+    const salvaged = new SalvagedSnapshots(snapshots, log, keys, foreign);
+    return { log, storage, snapshots: salvaged, indexedOffset: foreign === undefined ? await indexedOffset(keys) : 0 };
   }
 
   close(): Promise<void> {

@@ -5,11 +5,13 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { whyForeign } from '../../consensus/ports/binding.ts';
 import type { Disk } from '../../consensus/ports/disk.ts';
 import type { KeyRows } from '../../consensus/vocabulary/key-rows.ts';
 import { listIfExists } from '../data-directory.ts';
 import { corrupt, hasCode, LogError } from '../format/errors.ts';
 import { runFiles } from '../inspect/run-files.ts';
+import { readBinding } from '../keys/binding-file.ts';
 import { mergeRows } from '../keys/row-order.ts';
 import { Run } from '../keys/run.ts';
 import { manifestName } from '../keys/run-directory.ts';
@@ -17,6 +19,7 @@ import { type Manifest, readManifest } from '../keys/run-manifest.ts';
 import { KEY_INDEX_DIRECTORY, KEY_RUNS_DIRECTORY } from '../level/directories.ts';
 import { openLevelKeyIndex } from '../level/level-key-index.ts';
 import { createScratchCopy } from '../level/scratch-copy.ts';
+import type { SalvagedLog } from './salvaged-log.ts';
 
 /** A merge compares all of its inputs for each row, so the hundreds of runs of a large index are merged as a tree. */
 const MERGE_WIDTH = 8;
@@ -68,6 +71,18 @@ export async function indexedOffset({ disk, path, partition }: Omit<WantedKeys, 
     if (error instanceof LogError || hasCode(error, 'ENOENT') || hasCode(error, 'EIO')) return 0;
     throw error;
   }
+}
+
+/** Returns a `CORRUPT` error if the binding of the key index contradicts the cluster or the log. */
+export async function foreignKeysError(
+  { disk, path, partition }: Omit<WantedKeys, 'throughOffset'>,
+  { cluster, log }: { readonly cluster: string; readonly log: SalvagedLog },
+): Promise<LogError | undefined> {
+  const binding = await readBinding(runFiles(disk, `${path}/${KEY_INDEX_DIRECTORY}/${KEY_RUNS_DIRECTORY}`), partition);
+  if (binding === undefined) return undefined;
+  const isKnown = binding.index >= log.base.index && log.knownUpTo(binding.index) === binding.index;
+  const why = whyForeign(binding, { cluster, digest: isKnown ? await log.digestAt(binding.index) : undefined });
+  return why === undefined ? undefined : corrupt(`the key index belongs to another history: ${why}`, { file: path });
 }
 
 function checkReaches(appliedOffset: number, throughOffset: number): void {

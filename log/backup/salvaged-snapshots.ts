@@ -26,8 +26,8 @@ export interface UnusableSnapshot {
 const SEARCHED_ENTRIES_MAX = 1000;
 
 /**
- * The key index does not record its cluster, so one that was copied from another cluster, or from the time before a
- * restore, passes every checksum. It is detected by looking up a recent named key of the log in it.
+ * The key index of an earlier version has no binding, so one that was copied from another cluster, or from the time
+ * before a restore, passes every check. It is detected by looking up a recent named key of the log in it.
  */
 interface SampleKey {
   readonly id: Uint8Array;
@@ -47,7 +47,8 @@ export class SalvagedSnapshots {
   #keyIndexDamage: LogError | undefined;
 
   /** The complete snapshots in `stores` must have been verified. Thin ones are verified when they are completed. */
-  constructor(stores: SnapshotStores, log: SalvagedLog, keys: Omit<WantedKeys, 'throughOffset'>) {
+  constructor(stores: SnapshotStores, log: SalvagedLog, keys: Omit<WantedKeys, 'throughOffset'>, keyIndexDamage?: LogError) {
+    this.#keyIndexDamage = keyIndexDamage;
     this.all = allSnapshots(stores);
     this.#stores = stores;
     this.#log = log;

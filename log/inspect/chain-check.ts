@@ -43,6 +43,8 @@ export class ChainCheck {
   #hole: Hole | undefined;
   #entries = 0;
   #transactions = 0;
+  /** Called with each entry whose checksums hold. */
+  onEntry: ((entry: EntryBody) => void) | undefined;
 
   /** `start` is the state of the log before its first entry. `wanted` lists the indexes to record in `digests`. */
   constructor(start: LogEnd, wanted: readonly number[]) {
@@ -103,6 +105,7 @@ export class ChainCheck {
       const { index } = header;
       findings.push({ ...entriesFinding(location), bytes: frame.payload.length, from: index, to: index, what });
     }
+    if (frame.payloadChecksumHolds) this.onEntry?.(body);
     this.#entries++;
     this.#transactions += header.count;
     this.#end = {

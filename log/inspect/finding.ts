@@ -22,6 +22,7 @@ export type FindingCode =
   | 'SEAL'
   | 'SNAPSHOT'
   | 'KEY_INDEX'
+  | 'STATE'
   | 'UNREADABLE'
   | 'FOREIGN_FILE'
   | 'UNFINISHED';

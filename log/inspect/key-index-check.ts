@@ -1,6 +1,7 @@
 // Verifies the sorted runs of one partition's key index without modifying them or taking the lock. If a compacted log
 // has only thin snapshots, these files are the node's only copy of the named keys.
 import type { Disk } from '../../consensus/ports/disk.ts';
+import type { KeyRows } from '../../consensus/vocabulary/key-rows.ts';
 import { listIfExists } from '../data-directory.ts';
 import { Run } from '../keys/run.ts';
 import { manifestName, type RunFiles, runName } from '../keys/run-directory.ts';
@@ -49,18 +50,18 @@ export async function* checkKeyIndex(disk: Disk, { path, partition, offset }: Ke
   }
 }
 
-async function manifestOf(directory: RunFiles, partition: number): Promise<Manifest | undefined> {
+export async function manifestOf(directory: RunFiles, partition: number): Promise<Manifest | undefined> {
   const names = await listIfExists(directory.disk, directory.path);
   return names?.includes(manifestName(partition)) ? readManifest(directory, partition) : undefined;
 }
 
-async function verifyRun(location: RunLocation, info: RunInfo): Promise<void> {
+/** Reads a whole run, and passes its rows to `onRows`. */
+export async function verifyRun(location: RunLocation, info: RunInfo, onRows?: (rows: KeyRows) => void): Promise<void> {
   const run = await Run.open(location, info);
   try {
-    for (const pieces of [run.file.chunks(), run.file.summaryPieces(info.summaryCrc)]) {
-      for await (const _ of pieces) {
-        // Reading verifies the checksums.
-      }
+    for await (const rows of run.file.chunks()) onRows?.(rows);
+    for await (const _ of run.file.summaryPieces(info.summaryCrc)) {
+      // Reading verifies the checksum.
     }
   } finally {
     await run.release();

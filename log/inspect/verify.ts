@@ -1,11 +1,13 @@
 // Verifies a whole data directory without modifying it: the node's files, and each partition's hard state, segments,
-// digest chain, base and snapshots. It is independent of the recovery code. It reads the key index only if a
-// compacted log depends on it. It does not open the state store, which the node checks itself.
+// digest chain, base and snapshots. It is independent of the recovery code. It checks that the key index and the
+// state belong to the log, and verifies the key index's checksums only if a compacted log depends on it.
+import type { Binding } from '../../consensus/ports/binding.ts';
 import type { Disk } from '../../consensus/ports/disk.ts';
 import type { SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import { equalBytes } from '../format/bytes.ts';
 import { endOf } from '../format/log-end.ts';
 import { verifySnapshotFile } from '../snapshots/snapshot-reader.ts';
+import { BindingCheck } from './binding-check.ts';
 import { ChainCheck, type ChainEnd } from './chain-check.ts';
 import { type Finding, findingOf, NEXT } from './finding.ts';
 import { takeInventory } from './inventory.ts';
@@ -29,6 +31,8 @@ export interface VerifiedPartition {
 export interface VerifyOptions {
   /** Verifies only this partition. */
   readonly partition?: number | undefined;
+  /** The bindings of the state store, by partition. The caller reads them, because that needs LevelDB. */
+  readonly stateBindings?: ReadonlyMap<number, Binding> | undefined;
   /** Called after each file with its size. */
   readonly progress?: ((bytes: number) => void) | undefined;
 }
@@ -47,7 +51,7 @@ export async function* verifyDirectory(
   const verified: VerifiedPartition[] = [];
   for (const partition of inventory.partitions) {
     if (options.partition !== undefined && options.partition !== partition.partition) continue;
-    verified.push(yield* verifyPartition(disk, partition, { ...options, path }));
+    verified.push(yield* verifyPartition(disk, partition, { ...options, path, cluster: inventory.genesis?.clusterId }));
   }
   return verified;
 }
@@ -55,7 +59,7 @@ export async function* verifyDirectory(
 async function* verifyPartition(
   disk: Disk,
   inventory: PartitionInventory,
-  { progress, path }: VerifyOptions & { readonly path: string },
+  { progress, path, cluster, stateBindings }: VerifyOptions & { readonly path: string; readonly cluster: string | undefined },
 ): AsyncGenerator<Finding, VerifiedPartition, undefined> {
   const { partition, base, incarnation } = inventory;
   yield* inventory.findings;
@@ -68,10 +72,9 @@ async function* verifyPartition(
     else snapshots.push(checked);
     progress?.('severity' in checked ? 0 : checked.bytes);
   }
-  const chain = new ChainCheck(
-    endOf(base),
-    snapshots.map(({ index }) => index),
-  );
+  const bindings = await BindingCheck.open(disk, { path, partition, cluster, state: stateBindings?.get(partition) });
+  const chain = new ChainCheck(endOf(base), [...snapshots.map(({ index }) => index), ...bindings.indexes]);
+  chain.onEntry = (entry) => bindings.addEntry(entry);
   const live = inventory.segments.filter(({ state }) => state === 'live');
   for (const segment of live) {
     if (incarnation === undefined) break;
@@ -80,6 +83,7 @@ async function* verifyPartition(
   }
   yield* chain.finish();
   yield* checkSnapshots(inventory, snapshots, chain);
+  yield* bindings.findings(chain.digests);
   const offset = keyOffsetNeeded(base.index, snapshots);
   if (offset > 0) yield* checkKeyIndex(disk, { path, partition, offset });
   const { entries, transactions } = chain.mark;

@@ -1,8 +1,9 @@
 // The key index of a node's data directory: LevelDB in cluster format 1, sorted runs in format 2, and the online
 // migration between them (docs/internals/key-index.md). LevelDB always stays open, because it holds the directory lock
 // and the format version.
+import type { Binding } from '../../consensus/ports/binding.ts';
 import type { ClusterFormat } from '../../consensus/ports/cluster-format.ts';
-import type { KeyBatching, NamedKeysView } from '../../consensus/ports/key-index.ts';
+import type { KeyBatching, KeyIndex, NamedKeysView } from '../../consensus/ports/key-index.ts';
 import type { KeyRows } from '../../consensus/vocabulary/key-rows.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
 import { KEY_RUNS_DIRECTORY } from '../level/directories.ts';
@@ -27,7 +28,7 @@ export interface KeyIndexStats {
   readonly levelKeys: number;
 }
 
-export class NodeKeyIndex implements VersionedKeyIndex {
+export class NodeKeyIndex implements KeyIndex, VersionedKeyIndex {
   readonly #level: LevelKeys;
   readonly #runs: RunKeyIndex;
   readonly #onMigrated: (partition: number) => void;
@@ -117,6 +118,15 @@ export class NodeKeyIndex implements VersionedKeyIndex {
         },
       };
     });
+  }
+
+  /** The binding is stored next to the runs in both formats, because earlier versions reject unknown keys in LevelDB. */
+  binding(partition: number): Promise<Binding | undefined> {
+    return this.#runs.binding(partition);
+  }
+
+  bind(partition: number, binding: Binding | undefined): Promise<void> {
+    return this.#runs.bind(partition, binding);
   }
 
   stats(): KeyIndexStats {

@@ -26,6 +26,10 @@ export function manifestName(partition: number): string {
   return `${String(partition).padStart(4, '0')}.manifest`;
 }
 
+export function bindingName(partition: number): string {
+  return `${String(partition).padStart(4, '0')}.binding`;
+}
+
 export function runName(partition: number, number: number): string {
   return `${String(partition).padStart(4, '0')}-${String(number).padStart(10, '0')}.run`;
 }

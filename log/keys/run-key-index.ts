@@ -1,16 +1,18 @@
 // The key index as immutable sorted runs (docs/internals/key-index.md). Opening reads only the manifests. Filters load
 // in the background, and blocks are verified when they are read and by the scrubber.
+import type { Binding } from '../../consensus/ports/binding.ts';
 import type { KeyBatching, KeyIndex } from '../../consensus/ports/key-index.ts';
 import { checkInteger } from '../../consensus/vocabulary/assert.ts';
 import type { KeyRows } from '../../consensus/vocabulary/key-rows.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
 import { asLogError, hasCode } from '../format/errors.ts';
+import { readBinding, writeBinding } from './binding-file.ts';
 import { PartitionRuns, type RunsView } from './partition-runs.ts';
 import { RunDirectory, type RunDirectoryOptions, runName } from './run-directory.ts';
 import { readManifest } from './run-manifest.ts';
 
 const MANIFEST = /^(\d+)\.manifest$/;
-const OWN_FILE = /^\d+(\.manifest\.tmp|-\d+\.run)$/;
+const OWN_FILE = /^\d+(\.(manifest|binding)\.tmp|-\d+\.run)$/;
 /** Delays the scrubber's first round, so that it does not compete with startup for the disk. */
 const SCRUB_DELAY_MS = 10_000;
 
@@ -87,6 +89,14 @@ export class RunKeyIndex implements KeyIndex {
     checkInteger(appliedOffset, 0, 'the applied offset of a load');
     // Errors are not wrapped, so that the caller can recognize those thrown by `chunks`.
     await this.directory.track(() => this.partition(partition).load(chunks, appliedOffset));
+  }
+
+  binding(partition: number): Promise<Binding | undefined> {
+    return this.directory.call(() => readBinding(this.directory, partition));
+  }
+
+  bind(partition: number, binding: Binding | undefined): Promise<void> {
+    return this.directory.call(() => writeBinding(this.directory, partition, binding));
   }
 
   /** Cancels the merges and writes in progress. Idempotent. */

@@ -4,7 +4,7 @@
 // even by kill -9.
 
 import type { ClusterFormat } from '../../consensus/ports/cluster-format.ts';
-import type { KeyIndex, NamedKeysView } from '../../consensus/ports/key-index.ts';
+import type { KeyStore, NamedKeysView } from '../../consensus/ports/key-index.ts';
 import { assert, checkInteger } from '../../consensus/vocabulary/assert.ts';
 import { ID_BYTES, uint32At } from '../../consensus/vocabulary/batch.ts';
 import { isAscending, KEY_ROW_BYTES, type KeyRows, keyCountOf, keyOffsetAt, lastIdOf } from '../../consensus/vocabulary/key-rows.ts';
@@ -41,7 +41,7 @@ interface Progress {
 const NO_PROGRESS: Progress = { appliedOffset: 0, keys: 0 };
 
 /** The version of the index is the cluster format. Releases before 0.2.0 check it before they open anything else. */
-export interface VersionedKeyIndex extends KeyIndex {
+export interface VersionedKeyIndex extends KeyStore {
   readonly format: ClusterFormat;
   /** Raises the format to 2. Durable before it resolves. Idempotent. */
   raiseFormat(): Promise<void>;

@@ -2,6 +2,7 @@
 // over key and value. Every batch is fsynced, even during a load, because LevelDB rotates its log without an fsync and
 // could lose an earlier batch while keeping a later one. The driver decides what to write and when.
 
+import type { Binding } from '../../consensus/ports/binding.ts';
 import { compareKeys } from '../../consensus/ports/snapshot-records.ts';
 import type { StateChange, StatePair, StateProgress, StateStore, StateView } from '../../consensus/ports/state-store.ts';
 import { assert, checkInteger } from '../../consensus/vocabulary/assert.ts';
@@ -12,10 +13,11 @@ import {
   STORE_LOAD_BYTES,
   STORE_LOAD_PAIRS,
 } from '../../consensus/vocabulary/limits.ts';
+import { BINDING_BYTES, decodeBinding, encodeBinding } from '../format/binding-codec.ts';
 import { getUint64, setUint64, viewOf } from '../format/bytes.ts';
 import { LevelStateView } from './level-state-view.ts';
 import { LevelStore, partitionKey, putSealed, type StoreOperation, type StoreSnapshot } from './level-store.ts';
-import { pairKey, pairRange } from './state-keys.ts';
+import { bindingKey, pairKey, pairRange } from './state-keys.ts';
 
 const VERSION = 1;
 const VERSION_BYTES = 1;
@@ -57,7 +59,7 @@ class LevelStateStore implements StateStore {
   async recover(): Promise<void> {
     for (let partition = 1; partition <= PARTITIONS_MAX; partition++) {
       const progress = await this.#readProgress(partition);
-      if (progress?.index === 0) await this.#clear(partition);
+      if (progress?.index === 0) await this.clear(partition);
       else if (progress !== undefined) this.#progress.set(partition, progress);
     }
   }
@@ -66,16 +68,21 @@ class LevelStateStore implements StateStore {
     return this.#progress.get(partition) ?? NO_PROGRESS;
   }
 
-  async apply(partition: number, changes: readonly StateChange[], progress: StateProgress): Promise<void> {
+  async apply(partition: number, changes: readonly StateChange[], progress: StateProgress, binding?: Binding): Promise<void> {
     checkProgress(progress);
     const before = this.#progress.get(partition) ?? NO_PROGRESS;
     assert(progress.index >= before.index, 'the index of the state never decreases');
     assert(progress.offset >= before.offset, 'the offset of the state never decreases');
     await this.#write(
       partition,
-      changes.map((change) => operationOf(partition, change)),
+      [...changes.map((change) => operationOf(partition, change)), ...bindingOperations(partition, binding)],
       progress,
     );
+  }
+
+  async binding(partition: number): Promise<Binding | undefined> {
+    const bytes = await this.#store.get(bindingKey(partition), { payloadBytes: BINDING_BYTES });
+    return bytes === undefined ? undefined : decodeBinding(bytes);
   }
 
   async view(partition: number): Promise<StateView> {
@@ -89,9 +96,9 @@ class LevelStateStore implements StateStore {
     }
   }
 
-  async load(partition: number, pairs: AsyncIterable<StatePair>, progress: StateProgress): Promise<void> {
+  async load(partition: number, pairs: AsyncIterable<StatePair>, progress: StateProgress, binding?: Binding): Promise<void> {
     checkProgress(progress);
-    await this.#clear(partition);
+    await this.clear(partition);
     try {
       await this.#write(partition, [], NO_PROGRESS);
       let previous: Uint8Array | undefined;
@@ -107,10 +114,10 @@ class LevelStateStore implements StateStore {
         operations = [];
         bytes = 0;
       }
-      await this.#write(partition, operations, progress);
+      await this.#write(partition, [...operations, ...bindingOperations(partition, binding)], progress);
     } catch (error) {
       // Report the original error. The next startup deletes anything that remains.
-      await this.#clear(partition).catch(() => undefined);
+      await this.clear(partition).catch(() => undefined);
       throw error;
     }
   }
@@ -142,9 +149,9 @@ class LevelStateStore implements StateStore {
   }
 
   /** Sets the progress to 0, so that recovery can finish after a crash, then deletes the pairs and the progress key. */
-  async #clear(partition: number): Promise<void> {
+  async clear(partition: number): Promise<void> {
     if ((await this.#readProgress(partition)) === undefined) return;
-    await this.#write(partition, [], NO_PROGRESS);
+    await this.#write(partition, [{ type: 'del', key: bindingKey(partition) }], NO_PROGRESS);
     for await (const keys of this.#store.keys({ ...pairRange(partition), batchSize: STORE_LOAD_PAIRS })) {
       await this.#store.write(keys.map((key) => ({ type: 'del', key })));
     }
@@ -164,6 +171,10 @@ function operationOf(partition: number, { key, value }: StateChange): StoreOpera
   if (value === undefined) return { type: 'del', key: stored };
   assert(value.length <= STATE_VALUE_BYTES_MAX, 'a state value is within its limit');
   return putSealed(stored, value);
+}
+
+function bindingOperations(partition: number, binding: Binding | undefined): StoreOperation[] {
+  return binding === undefined ? [] : [putSealed(bindingKey(partition), encodeBinding(binding))];
 }
 
 function encodeProgress({ index, offset }: StateProgress): Uint8Array {

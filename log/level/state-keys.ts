@@ -9,6 +9,11 @@ import { PARTITION_BYTES, partitionKey, putPartition, storeBytes } from './level
 const PAIR_MARK = 1;
 const PREFIX_BYTES = PARTITION_BYTES + 1;
 
+/** The key of a partition's binding. It precedes the range of the pairs, so earlier versions never read it. */
+export function bindingKey(partition: number): Uint8Array {
+  return Uint8Array.of(...partitionKey(partition), 0);
+}
+
 export function pairKey(partition: number, key: Uint8Array): Uint8Array {
   const bytes = storeBytes(PREFIX_BYTES + key.length);
   putPartition(bytes, partition);

@@ -1,4 +1,5 @@
 // An in-memory index of named keys, for ephemeral nodes.
+import type { Binding } from '../../consensus/ports/binding.ts';
 import type { KeyBatching, KeyIndex, NamedKeysView } from '../../consensus/ports/key-index.ts';
 import { assert, checkInteger } from '../../consensus/vocabulary/assert.ts';
 import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
@@ -16,6 +17,7 @@ export class PartitionKeys {
   /** One row per key, by id. Rows are never modified. */
   readonly rows = new Map<string, KeyRows>();
   appliedOffset = 0;
+  binding: Binding | undefined;
 
   add(chunks: readonly KeyRows[], appliedOffset: number): void {
     for (const chunk of chunks) {
@@ -28,6 +30,7 @@ export class PartitionKeys {
   clear(): void {
     this.rows.clear();
     this.appliedOffset = 0;
+    this.binding = undefined;
   }
 
   has(id: Uint8Array): boolean {
@@ -72,6 +75,10 @@ export function memoryKeyIndex(keysOf = perPartition(() => new PartitionKeys()))
       const keys = keysOf(partition);
       keys.clear();
       keys.add(await collectAscendingRows(chunks), appliedOffset);
+    },
+    binding: async (partition) => keysOf(partition).binding,
+    async bind(partition, binding) {
+      keysOf(partition).binding = binding;
     },
     close: async () => undefined,
   };

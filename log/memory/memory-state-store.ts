@@ -1,4 +1,5 @@
 // An in-memory state store for all partitions, for ephemeral nodes.
+import type { Binding } from '../../consensus/ports/binding.ts';
 import type { StateChange, StatePair, StateProgress, StateStore, StateView } from '../../consensus/ports/state-store.ts';
 import { assert } from '../../consensus/vocabulary/assert.ts';
 import { bytesOf, inOrder, perPartition, textOf } from './maps.ts';
@@ -8,6 +9,7 @@ type Pairs = Map<string, Uint8Array>;
 /** The state of one partition. It is copied on write while views are open, so they keep a stable snapshot. */
 export class PartitionState {
   progress: StateProgress = { index: 0, offset: 0 };
+  binding: Binding | undefined;
   #pairs: Pairs = new Map();
   #ordered: [string, Uint8Array][] | undefined;
   #views = 0;
@@ -19,12 +21,13 @@ export class PartitionState {
 
   clear(): void {
     this.progress = { index: 0, offset: 0 };
+    this.binding = undefined;
     this.#pairs = new Map();
     this.#ordered = undefined;
     this.#views = 0;
   }
 
-  change(changes: readonly StateChange[], progress: StateProgress): void {
+  change(changes: readonly StateChange[], progress: StateProgress, binding = this.binding): void {
     if (this.#views > 0 && changes.length > 0) {
       this.#pairs = new Map(this.#pairs);
       this.#views = 0;
@@ -35,6 +38,7 @@ export class PartitionState {
     }
     if (changes.length > 0) this.#ordered = undefined;
     this.progress = progress;
+    this.binding = binding;
   }
 
   view(): StateView {
@@ -68,19 +72,21 @@ export function memoryStateStore(stateOf = perPartition(() => new PartitionState
   let savedNote: Uint8Array | undefined;
   return {
     progress: async (partition) => stateOf(partition).progress,
-    async apply(partition, changes, progress) {
+    async apply(partition, changes, progress, binding) {
       const state = stateOf(partition);
       const { index, offset } = state.progress;
       assert(progress.index >= Math.max(1, index) && progress.offset >= offset, 'the applied position of the state never decreases');
-      state.change(changes, progress);
+      state.change(changes, progress, binding);
     },
     view: async (partition) => stateOf(partition).view(),
-    async load(partition, pairs, progress) {
+    async load(partition, pairs, progress, binding) {
       assert(progress.index >= 1, 'a loaded state has an index of at least 1');
       const state = stateOf(partition);
       state.clear();
-      state.change(await collectAscendingPairs(pairs), progress);
+      state.change(await collectAscendingPairs(pairs), progress, binding);
     },
+    binding: async (partition) => stateOf(partition).binding,
+    clear: async (partition) => stateOf(partition).clear(),
     note: async () => savedNote?.slice(),
     async saveNote(note) {
       savedNote = note.slice();

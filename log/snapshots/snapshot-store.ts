@@ -92,6 +92,11 @@ class DirectorySnapshotStore implements SnapshotStore {
     return [...this.#damaged].map(([index, why]) => ({ index, why })).sort((left, right) => right.index - left.index);
   }
 
+  quarantine(index: number, why: string): void {
+    this.#valid.delete(index);
+    this.#damaged.set(index, why);
+  }
+
   async create(header: SnapshotHeader): Promise<SnapshotWriter> {
     const location = this.#begin(header);
     try {
@@ -229,10 +234,7 @@ class DirectorySnapshotStore implements SnapshotStore {
     if (!isDamage(error)) return asLogError('cannot read the snapshot', path, error);
     const damage = error instanceof LogError ? error : snapshotDamaged('it cannot be read', path, 0, error);
     // Another snapshot with the same index may have replaced this one meanwhile.
-    if (this.#valid.get(info.index) === info) {
-      this.#valid.delete(info.index);
-      this.#damaged.set(info.index, damage.message);
-    }
+    if (this.#valid.get(info.index) === info) this.quarantine(info.index, damage.message);
     return damage;
   }
 

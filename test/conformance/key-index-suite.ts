@@ -1,8 +1,8 @@
-// The conformance suite for `KeyIndex`.
+// The conformance suite for `KeyStore`.
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
-import type { KeyIndex } from '../../consensus/ports/key-index.ts';
+import type { KeyStore } from '../../consensus/ports/key-index.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
 import { chunksOf, keysOf, packKeys } from '../support/key-rows.ts';
 import { type On, suiteOf } from './suite.ts';
@@ -20,9 +20,9 @@ export function keyRecord(offset: number, isVoid = false): NamedKeyRecord {
 }
 
 /** Registers the tests of one implementation. */
-export const keyIndexSuite = suiteOf<KeyIndex>('key index', putTests, readAllTests, loadTests);
+export const keyIndexSuite = suiteOf<KeyStore>('key index', putTests, readAllTests, loadTests);
 
-function putTests(on: On<KeyIndex>): void {
+function putTests(on: On<KeyStore>): void {
   describe('putting', () => {
     on('an empty index has no keys, and its applied offset is 0', async (index) => {
       assert.deepEqual(await index.getMany(1, [keyId(1), keyId(2)]), [undefined, undefined]);
@@ -89,7 +89,7 @@ function putTests(on: On<KeyIndex>): void {
   });
 }
 
-function readAllTests(on: On<KeyIndex>): void {
+function readAllTests(on: On<KeyStore>): void {
   describe('reading all', () => {
     on('a view returns all keys sorted by id, as of its applied offset, despite later puts', async (index) => {
       await index.put(1, packKeys([7, 3, 9].map((number) => ({ id: keyId(number), record: keyRecord(number, number === 9) }))), 9);
@@ -118,7 +118,7 @@ function readAllTests(on: On<KeyIndex>): void {
   });
 }
 
-function loadTests(on: On<KeyIndex>): void {
+function loadTests(on: On<KeyStore>): void {
   describe('loading', () => {
     on('a load replaces all keys of one partition, and survives a reopen', async (index, reopen) => {
       await index.put(1, packKeys([4, 5, 6].map((number) => ({ id: keyId(number), record: keyRecord(number) }))), 6);

@@ -3,7 +3,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { KeyIndex } from '../../consensus/ports/key-index.ts';
+import type { KeyStore } from '../../consensus/ports/key-index.ts';
 import { nodeDisk } from '../../log/disk/node-disk.ts';
 import { NodeKeyIndex } from '../../log/keys/node-key-index.ts';
 import { RunKeyIndex } from '../../log/keys/run-key-index.ts';
@@ -12,7 +12,7 @@ import { memoryKeyIndex } from '../../log/memory/memory-key-index.ts';
 import { runOptions } from '../support/key-runs.ts';
 import { keyIndexSuite } from './key-index-suite.ts';
 
-function suiteOnDisk(name: string, open: (path: string) => Promise<KeyIndex>): void {
+function suiteOnDisk(name: string, open: (path: string) => Promise<KeyStore>): void {
   keyIndexSuite(name, async () => {
     const directory = await mkdtemp(join(tmpdir(), 'ledgerline-keys-'));
     let index = await open(`${directory}/keys`);

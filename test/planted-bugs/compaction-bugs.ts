@@ -56,9 +56,9 @@ export const COMPACTION_BUGS = {
   'thin-snapshot-outlives-its-keys': {
     story: 'A node starts from a thin snapshot after its key index was deleted, and forgets the earlier keys.',
     file: 'consensus/node/start.js',
-    find: 'await dropThinSnapshotsWithoutKeys(context, log, applied.indexedThrough);',
+    find: 'await dropThinSnapshotsWithoutKeys(context, log, checked);',
     replace:
-      'const thin = snapshots.thin.list()[0]; if (thin && progressOf(thin).offset > applied.indexedThrough) await keyIndex.load(partition, (async function* () {})(), progressOf(thin).offset);',
+      'const thin = snapshots.thin.list()[0]; if (thin && progressOf(thin).offset > checked.applied.indexedThrough) await keyIndex.load(partition, (async function* () {})(), progressOf(thin).offset);',
     simulator: ['exactly-once', 'answer', 'state'],
   },
 } as const satisfies Readonly<Record<string, Bug>>;

@@ -2,6 +2,7 @@
 import type { Bug } from './bug.ts';
 
 const FAULTS = 'unit/log/keys/run-faults';
+const DERIVED = 'unit/consensus/node/state/derived-data';
 const POWER_CUT = `${FAULTS}: a power cut in any call of a put, a merge or a load loses no acknowledged key`;
 
 export const KEY_INDEX_BUGS = {
@@ -46,5 +47,19 @@ export const KEY_INDEX_BUGS = {
     find: 'return !hasManifest || levelOffset > 0;',
     replace: 'return !hasManifest;',
     unit: 'unit/log/keys/node-key-index: the fixture of an unfinished migration opens whole, and finishes',
+  },
+  'key-index-of-another-history': {
+    story: 'A node trusts a key index without comparing its chain digest with the log, and forgets its own keys.',
+    file: 'consensus/node/state/derived-data.js',
+    find: 'whyForeign(keysBinding, { cluster, digest: keysDigest })',
+    replace: 'whyForeign(keysBinding, { cluster })',
+    unit: `${DERIVED}: a key index of another history is rebuilt`,
+  },
+  'unbound-key-index-trusted': {
+    story: 'A node adopts a key index without a current binding, although its keys differ from the log.',
+    file: 'consensus/node/state/derived-data.js',
+    find: 'keysBinding?.offset === indexedThrough',
+    replace: 'true',
+    unit: `${DERIVED}: a key index without a current binding is rebuilt if it lacks the key of offset 2`,
   },
 } as const satisfies Readonly<Record<string, Bug>>;

@@ -362,8 +362,9 @@ export const NODE_BUGS = {
   'state-ahead-of-its-progress': {
     story: 'The state is ahead of its recorded progress, so a read reports an offset at which that state never existed.',
     file: 'consensus/node/state/state-applier.js',
-    find: 'await stateStore.apply(partition, changes, progress);',
-    replace: 'await stateStore.apply(partition, changes, { ...progress, offset: Math.max(this.progress.offset, progress.offset - 1) });',
+    find: 'await stateStore.apply(partition, changes, progress, binding);',
+    replace:
+      'await stateStore.apply(partition, changes, { ...progress, offset: Math.max(this.progress.offset, progress.offset - 1) }, binding);',
     simulator: ['state', 'linearizability'],
   },
   'delete-puts-nothing': {

@@ -2,6 +2,7 @@
 // behaviour.
 
 import type { Random } from '../../cmd/shared/random.ts';
+import type { Binding } from '../../consensus/ports/binding.ts';
 import type { KeyIndex, NamedKeysView } from '../../consensus/ports/key-index.ts';
 import { checkInteger } from '../../consensus/vocabulary/assert.ts';
 import type { KeyRows } from '../../consensus/vocabulary/key-rows.ts';
@@ -58,6 +59,15 @@ export class SimKeyIndex implements KeyIndex {
 
   appliedOffset(partition: number): Promise<number> {
     return this.#read(partition, (keys) => keys.appliedOffset);
+  }
+
+  /** Bindings take no simulated time, so that they do not affect the history. */
+  async binding(partition: number): Promise<Binding | undefined> {
+    return this.#level.partition(partition).binding;
+  }
+
+  async bind(partition: number, binding: Binding | undefined): Promise<void> {
+    this.#level.partition(partition).binding = binding;
   }
 
   close(): Promise<void> {

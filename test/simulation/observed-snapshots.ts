@@ -30,6 +30,10 @@ export class ObservedSnapshots implements SnapshotStore {
     return this.#inner.damaged();
   }
 
+  quarantine(index: number, why: string): void {
+    this.#inner.quarantine(index, why);
+  }
+
   async create(header: SnapshotHeader): Promise<SnapshotWriter> {
     const writer = await this.#inner.create(header);
     return {

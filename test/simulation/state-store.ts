@@ -1,6 +1,7 @@
 // The state store of a simulated node: the in-memory store, with LevelDB's latency and crash behaviour.
 
 import type { Random } from '../../cmd/shared/random.ts';
+import type { Binding } from '../../consensus/ports/binding.ts';
 import type { StateChange, StatePair, StateProgress, StateStore, StateView } from '../../consensus/ports/state-store.ts';
 import { assert } from '../../consensus/vocabulary/assert.ts';
 import { collectAscendingPairs } from '../../log/memory/memory-state-store.ts';
@@ -27,11 +28,11 @@ export class SimStateStore implements StateStore {
     return this.#level.partition(partition).progress;
   }
 
-  async apply(partition: number, changes: readonly StateChange[], progress: StateProgress): Promise<void> {
+  async apply(partition: number, changes: readonly StateChange[], progress: StateProgress, binding?: Binding): Promise<void> {
     const at = this.#level.partition(partition).progress;
     assert(progress.index >= Math.max(1, at.index) && progress.offset >= at.offset, 'the position of the state never decreases');
     const copied = changes.map(({ key, value }) => ({ key: key.slice(), value: value?.slice() }));
-    await this.#level.write(() => this.#level.partition(partition).change(copied, progress));
+    await this.#level.write(() => this.#level.partition(partition).change(copied, progress, binding));
   }
 
   /** As in production, the snapshot is taken immediately, and reads from it take time. */
@@ -55,11 +56,19 @@ export class SimStateStore implements StateStore {
     );
   }
 
-  async load(partition: number, pairs: AsyncIterable<StatePair>, progress: StateProgress): Promise<void> {
+  async load(partition: number, pairs: AsyncIterable<StatePair>, progress: StateProgress, binding?: Binding): Promise<void> {
     assert(progress.index >= 1, 'a loaded state has an index of at least 1');
-    await this.#level.write(() => this.#level.partition(partition).clear());
+    await this.clear(partition);
     const loaded = await collectAscendingPairs(pairs);
-    await this.#level.write(() => this.#level.partition(partition).change(loaded, progress));
+    await this.#level.write(() => this.#level.partition(partition).change(loaded, progress, binding));
+  }
+
+  async binding(partition: number): Promise<Binding | undefined> {
+    return this.#level.partition(partition).binding;
+  }
+
+  clear(partition: number): Promise<void> {
+    return this.#level.write(() => this.#level.partition(partition).clear());
   }
 
   /** Notes take no simulated time, so that they do not affect the history. */

@@ -24,6 +24,7 @@ export class TestKeys extends PartitionKeys {
   restore(source: TestKeys): this {
     this.clear();
     this.add([...source.rows.values()], source.appliedOffset);
+    this.binding = source.binding;
     return this;
   }
 }
@@ -57,7 +58,7 @@ export class TestState extends PartitionState {
   restore(source: TestState): this {
     const changes = [...source.pairs].map(([key, value]) => ({ key: keyOf(key), value }));
     this.clear();
-    this.change(changes, source.progress);
+    this.change(changes, source.progress, source.binding);
     return this;
   }
 }
@@ -66,11 +67,11 @@ export function testStateStore(stateOf: (partition: number) => TestState): State
   const store = memoryStateStore(stateOf);
   return {
     ...store,
-    apply: async (partition, changes, progress) => {
+    apply: async (partition, changes, progress, binding) => {
       const state = stateOf(partition);
       await state.gate;
       assert(progress.index > state.progress.index, 'each write advances the applied index');
-      await store.apply(partition, changes, progress);
+      await store.apply(partition, changes, progress, binding);
       state.writes.push(progress);
     },
     view: async (partition) => {
@@ -78,9 +79,9 @@ export function testStateStore(stateOf: (partition: number) => TestState): State
       const view = state.view();
       return { ...view, range: (options) => (state.unreadable === undefined ? view.range(options) : Promise.reject(state.unreadable)) };
     },
-    load: (partition, pairs, progress) => {
+    load: (partition, pairs, progress, binding) => {
       stateOf(partition).loads++;
-      return store.load(partition, pairs, progress);
+      return store.load(partition, pairs, progress, binding);
     },
     note: async () => stateOf(1).note,
     saveNote: async (note) => {
@@ -110,6 +111,11 @@ class MemorySnapshotStore implements SnapshotStore {
 
   damaged(): readonly { readonly index: number; readonly why: string }[] {
     return [...this.broken].map(([index, why]) => ({ index, why }));
+  }
+
+  quarantine(index: number, why: string): void {
+    this.kept = this.kept.filter(({ info }) => info.index !== index);
+    this.broken.set(index, why);
   }
 
   async create(header: Omit<SnapshotInfo, 'bytes' | 'stateDigest' | 'fileDigest' | 'stateKeys' | 'namedKeys'>) {
@@ -192,8 +198,7 @@ class MemorySnapshotStore implements SnapshotStore {
 
   #checkIntact(index: number): void {
     if (!this.unreadable.has(index)) return;
-    this.kept = this.kept.filter(({ info }) => info.index !== index);
-    this.broken.set(index, 'a flipped bit');
+    this.quarantine(index, 'a flipped bit');
     throw new Error('a flipped bit');
   }
 }

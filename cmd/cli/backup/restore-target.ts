@@ -2,7 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { readdir, stat } from 'node:fs/promises';
-import type { KeyIndex } from '../../../consensus/ports/key-index.ts';
+import type { KeyStore } from '../../../consensus/ports/key-index.ts';
 import type { ClusterLimits } from '../../../consensus/vocabulary/types.ts';
 import type { RestoreTarget } from '../../../log/backup/restoring.ts';
 import { hasCode } from '../../../log/format/errors.ts';
@@ -76,7 +76,7 @@ export async function rootWarning(data: string): Promise<string | undefined> {
 /** The key index may predate this restore. It would then belong to another history, which the node would trust. */
 async function checkKeyIndexEmpty(
   partitions: number,
-  { keyIndex, data }: { readonly keyIndex: KeyIndex; readonly data: string },
+  { keyIndex, data }: { readonly keyIndex: KeyStore; readonly data: string },
 ): Promise<void> {
   for (let partition = 1; partition <= partitions; partition++) {
     if ((await keyIndex.appliedOffset(partition)) > 0) throw notEmpty(data, 'the data of a node');

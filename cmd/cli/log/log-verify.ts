@@ -1,13 +1,19 @@
 // `ledgerline log verify`: checks every checksum, digest and file of a data directory. If it finds corruption, it
 // prints the location and exits with 6.
 
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Binding } from '../../../consensus/ports/binding.ts';
+import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { toHex } from '../../../log/format/bytes.ts';
 import { type Finding, isDamage } from '../../../log/inspect/finding.ts';
 import { type VerifiedPartition, verifyDirectory } from '../../../log/inspect/verify.ts';
+import { STATE_DIRECTORY } from '../../../log/level/directories.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import type { Context } from '../common/context.ts';
 import { asCommandError } from '../common/log-errors.ts';
 import { maybeProgress } from '../common/progress.ts';
+import { withTemporaryDirectory } from '../common/temporary-directory.ts';
 import { findingJson, findingText } from './log-finding.ts';
 import { inventoryOf, type LogArguments, type OpenLog, openDataDirectoryForReading } from './log-open.ts';
 
@@ -43,6 +49,7 @@ async function verify(log: OpenLog, context: Context): Promise<VerifyResult | un
     .filter((found) => partition === undefined || found.partition === partition)
     .flatMap(({ segments, snapshots }) => [...segments.filter(({ state }) => state === 'live'), ...snapshots])
     .reduce((sum, { bytes }) => sum + bytes, 0);
+  const stateBindings = await stateBindingsOf(log);
   const bar = await maybeProgress({ ...context, render }, { label: 'verifying', total, unit: 'bytes' });
   let done = 0;
   const progress = (bytes: number): void => {
@@ -52,7 +59,7 @@ async function verify(log: OpenLog, context: Context): Promise<VerifyResult | un
   const findings: Finding[] = [];
   let damaged = 0;
   let more = 0;
-  const run = verifyDirectory(disk, path, { partition, progress });
+  const run = verifyDirectory(disk, path, { partition, progress, stateBindings });
   try {
     for (;;) {
       const next = await asCommandError(() => run.next());
@@ -68,6 +75,19 @@ async function verify(log: OpenLog, context: Context): Promise<VerifyResult | un
     }
   } finally {
     bar.stop();
+  }
+}
+
+/** The state can always be rebuilt, so an unreadable one does not fail the command. A running node may be changing it. */
+async function stateBindingsOf({ path, render }: OpenLog): Promise<ReadonlyMap<number, Binding> | undefined> {
+  try {
+    const { readStateBindings } = await import('../../../log/level/state-progress.ts');
+    return await withTemporaryDirectory(join(tmpdir(), 'ledgerline-state-'), (scratch) =>
+      readStateBindings(join(path, STATE_DIRECTORY), join(scratch, STATE_DIRECTORY)),
+    );
+  } catch (error) {
+    render.note(`the state was not compared with the log, because it cannot be read: ${messageOf(error)}`);
+    return undefined;
   }
 }
 

@@ -39,6 +39,7 @@ export async function loadSnapshot(
   const { snapshots, keyIndex, stateStore, genesis } = context;
   const { index, offset } = progressOf(info);
   assert(!(info.isThin && wants.keys), 'the key index is loaded only from a complete snapshot');
+  const binding = { cluster: genesis.clusterId, index, digest: info.digest, offset };
   const sections = new Sections(storeOf(snapshots, info).read(index));
   try {
     let membership: Membership | undefined;
@@ -51,12 +52,13 @@ export async function loadSnapshot(
       // Thin snapshots rely on the keys that are about to be replaced.
       await snapshots.thin.removeBelow(Number.POSITIVE_INFINITY);
       await keyIndex.load(info.partition, namedKeys(sections.take('named-keys')), offset);
+      await keyIndex.bind(info.partition, binding);
     }
     if (!wants.state) return { tables, membership };
     for await (const _ of sections.take('named-keys')) {
       // Skip the keys if they were not loaded.
     }
-    await stateStore.load(info.partition, statePairs(sections.take('state')), { index, offset });
+    await stateStore.load(info.partition, statePairs(sections.take('state')), { index, offset }, binding);
     return { tables, membership };
   } catch (error) {
     // Store failures propagate unchanged. Only read and decode failures are attributed to the snapshot.

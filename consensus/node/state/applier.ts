@@ -6,13 +6,14 @@ import type { Ledger } from '../../ledger/ledger.ts';
 import { DamagedEntriesError } from '../../ports/errors.ts';
 import type { StateProgress } from '../../ports/state-store.ts';
 import type { Cancel } from '../../ports/timers.ts';
-import { assert } from '../../vocabulary/assert.ts';
+import { assert, defined } from '../../vocabulary/assert.ts';
 import { batchOutcomes, batchRows } from '../../vocabulary/batch.ts';
 import { ITERATION_BYTES_MAX, ITERATION_TRANSACTIONS_MAX, READ_BYTES_MAX } from '../../vocabulary/limits.ts';
 import type { Entry } from '../../vocabulary/types.ts';
 import type { PartitionContext, ReplicaHost } from '../background/context.ts';
 import type { EntryReader } from '../log/entry-reader.ts';
 import type { StartingPoint } from '../log/starting-point.ts';
+import { checkSnapshotsOf } from './derived-data.ts';
 import type { StateApplier } from './state-applier.ts';
 
 /** The inputs, outputs and callbacks of the applier. */
@@ -41,6 +42,8 @@ export class Applier {
   #indexing: Promise<void> | undefined;
   /** Index of the last applied entry. */
   appliedIndex: number;
+  /** The last entry that this applier has applied, to which the key index is bound. */
+  #lastApplied: Entry | undefined;
   /** The offset up to which the key index is recorded as complete. */
   #indexedThrough: number;
 
@@ -95,7 +98,7 @@ export class Applier {
         // There are no keys to write, but the index has not recorded this offset yet.
         await this.#indexOnce(async () => {
           await keyIndex.put(partition, new Uint8Array(0), offset);
-          this.#indexedThrough = offset;
+          await this.#markIndexed(offset);
         });
       }
     }
@@ -165,6 +168,7 @@ export class Applier {
   #applyEntries(entries: readonly Entry[]): void {
     if (entries.length === 0) return;
     const { ledger, state, onSnapshotPoint, onApplied } = this.#parts;
+    checkSnapshotsOf(this.#context, entries);
     for (const entry of entries) {
       assert(entry.index === this.appliedIndex + 1, 'entries are applied one after the other');
       let hasDeltas = false;
@@ -174,6 +178,7 @@ export class Applier {
         hasDeltas = rows.some((row) => row.hasDeltas);
       }
       this.appliedIndex = entry.index;
+      this.#lastApplied = entry;
       state.take(entry, { hasDeltas });
       if (entry.type === 'snapshot-point') onSnapshotPoint(entry);
     }
@@ -234,7 +239,15 @@ export class Applier {
     if (rows.length === 0) return;
     await this.#context.keyIndex.put(this.#context.partition, rows, appliedOffset);
     this.#parts.ledger.namedKeysIndexed(appliedOffset);
-    this.#indexedThrough = appliedOffset;
+    await this.#markIndexed(appliedOffset);
+  }
+
+  /** Binds the key index, which is now complete up to `offset`, to this history. */
+  async #markIndexed(offset: number): Promise<void> {
+    const { keyIndex, partition, genesis } = this.#context;
+    const { index, digest } = defined(this.#lastApplied, 'an applied entry');
+    await keyIndex.bind(partition, { cluster: genesis.clusterId, index, digest, offset });
+    this.#indexedThrough = offset;
   }
 }
 

@@ -26,6 +26,7 @@ type Item =
   | {
       readonly kind: 'view';
       readonly progress: StateProgress;
+      readonly digest: Uint8Array | undefined;
       readonly resolve: (view: StateView) => void;
       readonly reject: (error: unknown) => void;
     };
@@ -54,6 +55,8 @@ export class StateApplier {
   progress: StateProgress;
   /** The position of the last entry passed to `take`. */
   #lastQueued: StateProgress;
+  /** The chain digest of that entry. `undefined` until an entry is queued. */
+  #lastDigest: Uint8Array | undefined;
   #queue: Item[] = [];
   /** The entries of the queue whose changes are not in the cache yet, oldest first. */
   #unparsed: EntryItem[] = [];
@@ -95,6 +98,7 @@ export class StateApplier {
   take(entry: Entry, options: { readonly hasDeltas: boolean }): void {
     if (entry.index <= this.#lastQueued.index) return;
     this.#lastQueued = { index: entry.index, offset: entry.firstOffset + entry.count - 1 };
+    this.#lastDigest = entry.digest;
     if (options.hasDeltas) {
       const item: EntryItem = { kind: 'entry', entry, changes: undefined };
       this.#queue.push(item);
@@ -114,7 +118,7 @@ export class StateApplier {
     const progress = this.#lastQueued;
     if (progress.index !== index || this.#isPaused) return undefined;
     return new Promise((resolve, reject) => {
-      this.#queue.push({ kind: 'view', progress, resolve, reject });
+      this.#queue.push({ kind: 'view', progress, digest: this.#lastDigest, resolve, reject });
       this.#pendingViews++;
       this.#write();
     });
@@ -251,13 +255,16 @@ export class StateApplier {
   }
 
   async #writeOnce(): Promise<void> {
-    const { stateStore, partition } = this.#context;
-    const { changes, progress, bytes, view } = await this.#collect();
+    const { stateStore, partition, genesis } = this.#context;
+    const { changes, progress, digest, bytes, view } = await this.#collect();
     if (this.#isPaused) {
       view?.reject(new ClosedError('the state is being replaced'));
       return;
     }
-    if (progress.index > this.progress.index) await stateStore.apply(partition, changes, progress);
+    if (progress.index > this.progress.index) {
+      const binding = { ...progress, cluster: genesis.clusterId, digest: defined(digest, 'the digest of a queued entry') };
+      await stateStore.apply(partition, changes, progress, binding);
+    }
     this.#pendingBytes = Math.max(0, this.#pendingBytes - bytes);
     this.#cache.markWritten(progress.index);
     this.#advanceProgress(progress);
@@ -270,23 +277,25 @@ export class StateApplier {
     let bytes = 0;
     let parsed = 0;
     let progress = this.progress;
+    let digest: Uint8Array | undefined;
     while (bytes < STATE_WRITE_BYTES) {
       const item = this.#queue.shift();
-      if (item === undefined) return { changes, progress: this.#isPaused ? progress : this.#lastQueued, bytes, view: undefined };
+      if (item === undefined) return { changes, progress: this.#lastQueued, digest: this.#lastDigest, bytes, view: undefined };
       if (item.kind === 'view') {
         this.#pendingViews--;
-        return { changes, progress: item.progress, bytes, view: item };
+        return { changes, progress: item.progress, digest: item.digest, bytes, view: item };
       }
       const { entry } = item;
       if (item.changes === undefined) this.#parseNext();
       for (const change of defined(item.changes, 'the changes of a parsed entry')) changes.push(change);
       progress = { index: entry.index, offset: entry.firstOffset + entry.count - 1 };
+      digest = entry.digest;
       bytes += entry.payload.length;
       if (bytes - parsed < STATE_PARSE_BYTES) continue;
       parsed = bytes;
       await this.#context.closableTimers.yieldToEventLoop();
     }
-    return { changes, progress, bytes, view: undefined };
+    return { changes, progress, digest, bytes, view: undefined };
   }
 
   #parseNext(): EntryItem {

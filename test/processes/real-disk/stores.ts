@@ -1,7 +1,7 @@
 // A LevelDB state store and a key index next to a log, as on a node. Each entry changes both deterministically, so
 // after a crash they must equal a replay up to some index between the last acknowledged one and the end of the log.
 
-import type { KeyIndex } from '../../../consensus/ports/key-index.ts';
+import type { KeyStore } from '../../../consensus/ports/key-index.ts';
 import type { StateChange, StateStore } from '../../../consensus/ports/state-store.ts';
 import type { Entry } from '../../../consensus/vocabulary/types.ts';
 import { KEY_INDEX_DIRECTORY, STATE_DIRECTORY } from '../../../log/level/directories.ts';
@@ -25,11 +25,11 @@ export interface AppliedNote {
 
 export class Stores {
   readonly #state: StateStore;
-  readonly #keys: KeyIndex;
+  readonly #keys: KeyStore;
   #appliedIndex = 0;
   #appliedOffset = 0;
 
-  private constructor(state: StateStore, keys: KeyIndex) {
+  private constructor(state: StateStore, keys: KeyStore) {
     this.#state = state;
     this.#keys = keys;
   }

@@ -48,6 +48,7 @@ function storageOf(entries: readonly Entry[], onClose: () => void = () => undefi
 const NO_SNAPSHOTS: SnapshotStore = {
   list: () => [],
   damaged: () => [],
+  quarantine: () => assert.fail('there is no snapshot'),
   create: () => assert.fail('no snapshot is taken'),
   read: () => assert.fail('there is no snapshot'),
   verify: () => assert.fail('there is no snapshot'),
@@ -94,6 +95,8 @@ function world(options: {
       mayContain: () => true,
       getMany: async (_, ids) => ids.map(() => undefined),
       put: async () => undefined,
+      binding: async () => ({ cluster: genesis.clusterId, index: 0, digest: new Uint8Array(32), offset: options.indexedThrough }),
+      bind: async () => undefined,
       appliedOffset: async () => options.indexedThrough,
       all: () => assert.fail('no snapshot is taken'),
       load: () => assert.fail('no snapshot is restored'),
@@ -102,6 +105,8 @@ function world(options: {
     stateStore: {
       progress: async () => options.state ?? { index: 0, offset: 0 },
       apply: async () => undefined,
+      binding: async () => undefined,
+      clear: async () => undefined,
       view: () => assert.fail('nothing is read'),
       load: () => assert.fail('no snapshot is restored'),
       note: async () => undefined,

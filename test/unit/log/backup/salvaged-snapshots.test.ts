@@ -23,6 +23,7 @@ import {
   NEWER,
   OLDER,
   offsetAt,
+  openKeyIndex,
   writeForeignKeyIndex,
   writeKeyIndex,
   writeSurvivor,
@@ -154,6 +155,14 @@ describe('no thin snapshot of a directory is used, and another directory supplie
     'a run is from another version of the index': [
       /a filter does not match its checksum/,
       async (path) => cp(join(await survivor({ flushes: [9, 24] }), RUN), join(path, RUN)),
+    ],
+    'its key index is bound to another cluster': [
+      /the key index belongs to another history: it was written in cluster f+/,
+      async (path) => {
+        const index = await openKeyIndex(path);
+        await index.bind(1, { cluster: 'f'.repeat(64), index: 1, digest: new Uint8Array(32), offset: 1 });
+        await index.close();
+      },
     ],
     'its key index belongs to another history': [
       /the key index belongs to another history: it lacks the key of offset 29/,

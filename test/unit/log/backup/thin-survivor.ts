@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { PacedWriter } from '../../../../consensus/node/snapshots/paced-writer.ts';
-import type { KeyIndex } from '../../../../consensus/ports/key-index.ts';
+import type { KeyIndex, KeyStore } from '../../../../consensus/ports/key-index.ts';
 import { stateRecords } from '../../../../consensus/ports/snapshot-records.ts';
 import type { SnapshotStores } from '../../../../consensus/ports/snapshot-store.ts';
 import type { StatePair } from '../../../../consensus/ports/state-store.ts';
@@ -55,7 +55,7 @@ const KEYS = hashedKeys(1, offsetAt(LAST) * KEYS_PER_OFFSET).map(({ id, record }
 }));
 
 /** Flushes the keys of the entries after `after`, up to `through`. */
-function putKeys(index: KeyIndex, { after, through }: { readonly after: number; readonly through: number }): Promise<void> {
+function putKeys(index: KeyStore, { after, through }: { readonly after: number; readonly through: number }): Promise<void> {
   return index.put(1, packKeys(KEYS.slice(offsetAt(after) * KEYS_PER_OFFSET, offsetAt(through) * KEYS_PER_OFFSET)), offsetAt(through));
 }
 
@@ -89,7 +89,7 @@ export async function writeForeignKeyIndex(data: string, sharedThrough: number):
   await index.close();
 }
 
-function openKeyIndex(data: string): Promise<NodeKeyIndex> {
+export function openKeyIndex(data: string): Promise<NodeKeyIndex> {
   const options = runOptions(nodeDisk(), { path: join(data, 'key-index'), freeBytes: async () => 0 });
   return NodeKeyIndex.open({ ...options, onMigrated: () => undefined });
 }

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { openLevelStateStore } from '../../../../log/level/level-state-store.ts';
-import { readStateProgress } from '../../../../log/level/state-progress.ts';
+import { readStateBindings, readStateProgress } from '../../../../log/level/state-progress.ts';
 import { until } from '../../../support/until.ts';
 
 async function contentsOf(directory: string): Promise<Map<string, string>> {
@@ -44,4 +44,19 @@ test('the progress of each partition is read from a store that was not closed, a
   } finally {
     await rm(directory, { recursive: true });
   }
+});
+
+test('a binding is stored with the progress, outside the pairs, until the partition is cleared', async (t) => {
+  const directory = await mkdtemp(join(tmpdir(), 'ledgerline-state-'));
+  t.after(() => rm(directory, { recursive: true }));
+  const progress = { index: 7, offset: 5 };
+  const binding = { ...progress, cluster: 'ab'.repeat(32), digest: new Uint8Array(32).fill(9) };
+  const store = await openLevelStateStore(join(directory, 'state'));
+  for (const partition of [1, 2]) await store.apply(partition, [], progress, binding);
+  const view = await store.view(1);
+  assert.deepEqual(await view.range({ from: new Uint8Array(0), to: undefined, limit: 9, bytesMax: 999 }), []);
+  await view.close();
+  await store.clear(2);
+  await store.close();
+  assert.deepEqual([...(await readStateBindings(join(directory, 'state'), join(directory, 'scratch')))], [[1, binding]]);
 });

@@ -1,6 +1,7 @@
 // Thin snapshots rely on the key index instead of copying it. Everything that needs the keys gets a complete snapshot.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { allSnapshots } from '../../../../../consensus/ports/snapshot-store.ts';
 import type { StorageOptions } from '../../../../../consensus/ports/storage-options.ts';
 import type { Submission } from '../../../../../consensus/vocabulary/types.ts';
 import { type Host, TestCluster } from '../../../../support/node-cluster.ts';
@@ -78,7 +79,12 @@ test('a restart continues from a thin snapshot without loading keys or reading o
   const host = cluster.host(1);
   const last = await commitNamed(cluster, 40);
   await cluster.stop(host);
-  host.log.corrupt(1, newestThin(host).index - 1, { noticed: false });
+  // Startup reads the entry of each snapshot, to compare their digests.
+  let from = 1;
+  for (const { index } of allSnapshots(host.snapshots).reverse()) {
+    if (from < index) host.log.corrupt(from, index - 1, { noticed: false });
+    from = index + 1;
+  }
   await cluster.start(host);
   await assertKnowsKeys(cluster, host, last);
   assert.deepEqual([host.keyIndex.loads, host.log.damage], [0, []]);

@@ -1,0 +1,140 @@
+// A key index, a state or a snapshot of another history is never used. Those of earlier versions have no binding.
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { LostEntriesError } from '../../../../../consensus/node/background/events.ts';
+import { defined } from '../../../../../consensus/vocabulary/assert.ts';
+import { type Host, TestCluster, valuesOf } from '../../../../support/node-cluster.ts';
+import { started } from '../snapshots/archiving-cluster.ts';
+
+const OTHER_CLUSTER = 'f'.repeat(64);
+
+/** A stopped node with one transaction for each character: `n` has a named key, and `g` a generated one. */
+async function stopped(t: TestContext, kinds: string, { skippedKeys = 0, value = 'own' } = {}) {
+  const cluster = await TestCluster.started(1);
+  t.after(() => cluster.close());
+  const host = cluster.host(1);
+  for (let key = 0; key < skippedKeys; key++) cluster.submission();
+  for (const kind of kinds) await cluster.commit([['put', value, value]], { named: kind === 'n' });
+  await cluster.stored(host, kinds.length);
+  await cluster.stop(host);
+  return { cluster, host };
+}
+
+function other(t: TestContext, kinds: string) {
+  return stopped(t, kinds, { skippedKeys: 100, value: 'other' });
+}
+
+async function offsetOf(cluster: TestCluster, host: Host, key: number): Promise<number | undefined> {
+  const id = new Uint8Array(16);
+  new DataView(id.buffer).setUint32(12, key);
+  const found = await cluster.resolved(cluster.partition(host).lookup({ kind: 'named', id }));
+  return found.kind === 'committed' ? found.offset : undefined;
+}
+
+async function restart(cluster: TestCluster, host: Host): Promise<string[]> {
+  await cluster.stop(host);
+  host.events.length = 0;
+  await cluster.start(host);
+  await cluster.caughtUp();
+  return cluster.logged(host, 'store-rebuilding').map(({ store, why }) => `${store}: ${why}`);
+}
+
+test('a key index of another history is rebuilt', async (t) => {
+  const { cluster, host } = await stopped(t, 'nnnn');
+  host.keyIndex.restore((await other(t, 'nnn')).host.keyIndex);
+  const reports = await restart(cluster, host);
+  assert.deepEqual([await offsetOf(cluster, host, 2), await offsetOf(cluster, host, 102)], [2, undefined]);
+  assert.deepEqual(reports, ['key-index: its chain digest at entry 4 differs from that of the log']);
+  assert.deepEqual(await restart(cluster, host), []);
+});
+
+test('a state of another history is rebuilt', async (t) => {
+  const { cluster, host } = await stopped(t, 'gggg');
+  host.state.restore((await other(t, 'gggg')).host.state);
+  const reports = await restart(cluster, host);
+  assert.deepEqual(valuesOf(await cluster.get(host, ['own', 'other'], 4)), ['own', undefined]);
+  assert.deepEqual(reports, ['state: its chain digest at entry 5 differs from that of the log']);
+});
+
+test('stores that are ahead of the log are rebuilt only if another cluster wrote them', async (t) => {
+  const { cluster, host } = await stopped(t, 'nn');
+  const { keyIndex, state } = (await other(t, 'nnnnnn')).host;
+  const stores = [host.keyIndex.restore(keyIndex), host.state.restore(state)];
+  await assert.rejects(cluster.start(host), LostEntriesError);
+  for (const store of stores) store.binding = { ...defined(store.binding, 'a binding'), cluster: OTHER_CLUSTER };
+  const why = `it was written in cluster ${OTHER_CLUSTER}`;
+  assert.deepEqual(await restart(cluster, host), [`key-index: ${why}`, `state: ${why}`]);
+  assert.deepEqual([await offsetOf(cluster, host, 2), await offsetOf(cluster, host, 102)], [2, undefined]);
+});
+
+test('without bindings, a matching key index is adopted and the state is rebuilt, once', async (t) => {
+  const { cluster, host } = await stopped(t, 'ngnn');
+  const { binding } = host.keyIndex;
+  host.keyIndex.binding = undefined;
+  host.state.binding = undefined;
+  assert.deepEqual(await restart(cluster, host), ['state: an earlier version wrote it without a chain digest']);
+  assert.deepEqual([host.keyIndex.binding, host.keyIndex.loads], [binding, 0]);
+  assert.deepEqual(valuesOf(await cluster.get(host, ['own'], 4)), ['own']);
+  await cluster.stored(host, 4);
+  host.ports.keyIndex.all = () => assert.fail('a bound index is not scanned');
+  assert.deepEqual(await restart(cluster, host), []);
+});
+
+for (const [own, why] of [
+  ['gnnn', 'it lacks the key of offset 2'],
+  ['gggg', 'it has a key at offset 1 that is not in the log'],
+] as const) {
+  test(`a key index without a current binding is rebuilt if ${why}`, async (t) => {
+    const { cluster, host } = await stopped(t, own);
+    const { binding } = host.keyIndex;
+    host.keyIndex.restore((await other(t, 'nnn')).host.keyIndex).binding = binding;
+    assert.deepEqual(await restart(cluster, host), [`key-index: ${why}`]);
+    assert.equal(await offsetOf(cluster, host, 101), undefined);
+  });
+}
+
+for (const [where, own] of [
+  ['within', 'nnnnnn'],
+  ['ahead of', 'n'],
+] as const) {
+  test(`a snapshot of another history ${where} the log is quarantined`, async (t) => {
+    const { cluster, host } = await stopped(t, own);
+    const foreign = await TestCluster.started(1);
+    t.after(() => foreign.close());
+    await foreign.commitMany(4);
+    const index = await foreign.snapshot();
+    host.snapshots.kept = foreign.host(1).snapshots.kept;
+    await restart(cluster, host);
+    await cluster.commitMany(6);
+    assert.deepEqual(host.snapshots.list(), []);
+    assert.deepEqual(
+      cluster.logged(host, 'snapshot-damaged').map((event) => event.index),
+      [index],
+    );
+    assert.equal(await offsetOf(cluster, host, 1), 1);
+  });
+}
+
+test('with only thin snapshots, a key index of another history is replaced from a peer', async (t) => {
+  const site = await started(t, 3);
+  await site.commitUntilOnlyThin();
+  const host = await site.cluster.follower();
+  await site.cluster.stop(host);
+  host.keyIndex.rows.clear();
+  host.keyIndex.binding = { ...defined(host.keyIndex.binding, 'a binding'), cluster: OTHER_CLUSTER };
+  await site.cluster.start(host);
+  await site.assertKnowsKeys(host);
+});
+
+test('a key index of another history is left untouched if it cannot be rebuilt', async (t) => {
+  const site = await started(t, 1);
+  await site.commitUntilOnlyThin();
+  const host = site.cluster.host(1);
+  await site.cluster.stop(host);
+  const binding = defined(host.keyIndex.binding, 'a binding');
+  host.keyIndex.binding = { ...binding, cluster: OTHER_CLUSTER };
+  await assert.rejects(site.cluster.start(host), /the key index belongs to another history \(it was written in cluster f+\)/);
+  host.keyIndex.binding = binding;
+  await site.cluster.start(host);
+  await site.assertKnowsKeys(host);
+});
