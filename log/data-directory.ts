@@ -13,7 +13,14 @@ import { TEMPORARY_SUFFIX } from './disk/small-file.ts';
 import { asLogError, corrupt, hasCode, LogError } from './format/errors.ts';
 import { parseSegmentName } from './format/segment-header.ts';
 import { withoutSystemFiles } from './format/system-files.ts';
-import { ARCHIVE_SOURCE_FILE, type ArchiveSource, readArchiveSource } from './identity/archive-source-file.ts';
+import {
+  ARCHIVE_SOURCE_FILE,
+  type ArchiveRecord,
+  type ArchiveSource,
+  type RecordedArchive,
+  readArchiveRecord,
+  writeArchiveRecord,
+} from './identity/archive-source-file.ts';
 import {
   BACKUP_OF_FILE,
   type Origin,
@@ -94,7 +101,11 @@ export interface DataDirectory {
   readonly restoredFrom: string | undefined;
   /** The archive that this directory was restored from, which holds the history before its log. */
   readonly archiveSource: ArchiveSource | undefined;
+  /** The archives of this cluster, newest first, as recorded when the directory was opened. */
+  readonly ownArchives: readonly RecordedArchive[];
   readonly format: ClusterFormat;
+  /** Durably records the archives of this cluster. Calls must not overlap. */
+  saveOwnArchives(own: readonly RecordedArchive[]): Promise<void>;
   /** Raises the format to 2. Durable before it resolves. Idempotent. */
   raiseFormat(): Promise<void>;
   /**
@@ -118,7 +129,7 @@ export interface DataDirectory {
  */
 export async function readDataDirectory(
   options: Pick<DataDirectoryOptions, 'disk' | 'path' | 'nodeId'>,
-): Promise<Pick<DataDirectory, 'identity' | 'genesisText' | 'joined' | 'restoredFrom' | 'archiveSource'> | undefined> {
+): Promise<Pick<DataDirectory, 'identity' | 'genesisText' | 'joined' | 'restoredFrom' | 'archiveSource' | 'ownArchives'> | undefined> {
   const { disk, path } = options;
   try {
     const names = new Set(await listIfExists(disk, path));
@@ -138,7 +149,18 @@ async function readMetadata({ disk, path, nodeId }: Pick<DataDirectoryOptions, '
   if (identity.nodeId !== nodeId) throw wrongNode(path, identity, nodeId);
   const genesisText = names.has(GENESIS_FILE) ? await readGenesis(disk, path) : undefined;
   const joined = names.has(JOINED_FILE) ? await readJoined(disk, path) : undefined;
-  return { identity, genesisText, joined, format, archiveSource: await readArchiveSource(disk, path, names) };
+  const { source, own } = await readRecordedArchives(disk, path, names);
+  return { identity, genesisText, joined, format, archiveSource: source, ownArchives: own };
+}
+
+/** Reads the `archive-source` file from either of its locations. `names` are the files of the data directory. */
+export async function readRecordedArchives(disk: Disk, path: string, names: ReadonlySet<string>): Promise<ArchiveRecord> {
+  const record = await readArchiveRecord(disk, path, names);
+  if (record !== undefined) return record;
+  const state = `${path}/${STATE_DIRECTORY}`;
+  const inState = new Set(names.has(STATE_DIRECTORY) ? await listIfExists(disk, state) : []);
+  // The state is disposable, so damage to it must not stop the node. The record is then adopted again.
+  return (await readArchiveRecord(disk, state, inState).catch(() => undefined)) ?? { source: undefined, own: [] };
 }
 
 /**
@@ -195,6 +217,7 @@ class OpenDataDirectory implements DataDirectory {
   readonly identity: Identity;
   readonly restoredFrom: string | undefined;
   readonly archiveSource: ArchiveSource | undefined;
+  readonly ownArchives: readonly RecordedArchive[];
   readonly #disk: Disk;
   readonly #path: string;
   readonly #sizes: SegmentSizes;
@@ -205,7 +228,7 @@ class OpenDataDirectory implements DataDirectory {
   #format: ClusterFormat;
 
   constructor(
-    opened: Pick<DataDirectory, 'identity' | 'genesisText' | 'joined' | 'restoredFrom' | 'archiveSource' | 'format'> & {
+    opened: Pick<DataDirectory, 'identity' | 'genesisText' | 'joined' | 'restoredFrom' | 'archiveSource' | 'ownArchives' | 'format'> & {
       disk: Disk;
       path: string;
       sizes: SegmentSizes;
@@ -216,6 +239,7 @@ class OpenDataDirectory implements DataDirectory {
     this.identity = opened.identity;
     this.restoredFrom = opened.restoredFrom;
     this.archiveSource = opened.archiveSource;
+    this.ownArchives = opened.ownArchives;
     this.#genesisText = opened.genesisText;
     this.#joined = opened.joined;
     this.#format = opened.format;
@@ -234,6 +258,16 @@ class OpenDataDirectory implements DataDirectory {
       throw asLogError('cannot save the cluster format', this.#path, error);
     }
     this.#format = 2;
+  }
+
+  async saveOwnArchives(own: readonly RecordedArchive[]): Promise<void> {
+    const source = this.archiveSource;
+    const directory = this.#format === 1 && source === undefined ? `${this.#path}/${STATE_DIRECTORY}` : this.#path;
+    try {
+      await writeArchiveRecord(this.#disk, directory, { source, own });
+    } catch (error) {
+      throw asLogError('cannot record the archive', directory, error);
+    }
   }
 
   get genesisText(): string | undefined {

@@ -4808,6 +4808,9 @@ export namespace ledgerline {
                 /** ArchiveProgress uploadedBytes. */
                 uploadedBytes: number;
 
+                /** ArchiveProgress restorableOffset. */
+                restorableOffset: (number|null);
+
                 /**
                  * Creates a new ArchiveProgress instance using the specified properties.
                  * @param [properties] Properties to set
@@ -4860,6 +4863,9 @@ export namespace ledgerline {
 
                     /** ArchiveProgress uploadedBytes */
                     uploadedBytes?: number;
+
+                    /** ArchiveProgress restorableOffset */
+                    restorableOffset?: (number|null);
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];

@@ -11657,6 +11657,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {ledgerline.client.v1.ArchiveFailure.$Properties} [failure] ArchiveProgress failure
                  * @property {number} [failures] ArchiveProgress failures
                  * @property {number} [uploadedBytes] ArchiveProgress uploadedBytes
+                 * @property {number|null} [restorableOffset] ArchiveProgress restorableOffset
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -11744,6 +11745,14 @@ export const ledgerline = $root.ledgerline = (() => {
                  */
                 ArchiveProgress.prototype.uploadedBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
+                /**
+                 * ArchiveProgress restorableOffset.
+                 * @member {number|null} restorableOffset
+                 * @memberof ledgerline.client.v1.ArchiveProgress
+                 * @instance
+                 */
+                ArchiveProgress.prototype.restorableOffset = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
@@ -11756,6 +11765,12 @@ export const ledgerline = $root.ledgerline = (() => {
                 // Virtual OneOf for proto3 optional field
                 $Object.defineProperty(ArchiveProgress.prototype, "_snapshotOffset", {
                     get: $util.oneOfGetter($oneOfFields = ["snapshotOffset"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                // Virtual OneOf for proto3 optional field
+                $Object.defineProperty(ArchiveProgress.prototype, "_restorableOffset", {
+                    get: $util.oneOfGetter($oneOfFields = ["restorableOffset"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -11805,6 +11820,8 @@ export const ledgerline = $root.ledgerline = (() => {
                         writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.failures);
                     if (message.uploadedBytes != null && $Object.hasOwnProperty.call(message, "uploadedBytes") && (typeof message.uploadedBytes === "object" ? message.uploadedBytes.low || message.uploadedBytes.high : message.uploadedBytes !== 0))
                         writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.uploadedBytes);
+                    if (message.restorableOffset != null && $Object.hasOwnProperty.call(message, "restorableOffset"))
+                        writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.restorableOffset);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -11903,6 +11920,13 @@ export const ledgerline = $root.ledgerline = (() => {
                                     message.uploadedBytes = value;
                                 else
                                     delete message.uploadedBytes;
+                                continue;
+                            }
+                        case 8: {
+                                if (wireType !== 0)
+                                    break;
+                                message.restorableOffset = reader.uint64();
+                                message._restorableOffset = "restorableOffset";
                                 continue;
                             }
                         }

@@ -28,6 +28,7 @@ const archive: Field<ArchiveStatus> = message({
   failure: optional(message({ code: string, message: failureMessage })),
   failures: uint64,
   uploadedBytes: uint64,
+  restorableOffset: optional(uint64),
 });
 
 const lastOffset = convert(named('nextOffset', nonDefault(uint64)), {

@@ -266,6 +266,37 @@ const archive = z.strictObject({
     .meta({ description: 'The memory for caching archived entries, for all partitions.', defaultText: sizeText(ARCHIVE_CACHE_BYTES) }),
 });
 
+const archiveUrl = z.string(ARCHIVE_URL).regex(/^(?:s3|file):\/\//, ARCHIVE_URL);
+
+const earlierArchive = archive
+  .pick({ endpoint: true, region: true, pathStyle: true, credentials: true, proxy: true, keyFile: true })
+  .extend({
+    url: archiveUrl.meta({ title: 'URL', description: 'The location of the archive. The node only reads it.' }),
+    movedFrom: archiveUrl.optional().meta({
+      title: 'URL',
+      description: 'The URL under which the cluster knows the archive, if it has moved.',
+      defaultText: 'it has not moved',
+    }),
+  });
+
+const LOST_THROUGH = 'expected an offset for each partition number, e.g. { 1: 5000 }';
+
+const history = z.strictObject({
+  archives: z.array(earlierArchive, 'expected a list of archives, each with a url').default([]).meta({
+    description:
+      'How to reach archives with older history, if their URL or settings have changed. An archive that the node does not know yet is taken to be a previous one of this cluster. List the newest first.',
+    defaultText: 'the recorded settings',
+  }),
+  lostThrough: z
+    .record(z.string().regex(/^[1-9]\d*$/, LOST_THROUGH), z.int(LOST_THROUGH).min(0, LOST_THROUGH), LOST_THROUGH)
+    .default({})
+    .meta({
+      title: '`{ partition: offset }`',
+      description: 'Accepts that the archives lack transactions up to this offset of each partition. The node stops reporting their loss.',
+      defaultText: 'no loss is accepted',
+    }),
+});
+
 const tls = z.strictObject({
   ca: path('a PEM or DER file').describe('The trusted CA certificates, as PEM or DER.'),
   certificate: path('a PEM or DER file').describe('The certificate of this node, as PEM or DER.'),
@@ -352,6 +383,9 @@ export const schema = z.strictObject({
   raft: raftSchema,
   storage: storage.prefault({}).describe('Retention, snapshots and disk space. The values may differ between nodes.'),
   archive: archive.optional().describe('The continuous archive of the log and its snapshots. Use the same location and key on all nodes.'),
+  history: history
+    .optional()
+    .describe('[Earlier archives](../operating/archive.md#change-the-location), and history that is known to be lost.'),
   tls: tls
     .optional()
     .describe(

@@ -30,7 +30,8 @@ const PROCESS_LINES = {
   'archive-started': ['info', 'connected to the archive, which holds this partition up to `offset`'],
   'archive-failed': ['warn', 'cannot archive this partition: commits continue, and retention keeps the unarchived entries'],
   'archive-recovered': ['info', 'archiving this partition again'],
-  'archive-chunk-refilled': ['warn', 'uploaded a chunk again that was missing from the archive'],
+  'archive-chunk-refilled': ['warn', 'uploaded a chunk again that was missing from the archive, or corrupt'],
+  'archive-snapshot-skipped': ['warn', 'a snapshot in the archive is corrupt or in cold storage, so a restore needs another one'],
   'archive-earlier-missing': [
     'warn',
     'the archive does not name the `earlier` one, from which this node was restored: use a new, empty archive.url',

@@ -375,7 +375,7 @@ interface StartupState extends OpenStorage {
 
 /** The archive code is loaded only if the node has an archive, or was restored from one. */
 async function loadArchive(options: NodeArchiveOptions): Promise<NodeArchive | undefined> {
-  if (options.config.archive === undefined && options.directory.archiveSource === undefined) return undefined;
+  if ((options.config.archive ?? options.config.history ?? options.directory.archiveSource) === undefined) return undefined;
   const { NodeArchive } = await import('./archive/node-archive.ts');
   return new NodeArchive(options);
 }

@@ -21,7 +21,7 @@ import type { ClientLimits } from '../../rpc/limits/client-usage.ts';
 import { CommandError } from '../shared/exit.ts';
 import { pathOf } from '../shared/paths.ts';
 import { decodeText } from '../shared/text-encoding.ts';
-import { type ArchiveConfig, archiveConfigOf, logSizingOf } from './archive/archive-config.ts';
+import { type ArchiveConfig, archiveConfigOf, type HistoryConfig, historyConfigOf, logSizingOf } from './archive/archive-config.ts';
 import { causesIn } from './config-causes.ts';
 import { configError, issueText, parseDocument } from './config-document.ts';
 import { type ACKNOWLEDGE, CONFIG_VARIABLES, type LOG_LEVELS, schema } from './config-schema.ts';
@@ -79,6 +79,7 @@ export interface ServerConfig {
   /** The capacity of new segments, if it differs from the default. */
   readonly segmentBytes?: number | undefined;
   readonly archive?: ArchiveConfig | undefined;
+  readonly history?: HistoryConfig | undefined;
   /** Absolute paths, or `undefined` if TLS is off on both ports. */
   readonly tls?: (TlsOptions & { readonly revoked?: string | undefined }) | undefined;
   readonly log: {
@@ -132,7 +133,7 @@ export function parseConfig(text: string, options: { readonly file: string; read
  * exceptions, because an indentation mistake must not turn them off.
  */
 function dropEmptySections(document: Record<string, unknown>): void {
-  for (const name of ['listen', 'raft', 'storage', 'log', 'audit', 'limits', 'metrics', 'tracing', 'accounts'])
+  for (const name of ['listen', 'raft', 'storage', 'history', 'log', 'audit', 'limits', 'metrics', 'tracing', 'accounts'])
     if (document[name] === null) delete document[name];
   const { cluster } = document;
   if (typeof cluster === 'object' && cluster !== null && 'limits' in cluster && cluster.limits === null) delete cluster.limits;
@@ -144,7 +145,7 @@ function configOf(document: Record<string, unknown>, { file, env }: Parameters<t
   const result = schema.safeParse(document);
   if (!result.success)
     throw configError(result.error.issues.map((issue) => issueText(issue, { file, schema, document, origins })).join('\n'));
-  const { node, listen, storage, archive, tls, log, audit, limits, metrics, tracing, accounts } = result.data;
+  const { node, listen, storage, archive, history, tls, log, audit, limits, metrics, tracing, accounts } = result.data;
   const pod = configuredPod(result.data, file);
   const cluster = clusterOf(result.data.cluster, { file, pod });
   const own = pod?.own ?? (cluster.kind === 'form' ? ownEndpoints(cluster.initialMembers, { id: node.id, file }) : undefined);
@@ -178,6 +179,7 @@ function configOf(document: Record<string, unknown>, { file, env }: Parameters<t
       segmentBytes,
       archive: archiveConfigOf(archive, { data, origin: origins.get('archive.url') ?? file, pathAt, configError }),
     }),
+    ...(history && { history: historyConfigOf(history, { origin: file, pathAt, configError }) }),
     ...(tls === undefined
       ? {}
       : {

@@ -23,7 +23,7 @@ import { allSnapshots, hasSnapshot } from '../ports/snapshot-store.ts';
 import { assert } from '../vocabulary/assert.ts';
 import { ACCOUNTS_MEMORY_BYTES } from '../vocabulary/limits.ts';
 import { messageOf } from '../vocabulary/message-of.ts';
-import type { Entry, Key, LookupResult, NodeId, Refusal, ResolveResult, SnapshotInfo, Submission } from '../vocabulary/types.ts';
+import type { Entry, Key, LogBase, LookupResult, NodeId, Refusal, ResolveResult, SnapshotInfo, Submission } from '../vocabulary/types.ts';
 import { UNAVAILABLE } from './accounts/account-history.ts';
 import type { PartitionContext } from './background/context.ts';
 import { historyStart } from './log/history-reader.ts';
@@ -270,6 +270,10 @@ export class ClientRequests implements PartitionService {
       }
     }
     return results.sort((left, right) => right.index - left.index);
+  }
+
+  logBase(): LogBase {
+    return this.#context.storage.base;
   }
 
   storageStatus(): StorageStatus {

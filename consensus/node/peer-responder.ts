@@ -53,7 +53,8 @@ export class PeerResponder {
     const term = index === base.index ? base.term : (termRuns.findLast(({ firstIndex }) => firstIndex <= index)?.term ?? base.term);
     const electors = this.#memberships.electorsAt(index);
     const leads = this.#context.replica()?.status().role === 'leader';
-    return { last: { index, term }, firstIndex: base.index + 1, claim, electors, leads };
+    const archive = this.#context.archive?.progress?.report(base.index + 1);
+    return { last: { index, term }, firstIndex: base.index + 1, claim, electors, leads, ...(archive && { archive }) };
   }
 
   /** See `LogEnds.indexes`. Corrupt entries count, because they can be repaired. */

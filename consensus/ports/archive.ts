@@ -23,8 +23,8 @@ export interface ArchivedHistory {
   firstEntryAt(options: { readonly time: number; readonly to: number }): Promise<Entry | undefined>;
 }
 
-/** Why a node cannot archive. Every code except `STORE` needs an operator. */
-export type ArchiveFailureCode = 'STORE' | 'OTHER_HISTORY' | 'KEY' | 'DAMAGED' | 'GAP' | 'VERSION';
+/** `UNRESTORABLE`: uploads continue, but part of the history cannot be restored. The others: why archiving fails. */
+export type ArchiveFailureCode = 'STORE' | 'OTHER_HISTORY' | 'KEY' | 'DAMAGED' | 'GAP' | 'VERSION' | 'UNRESTORABLE';
 
 /** The progress of archiving, as far as this node knows. */
 export interface ArchiveStatus {
@@ -32,6 +32,8 @@ export interface ArchiveStatus {
   readonly url: string;
   /** The last offset that is known to be archived. `undefined` until the store has responded. */
   readonly offset: number | undefined;
+  /** The last offset that a restore would reach, or 0 if there is nothing to restore. `undefined` while unknown. */
+  readonly restorableOffset: number | undefined;
   /** How long the oldest applied transaction that is not known to be archived has waited. 0 if there is none. */
   readonly lagMs: number;
   /** The last offset that the newest archived snapshot covers, if one is known. */
@@ -43,16 +45,47 @@ export interface ArchiveStatus {
   readonly uploadedBytes: number;
 }
 
+/** The end of a chunk of the archive. */
+export interface ChunkEnd {
+  readonly number: number;
+  readonly last: LogBase;
+}
+
+/** The entries from `from` to the end of a chunk, which have been read back from the archive. */
+export interface VerifiedRange {
+  readonly from: number;
+  readonly end: ChunkEnd;
+}
+
+/** What a node tells its peers about the archive. See `ArchiveReport` in peer.proto. */
+export interface ArchiveReport {
+  readonly url: string;
+  readonly knownUrls: readonly string[];
+  readonly firstIndex: number;
+  readonly end: ChunkEnd | undefined;
+  readonly verified: VerifiedRange | undefined;
+  readonly isUploading: boolean;
+  readonly isVerifying: boolean;
+  readonly isFailing: boolean;
+}
+
 export interface ArchiveProgress {
-  /** The entries up to this index are verified to be in the archive. Retention deletes no others. Initially 0. */
+  /** The last entry that is known to be uploaded. Initially 0. */
   readonly archivedIndex: number;
-  /** Whether the archive alone can rebuild the named keys: it starts at entry 1, or has a usable snapshot. */
+  /** Whether a restore would reach `archivedIndex`. Until then, retention deletes nothing. */
   readonly isRestorable: boolean;
   /** The newest usable snapshot that is known to be in the archive. `undefined` until the store has been listed. */
   readonly newestSnapshot: SnapshotInfo | 'none' | undefined;
-  /** Calls back whenever `archivedIndex` has advanced. */
+  /**
+   * The index, at most `through`, up to which the local entries have just been read back from the archive. Retention
+   * deletes no others. If it is less than `through`, the rest is verified in the background.
+   */
+  verifiedThrough(through: number): number;
+  /** Calls back whenever a verification has advanced. */
   onArchived(callback: () => void): void;
   status(): ArchiveStatus;
+  /** `firstIndex` is that of the local log, which the archiver cannot read until the node has started. */
+  report(firstIndex: number): ArchiveReport;
 }
 
 export interface PartitionArchive {

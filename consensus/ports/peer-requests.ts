@@ -1,6 +1,7 @@
 // The ports for communication with peers: Raft messages, and requests for log ends, repair data and snapshots.
 import type { PeerMessage } from '../vocabulary/messages.ts';
 import type { DamagedCopy, EntryBody, LogPosition, NodeId, SnapshotInfo } from '../vocabulary/types.ts';
+import type { ArchiveReport } from './archive.ts';
 
 /** The end of a node's log. It is available even before the partition participates in Raft. */
 export interface PeerLogEnd {
@@ -17,6 +18,8 @@ export interface PeerLogEnd {
    * commit entries with an acknowledgement that the requesting node has since lost.
    */
   readonly leads: boolean;
+  /** Absent if the node has no archive, or is of a release that does not report it. */
+  readonly archive?: ArchiveReport;
 }
 
 /**

@@ -8,6 +8,7 @@ import type {
   Entry,
   Genesis,
   Key,
+  LogBase,
   LogPosition,
   LookupResult,
   Member,
@@ -302,6 +303,8 @@ export interface PartitionService {
   /** Rereads and fully verifies the snapshots of this node. */
   verifySnapshots(): Promise<readonly { readonly index: number; readonly error: string | undefined }[]>;
   storageStatus(): StorageStatus;
+  /** The position that precedes the local log. */
+  logBase(): LogBase;
   /** `undefined` until the partition participates in Raft. */
   accountStats(): AccountStats | undefined;
   /** Chain digest (32 bytes) of the entry at an applied index; `undefined` if it is not applied here yet. */

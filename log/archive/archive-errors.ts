@@ -35,8 +35,14 @@ export function asArchiveError(error: unknown): unknown {
 }
 
 /** Whether a read failed because the object is in cold storage. The code is `STORE`, but a retry cannot succeed. */
-export function isCold(error: unknown): error is ArchiveError {
+export function isCold(error: unknown): error is ArchiveError & { readonly cause: ColdObjectError } {
   return error instanceof ArchiveError && error.cause instanceof ColdObjectError;
+}
+
+/** A rejection handler that treats a corrupt object as a missing one. */
+export function ignoreDamage(error: unknown): undefined {
+  if (error instanceof ArchiveError && error.code === 'DAMAGED') return undefined;
+  throw error;
 }
 
 /** Awaits a request to the store, and converts its error. */

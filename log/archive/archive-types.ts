@@ -16,7 +16,7 @@ export class ArchiveError extends Error {
   }
 }
 
-/** An archive of an earlier cluster, which holds the start of this cluster's history. */
+/** An archive with older history: a previous one of this cluster, or one from which it was restored. */
 export interface EarlierArchive {
   readonly url: string;
   readonly cluster: string;
@@ -31,7 +31,7 @@ export interface ArchiveIdentity {
   readonly cluster: string;
   readonly partitions: number;
   readonly limits: ClusterLimits;
-  /** Newest first. Empty unless the cluster was restored from an archive. */
+  /** Newest first. */
   readonly earlier: readonly EarlierArchive[];
 }
 
@@ -67,6 +67,8 @@ export interface ArchivedPartition {
   chunk(number: number): Promise<Chunk | undefined>;
   /** Uploads consecutive committed entries, unless the chunk exists. In that case it may end at another entry. */
   createChunk(number: number, entries: readonly Entry[]): Promise<{ readonly isCreated: boolean; readonly bytes: number }>;
+  /** Overwrites a corrupt chunk. Returns the bytes uploaded. */
+  replaceChunk(number: number, entries: readonly Entry[]): Promise<number>;
   /** The snapshots' indexes up to `indexMax`, newest first. It lists directories only as far as it is iterated. */
   snapshotIndexes(indexMax?: number): AsyncIterable<number>;
   /** Uploads the file of a complete snapshot, unless it exists. A corrupt file is refused, and creates no object. */

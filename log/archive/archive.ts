@@ -59,10 +59,16 @@ export async function createArchive(store: ObjectStore, identity: ArchiveIdentit
     if (archive === undefined)
       throw occupant === undefined || occupant.startsWith('partition-') ? identityMissing(store) : notEmpty(store, occupant);
   }
-  if (archive.identity.cluster !== identity.cluster) throw otherHistory(store, { found: archive.identity, expected: identity });
-  if (archive.identity.partitions !== identity.partitions)
-    throw objectDamaged(urlIn(store, IDENTITY_NAME), `it records ${archive.identity.partitions} partitions, not ${identity.partitions}`);
+  checkOwner(archive, identity);
   return archive;
+}
+
+/** Throws `OTHER_HISTORY` if the archive belongs to another cluster. */
+export function checkOwner(archive: Archive, expected: Pick<ArchiveIdentity, 'cluster' | 'partitions'>): void {
+  const found = archive.identity;
+  if (found.cluster !== expected.cluster) throw otherHistory(archive, { found, expected });
+  if (found.partitions !== expected.partitions)
+    throw objectDamaged(urlIn(archive, IDENTITY_NAME), `it records ${found.partitions} partitions, not ${expected.partitions}`);
 }
 
 async function readIdentity(store: ObjectStore, key: Uint8Array | undefined): Promise<ArchiveIdentity | undefined> {
@@ -102,11 +108,11 @@ function notEmpty(store: ObjectStore, occupant: string): ArchiveError {
 }
 
 function otherHistory(
-  store: ObjectStore,
-  { found, expected }: { readonly found: ArchiveIdentity; readonly expected: ArchiveIdentity },
+  { url }: { readonly url: string },
+  { found, expected }: Readonly<Record<'found' | 'expected', { readonly cluster: string }>>,
 ): ArchiveError {
   return new ArchiveError('OTHER_HISTORY', {
-    what: `${store.url} is the archive of cluster ${found.cluster.slice(0, 12)}, not of cluster ${expected.cluster.slice(0, 12)}`,
+    what: `${url} is the archive of cluster ${found.cluster.slice(0, 12)}, not of cluster ${expected.cluster.slice(0, 12)}`,
     next: 'Use an empty location. Every cluster, including a restored one, needs an archive of its own.',
   });
 }

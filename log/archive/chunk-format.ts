@@ -3,7 +3,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { DiskFile } from '../../consensus/ports/disk.ts';
 import { assert, defined } from '../../consensus/vocabulary/assert.ts';
-import type { Entry } from '../../consensus/vocabulary/types.ts';
+import type { Entry, LogBase } from '../../consensus/vocabulary/types.ts';
 import { checksum, equalBytes, fromHex, toHex, viewOf } from '../format/bytes.ts';
 import { chainDigest, entryOf } from '../format/chain-digest.ts';
 import { decodeFrameHeader, FRAME_HEADER_BYTES, frameBytes } from '../format/frame.ts';
@@ -194,4 +194,9 @@ function fileOf(bytes: Uint8Array): DiskFile {
     sync: refuse,
     close: async () => undefined,
   };
+}
+
+/** Whether two positions in the chunks are the same. Terms are ignored, because a head does not record one. */
+export function isSamePosition(left: LogBase, right: LogBase): boolean {
+  return left.index === right.index && left.nextOffset === right.nextOffset && equalBytes(left.digest, right.digest);
 }

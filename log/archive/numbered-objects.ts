@@ -26,6 +26,11 @@ export const SNAPSHOTS: Numbering = {
 
 const DIGITS = /^[0-9]+$/;
 
+/** The first chunk number in the directory of a chunk, which one request lists. */
+export function directoryStartOf(number: number): number {
+  return Math.max(1, number - (number % 1_000));
+}
+
 export function objectName(numbering: Numbering, { partition, number }: { readonly partition: number; readonly number: number }): string {
   assert(Number.isInteger(number) && number >= 1 && number <= numbering.numberMax, 'the number of an object is within its range');
   const digits = String(number).padStart(numbering.digits, '0');

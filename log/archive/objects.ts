@@ -32,14 +32,17 @@ export class ArchiveObjects {
   async create(name: string, plain: Uint8Array | StreamedContent): Promise<{ readonly isCreated: boolean; readonly bytes: number }> {
     const object = this.#encrypted(name);
     let content = plain;
-    if (object !== undefined) {
-      content =
-        plain instanceof Uint8Array
-          ? await collect(encrypt([plain], object), encryptedBytes(plain.length))
-          : { bytes: encryptedBytes(plain.bytes), open: () => encrypt(plain.open(), object) };
-    }
+    if (plain instanceof Uint8Array) content = await this.#storedBytes(name, plain);
+    else if (object !== undefined) content = { bytes: encryptedBytes(plain.bytes), open: () => encrypt(plain.open(), object) };
     const isCreated = (await fromStore(this.#store.create(name, content))) === 'created';
     return { isCreated, bytes: content instanceof Uint8Array ? content.length : content.bytes };
+  }
+
+  /** Overwrites an object. Returns its stored size. */
+  async replace(name: string, plain: Uint8Array): Promise<number> {
+    const content = await this.#storedBytes(name, plain);
+    await fromStore(this.#store.replace(name, content));
+    return content.length;
   }
 
   /** Reads the first `bytes` bytes, at most 8 KiB, with one request. A shorter object is returned whole. */
@@ -77,13 +80,18 @@ export class ArchiveObjects {
     }
   }
 
+  async #storedBytes(name: string, plain: Uint8Array): Promise<Uint8Array> {
+    const object = this.#encrypted(name);
+    return object === undefined ? plain : await collect(encrypt([plain], object), encryptedBytes(plain.length));
+  }
+
   #encrypted(name: string): EncryptedObject | undefined {
     return this.#key === undefined ? undefined : { key: this.#key, cluster: this.cluster, name, url: this.urlOf(name) };
   }
 }
 
 /** The URL of an object, for messages. */
-export function urlIn({ url }: ObjectStore, name: string): string {
+export function urlIn({ url }: { readonly url: string }, name: string): string {
   return url.endsWith('/') ? url + name : `${url}/${name}`;
 }
 

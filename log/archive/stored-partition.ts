@@ -55,6 +55,11 @@ export class StoredPartition implements ArchivedPartition {
     return await this.#objects.create(location.name, await encodeChunk(entries, location));
   }
 
+  async replaceChunk(number: number, entries: readonly Entry[]): Promise<number> {
+    const location = this.#locate(CHUNKS, number);
+    return await this.#objects.replace(location.name, await encodeChunk(entries, location));
+  }
+
   snapshotIndexes(indexMax = SNAPSHOTS.numberMax): AsyncIterable<number> {
     return listNumbers(this.#objects, SNAPSHOTS, { partition: this.partition, from: 1, to: indexMax });
   }

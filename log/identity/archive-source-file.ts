@@ -1,25 +1,26 @@
-// The `archive-source` file: for a node that was restored from an archive, where the history before its log is. This
-// module does not contact the archive. See FORMAT.md ("Data directory").
+// The `archive-source` file: which archives hold the history before a node's log. It names the archive from which the
+// node was restored, and those of its own cluster. This module contacts none. See FORMAT.md ("Data directory").
 
 import { createHash } from 'node:crypto';
 import type { Disk } from '../../consensus/ports/disk.ts';
+import { defined } from '../../consensus/vocabulary/assert.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { LogBase } from '../../consensus/vocabulary/types.ts';
 import { readSmallFile, removeIfExists, TEMPORARY_SUFFIX, writeSmallFile } from '../disk/small-file.ts';
 import { LogError, unknownVersion } from '../format/errors.ts';
-import { baseJson, HEX_64, integersAt, listOf, logBaseOf, recordOf, stringAt } from '../format/json-fields.ts';
+import { baseJson, HEX_64, integerAt, integersAt, listOf, logBaseOf, recordOf, stringAt } from '../format/json-fields.ts';
 
 export const ARCHIVE_SOURCE_FILE = 'archive-source';
-export const COPY_ARCHIVE_SOURCE = 'Replace it with a copy from another restored node of the cluster.';
+export const COPY_ARCHIVE_SOURCE = 'Replace it with a copy from another node of the cluster, a restored one if this node was restored.';
 const VERSION = 1;
 /** Each earlier archive takes about 150 bytes for each partition. */
 const BYTES_MAX = 16 * 1024 * 1024;
 const FIRST_LINE = /^ledgerline archive-source ([0-9]+) ([0-9a-f]{64})\n/;
 const CREDENTIALS = ['static', 'instance', 'container', 'web-identity'] as const;
 
-/** `settings` and `earlier` have the shapes of `StoreSettings` and `EarlierArchive` in log/archive, a higher layer. */
-export interface ArchiveSource {
-  /** How the restore reached the archive. It contains no secret. */
+/** How an archive is reached. It contains no secret. */
+export interface ArchiveAccess {
+  /** It has the shape of `StoreSettings` in log/archive, a higher layer. */
   readonly settings: {
     readonly url: string;
     readonly endpoint?: string | undefined;
@@ -30,7 +31,17 @@ export interface ArchiveSource {
   };
   /** The absolute path of the key of an encrypted archive. */
   readonly keyFile?: string | undefined;
-  /** The archive at `settings.url`, followed by those that precede it. */
+}
+
+/** An archive of the node's own cluster. */
+export interface RecordedArchive extends ArchiveAccess {
+  /** For each partition in order, the index that precedes its first chunk, or `null` if the node has seen none. */
+  readonly starts: readonly (number | null)[];
+}
+
+/** The archive from which a node was restored. */
+export interface ArchiveSource extends ArchiveAccess {
+  /** The archive at `settings.url`, followed by those that precede it, in the shape of `EarlierArchive`. */
   readonly earlier: readonly {
     readonly url: string;
     readonly cluster: string;
@@ -39,16 +50,35 @@ export interface ArchiveSource {
   }[];
 }
 
-/** Writes the file durably, replacing any existing one. */
-export async function writeArchiveSource(disk: Disk, directory: string, source: ArchiveSource): Promise<void> {
-  const text = Buffer.from(JSON.stringify(archiveSourceJson(source)));
+export interface ArchiveRecord {
+  readonly source: ArchiveSource | undefined;
+  /** Newest first. */
+  readonly own: readonly RecordedArchive[];
+}
+
+/** Writes the file of a restored node durably, replacing any existing one. */
+export function writeArchiveSource(disk: Disk, directory: string, source: ArchiveSource): Promise<void> {
+  return writeArchiveRecord(disk, directory, { source, own: [] });
+}
+
+/** Writes the file durably, replacing any existing one. The record must name an archive. */
+export async function writeArchiveRecord(disk: Disk, directory: string, { source, own }: ArchiveRecord): Promise<void> {
+  // Version 0.2.0 requires the keys of a source, and ignores one without `earlier`.
+  const body = archiveSourceJson(source ?? { ...defined(own[0], 'an archive to record'), earlier: [] });
+  if (own.length > 0) body.own = own.map((archive) => ({ ...accessJson(archive), starts: archive.starts }));
+  const text = Buffer.from(JSON.stringify(body));
   const firstLine = Buffer.from(`ledgerline archive-source ${VERSION} ${digestOf(text)}\n`);
   await removeIfExists(disk, `${directory}/${ARCHIVE_SOURCE_FILE}${TEMPORARY_SUFFIX}`);
   await writeSmallFile(disk, { directory, name: ARCHIVE_SOURCE_FILE }, Buffer.concat([firstLine, text]));
 }
 
-/** Returns `undefined` if the file is not among `names`, the directory's files. Throws `CORRUPT` or `VERSION`. */
+/** Returns `undefined` if the node was not restored from an archive. Throws like `readArchiveRecord`. */
 export async function readArchiveSource(disk: Disk, directory: string, names: ReadonlySet<string>): Promise<ArchiveSource | undefined> {
+  return (await readArchiveRecord(disk, directory, names))?.source;
+}
+
+/** Returns `undefined` if the file is not among `names`, the directory's files. Throws `CORRUPT` or `VERSION`. */
+export async function readArchiveRecord(disk: Disk, directory: string, names: ReadonlySet<string>): Promise<ArchiveRecord | undefined> {
   if (!names.has(ARCHIVE_SOURCE_FILE)) return undefined;
   const file = `${directory}/${ARCHIVE_SOURCE_FILE}`;
   const damaged = (what: string, cause?: unknown) =>
@@ -62,18 +92,24 @@ export async function readArchiveSource(disk: Disk, directory: string, names: Re
   if (version !== VERSION)
     throw unknownVersion(`the archive-source file has format ${version}, this version supports ${VERSION}`, { file });
   try {
-    return archiveSourceOf(recordOf(JSON.parse(text.toString('utf8'))));
+    const body = recordOf(JSON.parse(text.toString('utf8')));
+    const source = archiveSourceOf(body);
+    const own = listOf(body.own ?? []).map((value) => recordedArchiveOf(recordOf(value)));
+    return { source: own.length > 0 && source.earlier.length === 0 ? undefined : source, own };
   } catch (cause) {
     throw damaged(`has invalid values: ${messageOf(cause)}`, cause);
   }
 }
 
-export function archiveSourceJson({ settings, keyFile, earlier }: ArchiveSource): Record<string, unknown> {
+function accessJson({ settings, keyFile }: ArchiveAccess): Record<string, unknown> {
   const { url, endpoint, region, pathStyle, credentials, proxy } = settings;
+  return { settings: { url, endpoint, region, pathStyle, credentials, proxy }, keyFile };
+}
+
+export function archiveSourceJson(source: ArchiveSource): Record<string, unknown> {
   return {
-    settings: { url, endpoint, region, pathStyle, credentials, proxy },
-    keyFile,
-    earlier: earlier.map((archive) => ({
+    ...accessJson(source),
+    earlier: source.earlier.map((archive) => ({
       url: archive.url,
       cluster: archive.cluster,
       through: archive.through.map(baseJson),
@@ -82,8 +118,7 @@ export function archiveSourceJson({ settings, keyFile, earlier }: ArchiveSource)
   };
 }
 
-/** Throws `TypeError`. */
-export function archiveSourceOf(body: Record<string, unknown>): ArchiveSource {
+function accessOf(body: Record<string, unknown>): ArchiveAccess {
   const settings = recordOf(body.settings);
   const { pathStyle } = settings;
   if (pathStyle !== undefined && typeof pathStyle !== 'boolean') throw new TypeError('pathStyle is invalid');
@@ -99,6 +134,17 @@ export function archiveSourceOf(body: Record<string, unknown>): ArchiveSource {
       ...optionalString(settings, 'proxy'),
     },
     ...optionalString(body, 'keyFile'),
+  };
+}
+
+function recordedArchiveOf(body: Record<string, unknown>): RecordedArchive {
+  return { ...accessOf(body), starts: listOf(body.starts).map((start) => (start === null ? null : integerAt({ start }, 'start'))) };
+}
+
+/** Throws `TypeError`. */
+export function archiveSourceOf(body: Record<string, unknown>): ArchiveSource {
+  return {
+    ...accessOf(body),
     earlier: listOf(body.earlier)
       .map(recordOf)
       .map((archive) => ({

@@ -2115,6 +2115,9 @@ export namespace ledgerline {
                 /** LogEndAnswer leads. */
                 leads: boolean;
 
+                /** LogEndAnswer archive. */
+                archive: ledgerline.peer.v1.ArchiveReport;
+
                 /**
                  * Creates a new LogEndAnswer instance using the specified properties.
                  * @param [properties] Properties to set
@@ -2165,12 +2168,217 @@ export namespace ledgerline {
                     /** LogEndAnswer leads */
                     leads?: boolean;
 
+                    /** LogEndAnswer archive */
+                    archive?: ledgerline.peer.v1.ArchiveReport.$Properties;
+
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
                 }
 
                 /** Shape of a LogEndAnswer. */
                 type $Shape = ledgerline.peer.v1.LogEndAnswer.$Properties;
+            }
+
+            /**
+             * Properties of an ArchiveReport.
+             * @deprecated Use ledgerline.peer.v1.ArchiveReport.$Properties instead.
+             */
+            interface IArchiveReport extends ledgerline.peer.v1.ArchiveReport.$Properties {
+            }
+
+            /** Represents an ArchiveReport. */
+            class ArchiveReport {
+
+                /**
+                 * Constructs a new ArchiveReport.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ledgerline.peer.v1.ArchiveReport.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** ArchiveReport url. */
+                url: string;
+
+                /** ArchiveReport knownUrls. */
+                knownUrls: string[];
+
+                /** ArchiveReport firstIndex. */
+                firstIndex: number;
+
+                /** ArchiveReport end. */
+                end: ledgerline.peer.v1.ChunkEnd;
+
+                /** ArchiveReport verifiedFrom. */
+                verifiedFrom: number;
+
+                /** ArchiveReport verifiedEnd. */
+                verifiedEnd: ledgerline.peer.v1.ChunkEnd;
+
+                /** ArchiveReport uploading. */
+                uploading: boolean;
+
+                /** ArchiveReport verifying. */
+                verifying: boolean;
+
+                /** ArchiveReport failing. */
+                failing: boolean;
+
+                /**
+                 * Creates a new ArchiveReport instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns ArchiveReport instance
+                 */
+                static create(properties: ledgerline.peer.v1.ArchiveReport.$Shape): ledgerline.peer.v1.ArchiveReport & ledgerline.peer.v1.ArchiveReport.$Shape;
+                static create(properties?: ledgerline.peer.v1.ArchiveReport.$Properties): ledgerline.peer.v1.ArchiveReport;
+
+                /**
+                 * Encodes the specified ArchiveReport message. Does not implicitly {@link ledgerline.peer.v1.ArchiveReport.verify|verify} messages.
+                 * @param message ArchiveReport message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: ledgerline.peer.v1.ArchiveReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes an ArchiveReport message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {ledgerline.peer.v1.ArchiveReport & ledgerline.peer.v1.ArchiveReport.$Shape} ArchiveReport
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.peer.v1.ArchiveReport & ledgerline.peer.v1.ArchiveReport.$Shape;
+            }
+
+            namespace ArchiveReport {
+
+                /** Properties of an ArchiveReport. */
+                interface $Properties {
+
+                    /** ArchiveReport url */
+                    url?: string;
+
+                    /** ArchiveReport knownUrls */
+                    knownUrls?: string[];
+
+                    /** ArchiveReport firstIndex */
+                    firstIndex?: number;
+
+                    /** ArchiveReport end */
+                    end?: ledgerline.peer.v1.ChunkEnd.$Properties;
+
+                    /** ArchiveReport verifiedFrom */
+                    verifiedFrom?: number;
+
+                    /** ArchiveReport verifiedEnd */
+                    verifiedEnd?: ledgerline.peer.v1.ChunkEnd.$Properties;
+
+                    /** ArchiveReport uploading */
+                    uploading?: boolean;
+
+                    /** ArchiveReport verifying */
+                    verifying?: boolean;
+
+                    /** ArchiveReport failing */
+                    failing?: boolean;
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of an ArchiveReport. */
+                type $Shape = ledgerline.peer.v1.ArchiveReport.$Properties;
+            }
+
+            /**
+             * Properties of a ChunkEnd.
+             * @deprecated Use ledgerline.peer.v1.ChunkEnd.$Properties instead.
+             */
+            interface IChunkEnd extends ledgerline.peer.v1.ChunkEnd.$Properties {
+            }
+
+            /** Represents a ChunkEnd. */
+            class ChunkEnd {
+
+                /**
+                 * Constructs a new ChunkEnd.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ledgerline.peer.v1.ChunkEnd.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** ChunkEnd number. */
+                number: number;
+
+                /** ChunkEnd index. */
+                index: number;
+
+                /** ChunkEnd term. */
+                term: number;
+
+                /** ChunkEnd nextOffset. */
+                nextOffset: number;
+
+                /** ChunkEnd digest. */
+                digest: Uint8Array;
+
+                /**
+                 * Creates a new ChunkEnd instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns ChunkEnd instance
+                 */
+                static create(properties: ledgerline.peer.v1.ChunkEnd.$Shape): ledgerline.peer.v1.ChunkEnd & ledgerline.peer.v1.ChunkEnd.$Shape;
+                static create(properties?: ledgerline.peer.v1.ChunkEnd.$Properties): ledgerline.peer.v1.ChunkEnd;
+
+                /**
+                 * Encodes the specified ChunkEnd message. Does not implicitly {@link ledgerline.peer.v1.ChunkEnd.verify|verify} messages.
+                 * @param message ChunkEnd message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: ledgerline.peer.v1.ChunkEnd.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ChunkEnd message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {ledgerline.peer.v1.ChunkEnd & ledgerline.peer.v1.ChunkEnd.$Shape} ChunkEnd
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.peer.v1.ChunkEnd & ledgerline.peer.v1.ChunkEnd.$Shape;
+            }
+
+            namespace ChunkEnd {
+
+                /** Properties of a ChunkEnd. */
+                interface $Properties {
+
+                    /** ChunkEnd number */
+                    number?: number;
+
+                    /** ChunkEnd index */
+                    index?: number;
+
+                    /** ChunkEnd term */
+                    term?: number;
+
+                    /** ChunkEnd nextOffset */
+                    nextOffset?: number;
+
+                    /** ChunkEnd digest */
+                    digest?: Uint8Array;
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a ChunkEnd. */
+                type $Shape = ledgerline.peer.v1.ChunkEnd.$Properties;
             }
 
             /**

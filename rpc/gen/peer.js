@@ -5060,6 +5060,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {ledgerline.peer.v1.Claim.$Properties} [claim] LogEndAnswer claim
                  * @property {Array.<string>} [electors] LogEndAnswer electors
                  * @property {boolean} [leads] LogEndAnswer leads
+                 * @property {ledgerline.peer.v1.ArchiveReport.$Properties} [archive] LogEndAnswer archive
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -5141,6 +5142,14 @@ export const ledgerline = $root.ledgerline = (() => {
                 LogEndAnswer.prototype.leads = false;
 
                 /**
+                 * LogEndAnswer archive.
+                 * @member {ledgerline.peer.v1.ArchiveReport} archive
+                 * @memberof ledgerline.peer.v1.LogEndAnswer
+                 * @instance
+                 */
+                LogEndAnswer.prototype.archive = null;
+
+                /**
                  * Creates a new LogEndAnswer instance using the specified properties.
                  * @function create
                  * @memberof ledgerline.peer.v1.LogEndAnswer
@@ -5185,6 +5194,8 @@ export const ledgerline = $root.ledgerline = (() => {
                             writer.uint32(/* id 5, wireType 2 =*/42).string(message.electors[i]);
                     if (message.leads != null && $Object.hasOwnProperty.call(message, "leads") && message.leads !== false)
                         writer.uint32(/* id 6, wireType 0 =*/48).bool(message.leads);
+                    if (message.archive != null && $Object.hasOwnProperty.call(message, "archive"))
+                        $root.ledgerline.peer.v1.ArchiveReport.encode(message.archive, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -5279,6 +5290,12 @@ export const ledgerline = $root.ledgerline = (() => {
                                     delete message.leads;
                                 continue;
                             }
+                        case 7: {
+                                if (wireType !== 2)
+                                    break;
+                                message.archive = $root.ledgerline.peer.v1.ArchiveReport.decode(reader, reader.size(), $undefined, _depth + 1, message.archive);
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -5297,6 +5314,545 @@ export const ledgerline = $root.ledgerline = (() => {
                 };
 
                 return LogEndAnswer;
+            })();
+
+            v1.ArchiveReport = (function() {
+
+                /**
+                 * Properties of an ArchiveReport.
+                 * @typedef {Object} ledgerline.peer.v1.ArchiveReport.$Properties
+                 * @property {string} [url] ArchiveReport url
+                 * @property {Array.<string>} [knownUrls] ArchiveReport knownUrls
+                 * @property {number} [firstIndex] ArchiveReport firstIndex
+                 * @property {ledgerline.peer.v1.ChunkEnd.$Properties} [end] ArchiveReport end
+                 * @property {number} [verifiedFrom] ArchiveReport verifiedFrom
+                 * @property {ledgerline.peer.v1.ChunkEnd.$Properties} [verifiedEnd] ArchiveReport verifiedEnd
+                 * @property {boolean} [uploading] ArchiveReport uploading
+                 * @property {boolean} [verifying] ArchiveReport verifying
+                 * @property {boolean} [failing] ArchiveReport failing
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of an ArchiveReport.
+                 * @memberof ledgerline.peer.v1
+                 * @interface IArchiveReport
+                 * @augments ledgerline.peer.v1.ArchiveReport.$Properties
+                 * @deprecated Use ledgerline.peer.v1.ArchiveReport.$Properties instead.
+                 */
+
+                /**
+                 * Shape of an ArchiveReport.
+                 * @typedef {ledgerline.peer.v1.ArchiveReport.$Properties} ledgerline.peer.v1.ArchiveReport.$Shape
+                 */
+
+                /**
+                 * Constructs a new ArchiveReport.
+                 * @memberof ledgerline.peer.v1
+                 * @classdesc Represents an ArchiveReport.
+                 * @constructor
+                 * @param {ledgerline.peer.v1.ArchiveReport.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const ArchiveReport = function (properties) {
+                    this.knownUrls = [];
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * ArchiveReport url.
+                 * @member {string} url
+                 * @memberof ledgerline.peer.v1.ArchiveReport
+                 * @instance
+                 */
+                ArchiveReport.prototype.url = "";
+
+                /**
+                 * ArchiveReport knownUrls.
+                 * @member {Array.<string>} knownUrls
+                 * @memberof ledgerline.peer.v1.ArchiveReport
+                 * @instance
+                 */
+                ArchiveReport.prototype.knownUrls = $util.emptyArray;
+
+                /**
+                 * ArchiveReport firstIndex.
+                 * @member {number} firstIndex
+                 * @memberof ledgerline.peer.v1.ArchiveReport
+                 * @instance
+                 */
+                ArchiveReport.prototype.firstIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * ArchiveReport end.
+                 * @member {ledgerline.peer.v1.ChunkEnd} end
+                 * @memberof ledgerline.peer.v1.ArchiveReport
+                 * @instance
+                 */
+                ArchiveReport.prototype.end = null;
+
+                /**
+                 * ArchiveReport verifiedFrom.
+                 * @member {number} verifiedFrom
+                 * @memberof ledgerline.peer.v1.ArchiveReport
+                 * @instance
+                 */
+                ArchiveReport.prototype.verifiedFrom = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * ArchiveReport verifiedEnd.
+                 * @member {ledgerline.peer.v1.ChunkEnd} verifiedEnd
+                 * @memberof ledgerline.peer.v1.ArchiveReport
+                 * @instance
+                 */
+                ArchiveReport.prototype.verifiedEnd = null;
+
+                /**
+                 * ArchiveReport uploading.
+                 * @member {boolean} uploading
+                 * @memberof ledgerline.peer.v1.ArchiveReport
+                 * @instance
+                 */
+                ArchiveReport.prototype.uploading = false;
+
+                /**
+                 * ArchiveReport verifying.
+                 * @member {boolean} verifying
+                 * @memberof ledgerline.peer.v1.ArchiveReport
+                 * @instance
+                 */
+                ArchiveReport.prototype.verifying = false;
+
+                /**
+                 * ArchiveReport failing.
+                 * @member {boolean} failing
+                 * @memberof ledgerline.peer.v1.ArchiveReport
+                 * @instance
+                 */
+                ArchiveReport.prototype.failing = false;
+
+                /**
+                 * Creates a new ArchiveReport instance using the specified properties.
+                 * @function create
+                 * @memberof ledgerline.peer.v1.ArchiveReport
+                 * @static
+                 * @param {ledgerline.peer.v1.ArchiveReport.$Properties=} [properties] Properties to set
+                 * @returns {ledgerline.peer.v1.ArchiveReport} ArchiveReport instance
+                 * @type {{
+                 *   (properties: ledgerline.peer.v1.ArchiveReport.$Shape): ledgerline.peer.v1.ArchiveReport & ledgerline.peer.v1.ArchiveReport.$Shape;
+                 *   (properties?: ledgerline.peer.v1.ArchiveReport.$Properties): ledgerline.peer.v1.ArchiveReport;
+                 * }}
+                 */
+                ArchiveReport.create = function(properties) {
+                    return new ArchiveReport(properties);
+                };
+
+                /**
+                 * Encodes the specified ArchiveReport message. Does not implicitly {@link ledgerline.peer.v1.ArchiveReport.verify|verify} messages.
+                 * @function encode
+                 * @memberof ledgerline.peer.v1.ArchiveReport
+                 * @static
+                 * @param {ledgerline.peer.v1.ArchiveReport.$Properties} message ArchiveReport message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ArchiveReport.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.url != null && $Object.hasOwnProperty.call(message, "url") && message.url !== "")
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.url);
+                    if (message.knownUrls != null && message.knownUrls.length)
+                        for (let i = 0; i < message.knownUrls.length; ++i)
+                            writer.uint32(/* id 2, wireType 2 =*/18).string(message.knownUrls[i]);
+                    if (message.firstIndex != null && $Object.hasOwnProperty.call(message, "firstIndex") && (typeof message.firstIndex === "object" ? message.firstIndex.low || message.firstIndex.high : message.firstIndex !== 0))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.firstIndex);
+                    if (message.end != null && $Object.hasOwnProperty.call(message, "end"))
+                        $root.ledgerline.peer.v1.ChunkEnd.encode(message.end, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                    if (message.verifiedFrom != null && $Object.hasOwnProperty.call(message, "verifiedFrom") && (typeof message.verifiedFrom === "object" ? message.verifiedFrom.low || message.verifiedFrom.high : message.verifiedFrom !== 0))
+                        writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.verifiedFrom);
+                    if (message.verifiedEnd != null && $Object.hasOwnProperty.call(message, "verifiedEnd"))
+                        $root.ledgerline.peer.v1.ChunkEnd.encode(message.verifiedEnd, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
+                    if (message.uploading != null && $Object.hasOwnProperty.call(message, "uploading") && message.uploading !== false)
+                        writer.uint32(/* id 7, wireType 0 =*/56).bool(message.uploading);
+                    if (message.verifying != null && $Object.hasOwnProperty.call(message, "verifying") && message.verifying !== false)
+                        writer.uint32(/* id 8, wireType 0 =*/64).bool(message.verifying);
+                    if (message.failing != null && $Object.hasOwnProperty.call(message, "failing") && message.failing !== false)
+                        writer.uint32(/* id 9, wireType 0 =*/72).bool(message.failing);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes an ArchiveReport message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ledgerline.peer.v1.ArchiveReport
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ledgerline.peer.v1.ArchiveReport & ledgerline.peer.v1.ArchiveReport.$Shape} ArchiveReport
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ArchiveReport.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.ledgerline.peer.v1.ArchiveReport();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.url = value;
+                                else
+                                    delete message.url;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.knownUrls && message.knownUrls.length))
+                                    message.knownUrls = [];
+                                message.knownUrls.push(reader.stringVerify());
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.firstIndex = value;
+                                else
+                                    delete message.firstIndex;
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 2)
+                                    break;
+                                message.end = $root.ledgerline.peer.v1.ChunkEnd.decode(reader, reader.size(), $undefined, _depth + 1, message.end);
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.verifiedFrom = value;
+                                else
+                                    delete message.verifiedFrom;
+                                continue;
+                            }
+                        case 6: {
+                                if (wireType !== 2)
+                                    break;
+                                message.verifiedEnd = $root.ledgerline.peer.v1.ChunkEnd.decode(reader, reader.size(), $undefined, _depth + 1, message.verifiedEnd);
+                                continue;
+                            }
+                        case 7: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.uploading = value;
+                                else
+                                    delete message.uploading;
+                                continue;
+                            }
+                        case 8: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.verifying = value;
+                                else
+                                    delete message.verifying;
+                                continue;
+                            }
+                        case 9: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.failing = value;
+                                else
+                                    delete message.failing;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return ArchiveReport;
+            })();
+
+            v1.ChunkEnd = (function() {
+
+                /**
+                 * Properties of a ChunkEnd.
+                 * @typedef {Object} ledgerline.peer.v1.ChunkEnd.$Properties
+                 * @property {number} [number] ChunkEnd number
+                 * @property {number} [index] ChunkEnd index
+                 * @property {number} [term] ChunkEnd term
+                 * @property {number} [nextOffset] ChunkEnd nextOffset
+                 * @property {Uint8Array} [digest] ChunkEnd digest
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of a ChunkEnd.
+                 * @memberof ledgerline.peer.v1
+                 * @interface IChunkEnd
+                 * @augments ledgerline.peer.v1.ChunkEnd.$Properties
+                 * @deprecated Use ledgerline.peer.v1.ChunkEnd.$Properties instead.
+                 */
+
+                /**
+                 * Shape of a ChunkEnd.
+                 * @typedef {ledgerline.peer.v1.ChunkEnd.$Properties} ledgerline.peer.v1.ChunkEnd.$Shape
+                 */
+
+                /**
+                 * Constructs a new ChunkEnd.
+                 * @memberof ledgerline.peer.v1
+                 * @classdesc Represents a ChunkEnd.
+                 * @constructor
+                 * @param {ledgerline.peer.v1.ChunkEnd.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const ChunkEnd = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * ChunkEnd number.
+                 * @member {number} number
+                 * @memberof ledgerline.peer.v1.ChunkEnd
+                 * @instance
+                 */
+                ChunkEnd.prototype.number = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * ChunkEnd index.
+                 * @member {number} index
+                 * @memberof ledgerline.peer.v1.ChunkEnd
+                 * @instance
+                 */
+                ChunkEnd.prototype.index = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * ChunkEnd term.
+                 * @member {number} term
+                 * @memberof ledgerline.peer.v1.ChunkEnd
+                 * @instance
+                 */
+                ChunkEnd.prototype.term = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * ChunkEnd nextOffset.
+                 * @member {number} nextOffset
+                 * @memberof ledgerline.peer.v1.ChunkEnd
+                 * @instance
+                 */
+                ChunkEnd.prototype.nextOffset = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * ChunkEnd digest.
+                 * @member {Uint8Array} digest
+                 * @memberof ledgerline.peer.v1.ChunkEnd
+                 * @instance
+                 */
+                ChunkEnd.prototype.digest = $util.newBuffer([]);
+
+                /**
+                 * Creates a new ChunkEnd instance using the specified properties.
+                 * @function create
+                 * @memberof ledgerline.peer.v1.ChunkEnd
+                 * @static
+                 * @param {ledgerline.peer.v1.ChunkEnd.$Properties=} [properties] Properties to set
+                 * @returns {ledgerline.peer.v1.ChunkEnd} ChunkEnd instance
+                 * @type {{
+                 *   (properties: ledgerline.peer.v1.ChunkEnd.$Shape): ledgerline.peer.v1.ChunkEnd & ledgerline.peer.v1.ChunkEnd.$Shape;
+                 *   (properties?: ledgerline.peer.v1.ChunkEnd.$Properties): ledgerline.peer.v1.ChunkEnd;
+                 * }}
+                 */
+                ChunkEnd.create = function(properties) {
+                    return new ChunkEnd(properties);
+                };
+
+                /**
+                 * Encodes the specified ChunkEnd message. Does not implicitly {@link ledgerline.peer.v1.ChunkEnd.verify|verify} messages.
+                 * @function encode
+                 * @memberof ledgerline.peer.v1.ChunkEnd
+                 * @static
+                 * @param {ledgerline.peer.v1.ChunkEnd.$Properties} message ChunkEnd message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ChunkEnd.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.number != null && $Object.hasOwnProperty.call(message, "number") && (typeof message.number === "object" ? message.number.low || message.number.high : message.number !== 0))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.number);
+                    if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.index);
+                    if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.term);
+                    if (message.nextOffset != null && $Object.hasOwnProperty.call(message, "nextOffset") && (typeof message.nextOffset === "object" ? message.nextOffset.low || message.nextOffset.high : message.nextOffset !== 0))
+                        writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.nextOffset);
+                    if (message.digest != null && $Object.hasOwnProperty.call(message, "digest") && message.digest.length)
+                        writer.uint32(/* id 5, wireType 2 =*/42).bytes(message.digest);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ChunkEnd message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ledgerline.peer.v1.ChunkEnd
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ledgerline.peer.v1.ChunkEnd & ledgerline.peer.v1.ChunkEnd.$Shape} ChunkEnd
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ChunkEnd.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.ledgerline.peer.v1.ChunkEnd();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.number = value;
+                                else
+                                    delete message.number;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.index = value;
+                                else
+                                    delete message.index;
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.term = value;
+                                else
+                                    delete message.term;
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.nextOffset = value;
+                                else
+                                    delete message.nextOffset;
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.bytes()).length)
+                                    message.digest = value;
+                                else
+                                    delete message.digest;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return ChunkEnd;
             })();
 
             v1.Claim = (function() {

@@ -23,6 +23,7 @@ const ArchiveStatus = z
   .object({
     url: z.string(),
     offset: integer.optional().describe('The last offset that is known to be archived. Absent until the store has responded.'),
+    restorableOffset: integer.optional().describe('The last offset that a restore from the archive would reach. Absent while unknown.'),
     lagMs: integer.describe('How long the oldest transaction that is not known to be archived has waited.'),
     snapshotOffset: integer.optional().describe('The last offset that the newest archived snapshot covers.'),
     failure: z.object({ code: z.string(), message: z.string() }).optional().describe('Set from a failed attempt until one succeeds.'),

@@ -14,18 +14,12 @@ import {
   PEER_SNAPSHOTS_MAX,
   SNAPSHOT_FETCH_BYTES,
 } from '../../consensus/vocabulary/limits.ts';
-import {
-  type DamagedCopy,
-  DIGEST_BYTES,
-  type EntryBody,
-  type LogPosition,
-  type NodeId,
-  type SnapshotInfo,
-} from '../../consensus/vocabulary/types.ts';
+import type { DamagedCopy, EntryBody, LogPosition, NodeId, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import type { PeerRefusal } from '../events.ts';
+import { readArchiveReport, wireArchiveReportOf } from './archive-report-codec.ts';
 import { bufferOf, decoded, readEntries, readNodeId, wireEntryOf } from './peer-codec.ts';
 import { type PeerHello, readHello, readRefusal, wireHello, wireRefusal } from './peer-service.ts';
-import { ProtocolError, readInteger } from './wire-numbers.ts';
+import { ProtocolError, readDigest, readInteger } from './wire-numbers.ts';
 
 const wire = ledgerline.peer.v1;
 type WireReply = ledgerline.peer.v1.AskReply.$Properties;
@@ -158,13 +152,14 @@ function wireReplyOf(reply: AskReply): WireReply {
   }
 }
 
-function wireLogEndOf({ last, firstIndex, claim, electors, leads }: PeerLogEnd): ledgerline.peer.v1.LogEndAnswer.$Properties {
+function wireLogEndOf({ last, firstIndex, claim, electors, leads, archive }: PeerLogEnd): ledgerline.peer.v1.LogEndAnswer.$Properties {
   return {
     lastIndex: checkUint(last.index, 'last index'),
     lastTerm: checkUint(last.term, 'last term'),
     firstIndex: checkUint(firstIndex, 'first index'),
     electors: [...electors],
     leads,
+    ...(archive && { archive: wireArchiveReportOf(archive) }),
     ...(claim === undefined ? {} : { claim: { index: checkUint(claim.index, 'claim index'), term: checkUint(claim.term, 'claim term') } }),
   };
 }
@@ -222,9 +217,10 @@ function readLogEnd(answer: ledgerline.peer.v1.LogEndAnswer.$Properties): PeerLo
   if (firstIndex > last.index + 1) throw new ProtocolError(`first_index ${firstIndex} is beyond last_index ${last.index}`);
   const electors = readElectors(answer.electors ?? []);
   const leads = answer.leads === true;
-  if (!answer.claim) return { last, firstIndex, claim: undefined, electors, leads };
+  const archive = answer.archive ? { archive: readArchiveReport(answer.archive) } : {};
+  if (!answer.claim) return { last, firstIndex, claim: undefined, electors, leads, ...archive };
   const claim = { index: readInteger(answer.claim.index, 1, 'claim index'), term: readInteger(answer.claim.term, 0, 'claim term') };
-  return { last, firstIndex, claim, electors, leads };
+  return { last, firstIndex, claim, electors, leads, ...archive };
 }
 
 /**
@@ -281,12 +277,6 @@ function readSnapshot(info: ledgerline.peer.v1.SnapshotInfo.$Properties, partiti
     stateKeys: readInteger(info.stateKeys, 0, 'state_keys'),
     namedKeys: readInteger(info.namedKeys, 0, 'named_keys'),
   };
-}
-
-/** Returns a copy, because the digest outlives the message. */
-function readDigest(bytes: Uint8Array | null | undefined, what: string): Uint8Array {
-  if (bytes?.length !== DIGEST_BYTES) throw new ProtocolError(`${what} has ${bytes?.length ?? 0} bytes, not ${DIGEST_BYTES}`);
-  return Uint8Array.from(bytes);
 }
 
 function readDamagedCopy({ seed, bytes }: ledgerline.peer.v1.DamagedCopyAnswer.$Properties): DamagedCopy | undefined {

@@ -118,6 +118,10 @@ class SimArchivedPartition implements ArchivedPartition {
     });
   }
 
+  replaceChunk(number: number): Promise<number> {
+    return Promise.reject(new ArchiveError('OTHER_HISTORY', { what: `chunk ${number} is intact, but was replaced`, next: '' }));
+  }
+
   async *snapshotIndexes(indexMax = Number.POSITIVE_INFINITY): AsyncGenerator<number, void, undefined> {
     const indexes = await this.#request(() => [...this.#stored.snapshots.keys()]);
     yield* indexes.filter((index) => index <= indexMax).sort((left, right) => right - left);

@@ -7,9 +7,11 @@ import type { PeerRequests } from '../../consensus/ports/peer-requests.ts';
 import type { Timers } from '../../consensus/ports/timers.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import type { Genesis, NodeId } from '../../consensus/vocabulary/types.ts';
+import { KnownArchives } from '../../log/archive/known-archives.ts';
 import { ArchiveHistory } from '../../log/archive/read/archive-history.ts';
 import { ChunkCache } from '../../log/archive/read/chunk-cache.ts';
-import { type ArchiverEvent, PartitionArchiver } from '../../log/archive/write/partition-archiver.ts';
+import type { ArchiverEvent } from '../../log/archive/write/archiver-parts.ts';
+import { PartitionArchiver } from '../../log/archive/write/partition-archiver.ts';
 import { openSnapshotFile } from '../../log/archive/write/snapshot-file.ts';
 import { partitionName } from '../../log/data-directory.ts';
 import { ARCHIVE_URL, type ArchiveStore } from './archive-store.ts';
@@ -35,11 +37,14 @@ export interface NodeArchiveOptions extends Pick<SimNodeOptions, 'id' | 'plan' |
 export class NodeArchive {
   readonly #options: NodeArchiveOptions;
   readonly #cache: ChunkCache;
+  readonly #known: KnownArchives;
   readonly #archivers = new Map<number, PartitionArchiver>();
   #node: Node | undefined;
 
   constructor(options: NodeArchiveOptions) {
     this.#options = options;
+    const current = { settings: { url: ARCHIVE_URL } };
+    this.#known = new KnownArchives({ current, partitions: options.genesis.partitions, recorded: [], save: async () => undefined });
     this.#cache = new ChunkCache({ bytesMax: CACHE_BYTES, now: () => options.timers.monotonic() });
   }
 
@@ -47,10 +52,8 @@ export class NodeArchive {
   readonly archiveOf = (partition: number): PartitionArchive => {
     const { id, store, process, genesis, timers, plan, disk, path, peerRequests } = this.#options;
     const open = () => store.open(id, process, genesis);
-    const peerStart = async (node: NodeId) => {
-      const end = await peerRequests.logEnd(node, partition).catch(() => undefined);
-      return { node, firstIndex: end?.firstIndex };
-    };
+    const cluster = genesis.clusterId;
+    const history = new ArchiveHistory({ partition, cluster, cache: this.#cache, openOwn: open, earlier: [], openEarlier: open });
     const progress = new PartitionArchiver({
       partition,
       url: ARCHIVE_URL,
@@ -58,13 +61,18 @@ export class NodeArchive {
       segmentBytes: plan.segmentBytes,
       open,
       openSnapshot: (info) => openSnapshotFile(disk, `${path}/${partitionName(partition)}`, info),
-      peerStarts: () => Promise.all(this.#others().map(peerStart)),
-      rank: () => this.#others().filter((other) => other < id && other !== this.#node?.partition(partition)?.status().leader).length,
+      history,
+      record: this.#known.partition(partition),
+      lostThrough: 0,
+      peers: {
+        self: id,
+        others: () => this.#others(),
+        leader: () => this.#node?.partition(partition)?.status().leader,
+        ask: (node) => peerRequests.logEnd(node, partition),
+      },
       observe: (event) => this.#observe(partition, event),
     });
     this.#archivers.set(partition, progress);
-    const cluster = genesis.clusterId;
-    const history = new ArchiveHistory({ partition, cluster, cache: this.#cache, openOwn: open, earlier: [], openEarlier: open });
     return { history, progress };
   };
 

@@ -1,5 +1,6 @@
 // A node without Raft or disk, for tests of the client port. Each submit message commits as one entry at the end of the
 // event-loop iteration.
+
 import { deltasOf, splitTransactions } from '@ledgerline/client/internal';
 import { genesisMembership, type IntendedSet, type Membership, membershipOf } from '../../consensus/ports/membership.ts';
 import type {
@@ -22,6 +23,7 @@ import type {
   Entry,
   Genesis,
   Key,
+  LogBase,
   Member,
   NodeId,
   Refusal,
@@ -29,6 +31,7 @@ import type {
   Submission,
   SubmitResult,
 } from '../../consensus/vocabulary/types.ts';
+import { emptyBase } from '../../log/format/log-end.ts';
 
 export const CLUSTER_ID = 'c'.repeat(64);
 
@@ -273,6 +276,10 @@ export class FakePartition implements PartitionService {
 
   accountStats(): undefined {
     return undefined;
+  }
+
+  logBase(): LogBase {
+    return { ...emptyBase(), index: this.storage.firstIndex - 1 };
   }
 
   storageStatus(): StorageStatus {

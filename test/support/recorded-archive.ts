@@ -1,7 +1,13 @@
 // An archive for driver tests. It serves the entries of a log that was never compacted, in small chunks through a
 // cache, and the test controls its progress, latency and failures.
 import assert from 'node:assert/strict';
-import { type ArchivedHistory, type ArchiveProgress, type ArchiveStatus, ArchiveUnavailableError } from '../../consensus/ports/archive.ts';
+import {
+  type ArchivedHistory,
+  type ArchiveProgress,
+  type ArchiveReport,
+  type ArchiveStatus,
+  ArchiveUnavailableError,
+} from '../../consensus/ports/archive.ts';
 import type { PartitionStorage } from '../../consensus/ports/partition-storage.ts';
 import type { Timers } from '../../consensus/ports/timers.ts';
 import { type Entry, type LogBase, type SnapshotInfo, ZERO_DIGEST } from '../../consensus/vocabulary/types.ts';
@@ -43,12 +49,30 @@ export class RecordedArchive implements ArchivedHistory, ArchiveProgress {
     for (const resume of this.#hung.splice(0)) resume();
   }
 
+  verifiedThrough(through: number): number {
+    return Math.min(through, this.archivedIndex);
+  }
+
+  report(firstIndex: number): ArchiveReport {
+    const idle = { isUploading: false, isVerifying: false, isFailing: false };
+    return { url: 'file:///archive', knownUrls: [], firstIndex, end: undefined, verified: undefined, ...idle };
+  }
+
   onArchived(callback: () => void): void {
     this.#listeners.push(callback);
   }
 
   status(): ArchiveStatus {
-    return { url: 'file:///archive', offset: 0, lagMs: 0, snapshotOffset: undefined, failure: undefined, failures: 0, uploadedBytes: 0 };
+    return {
+      url: 'file:///archive',
+      offset: 0,
+      restorableOffset: 0,
+      lagMs: 0,
+      snapshotOffset: undefined,
+      failure: undefined,
+      failures: 0,
+      uploadedBytes: 0,
+    };
   }
 
   startBefore(base: LogBase): LogBase | undefined {

@@ -7,6 +7,11 @@ export interface ArchiveStatus {
   /** The last offset that is known to be archived. `undefined` until the store has responded. */
   readonly offset: number | undefined;
   /**
+   * The last offset that a restore from the archive would reach, or 0 if there is nothing to restore. `undefined` while
+   * the node does not know it, and from a node of version 0.2.0.
+   */
+  readonly restorableOffset: number | undefined;
+  /**
    * How long the oldest applied transaction that is not known to be archived has waited, in milliseconds. 0 if there is
    * none.
    */
@@ -17,8 +22,8 @@ export interface ArchiveStatus {
   readonly failure:
     | {
         /**
-         * `STORE` (the store is unreachable or rejects requests), `OTHER_HISTORY`, `KEY`, `DAMAGED`, `GAP` or
-         * `VERSION`. Later releases may add codes.
+         * `STORE` (the store is unreachable or rejects requests), `OTHER_HISTORY`, `KEY`, `DAMAGED`, `GAP`, `VERSION`,
+         * or `UNRESTORABLE` (uploads continue, but some history cannot be restored). Later releases may add codes.
          */
         readonly code: string;
         /** The cause and the next step. */

@@ -1,5 +1,5 @@
-// Resolves the `archive` section of the configuration, and derives the storage settings that keep the log within its
-// size limit. It loads no store client, and makes no request.
+// Resolves the `archive` and `history` sections of the configuration, and derives the storage settings that keep the
+// log within its size limit. It loads no store client, and makes no request.
 import { sep } from 'node:path';
 import type { Retention } from '../../../consensus/ports/storage-options.ts';
 import { SEGMENT_BYTES, SNAPSHOT_INTERVAL_BYTES, SNAPSHOT_INTERVALS_MAX } from '../../../consensus/vocabulary/limits.ts';
@@ -47,12 +47,7 @@ interface Surroundings {
 /** Throws a `CommandError` if the URL is invalid or inside the data directory. */
 export function archiveConfigOf(section: Section, { data, origin, pathAt, configError }: Surroundings): ArchiveConfig {
   const { keyFile, cache, ...settings } = section;
-  let location: ArchiveUrl;
-  try {
-    location = parseArchiveUrl(settings.url);
-  } catch (cause) {
-    throw configError(`${origin}: archive.url: ${messageOf(cause)}`, cause);
-  }
+  const location = locationOf(settings.url, { key: 'archive.url', origin, configError });
   // A node refuses to start if its data directory contains an unknown file.
   if (location.kind === 'file' && `${location.path}${sep}`.startsWith(`${data}${sep}`))
     throw configError(`${origin}: archive.url: expected a directory outside node.data, found ${location.path}`);
@@ -63,6 +58,45 @@ export function archiveConfigOf(section: Section, { data, origin, pathAt, config
     keyFile: keyFile === undefined ? undefined : pathAt('archive.keyFile', keyFile),
     cacheBytes: cache,
   };
+}
+
+export interface HistoryConfig {
+  /** `knownAs` is the URL under which the cluster knows the archive. */
+  readonly archives: readonly (Pick<ArchiveConfig, 'settings' | 'keyFile'> & { readonly knownAs: string })[];
+  /** By partition, the last offset whose loss the operator has accepted. */
+  readonly lostThrough: Readonly<Record<string, number>>;
+}
+
+/** The `history` section, as the schema returns it. */
+interface HistorySection extends Pick<HistoryConfig, 'lostThrough'> {
+  readonly archives: readonly (Omit<Section, 'cache'> & { readonly movedFrom?: string | undefined })[];
+}
+
+/** Throws a `CommandError` if a URL is invalid. */
+export function historyConfigOf({ archives, lostThrough }: HistorySection, surroundings: Omit<Surroundings, 'data'>): HistoryConfig {
+  return {
+    archives: archives.map(({ keyFile, movedFrom, ...settings }, at) => {
+      const urlAt = (name: string, url: string) => locationOf(url, { ...surroundings, key: `history.archives[${at}].${name}` }).url;
+      const url = urlAt('url', settings.url);
+      return {
+        settings: { ...settings, url },
+        keyFile: keyFile === undefined ? undefined : surroundings.pathAt(`history.archives[${at}].keyFile`, keyFile),
+        knownAs: movedFrom === undefined ? url : urlAt('movedFrom', movedFrom),
+      };
+    }),
+    lostThrough,
+  };
+}
+
+function locationOf(
+  url: string,
+  { key, origin, configError }: Pick<Surroundings, 'origin' | 'configError'> & { readonly key: string },
+): ArchiveUrl {
+  try {
+    return parseArchiveUrl(url);
+  } catch (cause) {
+    throw configError(`${origin}: ${key}: ${messageOf(cause)}`, cause);
+  }
 }
 
 export interface LogSizing {

@@ -1,17 +1,18 @@
-// Opens the archives of a node on first use: its own, and those of the clusters from which it was restored. A failed
-// attempt is not remembered, so the node recovers when the store or a key file does.
+// Opens the archives of a node on first use: the configured one, and those with earlier history. A failed attempt is
+// not remembered, so the node recovers when the store or a key file does.
 import type { Timers } from '../../../consensus/ports/timers.ts';
-import type { Genesis } from '../../../consensus/vocabulary/types.ts';
-import { createArchive, openArchive, readKeyFile } from '../../../log/archive/archive.ts';
+import type { Genesis, LogBase } from '../../../consensus/vocabulary/types.ts';
+import { checkOwner, createArchive, openArchive, readKeyFile } from '../../../log/archive/archive.ts';
 import { fromStore } from '../../../log/archive/archive-errors.ts';
 import { type Archive, ArchiveError, type EarlierArchive } from '../../../log/archive/archive-types.ts';
+import type { KnownArchives, Location } from '../../../log/archive/known-archives.ts';
 import type { ObjectStore, StoreSettings } from '../../../log/archive/stores/object-store.ts';
 import { openStore } from '../../../log/archive/stores/open-store.ts';
 import { hasAmbientLocation } from '../../../log/archive/stores/s3-settings.ts';
 import { NEW_URL } from '../../../log/archive/write/chunk-writer.ts';
 import { hasCode } from '../../../log/format/errors.ts';
-import type { ArchiveSource } from '../../../log/identity/archive-source-file.ts';
-import type { ArchiveConfig } from './archive-config.ts';
+import type { ArchiveAccess, ArchiveSource, RecordedArchive } from '../../../log/identity/archive-source-file.ts';
+import type { ArchiveConfig, HistoryConfig } from './archive-config.ts';
 
 /**
  * How long a joined node leaves an empty location to the restored nodes. It covers a rolling restart, and is bounded
@@ -21,7 +22,10 @@ const JOINED_WAIT_MS = 600_000;
 
 export interface ConnectionOptions {
   readonly config: ArchiveConfig | undefined;
+  readonly history: HistoryConfig | undefined;
   readonly source: ArchiveSource | undefined;
+  /** The other archives of this cluster, as recorded. */
+  readonly previous: readonly RecordedArchive[];
   readonly genesis: Genesis;
   /** This node joined a restored cluster, and another member may be one of the restored nodes. */
   readonly mayPeerKnowEarlier: () => boolean;
@@ -29,6 +33,13 @@ export interface ConnectionOptions {
   readonly onEarlierMissing: (earlier: EarlierArchive) => void;
   readonly timers: Pick<Timers, 'monotonic'>;
   readonly env: NodeJS.ProcessEnv;
+}
+
+/** What the running node knows about the configured location. */
+export interface WriterContext extends Pick<Location, 'askPeers' | 'compaction'> {
+  readonly known: KnownArchives;
+  /** For each partition, the base of the local log and the last applied offset. */
+  positions(): readonly { readonly base: LogBase; readonly appliedOffset: number }[];
 }
 
 /** Throws `OTHER_HISTORY` if the cluster was restored from the configured archive, even if it is empty now. */
@@ -51,23 +62,47 @@ export class ArchiveConnections {
     this.#options = options;
   }
 
-  /** Opens the configured archive for writing, and creates it if the location is empty. */
-  openWritable(config: ArchiveConfig): Promise<Archive> {
-    const { source, genesis } = this.#options;
+  /** The archives with earlier history that are known without a request. Only a restore's sources have bounds. */
+  get earlier(): EarlierArchive[] {
+    const { config, history, source, previous, genesis } = this.#options;
+    const sources = source?.earlier ?? [];
+    const recorded = previous.map(({ settings }) => settings.url);
+    // An entry with `movedFrom` only redirects a link, which may be in `archive.json`.
+    const added = (history?.archives ?? []).filter(({ knownAs, settings }) => knownAs === settings.url).map(({ knownAs }) => knownAs);
+    const urls = [...new Set([...recorded, ...added])].filter(
+      (url) => url !== config?.settings.url && !sources.some((one) => one.url === url),
+    );
+    return [...urls.map((url) => ({ url, cluster: genesis.clusterId, through: [], restoredOffsets: [] })), ...sources];
+  }
+
+  /** Opens the configured archive for writing, and creates it if the location is empty and none belongs there. */
+  openWritable(config: ArchiveConfig, context: WriterContext): Promise<Archive> {
+    const { source, history, genesis } = this.#options;
+    const { clusterId: cluster, partitions, limits } = genesis;
     return shared(this.#writable, config.settings.url, async () => {
       checkNotEarlier(config, source);
       const key = await keyIn(config.keyFile);
-      const store = await this.#store(config.settings, { isReadOnly: false });
-      if (this.#options.mayPeerKnowEarlier()) await this.#checkMayCreate(store, key);
-      const identity = {
-        cluster: genesis.clusterId,
-        partitions: genesis.partitions,
-        limits: genesis.limits,
-        earlier: source?.earlier ?? [],
-      };
-      const archive = await createArchive(store, identity, { key });
-      const [earlier] = identity.earlier;
-      if (earlier !== undefined && !archive.identity.earlier.some(({ cluster }) => cluster === earlier.cluster))
+      const store = () => this.#store(config.settings, { isReadOnly: false });
+      const archive = await context.known.openOrCreate({
+        askPeers: context.askPeers,
+        // An operator who has written this section knows that the location is new.
+        compaction: () => (history === undefined ? context.compaction() : 'none'),
+        open: async () => {
+          const found = await openArchive(await store(), { key }).catch((error: unknown) => {
+            // While the store fails, the restored nodes cannot create the archive either.
+            this.#emptySince = undefined;
+            throw error;
+          });
+          if (found !== undefined) checkOwner(found, { cluster, partitions });
+          return found;
+        },
+        create: async () => {
+          if (this.#options.mayPeerKnowEarlier()) this.#checkMayCreate();
+          return createArchive(await store(), { cluster, partitions, limits, earlier: this.#links(context) }, { key });
+        },
+      });
+      const [earlier] = source?.earlier ?? [];
+      if (earlier !== undefined && !archive.identity.earlier.some((link) => link.cluster === earlier.cluster))
         this.#options.onEarlierMissing(earlier);
       return archive;
     });
@@ -85,15 +120,18 @@ export class ArchiveConnections {
 
   /** Only the URL comes from `earlier`, which may have been read from an object. The endpoint never does. */
   openEarlier({ url }: EarlierArchive): Promise<Archive | undefined> {
-    const { source, config, env } = this.#options;
+    const { source, config, history, previous, env } = this.#options;
+    const access: ArchiveAccess | undefined =
+      history?.archives.find(({ knownAs }) => knownAs === url) ?? previous.find(({ settings }) => settings.url === url);
     const settings = [source?.settings, config?.settings].find((known) => known?.url.startsWith('s3:'));
-    const keyFiles = [...new Set([source?.keyFile, config?.keyFile, undefined])];
+    const keyFiles = [...new Set([...(access === undefined ? [] : [access.keyFile]), source?.keyFile, config?.keyFile, undefined])];
     return shared(this.#archives, url, async () => {
+      if (access !== undefined) return this.#openReadOnly(access.settings, keyFiles);
       if (!url.startsWith('s3:')) return this.#openReadOnly({ url }, keyFiles);
       if (settings !== undefined || (await fromStore(hasAmbientLocation(env)))) return this.#openReadOnly({ ...settings, url }, keyFiles);
       throw new ArchiveError('STORE', {
         what: `${url} holds earlier history of this cluster, but this node has no S3 endpoint or region for it`,
-        next: 'Set AWS_ENDPOINT_URL_S3, or AWS_REGION for Amazon S3, in the environment of this node, and restart it.',
+        next: 'Add it to history.archives, or set AWS_ENDPOINT_URL_S3 or AWS_REGION in the environment of this node, and restart it.',
       });
     });
   }
@@ -104,14 +142,17 @@ export class ArchiveConnections {
     for (const result of await Promise.allSettled(this.#stores.values())) if (result.status === 'fulfilled') result.value.close();
   }
 
+  /** The links of a new archive. A restore from it is complete only once it has everything that is applied now. */
+  #links(context: WriterContext): EarlierArchive[] {
+    const positions = context.positions();
+    const bounds = { through: positions.map(({ base }) => base), restoredOffsets: positions.map(({ appliedOffset }) => appliedOffset) };
+    return this.earlier.map((archive) => (archive.cluster === this.#options.genesis.clusterId ? { ...archive, ...bounds } : archive));
+  }
+
   /** Only a restored node knows the earlier archives, which `archive.json` must name from its creation. */
-  async #checkMayCreate(store: ObjectStore, key: Uint8Array | undefined): Promise<void> {
-    const since = this.#emptySince;
-    // While the store fails, the restored nodes cannot create the archive either.
-    this.#emptySince = undefined;
-    if ((await openArchive(store, { key })) !== undefined) return;
+  #checkMayCreate(): void {
     const now = this.#options.timers.monotonic();
-    this.#emptySince = since ?? now;
+    this.#emptySince ??= now;
     if (now - this.#emptySince >= JOINED_WAIT_MS) return;
     const what = 'the archive does not exist yet: waiting for a restored node to create it';
     throw new ArchiveError('STORE', { what, next: 'Configure the archive on the restored nodes first.' });

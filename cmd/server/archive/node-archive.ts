@@ -1,21 +1,22 @@
 // Connects the partitions of a node to the archive: an archiver and a history for each, over one cache. serve.ts loads
-// this module only if the node has an archive, or was restored from one.
+// this module only if the node has an archive, or earlier history in one.
 import type { PartitionArchive } from '../../../consensus/ports/archive.ts';
 import type { PeerRequests } from '../../../consensus/ports/peer-requests.ts';
-import type { NodeService } from '../../../consensus/ports/service.ts';
+import type { NodeService, PartitionService } from '../../../consensus/ports/service.ts';
 import type { Timers } from '../../../consensus/ports/timers.ts';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { SEGMENT_BYTES } from '../../../consensus/vocabulary/limits.ts';
 import type { Genesis, NodeId } from '../../../consensus/vocabulary/types.ts';
+import { compactionOf, KnownArchives } from '../../../log/archive/known-archives.ts';
 import { ArchiveHistory } from '../../../log/archive/read/archive-history.ts';
 import { ChunkCache } from '../../../log/archive/read/chunk-cache.ts';
-import type { PeerStart } from '../../../log/archive/write/chunk-uploader.ts';
-import { type ArchiverEvent, PartitionArchiver } from '../../../log/archive/write/partition-archiver.ts';
+import type { ArchiverEvent } from '../../../log/archive/write/archiver-parts.ts';
+import { PartitionArchiver } from '../../../log/archive/write/partition-archiver.ts';
 import { openSnapshotFile } from '../../../log/archive/write/snapshot-file.ts';
 import { type DataDirectory, partitionName } from '../../../log/data-directory.ts';
 import { nodeDisk } from '../../../log/disk/node-disk.ts';
-import { ARCHIVE_CACHE_BYTES, type ArchiveConfig } from './archive-config.ts';
-import { ArchiveConnections } from './archive-connections.ts';
+import { ARCHIVE_CACHE_BYTES, type ArchiveConfig, type HistoryConfig } from './archive-config.ts';
+import { ArchiveConnections, type WriterContext } from './archive-connections.ts';
 
 /** The timeout of the last upload at shutdown. */
 const FLUSH_MS = 3_000;
@@ -24,10 +25,11 @@ export interface NodeArchiveOptions {
   readonly config: {
     readonly node: { readonly id: NodeId; readonly data: string };
     readonly archive?: ArchiveConfig | undefined;
+    readonly history?: HistoryConfig | undefined;
     readonly segmentBytes?: number | undefined;
   };
   readonly genesis: Genesis;
-  readonly directory: Pick<DataDirectory, 'archiveSource' | 'restoredFrom'>;
+  readonly directory: Pick<DataDirectory, 'archiveSource' | 'restoredFrom' | 'ownArchives' | 'saveOwnArchives'>;
   readonly peerRequests: Pick<PeerRequests, 'logEnd'>;
   readonly timers: Timers;
   readonly env: NodeJS.ProcessEnv;
@@ -39,6 +41,8 @@ export class NodeArchive {
   readonly #options: NodeArchiveOptions;
   readonly #connections: ArchiveConnections;
   readonly #cache: ChunkCache;
+  /** `undefined` without an `archive` section. */
+  readonly #known: KnownArchives | undefined;
   readonly #archivers = new Map<number, PartitionArchiver>();
   #node: NodeService | undefined;
 
@@ -46,9 +50,19 @@ export class NodeArchive {
     const { config, directory, genesis, timers, env } = options;
     const hasJoinedRestored = genesis.restoredFrom !== undefined && directory.restoredFrom === undefined;
     this.#options = options;
+    this.#known =
+      config.archive &&
+      new KnownArchives({
+        current: { settings: config.archive.settings, keyFile: config.archive.keyFile },
+        partitions: genesis.partitions,
+        recorded: directory.ownArchives,
+        save: (archives) => directory.saveOwnArchives(archives),
+      });
     this.#connections = new ArchiveConnections({
       config: config.archive,
+      history: config.history,
       source: directory.archiveSource,
+      previous: this.#known?.previous ?? [],
       genesis,
       mayPeerKnowEarlier: () => hasJoinedRestored && this.#hasInitialPeer(),
       onEarlierMissing: ({ url }) => options.log('archive-earlier-missing', { url: config.archive?.settings.url, earlier: url }),
@@ -60,17 +74,18 @@ export class NodeArchive {
 
   /** See `NodeOptions.archiveOf`. */
   readonly archiveOf = (partition: number): PartitionArchive => {
-    const { config, genesis, directory } = this.#options;
+    const { config, genesis } = this.#options;
     const own = config.archive;
     const history = new ArchiveHistory({
       partition,
       cluster: genesis.clusterId,
       cache: this.#cache,
       openOwn: own && (() => this.#connections.openOwn(own)),
-      earlier: directory.archiveSource?.earlier ?? [],
+      earlier: this.#connections.earlier,
+      lostThrough: this.#lostThrough(partition),
       openEarlier: (earlier) => this.#connections.openEarlier(earlier),
     });
-    return { history, progress: own && this.#createArchiver(partition, own) };
+    return { history, progress: own && this.#createArchiver(partition, own, history) };
   };
 
   start(node: NodeService): void {
@@ -86,22 +101,51 @@ export class NodeArchive {
     await this.#connections.close();
   }
 
-  #createArchiver(partition: number, own: ArchiveConfig): PartitionArchiver {
-    const { config, timers } = this.#options;
+  #createArchiver(partition: number, own: ArchiveConfig, history: ArchiveHistory): PartitionArchiver {
+    const { config, timers, peerRequests } = this.#options;
+    const known = defined(this.#known, 'the record of a node with an archive');
     const directory = `${config.node.data}/${partitionName(partition)}`;
     const archiver = new PartitionArchiver({
       partition,
       url: own.settings.url,
       timers,
+      history,
+      record: known.partition(partition),
+      lostThrough: this.#lostThrough(partition),
       segmentBytes: config.segmentBytes ?? SEGMENT_BYTES,
-      open: () => this.#connections.openWritable(own),
+      open: () => this.#connections.openWritable(own, this.#writerContext(known)),
       openSnapshot: (info) => openSnapshotFile(nodeDisk(), directory, info),
-      peerStarts: () => this.#peerStarts(partition),
-      rank: () => this.#rank(partition),
+      peers: {
+        self: config.node.id,
+        others: () => this.#otherIds(),
+        leader: () => this.#node?.partition(partition)?.status().leader,
+        ask: (node) => peerRequests.logEnd(node, partition),
+      },
       observe: (event) => this.#log(event, { partition, url: own.settings.url }),
     });
     this.#archivers.set(partition, archiver);
     return archiver;
+  }
+
+  #writerContext(known: KnownArchives): WriterContext {
+    const partitions = (): PartitionService[] =>
+      [...this.#archivers.keys()]
+        .sort((left, right) => left - right)
+        .map((number) => defined(this.#node?.partition(number), 'a partition'));
+    return {
+      known,
+      askPeers: () => Promise.all(this.#otherIds().map((node) => this.#options.peerRequests.logEnd(node, 1).catch(() => undefined))),
+      compaction: () => compactionOf(partitions()),
+      positions: () => partitions().map((service) => ({ base: service.logBase(), appliedOffset: service.status().appliedOffset })),
+    };
+  }
+
+  #lostThrough(partition: number): number {
+    return this.#options.config.history?.lostThrough[partition] ?? 0;
+  }
+
+  #otherIds(): NodeId[] {
+    return this.#memberIds().filter((id) => id !== this.#options.config.node.id);
   }
 
   #memberIds(): NodeId[] {
@@ -113,22 +157,6 @@ export class NodeArchive {
     const members = this.#memberIds();
     // A node that has just joined may not know the members yet.
     return genesis.members.some(({ id }) => id !== config.node.id && (members.length === 0 || members.includes(id)));
-  }
-
-  #rank(partition: number): number {
-    const { id } = this.#options.config.node;
-    const leader = this.#node?.partition(partition)?.status().leader;
-    return this.#memberIds().filter((other) => other !== leader && other < id).length;
-  }
-
-  #peerStarts(partition: number): Promise<PeerStart[]> {
-    const { config, peerRequests } = this.#options;
-    const ask = async (node: NodeId): Promise<PeerStart> => {
-      const end = await peerRequests.logEnd(node, partition).catch(() => undefined);
-      return { node, firstIndex: end?.firstIndex };
-    };
-    const others = this.#memberIds().filter((id) => id !== config.node.id);
-    return Promise.all(others.map(ask));
   }
 
   #log(event: ArchiverEvent, where: { readonly partition: number; readonly url: string }): void {

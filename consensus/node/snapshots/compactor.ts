@@ -1,5 +1,5 @@
 // Keeps the two newest snapshots from which the log can be replayed, and deletes older ones. Also deletes the log
-// prefix that retention no longer requires, but never an entry that awaits archiving. retention.ts computes the prefix.
+// prefix that retention no longer requires, once the archive is known to restore it. retention.ts computes the prefix.
 
 import { allSnapshots, hasSnapshot, storeOf } from '../../ports/snapshot-store.ts';
 import { CLOCK_TOLERANCE_MS, SNAPSHOT_CHECK_MS, SNAPSHOTS_KEPT } from '../../vocabulary/limits.ts';
@@ -18,9 +18,9 @@ export class Compactor {
   readonly outdated: OutdatedSnapshots;
   readonly #context: PartitionContext;
   readonly #damage: KnownDamage;
-  /** Whether the last run may have kept entries only because they were not archived yet. */
+  /** Whether the last run may have kept entries only because their archived copy was not verified yet. */
   #isWaitingForArchive = false;
-  /** Whether the last run found that the archive cannot rebuild the keys. No callback reports when that changes. */
+  /** Whether the last run found that the archive cannot be restored. No callback reports when that changes. */
   #isWaitingForRestorable = false;
   /** Whether the last run judged ages by a time before the newest entry, as a slow clock does after a restart. */
   #isWaitingForTime = false;
@@ -72,7 +72,7 @@ export class Compactor {
 
   /** The snapshots up to which the log may be compacted, newest first. */
   #limits(): SnapshotInfo[] {
-    if (!reliesOnArchive(this.#context) || this.#context.archive?.progress?.isRestorable !== true) return this.usable();
+    if (!reliesOnArchive(this.#context)) return this.usable();
     const points = this.#points();
     return this.hold.check(this.#retentionLimit(points, []) ?? 0) ? this.usable() : points;
   }
@@ -186,9 +186,13 @@ export class Compactor {
     this.#isWaitingForTime = this.#isTimeBehind();
     const progress = archive?.progress;
     if (progress === undefined) return through;
-    const { archivedIndex, isRestorable } = progress;
-    this.#isWaitingForRestorable = reliesOnArchive(this.#context) && !isRestorable;
-    this.#isWaitingForArchive = archivedIndex < (through ?? 0) || this.#isWaitingForRestorable;
-    return through !== undefined && archivedIndex > storage.base.index ? Math.min(through, archivedIndex) : undefined;
+    // Only what is deleted now is verified, because the result does not last until the next compaction.
+    const deletable = storage.sealedSegments().findLast(({ lastIndex }) => lastIndex <= (through ?? 0))?.lastIndex;
+    this.#isWaitingForRestorable = reliesOnArchive(this.#context) && !progress.isRestorable;
+    this.#isWaitingForArchive = this.#isWaitingForRestorable;
+    if (deletable === undefined || this.#isWaitingForRestorable) return undefined;
+    const verified = progress.verifiedThrough(deletable);
+    this.#isWaitingForArchive = verified < deletable;
+    return verified > storage.base.index ? verified : undefined;
   }
 }

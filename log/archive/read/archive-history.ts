@@ -1,5 +1,5 @@
-// The archived history of one partition: the cluster's own archive, preceded by those of the clusters from which it was
-// restored. It opens each archive on first use, and selects the one that holds an entry.
+// The archived history of one partition: the cluster's archive, preceded by its previous ones and by those of the
+// clusters from which it was restored. It opens each on first use, and selects the one that holds an entry.
 
 import { type ArchivedHistory, ArchiveUnavailableError } from '../../../consensus/ports/archive.ts';
 import { AssertionError, defined } from '../../../consensus/vocabulary/assert.ts';
@@ -21,16 +21,27 @@ export interface ArchiveHistoryOptions {
   readonly cache: ChunkCache;
   /** Opens the configured archive, and is called until it succeeds. `undefined` if the node has none. */
   readonly openOwn: (() => Promise<Archive | undefined>) | undefined;
-  /** As recorded in the data directory. If it is empty, the list in the identity of the own archive is used. */
+  /** The earlier archives that the node knows without a request, newest first. The own archive may name others. */
   readonly earlier: readonly EarlierArchive[];
+  /** The last offset whose loss the operator has accepted. Earlier archives are not used for it. Default: 0. */
+  readonly lostThrough?: number;
   /** Opens an earlier archive, and is called until it succeeds. */
   readonly openEarlier: (earlier: EarlierArchive) => Promise<Archive | undefined>;
 }
 
-/** The entries after `after` up to `through` are read from one archive. */
+/** An earlier archive, and its span. */
+export interface EarlierLink extends Pick<Span, 'after' | 'through'> {
+  open(): Promise<Archive>;
+}
+
+/**
+ * The entries after `after` up to `through` are read from the archives of one cluster. They hold the same history, so
+ * they share these bounds, and are tried newest first.
+ */
 interface Span {
-  /** `undefined` for the own archive, whose span has no upper bound. */
+  /** `undefined` for the own archive. */
   readonly earlier: EarlierArchive | undefined;
+  /** `undefined` for the archives of this cluster. */
   readonly through: LogBase | undefined;
   after: LogBase | undefined;
   reader: PartitionReader | undefined;
@@ -59,35 +70,31 @@ export class ArchiveHistory implements ArchivedHistory {
     this.#localBase = base;
     let position = base;
     for (const span of this.#spans ?? [this.#own]) {
-      const after = span.after?.index ?? 0;
-      if (position.index <= after) continue;
-      if (span === this.#own && this.#options.openOwn === undefined) return position;
+      if (this.#isOutOfReach(span, position)) return position;
+      if (position.index <= (span.after?.index ?? 0) || (span === this.#own && this.#options.openOwn === undefined)) continue;
       const start = span.reader?.start;
       if (start === undefined) {
         // A failure is reported by the read that follows.
         this.#loadStarts(position).catch(() => undefined);
         return span === this.#own && this.#options.cache.now() < this.#foreignUntil ? position : undefined;
       }
-      if (start.index < position.index) position = start;
-      if (position.index > after) return position;
-      position = span.after ?? position;
+      position = extended(position, { start, after: span.after });
     }
     return position;
   }
 
   read({ from, to, bytesMax }: { readonly from: number; readonly to: number; readonly bytesMax: number }): Promise<Entry[]> {
-    return orUnavailable(async () => {
-      const span = await this.#spanWhere((after) => after.index < from);
-      const reader = await this.#open(span);
-      return await reader.read({ from, to: Math.min(to, span.through?.index ?? to), bytesMax });
-    });
+    return this.#fromFirst(
+      (position) => position.index < from,
+      (reader, span) => reader.read({ from, to: Math.min(to, span.through?.index ?? to), bytesMax }),
+    );
   }
 
   indexOfOffset(offset: number): Promise<number> {
-    return orUnavailable(async () => {
-      const reader = await this.#open(await this.#spanWhere((after) => after.nextOffset <= offset));
-      return await reader.indexOfOffset(offset);
-    });
+    return this.#fromFirst(
+      (position) => position.nextOffset <= offset,
+      (reader) => reader.indexOfOffset(offset),
+    );
   }
 
   firstEntryAt({ time, to }: { readonly time: number; readonly to: number }): Promise<Entry | undefined> {
@@ -95,17 +102,25 @@ export class ArchiveHistory implements ArchivedHistory {
       let found: Entry | undefined;
       // The failure of a newer archive is irrelevant if an older one holds the entry.
       let failure: unknown;
-      for (const span of await this.#allSpans()) {
+      /** The newer archives have been searched after this index. */
+      let searched = to;
+      // The spans grow when the own archive is opened.
+      for (let at = 0, spans = await this.#allSpans(); at < spans.length; at++, spans = await this.#allSpans()) {
+        const span = defined(spans[at], 'a span');
         const after = span.after?.index ?? 0;
-        const last = Math.min(to, span.through?.index ?? to);
+        const last = Math.min(searched, span.through?.index ?? to);
         if (last <= after) continue;
         try {
           const reader = await this.#open(span);
+          if (this.#hasReplica(span)) await reader.loadStart();
+          const start = this.#hasReplica(span) ? (reader.start?.index ?? 0) : 0;
+          if (last <= start) continue;
           const entry = await reader.firstEntryAt({ time, to: last });
           if (entry === undefined) break;
           found = entry;
           failure = undefined;
-          if (entry.index > after + 1) break;
+          searched = Math.max(after, start);
+          if (entry.index > searched + 1 || (span.after === undefined && entry.firstOffset - 1 <= this.#lostThrough)) break;
         } catch (error) {
           if (error instanceof AssertionError) throw error;
           failure = error;
@@ -116,19 +131,79 @@ export class ArchiveHistory implements ArchivedHistory {
     });
   }
 
+  /** The archives before the own one, newest first. Rejects with `ArchiveError`. */
+  async earlierLinks(): Promise<EarlierLink[]> {
+    await this.#open(this.#own);
+    const spans = (await this.#allSpans()).slice(1);
+    return spans.map((span) => ({ after: span.after, through: span.through, open: async () => (await this.#open(span)).archive }));
+  }
+
+  get #lostThrough(): number {
+    return this.#options.lostThrough ?? 0;
+  }
+
+  /** Whether the history before a position is accepted as lost, or is separated from a restore's source by a gap. */
+  #isOutOfReach(span: Span, position: LogBase): boolean {
+    if (span === this.#own) return false;
+    return (
+      position.index > (span.through?.index ?? position.index) || (this.#lostThrough > 0 && position.nextOffset - 1 <= this.#lostThrough)
+    );
+  }
+
+  /** Whether an older archive of the same cluster follows. */
+  #hasReplica(span: Span): boolean {
+    const spans = this.#spans ?? [];
+    const older = spans[spans.indexOf(span) + 1];
+    return older !== undefined && older.through === span.through;
+  }
+
+  /** Reads from the newest archive that can, among those whose span has the target. `precedes` locates the target. */
+  #fromFirst<T>(precedes: (position: LogBase) => boolean, read: (reader: PartitionReader, span: Span) => Promise<T>): Promise<T> {
+    return orUnavailable(async () => {
+      const isAfterStart = ({ after }: Span): boolean => after === undefined || precedes(after);
+      let span = defined((await this.#allSpans()).find(isAfterStart), 'the oldest span, which has no lower bound');
+      for (let failure: unknown; ; ) {
+        try {
+          const reader = await this.#open(span);
+          if (reader.start === undefined || precedes(reader.start) || !this.#hasReplica(span)) return await read(reader, span);
+        } catch (error) {
+          if (error instanceof AssertionError) throw error;
+          if (failure === undefined || hasCode(failure, 'GAP')) failure = error;
+        }
+        if (!this.#hasReplica(span)) throw failure;
+        const spans = await this.#allSpans();
+        span = defined(spans[spans.indexOf(span) + 1], 'an older archive of the same cluster');
+      }
+    });
+  }
+
   #setEarlier(archives: readonly EarlierArchive[]): void {
     const spans = [this.#own];
-    let newer = this.#own;
+    let { cluster } = this.#options;
+    let through: LogBase | undefined;
     for (const earlier of archives) {
-      const recorded = defined(earlier.through[this.#options.partition - 1], 'the end of an earlier archive');
-      // A restore may have returned to a point before an earlier restore.
-      const through = newer.through !== undefined && newer.through.index < recorded.index ? newer.through : recorded;
-      if (through.index === 0) break;
-      newer.after = through;
-      newer = { earlier, through, after: undefined, reader: undefined };
-      spans.push(newer);
+      if (earlier.cluster !== cluster) {
+        const recorded = defined(earlier.through[this.#options.partition - 1], 'the end of an earlier archive');
+        const newer = through;
+        // A restore may have returned to a point before an earlier restore.
+        through = { ...(newer !== undefined && newer.index < recorded.index ? newer : recorded) };
+        if (through.index === 0) break;
+        for (const span of spans) if (span.through === newer) span.after = through;
+        cluster = earlier.cluster;
+      }
+      spans.push({ earlier, through, after: undefined, reader: undefined });
     }
     this.#spans = spans;
+  }
+
+  /** Adds the archives that the own one names, because a node that joined later or was down has not recorded them. */
+  #addEarlier(named: readonly EarlierArchive[]): void {
+    const { cluster, earlier: known } = this.#options;
+    const isOwn = (archive: EarlierArchive): boolean => archive.cluster === cluster;
+    const unknown = named.filter((archive) => isOwn(archive) && !known.some(({ url }) => url === archive.url));
+    const sources = known.every(isOwn) ? named : known;
+    if (this.#spans !== undefined && unknown.length === 0 && sources.every((archive) => isOwn(archive) || known.includes(archive))) return;
+    this.#setEarlier([...unknown, ...known.filter(isOwn), ...sources.filter((archive) => !isOwn(archive))]);
   }
 
   async #allSpans(): Promise<readonly Span[]> {
@@ -136,20 +211,16 @@ export class ArchiveHistory implements ArchivedHistory {
     return defined(this.#spans, 'the archives of the cluster');
   }
 
-  /** The newest span whose lower bound precedes the target. */
-  async #spanWhere(precedes: (after: LogBase) => boolean): Promise<Span> {
-    const span = (await this.#allSpans()).find(({ after }) => after === undefined || precedes(after));
-    return defined(span, 'the oldest span, which has no lower bound');
-  }
-
   /** Loads the starts that `startBefore` needs from this position on. */
-  async #loadStarts({ index }: LogBase): Promise<void> {
+  async #loadStarts(base: LogBase): Promise<void> {
+    let position = base;
     for (const span of await this.#allSpans()) {
-      const after = span.after?.index ?? 0;
-      if (index <= after) continue;
+      if (this.#isOutOfReach(span, position)) return;
+      if (position.index <= (span.after?.index ?? 0) || (span === this.#own && this.#options.openOwn === undefined)) continue;
       const reader = await this.#open(span);
       await reader.loadStart();
-      if (reader.start === undefined || reader.start.index > after) return;
+      if (reader.start === undefined) return;
+      position = extended(position, { start: reader.start, after: span.after });
     }
   }
 
@@ -157,7 +228,7 @@ export class ArchiveHistory implements ArchivedHistory {
     if (span.reader !== undefined) return span.reader;
     return await this.#opening.run(span, async () => {
       span.reader = span.earlier === undefined ? await this.#openOwn() : await this.#openEarlier(span, span.earlier);
-      if (this.#spans === undefined) this.#setEarlier(span.reader.archive.identity.earlier);
+      if (span === this.#own) this.#addEarlier(span.reader.archive.identity.earlier);
       return span.reader;
     });
   }
@@ -180,11 +251,14 @@ export class ArchiveHistory implements ArchivedHistory {
   async #openEarlier(span: Span, earlier: EarlierArchive): Promise<PartitionReader> {
     const archive = await this.#options.openEarlier(earlier);
     if (archive === undefined) {
-      const what = `${earlier.url}, which holds the history before this cluster was restored, is no longer an archive`;
-      throw new ArchiveError('DAMAGED', { what, next: 'Put a copy of the archive back at that URL.' });
+      const what = `${earlier.url}, which holds earlier history of this cluster, is no longer an archive`;
+      throw new ArchiveError('DAMAGED', {
+        what,
+        next: 'Put a copy of the archive back at that URL, or name its new one in history.archives.',
+      });
     }
     const reader = this.#readerOf(span, archive, earlier.cluster);
-    await reader.checkHolds(defined(span.through, 'the end of an earlier archive'));
+    if (span.through !== undefined) await reader.checkHolds(span.through);
     return reader;
   }
 
@@ -200,6 +274,12 @@ export class ArchiveHistory implements ArchivedHistory {
     const anchors = (): LogBase[] => [span.after, span.through ?? this.#localBase].filter((anchor) => anchor !== undefined);
     return new PartitionReader(archive, { partition, cache, anchors });
   }
+}
+
+/** The start of the readable history, if it was `position` and an archive that begins at `start` is added. */
+function extended(position: LogBase, { start, after }: { readonly start: LogBase; readonly after: LogBase | undefined }): LogBase {
+  const earliest = start.index < position.index ? start : position;
+  return after !== undefined && earliest.index <= after.index ? after : earliest;
 }
 
 async function orUnavailable<T>(read: () => Promise<T>): Promise<T> {

@@ -11,9 +11,9 @@ import { ChunkFinder, type ChunkTarget } from './find-chunk.ts';
 
 export class PartitionReader {
   readonly archive: Archive;
-  readonly #source: ArchivedPartition;
+  #source: ArchivedPartition;
   readonly #cache: ChunkCache;
-  readonly #finder: ChunkFinder;
+  #finder: ChunkFinder;
   readonly #anchors: () => readonly LogBase[];
   #start: LogBase | undefined;
 
@@ -100,9 +100,20 @@ export class PartitionReader {
       const chunk = await this.#cache.get(this.#source, number);
       if (chunk === undefined) throw this.#missing(number, target);
       this.#checkAnchors(chunk);
-      this.#finder.add(chunk);
+      this.#add(chunk);
       if (number === 1) this.#start = chunk.base;
       if (reaches(chunk)) return chunk;
+    }
+  }
+
+  /** A repair may divide entries differently among chunks, so a mismatch discards what is cached before the retry. */
+  #add(chunk: Chunk): void {
+    try {
+      this.#finder.add(chunk);
+    } catch (error) {
+      this.#source = this.archive.partition(this.#source.partition);
+      this.#finder = new ChunkFinder(this.#source, this.#cache.now);
+      throw error;
     }
   }
 

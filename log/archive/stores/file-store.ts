@@ -3,7 +3,7 @@
 
 import { randomUUID } from 'node:crypto';
 import type { Stats } from 'node:fs';
-import { type FileHandle, link, lstat, mkdir, open, readdir, stat, unlink } from 'node:fs/promises';
+import { type FileHandle, link, lstat, mkdir, open, readdir, rename, stat, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { hasCode } from '../../format/errors.ts';
@@ -145,29 +145,20 @@ export class FileStore implements ObjectStore {
       await this.#syncParents(action, name);
       return 'exists';
     }
-    await this.#makeDirectory(action, TEMPORARY_DIRECTORY);
-    await this.#removeStaleFiles();
-    const temporary = join(this.#root, TEMPORARY_DIRECTORY, `${randomUUID()}.part`);
-    try {
-      await this.#write(action, temporary, content);
-      await this.#makeDirectory(action, dirname(name));
-      const isCreated = await this.#call(action, async () => {
-        if (
-          await unless(
-            'EEXIST',
-            link(temporary, path).then(() => true),
-          )
-        )
-          return true;
-        if ((await stat(path)).isFile()) return false;
-        throw Object.assign(new Error('it is a directory'), { code: 'EISDIR' });
-      });
-      await this.#syncParents(action, name);
-      return isCreated ? 'created' : 'exists';
-    } finally {
-      // If this fails, the file is removed when it is stale.
-      await this.#calls.run(() => unlink(temporary)).catch(() => undefined);
-    }
+    return this.#publish({ action, name, content }, async (temporary) => {
+      const isLinked = link(temporary, path).then(() => true);
+      if (await unless('EEXIST', isLinked)) return 'created';
+      if ((await stat(path)).isFile()) return 'exists';
+      throw Object.assign(new Error('it is a directory'), { code: 'EISDIR' });
+    });
+  }
+
+  async replace(name: string, content: Uint8Array): Promise<void> {
+    checkName(name);
+    const action = `replace ${this.url}/${name}`;
+    if (this.#isReadOnly) throw new StoreError(`cannot ${action}: the archive is open read-only`);
+    await this.#checkRoot(action);
+    await this.#publish({ action, name, content }, (temporary) => rename(temporary, join(this.#root, name)));
   }
 
   async get(name: string, bytesMax: number): Promise<Uint8Array | undefined> {
@@ -218,6 +209,26 @@ export class FileStore implements ObjectStore {
   }
 
   /** An unmounted volume leaves either no directory or an empty mount point. Neither may pass for an empty archive. */
+  /** Writes a temporary file, has `move` give it its name, and makes that durable. */
+  async #publish<T>(
+    { action, name, content }: { readonly action: string; readonly name: string; readonly content: Uint8Array | StreamedContent },
+    move: (temporary: string) => Promise<T>,
+  ): Promise<T> {
+    await this.#makeDirectory(action, TEMPORARY_DIRECTORY);
+    await this.#removeStaleFiles();
+    const temporary = join(this.#root, TEMPORARY_DIRECTORY, `${randomUUID()}.part`);
+    try {
+      await this.#write(action, temporary, content);
+      await this.#makeDirectory(action, dirname(name));
+      const result = await this.#call(action, () => move(temporary));
+      await this.#syncParents(action, name);
+      return result;
+    } finally {
+      // If this fails, the file is removed when it is stale.
+      await this.#calls.run(() => unlink(temporary)).catch(() => undefined);
+    }
+  }
+
   async #checkRoot(action: string): Promise<void> {
     const root = await this.#call(action, () => unless('ENOENT', stat(this.#root)));
     const next = 'Check the URL, and that the volume is mounted';

@@ -28,7 +28,7 @@ export interface StoreSettings {
 export interface StoreOptions {
   /** The source of the `AWS_*` variables. */
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** A read-only store creates nothing, and rejects `create`. */
+  /** A read-only store creates nothing, and rejects `create` and `replace`. */
   readonly isReadOnly: boolean;
 }
 
@@ -59,7 +59,7 @@ export interface StreamedContent {
   open(): AsyncIterable<Uint8Array>;
 }
 
-/** Objects are immutable. Every method has a timeout, retries briefly, and rejects with `StoreError`. */
+/** Every method has a timeout, retries briefly, and rejects with `StoreError`. */
 export interface ObjectStore {
   /** The normalized URL. */
   readonly url: string;
@@ -68,6 +68,8 @@ export interface ObjectStore {
    * same call. An error of `content` is passed through. After a rejection, the object may or may not exist.
    */
   create(name: string, content: Uint8Array | StreamedContent): Promise<'created' | 'exists'>;
+  /** Overwrites a corrupt object atomically and durably. After a rejection, the object has either content. */
+  replace(name: string, content: Uint8Array): Promise<void>;
   /** Reads an object, or its first `bytesMax` bytes. Returns `undefined` if it does not exist. */
   get(name: string, bytesMax: number): Promise<Uint8Array | undefined>;
   /** Streams an object of any size, and resumes after a broken connection. Returns `undefined` if it does not exist. */

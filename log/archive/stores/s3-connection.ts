@@ -14,6 +14,10 @@ import type { Credentials, S3Settings } from './s3-settings.ts';
 const IDLE_MS = 2500;
 /** The timeout doubles after each timeout, and adapts to a slow store, but never exceeds this. */
 const IDLE_MS_MAX = 120_000;
+/** The time that a store may take to make an upload durable, in addition to the usual timeout. */
+const STORE_MS_PER_BYTE = 250 / 2 ** 20;
+/** The duration of a smaller upload reflects latency, not bandwidth. */
+const MEASURED_BYTES_MIN = 128 << 10;
 const ATTEMPTS_MAX = 5;
 const TIMEOUTS_MAX = 3;
 /** The longest delay before the first retry. It doubles with each attempt. */
@@ -36,6 +40,8 @@ export interface RequestOptions {
   readonly action: string;
   /** Added to the timeout of a request that takes the store longer. */
   readonly extraMs?: number;
+  /** The size of an upload, which extends its timeout. */
+  readonly bodyBytes?: number;
   readonly attemptsMax?: number;
   /** Disables the retry after a 409. */
   readonly isConflictFinal?: boolean;
@@ -70,6 +76,8 @@ export class S3Connection {
   #credentials: Credentials | undefined;
   /** The longest wait in recent successful requests. It decays with each one. */
   #slowestMs = 0;
+  /** The pace of the last large upload. Socket buffers can take a whole body at once, which hides its progress. */
+  #uploadMsPerByte = 0;
 
   constructor(settings: S3Settings) {
     this.#settings = settings;
@@ -104,19 +112,28 @@ export class S3Connection {
 
   /** Runs `send` until it succeeds, fails permanently or runs out of attempts. Rejects with `StoreError`. */
   async request<T>(request: RequestOptions, send: (attempt: Attempt) => Promise<T>): Promise<T> {
-    const { action, extraMs = 0, attemptsMax = ATTEMPTS_MAX } = request;
+    const { action, bodyBytes = 0, attemptsMax = ATTEMPTS_MAX } = request;
+    const extraMs = (request.extraMs ?? 0) + bodyBytes * Math.max(STORE_MS_PER_BYTE, 2 * this.#uploadMsPerByte);
     let timeouts = 0;
     for (let attempts = 1; ; attempts += 1) {
       await this.#refreshCredentials(action);
       const idleMs = Math.min(IDLE_MS_MAX, Math.max(IDLE_MS + extraMs, 2 * this.#slowestMs) * 2 ** timeouts);
+      const startedAt = performance.now();
+      const measure = (): void => {
+        if (bodyBytes >= MEASURED_BYTES_MIN) this.#uploadMsPerByte = (performance.now() - startedAt) / bodyBytes;
+      };
       try {
         const { result, waitedMs } = await this.#attempt(idleMs, send);
+        measure();
         this.#slowestMs = Math.max(waitedMs - extraMs, this.#slowestMs / 2);
         return result;
       } catch (error) {
         this.#checkOpen(action);
         const failure = failureOf(error);
-        if (failure.code === TIMED_OUT) timeouts += 1;
+        if (failure.code === TIMED_OUT) {
+          timeouts += 1;
+          measure();
+        }
         const isFinal = !isTransient(failure) || (failure.status === 409 && request.isConflictFinal === true);
         if (isFinal || attempts >= attemptsMax || timeouts >= TIMEOUTS_MAX) throw this.#errorOf(action, failure);
       }

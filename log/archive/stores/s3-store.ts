@@ -16,7 +16,7 @@ import { checkName, listingOf } from './objects.ts';
 import { S3Connection } from './s3-connection.ts';
 import { COLD_OBJECT, NEEDS_CONDITIONAL_WRITES, nextStepOf, S3Error } from './s3-failures.ts';
 import { type Encryption, resolveSettings, type S3Settings } from './s3-settings.ts';
-import { PART_BYTES, partsOf, putObject, putParts, required, type Upload } from './s3-uploads.ts';
+import { PART_BYTES, partsOf, putObject, putParts, replaceObject, required, type Upload } from './s3-uploads.ts';
 
 const PROBE_NAME = '.conditional-write-probe';
 const PROBE_TEXT = 'Ledgerline uses this object to verify that the store enforces conditional writes.\n';
@@ -81,6 +81,13 @@ export class S3Store implements ObjectStore {
         if (!isVoid || starts === MULTIPART_STARTS_MAX) throw error;
       }
     }
+  }
+
+  async replace(name: string, content: Uint8Array): Promise<void> {
+    checkName(name);
+    const upload = { ...this.#uploadOf(name), action: `replace ${this.url}/${name}` };
+    if (this.#isReadOnly) throw new StoreError(`cannot ${upload.action}: the archive is open read-only`);
+    await replaceObject(upload, content);
   }
 
   async get(name: string, bytesMax: number): Promise<Uint8Array | undefined> {

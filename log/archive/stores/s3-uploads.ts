@@ -25,8 +25,6 @@ const OBJECT_BYTES_MAX = 5 * 2 ** 40;
 const SEND_BYTES = 128 << 10;
 /** Hashing this much blocks the event loop for about a millisecond. */
 const HASH_BYTES = 512 << 10;
-/** The time that a store may take to make an upload durable, in addition to the usual timeout. */
-const STORE_MS_PER_BYTE = 250 / 2 ** 20;
 /** Assembling the parts can take minutes. */
 const COMPLETE_MS = 120_000;
 
@@ -88,7 +86,7 @@ async function sendBytes<T>(
       yield bytes.subarray(at, at + SEND_BYTES);
     }
   }
-  return connection.request({ action, extraMs: bytes.length * STORE_MS_PER_BYTE }, (attempt) =>
+  return connection.request({ action, bodyBytes: bytes.length }, (attempt) =>
     send(attempt, { ...headers, Body: Readable.from(slices(attempt), { objectMode: false }) }),
   );
 }
@@ -100,14 +98,18 @@ function existsIfRefused(error: unknown): 'exists' {
 }
 
 export function putObject(upload: Upload, bytes: Uint8Array): Promise<'created' | 'exists'> {
+  return put(upload, bytes, { IfNoneMatch: '*' }).then(() => 'created' as const, existsIfRefused);
+}
+
+export function replaceObject(upload: Upload, bytes: Uint8Array): Promise<void> {
+  return put(upload, bytes, {});
+}
+
+function put(upload: Upload, bytes: Uint8Array, condition: { readonly IfNoneMatch?: '*' }): Promise<void> {
   return sendBytes(upload, bytes, async ({ client, options }, body) => {
-    const { ETag } = await client.send(
-      new PutObjectCommand({ ...upload.object, ...upload.encryption, ...body, IfNoneMatch: '*' }),
-      options,
-    );
+    const { ETag } = await client.send(new PutObjectCommand({ ...upload.object, ...upload.encryption, ...body, ...condition }), options);
     required(ETag, 'ETag');
-    return 'created' as const;
-  }).catch(existsIfRefused);
+  });
 }
 
 /** Aborts the upload unless it creates the object. An error of `parts` is passed through. */

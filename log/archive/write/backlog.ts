@@ -9,7 +9,7 @@ export interface Sample {
   /** When the first of the newly applied entries was applied. */
   readonly at: number;
   readonly appliedOffset: number;
-  /** The entry that the chunks must reach even without transactions: the newest complete snapshot, or entry 1. */
+  /** The entry that the chunks must reach even without transactions, for a snapshot, retention or a first chunk. */
   readonly requiredIndex: number;
   /** The size of the log on disk. */
   readonly logBytes: number;
@@ -20,14 +20,14 @@ interface Mark {
   readonly at: number;
   readonly offset: number;
   readonly index: number;
-  /** `grownBytes` before this work. */
+  /** `#grownBytes` before this work. */
   readonly bytesBefore: number;
 }
 
 /** Entries without transactions, such as the no-op of each election, are not work: they wait for the next chunk. */
 export class Backlog {
   /** An estimate of the bytes appended since the first sample. */
-  grownBytes = 0;
+  #grownBytes = 0;
   #marks: Mark[] = [];
   #offset = 0;
   #index = 0;
@@ -35,8 +35,8 @@ export class Backlog {
   #archived: LogBase | undefined;
 
   add({ at, appliedOffset, requiredIndex, logBytes }: Sample): void {
-    const bytesBefore = this.grownBytes;
-    this.grownBytes += Math.max(0, logBytes - (this.#logBytes ?? logBytes));
+    const bytesBefore = this.#grownBytes;
+    this.#grownBytes += Math.max(0, logBytes - (this.#logBytes ?? logBytes));
     this.#logBytes = logBytes;
     if (appliedOffset <= this.#offset && requiredIndex <= this.#index) return;
     this.#offset = Math.max(this.#offset, appliedOffset);
@@ -55,7 +55,7 @@ export class Backlog {
   /** Called when the archive has lost its end. Everything counts as unarchived again. */
   forgetArchived(now: number): void {
     this.#archived = undefined;
-    const mark = { at: now, offset: this.#offset, index: this.#index, bytesBefore: this.grownBytes };
+    const mark = { at: now, offset: this.#offset, index: this.#index, bytesBefore: this.#grownBytes };
     if (this.#marks.length === 0 && !this.#isArchived(mark)) this.#marks.push(mark);
   }
 
@@ -70,7 +70,7 @@ export class Backlog {
   }
 
   get waitingBytes(): number {
-    return this.grownBytes - (this.#marks[0]?.bytesBefore ?? this.grownBytes);
+    return this.#grownBytes - (this.#marks[0]?.bytesBefore ?? this.#grownBytes);
   }
 
   #isArchived({ offset, index }: Mark): boolean {

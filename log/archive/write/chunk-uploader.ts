@@ -1,17 +1,23 @@
 // One node's part in extending the chunks of a partition: it follows the end of the archive, verifies it against the
 // local log, and uploads the next chunk when that is due. partition-archiver.ts schedules its steps.
+import type { ChunkEnd } from '../../../consensus/ports/archive.ts';
 import type { Timers } from '../../../consensus/ports/timers.ts';
+import { ignoreDamage } from '../archive-errors.ts';
 import { ArchiveError } from '../archive-types.ts';
-import { type ChunkEnd, type ChunkWriter, NEW_URL } from './chunk-writer.ts';
+import { isSamePosition } from '../chunk-format.ts';
+import { CHUNK_TARGET_BYTES, type ChunkWriter, NEW_URL } from './chunk-writer.ts';
 import type { WatchedPartition } from './hedged-requests.ts';
+import type { PeerReports } from './peer-reports.ts';
 
 /**
  * How long a writer continues after an end without reading it again. The limit matters if an operator deletes the
  * newest chunk, because another node may then upload it again with more entries.
  */
 const END_TRUSTED_MS = 4_000;
-/** While a backlog is uploaded, `archive.json` is not reread before every chunk. */
-const IDENTITY_TRUSTED_MS = 1_000;
+/** The size limit of the first chunk, and of one after a failure. A slow link carries it within the usual timeouts. */
+const FIRST_CHUNK_BYTES = 256 * 1024;
+/** The interval at which a follower asks the leader. */
+const FOLLOW_MS = 500;
 /** The pause while another node is expected to make progress. */
 const YIELD_MS = 1_000;
 /** How long another node may take to supply entries that this one lacks, before that is reported. */
@@ -19,18 +25,15 @@ const GAP_PATIENCE_MS = 30_000;
 /** How long the start of an archive waits for a peer that does not respond. It covers a restart. */
 const SILENT_PEER_MS = 300_000;
 
-/** The first index of a peer's log. `undefined` if the peer did not respond. */
-export interface PeerStart {
-  readonly node: string;
-  readonly firstIndex: number | undefined;
-}
-
 export interface ChunkUploaderOptions {
   readonly archive: WatchedPartition;
   readonly writer: ChunkWriter;
   readonly timers: Timers;
-  readonly firstIndex: () => number;
-  readonly peerStarts: () => Promise<readonly PeerStart[]>;
+  readonly peers: PeerReports;
+  /** The first entry after the unrepairable ranges of the local log. */
+  readonly startIndex: () => number;
+  /** The index before chunk 1, if this node has ever seen that chunk. */
+  readonly recordedStart: () => number | undefined;
   /** Whether this node should upload now, given what has been verified so far. */
   readonly isUploadDue: () => boolean;
   /** Called when `verified` has advanced, or with `undefined` when the archive has lost chunks at its end. */
@@ -49,7 +52,9 @@ export class ChunkUploader {
   isEndUnknown = true;
   readonly #options: ChunkUploaderOptions;
   #endTrustedUntil = Number.NEGATIVE_INFINITY;
-  #identityTrustedUntil = Number.NEGATIVE_INFINITY;
+  /** Whether `verified` is the end that the writer has read or written, and not one that the leader reported. */
+  #isWritersEnd = false;
+  #chunkBytes = FIRST_CHUNK_BYTES;
   /** Since when this node has waited for another one to upload the chunk after `number`. */
   #waiting: { readonly number: number; readonly since: number } | undefined;
   /** Since when each peer has not responded. */
@@ -62,32 +67,38 @@ export class ChunkUploader {
   /** Verifies the end that was ahead, without a request. */
   async verifyAhead(): Promise<number> {
     const { ahead } = this;
-    this.ahead = undefined;
     this.isEndUnknown = true;
-    if (ahead === undefined || !(await this.#verify(ahead))) return YIELD_MS;
+    try {
+      if (ahead === undefined || !(await this.#verify(ahead))) return YIELD_MS;
+    } finally {
+      // If its entry is unreadable in the local log, only a later end can be verified.
+      this.ahead = undefined;
+    }
     this.isEndUnknown = false;
     return 0;
   }
 
-  /** Learns the end of the second newest chunk from the head of the newest, without downloading either. */
-  async glance(): Promise<number> {
-    const { archive } = this.#options;
-    const number = await archive.lastChunkNumber();
-    const head = number - 1 > (this.verified?.number ?? 0) ? await archive.chunkHead(number) : undefined;
-    if (head !== undefined) await this.#verify({ number: number - 1, last: head.base });
-    return 0;
+  /** Learns the end from the leader. If an upload is due and the leader makes no progress, takes a step. */
+  async follow({ to }: { readonly to: number }): Promise<number> {
+    const { peers, isUploadDue } = this.#options;
+    const report = await peers.askLeader();
+    const { verified } = this;
+    const end = report?.isFailing === false ? report.end : undefined;
+    if (end !== undefined && end.number > (verified?.number ?? 0) && end.last.index > (verified?.last.index ?? 0)) {
+      this.#isWritersEnd = false;
+      if ((await this.#verify(end)) || this.ahead !== undefined) return FOLLOW_MS;
+    }
+    return isUploadDue() && report?.isUploading !== true ? this.step({ yields: true, to }) : FOLLOW_MS;
   }
 
   /** Reads the end if necessary, and uploads a chunk if one is due. With `yields`, it defers to an active writer. */
   async step({ yields, to }: { readonly yields: boolean; readonly to: number }): Promise<number> {
-    const { archive, writer, timers, isUploadDue, onUploaded } = this.#options;
-    const isTrusted = !this.isEndUnknown && timers.monotonic() < this.#endTrustedUntil;
+    const { archive, peers, timers, isUploadDue } = this.#options;
+    const isKnown = !this.isEndUnknown && this.#isWritersEnd;
+    const isRecent = timers.monotonic() < this.#endTrustedUntil;
     this.isEndUnknown = true;
-    if (!isTrusted || timers.monotonic() >= this.#identityTrustedUntil) {
+    if (!isKnown || !(isRecent || (!yields && (await this.#isEndUnchanged())))) {
       await archive.checkIdentity();
-      this.#identityTrustedUntil = timers.monotonic() + IDENTITY_TRUSTED_MS;
-    }
-    if (!isTrusted) {
       const before = this.verified?.number;
       if (!(await this.#readEnd())) return this.ahead === undefined ? YIELD_MS : 0;
       const isDue = isUploadDue();
@@ -98,9 +109,26 @@ export class ChunkUploader {
       if (this.isEmpty && !(await this.#hasLongestLog())) return YIELD_MS;
     }
     this.#endTrustedUntil = Number.NEGATIVE_INFINITY;
-    const result = await writer.append(to);
-    if (!('end' in result)) return YIELD_MS;
-    if (result.kind === 'created') onUploaded(result.bytes);
+    if (yields && (await peers.askAll()).some(({ report }) => report?.isUploading === true)) {
+      this.isEndUnknown = false;
+      return YIELD_MS;
+    }
+    return this.#append({ yields, to });
+  }
+
+  async #append({ yields, to }: { readonly yields: boolean; readonly to: number }): Promise<number> {
+    const { writer, timers, startIndex, onUploaded } = this.#options;
+    const bytesMax = this.#chunkBytes;
+    this.#chunkBytes = FIRST_CHUNK_BYTES;
+    const result = await writer.append({ to, bytesMax, startIndex: startIndex() });
+    if (!('end' in result)) {
+      if (this.verified !== undefined) this.#checkGap(this.verified);
+      return YIELD_MS;
+    }
+    if (result.kind === 'created') {
+      onUploaded(result.bytes);
+      this.#chunkBytes = result.isFull ? Math.min(2 * bytesMax, CHUNK_TARGET_BYTES) : bytesMax;
+    }
     if (!(await this.#verify(result.end))) return 0;
     this.isEndUnknown = false;
     if (result.kind === 'exists' && yields) return YIELD_MS;
@@ -108,48 +136,70 @@ export class ChunkUploader {
     return 0;
   }
 
+  /** One request, where finding the end takes five. A newer chunk is found when the upload loses the race. */
+  async #isEndUnchanged(): Promise<boolean> {
+    const { verified } = this;
+    const chunk = verified && (await this.#options.archive.chunk(verified.number).catch(ignoreDamage));
+    return verified !== undefined && chunk !== undefined && isSamePosition(chunk.last, verified.last);
+  }
+
   /** Returns whether the local log continues the archive. */
   async #readEnd(): Promise<boolean> {
-    const end = await this.#options.writer.findEnd();
+    const { archive, writer, peers, startIndex, recordedStart, onVerified } = this.#options;
+    const end = await writer.findEnd();
     const { verified } = this;
     this.isEmpty = end === undefined;
     this.ahead = undefined;
     const isReplaced = end?.number === verified?.number && end?.last.index !== verified?.last.index;
     if (verified !== undefined && ((end?.number ?? 0) < verified.number || isReplaced)) {
+      if (!this.#isWritersEnd) peers.distrust();
       this.verified = undefined;
-      this.#options.onVerified(undefined);
+      onVerified(undefined);
     }
-    return end === undefined || this.#verify(end);
+    this.#isWritersEnd = true;
+    if (end !== undefined) return this.#verify(end);
+    // New chunks would take the names under which the lost ones have to be put back.
+    if (startIndex() - 1 <= (recordedStart() ?? Number.POSITIVE_INFINITY)) return true;
+    throw new ArchiveError('DAMAGED', {
+      what: `all chunks of partition ${archive.partition} are missing, and this node cannot upload them again`,
+      next: `Put them back from a copy of the archive. Otherwise: ${NEW_URL}`,
+    });
   }
 
   async #verify(end: ChunkEnd): Promise<boolean> {
-    const { archive, writer, firstIndex, onVerified } = this.#options;
+    const { writer, onVerified } = this.#options;
     this.isEmpty = false;
     const comparison = await writer.compare(end.last);
     if (comparison === 'behind') this.ahead = end;
-    if (comparison === 'gap' && this.#waitedMs(end.number) >= GAP_PATIENCE_MS) {
-      throw new ArchiveError('GAP', {
-        what: `the archive of partition ${archive.partition} ends at entry ${end.last.index}, this node's log starts at entry ${firstIndex()}, and no other node has uploaded the entries between`,
-        next: `Start any node that still has them, with this archive configured. Otherwise: ${NEW_URL}`,
-      });
+    if (comparison !== 'matches') {
+      this.#checkGap(end);
+      return false;
     }
-    if (comparison !== 'matches') return false;
-    this.#waiting = undefined;
     this.verified = end;
     onVerified(end);
     return true;
   }
 
+  /** Throws `GAP` if the local log does not continue this end, and no other node has done so for some time. */
+  #checkGap({ number, last }: ChunkEnd): void {
+    const { archive, startIndex } = this.#options;
+    if (startIndex() <= last.index + 1 || this.#waitedMs(number) < GAP_PATIENCE_MS) return;
+    throw new ArchiveError('GAP', {
+      what: `the archive of partition ${archive.partition} ends at entry ${last.index}, this node's readable log starts at entry ${startIndex()}, and no other node has uploaded the entries between`,
+      next: `Start any node that still has them, with this archive configured. Otherwise: ${NEW_URL}`,
+    });
+  }
+
   /** An archive cannot be extended backwards, so the node with the most history writes its first chunk. */
   async #hasLongestLog(): Promise<boolean> {
-    const { archive, timers, firstIndex, peerStarts } = this.#options;
-    if (firstIndex() <= archive.earlierIndex + 1) return true;
+    const { archive, timers, startIndex } = this.#options;
+    if (startIndex() <= archive.earlierIndex + 1) return true;
     const waitedMs = this.#waitedMs(0);
-    const peers = await peerStarts();
+    const peers = await this.#options.peers.askAll();
     const now = timers.monotonic();
     const silent = peers.filter((peer) => peer.firstIndex === undefined);
     this.#silentSince = new Map(silent.map(({ node }) => [node, this.#silentSince.get(node) ?? now]));
-    const longer = peers.find((peer) => peer.firstIndex !== undefined && peer.firstIndex < firstIndex())?.node;
+    const longer = peers.find((peer) => peer.firstIndex !== undefined && peer.firstIndex < startIndex())?.node;
     const awaited = [...this.#silentSince].find(([, since]) => now - since < SILENT_PEER_MS)?.[0];
     if (longer === undefined && awaited === undefined) return true;
     if (waitedMs < GAP_PATIENCE_MS) return false;

@@ -1,5 +1,6 @@
 // Appends a log to one partition of an archive, and keeps the invariants of FORMAT.md. It has no timers and does not
 // retry: partition-archiver.ts and `backup save` decide when to call it.
+import type { ChunkEnd } from '../../../consensus/ports/archive.ts';
 import { ENTRY_OVERHEAD_BYTES } from '../../../consensus/vocabulary/limits.ts';
 import type { Entry, LogBase, SnapshotInfo } from '../../../consensus/vocabulary/types.ts';
 import { type ArchivedPartition, ArchiveError } from '../archive-types.ts';
@@ -7,6 +8,9 @@ import type { StreamedContent } from '../stores/object-store.ts';
 
 /** A chunk ends with the entry that reaches this size. It bounds the memory of an upload and the latency of a read. */
 export const CHUNK_TARGET_BYTES = 4 * 1024 * 1024;
+
+/** The last chunk of a range that is uploaded again takes whatever remains. The format allows twice this size. */
+const REFILL_BYTES_MAX = 4 * CHUNK_TARGET_BYTES;
 
 export const NEW_URL = 'Set archive.url to a new, empty location on all nodes.';
 
@@ -20,17 +24,19 @@ export interface ChunkSource {
   digestAt(index: number): Promise<Uint8Array | undefined>;
 }
 
-/** The end of a chunk. */
-export interface ChunkEnd {
-  readonly number: number;
-  readonly last: LogBase;
-}
-
 /**
  * How a position in the archive relates to the source. `behind`: the source does not have that entry yet. `gap`: the
  * source no longer has it.
  */
 export type Comparison = 'matches' | 'behind' | 'gap';
+
+export interface AppendOptions {
+  /** The last entry to upload. */
+  readonly to?: number;
+  /** The entry with which an empty archive starts. Default: the source's first. */
+  readonly startIndex?: number;
+  readonly bytesMax?: number;
+}
 
 export type AppendResult =
   /** `isFull`: the chunk reached its size limit, so more entries may be waiting. */
@@ -62,7 +68,7 @@ export class ChunkWriter {
   }
 
   /** Compares a position in the archive with the source. Rejects with `OTHER_HISTORY` if the chain digests differ. */
-  async compare(position: LogBase): Promise<Comparison> {
+  async compare(position: Pick<LogBase, 'index' | 'digest'>): Promise<Comparison> {
     if (position.index < (await this.#source.firstIndex()) - 1) return 'gap';
     const digest = await this.#source.digestAt(position.index);
     if (digest === undefined) return 'behind';
@@ -70,16 +76,13 @@ export class ChunkWriter {
     return 'matches';
   }
 
-  /**
-   * Uploads the next chunk, with entries up to the index `to`. An empty archive starts at the source's first entry.
-   * After a rejection the chunk may exist, so the next call reads the end again.
-   */
-  async append(to = Number.MAX_SAFE_INTEGER): Promise<AppendResult> {
+  /** Uploads the next chunk. After a rejection the chunk may exist, so the next call reads the end again. */
+  async append({ to = Number.MAX_SAFE_INTEGER, startIndex, bytesMax = CHUNK_TARGET_BYTES }: AppendOptions = {}): Promise<AppendResult> {
     const end = this.#known === undefined ? await this.findEnd() : this.#known.end;
     const firstIndex = await this.#source.firstIndex();
-    const from = end === undefined ? firstIndex : end.last.index + 1;
+    const from = end === undefined ? (startIndex ?? firstIndex) : end.last.index + 1;
     if (from < firstIndex) return { kind: 'gap' };
-    const { entries, isFull } = await this.#collect({ from, to, bytesMax: CHUNK_TARGET_BYTES });
+    const { entries, isFull } = await this.#collect({ from, to, bytesMax });
     const [first, last] = [entries[0], entries.at(-1)];
     if (first === undefined || last === undefined) return { kind: end === undefined ? 'matches' : await this.compare(end.last) };
     if (end !== undefined) this.#checkDigest(end.last, first.previousDigest);
@@ -92,18 +95,13 @@ export class ChunkWriter {
   }
 
   /**
-   * Uploads a missing chunk again, between the end of its predecessor and the base of its successor. Returns the bytes
-   * uploaded, or `undefined` if the source does not have all of its entries.
+   * The entries of a chunk that is uploaded again: all up to `to` if `isWhole`, and otherwise as many as fill a chunk.
+   * Returns `undefined` if the source does not have them.
    */
-  async refill(number: number, { after, through }: { readonly after: LogBase; readonly through: LogBase }): Promise<number | undefined> {
-    if (after.index + 1 < (await this.#source.firstIndex())) return undefined;
-    const { entries } = await this.#collect({ from: after.index + 1, to: through.index, bytesMax: CHUNK_TARGET_BYTES });
-    const [first, last] = [entries[0], entries.at(-1)];
-    if (first === undefined || last?.index !== through.index) return undefined;
-    this.#checkDigest(after, first.previousDigest);
-    this.#checkDigest(through, last.digest);
-    const { isCreated, bytes } = await this.#archive.createChunk(number, entries);
-    return isCreated ? bytes : 0;
+  async entriesOfChunk({ from, to, isWhole }: { readonly from: number; readonly to: number; readonly isWhole: boolean }) {
+    if (from < (await this.#source.firstIndex())) return undefined;
+    const { entries, isFull } = await this.#collect({ from, to, bytesMax: isWhole ? REFILL_BYTES_MAX : CHUNK_TARGET_BYTES });
+    return entries.at(-1)?.index === to || (isFull && !isWhole) ? entries : undefined;
   }
 
   /** Uploads a complete snapshot of the source, unless it exists. `early`: the chunks do not reach its entry yet. */
@@ -140,7 +138,7 @@ export class ChunkWriter {
     throw new ArchiveError('STORE', { what: `${name} has disappeared`, next: 'Check that nothing deletes objects from the archive.' });
   }
 
-  #checkDigest(position: LogBase, digest: Uint8Array): void {
+  #checkDigest(position: Pick<LogBase, 'index' | 'digest'>, digest: Uint8Array): void {
     if (Buffer.compare(position.digest, digest) === 0) return;
     throw new ArchiveError('OTHER_HISTORY', {
       what: `the archive has another history of partition ${this.#archive.partition}: the chain digests differ at entry ${position.index}`,

@@ -1,38 +1,32 @@
-// Archives one partition of a running node: decides when to upload, poll and verify, and reports the progress. Chunks,
-// verification and snapshots have a lane each, so none delays another. See docs/internals/archive.md.
-import type { ArchiveProgress, ArchiveStatus } from '../../../consensus/ports/archive.ts';
-import type { PartitionService, PartitionStatus, StorageStatus } from '../../../consensus/ports/service.ts';
-import type { Cancel, Timers } from '../../../consensus/ports/timers.ts';
+// Archives one partition of a running node: decides when to upload, verify and audit, and reports the progress. Each
+// kind of work has a lane, so none delays another. See docs/internals/archive.md.
+import type { ArchiveProgress, ArchiveReport, ArchiveStatus, ChunkEnd } from '../../../consensus/ports/archive.ts';
+import type { Cancel } from '../../../consensus/ports/timers.ts';
 import type { SnapshotInfo } from '../../../consensus/vocabulary/types.ts';
-import { type Archive, ArchiveError } from '../archive-types.ts';
+import { ArchiveError } from '../archive-types.ts';
+import { type ArchivedService, type ArchiverOptions, type ArchiverParts, openParts, startIndexOf } from './archiver-parts.ts';
 import { Backlog } from './backlog.ts';
-import { ChunkCoverage } from './chunk-coverage.ts';
-import { ChunkUploader, type PeerStart } from './chunk-uploader.ts';
-import { CHUNK_TARGET_BYTES, type ChunkEnd, ChunkWriter } from './chunk-writer.ts';
-import { hedgedPartition } from './hedged-requests.ts';
+import { CHUNK_TARGET_BYTES } from './chunk-writer.ts';
 import { Lane } from './lane.ts';
-import { type OpenSnapshot, SnapshotUploader, type SnapshotView } from './snapshot-uploader.ts';
+import { PeerReports } from './peer-reports.ts';
+import type { SnapshotView } from './snapshot-uploader.ts';
 
 /** The sampling interval while there is work. */
 const TICK_MS = 200;
-/** An idle node checks at this interval whether a snapshot has been completed. The check makes no request. */
+/** An idle node checks at this interval whether a snapshot has been completed, or an audit is due. */
 const IDLE_TICK_MS = 2_000;
 /** The age of the oldest unarchived transaction at which the leader uploads. */
 const LEADER_DELAY_MS = 2_000;
+/** The age at which a follower asks the leader for the end of the archive. */
+const FOLLOW_DELAY_MS = 2_500;
 /** The age at which a follower polls the archive, and uploads if the leader has not. Each rank waits longer. */
 const FOLLOWER_DELAY_MS = 4_000;
 const RANK_DELAY_MS = 500;
 const RANK_MAX = 3;
 /** A partition without chunks looks lost, so after this time its first entry is archived even without transactions. */
 const FIRST_CHUNK_MS = 60_000;
-/** The minimum interval between two checks of the listings, unless the log grows by a segment. */
-const COVERAGE_MS = 2_000;
-/**
- * The same on a follower whose log has grown by a full chunk. It only repeats the leader's checks, for its retention.
- */
-const BUSY_FOLLOWER_COVERAGE_MS = 15_000;
-/** With this backlog, the leader should have uploaded several chunks, so a follower first reads only a head. */
-const GLANCE_BYTES = 2 * CHUNK_TARGET_BYTES;
+/** How long an archive may be unrestorable before the leader reports it. It covers the upload of a small snapshot. */
+const UNRESTORABLE_MS = 10_000;
 /** Low, so that the archive catches up soon after an outage. */
 const BACKOFF_MS_MAX = 2_000;
 /** A failed snapshot upload is expensive to repeat. */
@@ -40,60 +34,24 @@ const SNAPSHOT_BACKOFF_MS_MAX = 30_000;
 /** A recovery is reported after this time without a failure, so that intermittent failures do not flood the log. */
 const RECOVERED_MS = 5_000;
 
-/** The part of `PartitionService` that the archiver uses. */
-export interface ArchivedService extends Pick<PartitionService, 'onApplied' | 'readEntries' | 'digestAt' | 'snapshots'> {
-  status(): Pick<PartitionStatus, 'role' | 'appliedIndex' | 'appliedOffset'>;
-  storageStatus(): Pick<StorageStatus, 'firstIndex' | 'logBytes' | 'snapshotIndex'>;
-}
-
-export type ArchiverEvent =
-  | { readonly kind: 'started'; readonly offset: number }
-  | { readonly kind: 'failed'; readonly error: ArchiveError }
-  | { readonly kind: 'recovered' }
-  | { readonly kind: 'chunk-refilled'; readonly chunk: number }
-  | { readonly kind: 'snapshot-uploaded'; readonly index: number; readonly bytes: number };
-
-export interface ArchiverOptions {
-  readonly partition: number;
-  readonly url: string;
-  readonly timers: Timers;
-  /** Opens or creates the archive. After a rejection, it is called again. */
-  readonly open: () => Promise<Archive>;
-  /** The unit in which retention deletes the log. Progress is verified at least once for each. */
-  readonly segmentBytes: number;
-  readonly openSnapshot: (info: SnapshotInfo) => Promise<OpenSnapshot | undefined>;
-  /** Asks the other members. It must not reject. */
-  readonly peerStarts: () => Promise<readonly PeerStart[]>;
-  /** The position of this node among the followers, from 0. */
-  readonly rank: () => number;
-  readonly observe: (event: ArchiverEvent) => void;
-}
-
-interface Parts {
-  readonly chunks: ChunkUploader;
-  readonly coverage: ChunkCoverage;
-  readonly snapshots: SnapshotUploader;
-}
-
 export class PartitionArchiver implements ArchiveProgress {
   readonly #options: ArchiverOptions;
   readonly #backlog = new Backlog();
-  readonly #lanes: { readonly chunks: Lane; readonly coverage: Lane; readonly snapshots: Lane };
+  readonly #peers: PeerReports;
+  readonly #lanes: Readonly<Record<'chunks' | 'verification' | 'audit' | 'snapshots', Lane>>;
   readonly #listeners: (() => void)[] = [];
   #subscriptions: Cancel[] = [];
   /** `undefined` before `start` and after `close`. */
   #service: ArchivedService | undefined;
   /** `undefined` until the archive is open. */
-  #parts: Parts | undefined;
+  #parts: ArchiverParts | undefined;
   #cancelTick: Cancel | undefined;
   /** When the first entry since the last sample was applied. */
   #appliedAt: number | undefined;
-  /** The values of `Backlog.grownBytes` at the last step of each lane. */
-  #polledBytes = 0;
-  #checked = { at: Number.NEGATIVE_INFINITY, bytes: 0 };
   #flush: { readonly at: number; readonly finish: () => void } | undefined;
   #firstChunkDueAt = Number.POSITIVE_INFINITY;
-  #hasGlanced = false;
+  /** Since when this node, as the leader, has known the archive to be unrestorable, and the failure once it is due. */
+  #unrestorable: { readonly since: number; failure?: ArchiveError } | undefined;
   #hasStarted = false;
   #failedAt: number | undefined;
   #failures = 0;
@@ -102,20 +60,36 @@ export class PartitionArchiver implements ArchiveProgress {
   constructor(options: ArchiverOptions) {
     this.#options = options;
     const lane = (backoffMsMax: number) => new Lane({ timers: options.timers, backoffMsMax, onSettled: (error) => this.#settled(error) });
-    this.#lanes = { chunks: lane(BACKOFF_MS_MAX), coverage: lane(BACKOFF_MS_MAX), snapshots: lane(SNAPSHOT_BACKOFF_MS_MAX) };
+    this.#peers = new PeerReports(options.peers, options);
+    this.#lanes = {
+      chunks: lane(BACKOFF_MS_MAX),
+      verification: lane(BACKOFF_MS_MAX),
+      audit: lane(BACKOFF_MS_MAX),
+      snapshots: lane(SNAPSHOT_BACKOFF_MS_MAX),
+    };
   }
 
   get archivedIndex(): number {
-    return this.#parts?.coverage.index ?? 0;
+    return this.#parts?.chunks.verified?.last.index ?? 0;
   }
 
   get isRestorable(): boolean {
-    return typeof this.newestSnapshot === 'object' || this.#parts?.coverage.startsAtEntryOne === true;
+    return this.#parts?.snapshots.isRestorable === true;
   }
 
   get newestSnapshot(): SnapshotInfo | 'none' | undefined {
-    const snapshots = this.#parts?.snapshots;
-    return snapshots?.isListed === true ? (snapshots.archived ?? 'none') : undefined;
+    const parts = this.#parts;
+    if (parts?.snapshots.isListed !== true) return undefined;
+    return parts.snapshots.usable ?? (parts.chunks.isEmpty || parts.auditor.continuousFrom !== undefined ? 'none' : undefined);
+  }
+
+  verifiedThrough(through: number): number {
+    const index = this.#parts?.verifier.verifiedThrough(through) ?? 0;
+    if (index < through) {
+      this.#driveVerification();
+      this.#scheduleTick();
+    }
+    return index;
   }
 
   onArchived(callback: () => void): void {
@@ -126,14 +100,31 @@ export class PartitionArchiver implements ArchiveProgress {
     const { chunks, snapshots } = this.#parts ?? {};
     const oldestAt = this.#backlog.oldestTransactionAt;
     const failure = this.#failure;
+    const offset = chunks?.verified === undefined ? (chunks?.isEmpty === true ? 0 : undefined) : chunks.verified.last.nextOffset - 1;
     return {
       url: this.#options.url,
-      offset: chunks?.verified === undefined ? (chunks?.isEmpty === true ? 0 : undefined) : chunks.verified.last.nextOffset - 1,
+      offset,
+      restorableOffset: this.#restorableOffset(offset),
       lagMs: oldestAt === undefined ? 0 : Math.round(this.#now - oldestAt),
-      snapshotOffset: snapshots?.archived === undefined ? undefined : snapshots.archived.nextOffset - 1,
+      snapshotOffset: snapshots?.usable && snapshots.usable.nextOffset - 1,
       failure: failure && { code: failure.code, message: `${failure.message.replace(/\.$/, '')}. ${failure.next}` },
       failures: this.#failures,
       uploadedBytes: this.#uploadedBytes,
+    };
+  }
+
+  report(firstIndex: number): ArchiveReport {
+    const { archive, chunks, verifier } = this.#parts ?? {};
+    const end = chunks?.verified;
+    return {
+      url: this.#options.url,
+      knownUrls: this.#options.record.urls(),
+      firstIndex: this.#service === undefined ? firstIndex : startIndexOf(this.#service),
+      end,
+      verified: verifier?.range,
+      isUploading: archive?.isUploading() === true,
+      isVerifying: end !== undefined && verifier?.hasWork(end) === true,
+      isFailing: this.#failure !== undefined,
     };
   }
 
@@ -175,8 +166,19 @@ export class PartitionArchiver implements ArchiveProgress {
   }
 
   get #failure(): ArchiveError | undefined {
-    const { chunks, coverage, snapshots } = this.#lanes;
-    return chunks.failure ?? coverage.failure ?? snapshots.failure;
+    const { chunks, verification, audit, snapshots } = this.#lanes;
+    return chunks.failure ?? verification.failure ?? audit.failure ?? snapshots.failure ?? this.#unrestorable?.failure;
+  }
+
+  /** `offset` is the last uploaded one. */
+  #restorableOffset(offset: number | undefined): number | undefined {
+    const code = this.#lanes.chunks.failure?.code;
+    if (code === 'DAMAGED' || code === 'OTHER_HISTORY') return 0;
+    if (this.isRestorable || offset === 0) return offset;
+    if (this.#parts === undefined || this.newestSnapshot !== 'none') return undefined;
+    const { auditor, repair, snapshots } = this.#parts;
+    const hasBase = auditor.start !== undefined && (snapshots.archived?.index ?? 0) >= auditor.start.index;
+    return hasBase ? (repair.hole?.after?.nextOffset ?? 1) - 1 : 0;
   }
 
   /** This is on the commit path. */
@@ -187,6 +189,7 @@ export class PartitionArchiver implements ArchiveProgress {
   }
 
   #scheduleTick(): void {
+    if (this.#service === undefined) return;
     this.#cancelTick ??= this.#options.timers.after(TICK_MS, () => {
       this.#cancelTick = undefined;
       this.#tick();
@@ -199,16 +202,18 @@ export class PartitionArchiver implements ArchiveProgress {
     const { role, appliedIndex, appliedOffset } = service.status();
     const local = service.snapshots().find(({ index }) => index <= appliedIndex);
     const { logBytes, snapshotIndex } = service.storageStatus();
-    const requiredIndex = local?.index ?? (this.#now >= this.#firstChunkDueAt ? Math.min(appliedIndex, 1) : 0);
+    const firstEntry = this.#now >= this.#firstChunkDueAt ? Math.min(appliedIndex, 1) : 0;
+    const requiredIndex = Math.max(local?.index ?? firstEntry, this.#parts?.verifier.wanted ?? 0);
     this.#backlog.add({ at: this.#appliedAt ?? this.#now, appliedOffset, requiredIndex, logBytes });
     this.#appliedAt = undefined;
     const isLeader = role === 'leader';
-    const chunksIndex = this.#parts?.chunks.verified?.last.index ?? 0;
     const isBusy = [
       this.#driveChunks(service, { isLeader, appliedIndex }),
-      this.#driveCoverage(isLeader),
-      this.#driveSnapshots({ isLeader, local, pointIndex: snapshotIndex, chunksIndex, isRestorable: this.isRestorable }),
+      this.#driveVerification(),
+      this.#driveSnapshots({ isLeader, local, pointIndex: snapshotIndex, chunksIndex: this.archivedIndex }),
     ].includes(true);
+    this.#driveAudit(isLeader);
+    this.#checkRestorable(isLeader);
     if (isBusy) this.#scheduleTick();
     if (this.#flush !== undefined && (this.#backlog.oldestAt ?? Number.POSITIVE_INFINITY) > this.#flush.at) this.#flush.finish();
     if (this.#failedAt !== undefined && this.#failure === undefined && this.#now - this.#failedAt >= RECOVERED_MS) {
@@ -221,20 +226,16 @@ export class PartitionArchiver implements ArchiveProgress {
     const { oldestAt, waitingBytes } = this.#backlog;
     if (oldestAt === undefined || this.#service === undefined) return false;
     if (this.#flush !== undefined) return true;
-    const { rank, segmentBytes } = this.#options;
     const ageMs = this.#now - oldestAt;
-    if (this.#service.status().role !== 'leader') return ageMs >= FOLLOWER_DELAY_MS + RANK_DELAY_MS * Math.min(rank(), RANK_MAX);
-    return ageMs >= LEADER_DELAY_MS - TICK_MS || waitingBytes >= Math.min(CHUNK_TARGET_BYTES, segmentBytes);
+    if (this.#service.status().role !== 'leader') return ageMs >= FOLLOWER_DELAY_MS + RANK_DELAY_MS * Math.min(this.#peers.rank, RANK_MAX);
+    return ageMs >= LEADER_DELAY_MS - TICK_MS || waitingBytes >= Math.min(CHUNK_TARGET_BYTES, this.#options.segmentBytes);
   }
 
   /** Starts the next step if one is due. Like the other `drive` methods, it returns whether work remains. */
   #driveChunks(service: ArchivedService, { isLeader, appliedIndex }: { readonly isLeader: boolean; readonly appliedIndex: number }) {
     const lane = this.#lanes.chunks;
     const chunks = this.#parts?.chunks;
-    const run = (step: () => Promise<number>): void => {
-      this.#polledBytes = this.#backlog.grownBytes;
-      lane.run(async () => lane.pause(await step().catch((error: unknown) => this.#holdRetention(error))));
-    };
+    const run = (step: () => Promise<number>): void => lane.run(async () => lane.pause(await step()));
     if (!lane.isReady) return true;
     if (chunks === undefined) run(() => this.#open(service));
     else if (chunks.ahead !== undefined) {
@@ -243,46 +244,59 @@ export class PartitionArchiver implements ArchiveProgress {
       run(() => chunks.verifyAhead());
     } else {
       const yields = !isLeader && this.#flush === undefined;
-      const [isDue, unpolledBytes] = [this.#isUploadDue(), this.#backlog.grownBytes - this.#polledBytes];
-      const isGlanceFirst = yields && unpolledBytes >= GLANCE_BYTES && !this.#hasGlanced;
-      const isStep = chunks.isEndUnknown || lane.failure !== undefined || (isDue && !isGlanceFirst);
-      // A glance that leaves an upload due is followed by a step.
-      this.#hasGlanced = isDue && !isStep;
+      const isAwaited = (this.#parts?.verifier.wanted ?? 0) > this.archivedIndex;
+      const isWaiting = isAwaited || this.#now - (this.#backlog.oldestAt ?? this.#now) >= FOLLOW_DELAY_MS;
+      const isStep = chunks.isEndUnknown || lane.failure !== undefined || (!yields && this.#isUploadDue());
       if (isStep) run(() => chunks.step({ yields, to: appliedIndex }));
-      else if (isDue || (!isLeader && unpolledBytes >= this.#options.segmentBytes)) run(() => chunks.glance());
+      else if (yields && isWaiting) run(() => chunks.follow({ to: appliedIndex }));
     }
     return lane.isRunning || this.#backlog.oldestAt !== undefined;
   }
 
-  #driveCoverage(isLeader: boolean): boolean {
-    const lane = this.#lanes.coverage;
-    if (this.#parts === undefined) return false;
-    const { chunks, coverage } = this.#parts;
+  #driveVerification(): boolean {
+    const lane = this.#lanes.verification;
+    if (this.#parts === undefined || this.#service === undefined || lane.isRunning) return false;
+    const { chunks, verifier } = this.#parts;
     const end = chunks.verified;
-    if (end === undefined) lane.failure = undefined;
-    if ((this.#lanes.chunks.failure?.code ?? 'STORE') !== 'STORE') return false;
-    if (end === undefined || (coverage.index === end.last.index && lane.failure === undefined)) return false;
-    const { grownBytes } = this.#backlog;
-    const isBusyFollower = !isLeader && lane.failure === undefined && grownBytes - this.#checked.bytes >= CHUNK_TARGET_BYTES;
-    const intervalMs = isBusyFollower ? BUSY_FOLLOWER_COVERAGE_MS : COVERAGE_MS;
-    const isDue = this.#now - this.#checked.at >= intervalMs || grownBytes - this.#checked.bytes >= this.#options.segmentBytes;
-    if (!lane.isReady || !isDue) return true;
-    this.#checked = { at: this.#now, bytes: grownBytes };
+    if (end === undefined || !verifier.hasWork(end)) {
+      lane.failure = undefined;
+      return false;
+    }
+    if (!lane.isReady || (this.#lanes.chunks.failure?.code ?? 'STORE') !== 'STORE') return true;
     lane.run(async () => {
-      const before = coverage.index;
-      const result = await coverage.check(end);
-      if (result === 'end-missing') chunks.isEndUnknown = true;
-      if (result === 'partial') this.#checked.at = Number.NEGATIVE_INFINITY;
-      if (result !== 'complete') lane.pause(TICK_MS);
-      if (coverage.index > before && this.#service !== undefined) for (const listener of this.#listeners) listener();
+      const before = verifier.range?.end;
+      lane.pause(await verifier.step(end));
+      if (verifier.range?.end !== before && this.#service !== undefined) for (const listener of this.#listeners) listener();
     });
     return true;
   }
 
-  /** An unreachable store takes nothing away from what was verified. Any other failure might. */
-  #holdRetention(error: unknown): never {
-    if (error instanceof ArchiveError && error.code !== 'STORE') this.#parts?.coverage.reset();
-    throw error;
+  /** The idle tick is frequent enough for it. */
+  #driveAudit(isLeader: boolean): void {
+    const lane = this.#lanes.audit;
+    if (this.#parts === undefined || !lane.isReady) return;
+    const { chunks, auditor } = this.#parts;
+    const end = chunks.verified;
+    lane.run(async () => {
+      const pauseMs = await auditor.step(end, { isLeader });
+      // The first end to be known starts the next step, unless it has become known meanwhile.
+      lane.pause(end === undefined && chunks.verified !== undefined ? 0 : pauseMs);
+    });
+  }
+
+  #checkRestorable(isLeader: boolean): void {
+    if (!isLeader || this.isRestorable || this.archivedIndex === 0 || this.newestSnapshot !== 'none') {
+      this.#unrestorable = undefined;
+      return;
+    }
+    this.#unrestorable ??= { since: this.#now };
+    if (this.#unrestorable.failure !== undefined || this.#now - this.#unrestorable.since < UNRESTORABLE_MS) return;
+    const from = (this.#parts?.auditor.continuousFrom ?? 0) + 1;
+    this.#unrestorable.failure = new ArchiveError('UNRESTORABLE', {
+      what: `partition ${this.#options.partition} cannot be restored, so retention waits: its chunks continue only from entry ${from}, and the archive has no readable snapshot since then`,
+      next: 'Wait for the upload of a snapshot. If none is logged, free disk space on the leader, and run ledgerline snapshot now.',
+    });
+    this.#countFailure(this.#unrestorable.failure);
   }
 
   #driveSnapshots(view: SnapshotView): boolean {
@@ -299,13 +313,22 @@ export class PartitionArchiver implements ArchiveProgress {
     return true;
   }
 
+  #countFailure(error: ArchiveError): void {
+    this.#failures++;
+    this.#failedAt = this.#now;
+    this.#options.observe({ kind: 'failed', error });
+  }
+
   #settled(error: ArchiveError | undefined): void {
     if (this.#service === undefined) return;
     if (error !== undefined) {
-      this.#failures++;
-      this.#failedAt = this.#now;
-      this.#options.observe({ kind: 'failed', error });
+      this.#countFailure(error);
       if (error === this.#lanes.chunks.failure) this.#flush?.finish();
+      // These failures may mean that the location no longer holds what was verified.
+      if (this.#parts !== undefined && !['STORE', 'GAP', 'UNRESTORABLE'].includes(error.code)) {
+        this.#parts.verifier.reset();
+        this.#parts.chunks.isEndUnknown = true;
+      }
     }
     const { offset } = this.status();
     if (!this.#hasStarted && offset !== undefined) {
@@ -316,56 +339,27 @@ export class PartitionArchiver implements ArchiveProgress {
   }
 
   async #open(service: ArchivedService): Promise<number> {
-    const { partition, timers, open, peerStarts, openSnapshot, observe } = this.#options;
-    const archive = hedgedPartition(await open(), partition, timers);
-    const firstIndex = (): number => service.storageStatus().firstIndex;
-    const writer = new ChunkWriter(archive, {
-      firstIndex,
-      digestAt: (index) => service.digestAt(index),
-      entries: async ({ from, bytesMax }) => {
-        const read = await service.readEntries({ fromIndex: from, bytesMax });
-        return 'code' in read ? [] : read;
+    this.#parts = await openParts(this.#options, {
+      service,
+      peers: this.#peers,
+      isUploadDue: () => this.#isUploadDue(),
+      onVerified: (end) => this.#handleVerified(end),
+      onUploaded: (bytes) => {
+        this.#uploadedBytes += bytes;
       },
     });
-    const onUploaded = (bytes: number): void => {
-      this.#uploadedBytes += bytes;
-    };
-    const shared = { archive, writer, timers, firstIndex };
-    this.#parts = {
-      chunks: new ChunkUploader({
-        ...shared,
-        peerStarts,
-        onUploaded,
-        isUploadDue: () => this.#isUploadDue(),
-        onVerified: (end) => this.#handleVerified(end),
-      }),
-      coverage: new ChunkCoverage({
-        ...shared,
-        onRefilled: ({ number, bytes }) => {
-          onUploaded(bytes);
-          observe({ kind: 'chunk-refilled', chunk: number });
-        },
-      }),
-      snapshots: new SnapshotUploader({
-        ...shared,
-        openSnapshot,
-        rank: this.#options.rank,
-        onUploaded: ({ index, bytes }) => {
-          onUploaded(bytes);
-          observe({ kind: 'snapshot-uploaded', index, bytes });
-        },
-      }),
-    };
     return 0;
   }
 
   #handleVerified(end: ChunkEnd | undefined): void {
     if (end !== undefined) {
       this.#backlog.archivedThrough(end.last);
+      if (this.#parts?.auditor.continuousFrom === undefined && this.#lanes.audit.failure === undefined) this.#lanes.audit.pause(0);
       return;
     }
     this.#backlog.forgetArchived(this.#now);
-    this.#parts?.coverage.reset();
+    this.#parts?.verifier.reset();
+    this.#parts?.auditor.reset();
     this.#parts?.snapshots.forgetArchived();
   }
 }

@@ -1,7 +1,9 @@
 // Uploads the leader's newest complete snapshot once the chunks have reached it. Other nodes learn which snapshot is
-// the newest in the archive, and upload their own if the leader makes no progress.
+// the newest in the archive, and upload their own if the leader makes no progress. If a restore depends on a snapshot,
+// every node reads one back.
 import type { Timers } from '../../../consensus/ports/timers.ts';
 import type { SnapshotInfo } from '../../../consensus/vocabulary/types.ts';
+import { isCold } from '../archive-errors.ts';
 import { ArchiveError } from '../archive-types.ts';
 import type { StreamedContent } from '../stores/object-store.ts';
 import type { WatchedPartition } from './hedged-requests.ts';
@@ -16,6 +18,8 @@ const TAKEOVER_MS = 300_000;
 const RANK_DELAY_MS = 10_000;
 /** Bounds the search for a usable snapshot. */
 const CANDIDATES_MAX = 3;
+/** The interval at which the snapshot on which a restore depends is read again. */
+const READ_BACK_MS = 24 * 3_600_000;
 
 /** The file of a snapshot. It stays readable until it is closed, even if the node deletes the snapshot. */
 export interface OpenSnapshot extends StreamedContent {
@@ -29,7 +33,10 @@ export interface UploaderOptions {
   readonly openSnapshot: (info: SnapshotInfo) => Promise<OpenSnapshot | undefined>;
   /** The position of this node among the followers, from 0. */
   readonly rank: () => number;
+  /** The index from which the chunks continue without a hole, if it is known. Older snapshots are of no use. */
+  readonly continuousFrom: () => number | undefined;
   readonly onUploaded: (info: SnapshotInfo) => void;
+  readonly onSkipped: (index: number, error: ArchiveError) => void;
 }
 
 export interface SnapshotView {
@@ -40,12 +47,10 @@ export interface SnapshotView {
   readonly pointIndex: number;
   /** The verified end of the chunks. */
   readonly chunksIndex: number;
-  /** See `ArchiveProgress.isRestorable`. Until it is true, the archive is listed repeatedly. */
-  readonly isRestorable: boolean;
 }
 
 export class SnapshotUploader {
-  /** The newest usable snapshot that is known to be in the archive. */
+  /** The newest readable snapshot that is known to be in the archive. */
   archived: SnapshotInfo | undefined;
   readonly #options: UploaderOptions;
   /**
@@ -58,8 +63,10 @@ export class SnapshotUploader {
   #refreshAt: number | undefined;
   /** Since when this node has had a newer snapshot, without any progress of the archive. */
   #behindSince: number | undefined;
-  /** The index of a local snapshot that precedes the first chunk, and so can never be restored. */
-  #tooOld = 0;
+  /** The snapshots that were found corrupt or in cold storage, by index. */
+  readonly #skipped = new Map<number, ArchiveError>();
+  /** A snapshot of which every byte has been read. `isPresent` is false when its existence is to be checked again. */
+  #readBack: { readonly index: number; readonly at: number; readonly isPresent: boolean } | undefined;
   #isClosed = false;
 
   constructor(options: UploaderOptions) {
@@ -71,16 +78,35 @@ export class SnapshotUploader {
     return this.#listedFor !== undefined;
   }
 
+  /** `archived`, if the chunks continue it. */
+  get usable(): SnapshotInfo | undefined {
+    const from = this.#options.continuousFrom();
+    return from !== undefined && this.archived !== undefined && this.archived.index >= from ? this.archived : undefined;
+  }
+
+  /** Whether the chunks continue entry 0, or a snapshot that has been read back. */
+  get isRestorable(): boolean {
+    return (this.#readBack?.index ?? 0) >= (this.#options.continuousFrom() ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** Has the next step check that the snapshot on which a restore depends still exists. */
+  recheck(): void {
+    this.#readBack &&= { ...this.#readBack, isPresent: false };
+  }
+
   /** Whether `step` has work now or, `later`, once time has passed or the chunks have advanced. */
-  work({ isLeader, local, pointIndex, chunksIndex, isRestorable }: SnapshotView): 'now' | 'later' | 'none' {
-    if (this.#held !== undefined) return !(isLeader || this.#isOverdue) || this.#held.info.index <= chunksIndex ? 'now' : 'later';
+  work({ isLeader, local, pointIndex, chunksIndex }: SnapshotView): 'now' | 'later' | 'none' {
+    if (this.#isReadDue) return 'now';
+    if (this.#held !== undefined) return !(isLeader || this.#isOverdue) || this.#isReached(this.#held.info, chunksIndex) ? 'now' : 'later';
     if (this.#listedFor === undefined) return 'now';
     const now = this.#options.timers.monotonic();
     if (this.#isNew(local)) {
       this.#behindSince ??= now;
       if (isLeader || this.#isOverdue) return 'now';
     } else this.#behindSince = undefined;
-    if ((isRestorable && pointIndex === this.#listedFor) || pointIndex <= (this.archived?.index ?? 0)) {
+    // Until the archive is restorable, it is listed repeatedly.
+    const isSettled = this.isRestorable || this.#options.continuousFrom() === undefined;
+    if (isSettled && (pointIndex === this.#listedFor || pointIndex <= (this.archived?.index ?? 0))) {
       this.#refreshAt = undefined;
       return 'none';
     }
@@ -90,6 +116,7 @@ export class SnapshotUploader {
 
   /** Calls must not overlap. */
   async step({ isLeader, local, pointIndex, chunksIndex }: SnapshotView): Promise<void> {
+    if (this.#isReadDue) return this.#read();
     if (this.#held === undefined) {
       if (!this.#isNew(local) || this.#listedFor === undefined) return this.#refresh(pointIndex);
       if (!isLeader) await this.#refresh(pointIndex);
@@ -100,7 +127,7 @@ export class SnapshotUploader {
     }
     const { info, file } = this.#held;
     const mayUpload = isLeader || this.#isOverdue;
-    if (mayUpload && info.index > chunksIndex) return;
+    if (mayUpload && !this.#isReached(info, chunksIndex)) return;
     this.#held = undefined;
     try {
       if (mayUpload) await this.#upload(info, file);
@@ -113,7 +140,8 @@ export class SnapshotUploader {
   forgetArchived(): void {
     this.archived = undefined;
     this.#listedFor = undefined;
-    this.#tooOld = 0;
+    this.#readBack = undefined;
+    this.#skipped.clear();
   }
 
   async close(): Promise<void> {
@@ -123,75 +151,106 @@ export class SnapshotUploader {
     await held?.file.close();
   }
 
+  /** A cold object keeps its name for good, so only a later snapshot can be uploaded. */
   #isNew(local: SnapshotInfo | undefined): local is SnapshotInfo {
-    return local !== undefined && local.index > Math.max(this.archived?.index ?? 0, this.#tooOld);
+    if (local === undefined || isCold(this.#skipped.get(local.index))) return false;
+    return local.index > (this.archived?.index ?? 0) && local.index >= (this.#options.continuousFrom() ?? 0);
+  }
+
+  #isReached({ index }: SnapshotInfo, chunksIndex: number): boolean {
+    return index <= chunksIndex && this.#options.continuousFrom() !== undefined;
+  }
+
+  get #isReadDue(): boolean {
+    const { continuousFrom, timers } = this.#options;
+    if (continuousFrom() === 0 || this.usable === undefined) return false;
+    const read = this.#readBack;
+    return read === undefined || !this.isRestorable || !read.isPresent || timers.monotonic() - read.at >= READ_BACK_MS;
   }
 
   get #isOverdue(): boolean {
     const { timers, rank } = this.#options;
     if (this.#behindSince === undefined) return false;
-    const delayMs = this.archived === undefined ? FIRST_TAKEOVER_MS : TAKEOVER_MS;
+    const delayMs = this.usable === undefined ? FIRST_TAKEOVER_MS : TAKEOVER_MS;
     return timers.monotonic() - this.#behindSince >= delayMs + RANK_DELAY_MS * rank();
   }
 
   async #upload(info: SnapshotInfo, file: OpenSnapshot): Promise<void> {
     const { archive, onUploaded } = this.#options;
     await archive.checkIdentity();
-    if (!(await this.#isContinued(info.index))) {
-      this.#tooOld = info.index;
-      return;
-    }
+    if (!this.#isNew(info)) return;
     // Another node may have uploaded it, or may win the race to do so.
-    if (!(await this.#isStored(info))) {
+    if ((await this.#describe(info.index)) === undefined && !this.#skipped.has(info.index)) {
       if ((await archive.createSnapshot(info, file)).isCreated) onUploaded(info);
-      else if (!(await this.#isStored(info))) return;
+      else if ((await this.#describe(info.index)) === undefined) return;
     }
-    this.#setArchived(info);
+    const problem = this.#skipped.get(info.index);
+    if (problem === undefined) this.#setArchived(info);
+    else if (!isCold(problem)) {
+      const next = 'Delete that object from the store. The newest snapshot is then uploaded again.';
+      throw new ArchiveError('DAMAGED', { what: problem.message, next, cause: problem });
+    }
   }
 
-  async #isStored({ index }: SnapshotInfo): Promise<boolean> {
-    const found = await this.#options.archive.snapshotInfo(index).catch((cause: unknown) => {
-      if (!(cause instanceof ArchiveError) || cause.code !== 'DAMAGED') throw cause;
-      const next = 'Delete that object from the store. The newest snapshot is then uploaded again.';
-      throw new ArchiveError('DAMAGED', { what: cause.message, next, cause });
-    });
-    return found !== undefined;
+  /** Checks that the snapshot that was read back still exists, or reads back the newest one. */
+  async #read(): Promise<void> {
+    const { archive, timers } = this.#options;
+    const [read, info] = [this.#readBack, this.usable];
+    if (read !== undefined && this.isRestorable && timers.monotonic() - read.at < READ_BACK_MS) {
+      const isPresent = (await this.#describe(read.index)) !== undefined;
+      if (this.#readBack !== undefined) this.#readBack = isPresent ? { ...read, isPresent } : undefined;
+      return;
+    }
+    if (info === undefined) return;
+    try {
+      for await (const _ of archive.snapshotBytes(info)) if (this.#isClosed) return;
+      if (this.archived === info) this.#readBack = { index: info.index, at: timers.monotonic(), isPresent: true };
+    } catch (error) {
+      this.#skip(info.index, error);
+      this.#readBack = undefined;
+      this.archived = undefined;
+      this.#listedFor = undefined;
+    }
+  }
+
+  /** Returns `undefined` if the snapshot is missing or has been skipped. */
+  async #describe(index: number): Promise<SnapshotInfo | undefined> {
+    try {
+      const info = await this.#options.archive.snapshotInfo(index);
+      // An operator may have deleted the object, or restored it from cold storage.
+      if (info === undefined || isCold(this.#skipped.get(index))) this.#skipped.delete(index);
+      return this.#skipped.has(index) ? undefined : info;
+    } catch (error) {
+      this.#skip(index, error);
+      return undefined;
+    }
+  }
+
+  /** Rethrows an error that does not concern the object itself. */
+  #skip(index: number, error: unknown): void {
+    if (!(error instanceof ArchiveError) || (error.code !== 'DAMAGED' && !isCold(error))) throw error;
+    if (!this.#skipped.has(index)) this.#options.onSkipped(index, error);
+    this.#skipped.set(index, error);
   }
 
   async #refresh(pointIndex: number): Promise<void> {
-    this.#setArchived(await this.#newestUsable());
+    this.#setArchived(await this.#newestReadable());
     this.#listedFor = pointIndex;
     this.#refreshAt = undefined;
   }
 
   #setArchived(info: SnapshotInfo | undefined): void {
     if ((info?.index ?? 0) > (this.archived?.index ?? 0)) this.#behindSince = undefined;
+    if ((info?.index ?? 0) < (this.#readBack?.index ?? 0)) this.#readBack = undefined;
     this.archived = info;
   }
 
-  /** A snapshot counts as absent if its description is damaged, or if the chunks start after it. */
-  async #newestUsable(): Promise<SnapshotInfo | undefined> {
-    const { archive } = this.#options;
+  async #newestReadable(): Promise<SnapshotInfo | undefined> {
     let candidates = 0;
-    for await (const index of archive.snapshotIndexes()) {
-      const info = await archive.snapshotInfo(index).catch(ignoreDamage);
-      if (info !== undefined) return (await this.#isContinued(index)) ? info : undefined;
-      if (++candidates === CANDIDATES_MAX) break;
+    for await (const index of this.#options.archive.snapshotIndexes()) {
+      const info = await this.#describe(index);
+      if (info !== undefined || ++candidates === CANDIDATES_MAX) return info;
     }
     return undefined;
   }
-
-  /** Whether the chunks start at or before this snapshot. That holds for every snapshot after a usable one. */
-  async #isContinued(index: number): Promise<boolean> {
-    if (this.archived !== undefined && index >= this.archived.index) return true;
-    const { archive } = this.#options;
-    const head = await archive.chunkHead(1).catch(ignoreDamage);
-    // A first chunk that is yet to be written may start after the snapshot.
-    return head === undefined ? (await archive.lastChunkNumber()) > 0 : index >= head.base.index;
-  }
-}
-
-function ignoreDamage(error: unknown): undefined {
-  if (error instanceof ArchiveError && error.code === 'DAMAGED') return undefined;
-  throw error;
 }

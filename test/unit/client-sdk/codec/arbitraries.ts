@@ -202,6 +202,7 @@ const archive = record({
   offset: maybe(uint),
   lagMs: uint,
   snapshotOffset: maybe(uint),
+  restorableOffset: maybe(uint),
   failure: maybe(record({ code: fc.string(), message: fc.string() })),
   failures: uint,
   uploadedBytes: uint,

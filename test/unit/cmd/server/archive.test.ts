@@ -11,6 +11,7 @@ import { checkArchive } from '../../../../cmd/server/archive/check-archive.ts';
 import { parseConfig } from '../../../../cmd/server/server-config.ts';
 import { DEFAULT_CLUSTER_LIMITS } from '../../../../consensus/vocabulary/limits.ts';
 import { emptyBase } from '../../../../log/format/log-end.ts';
+import { writerOf } from '../../../support/archive-writer.ts';
 import { VirtualTime } from '../../../support/virtual-time.ts';
 
 const MiB = 1024 * 1024;
@@ -26,7 +27,7 @@ async function site(t: TestContext) {
   t.after(() => rm(path, { recursive: true, force: true }));
   const config: ArchiveConfig = { settings: { url: pathToFileURL(path).href }, keyFile: undefined, cacheBytes: MiB };
   const connect = (options: Partial<ConnectionOptions>): ArchiveConnections => {
-    const defaults = { config, source: undefined, genesis: GENESIS, timers: new VirtualTime(), env: {} };
+    const defaults = { config, history: undefined, previous: [], source: undefined, genesis: GENESIS, timers: new VirtualTime(), env: {} };
     const connections = new ArchiveConnections({
       ...defaults,
       mayPeerKnowEarlier: () => false,
@@ -101,7 +102,7 @@ test('the configuration check reads the key file', async (t) => {
 test('a restored cluster does not write to its source, even if that is empty', async (t) => {
   const { path, config, connect } = await site(t);
   const source = sourceAt(config.settings.url);
-  await assert.rejects(connect({ source }).openWritable(config), { code: 'OTHER_HISTORY', next: /new, empty location/ });
+  await assert.rejects(connect({ source }).openWritable(config, writerOf(config)), { code: 'OTHER_HISTORY', next: /new, empty location/ });
   await assert.rejects(checkArchive(config, source), { code: 'CONFIG', message: /^archive\.url: / });
   assert.deepEqual(await readdir(path), []);
 });

@@ -7,6 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { ArchiveConnections, type ConnectionOptions } from '../../../../cmd/server/archive/archive-connections.ts';
 import { DEFAULT_CLUSTER_LIMITS } from '../../../../consensus/vocabulary/limits.ts';
 import { emptyBase } from '../../../../log/format/log-end.ts';
+import { writerOf } from '../../../support/archive-writer.ts';
 import { temporaryDirectory } from '../../../support/processes.ts';
 import { VirtualTime } from '../../../support/virtual-time.ts';
 
@@ -21,7 +22,16 @@ async function site(t: TestContext) {
   const timers = new VirtualTime();
   const missing: string[] = [];
   const connect = (options: Partial<ConnectionOptions>): ArchiveConnections => {
-    const defaults = { config, source: undefined, genesis: GENESIS, timers, env: {}, mayPeerKnowEarlier: () => false };
+    const defaults = {
+      config,
+      history: undefined,
+      previous: [],
+      source: undefined,
+      genesis: GENESIS,
+      timers,
+      env: {},
+      mayPeerKnowEarlier: () => false,
+    };
     const connections = new ArchiveConnections({ ...defaults, onEarlierMissing: (earlier) => missing.push(earlier.url), ...options });
     t.after(() => connections.close());
     return connections;
@@ -34,21 +44,21 @@ test('a joined node lets a restored node create the archive, however long ago it
   const joined = connect({ mayPeerKnowEarlier: () => true });
   for (const ms of [3_600_000, 300_000]) {
     await timers.pass(ms);
-    await assert.rejects(joined.openWritable(config), WAITING);
+    await assert.rejects(joined.openWritable(config, writerOf(config)), WAITING);
   }
-  await connect({ source: SOURCE }).openWritable(config);
-  assert.deepEqual([(await joined.openWritable(config)).identity.earlier[0]?.url, missing], [EARLIER.url, []]);
+  await connect({ source: SOURCE }).openWritable(config, writerOf(config));
+  assert.deepEqual([(await joined.openWritable(config, writerOf(config))).identity.earlier[0]?.url, missing], [EARLIER.url, []]);
 });
 
 test('a joined node creates the archive in the end, and a restored node reports the missing link once', async (t) => {
   const { config, timers, missing, connect } = await site(t);
   const joined = connect({ mayPeerKnowEarlier: () => true });
-  await assert.rejects(joined.openWritable(config), WAITING);
+  await assert.rejects(joined.openWritable(config, writerOf(config)), WAITING);
   await timers.pass(600_000);
-  assert.deepEqual((await joined.openWritable(config)).identity.earlier, []);
+  assert.deepEqual((await joined.openWritable(config, writerOf(config))).identity.earlier, []);
   const restored = connect({ source: SOURCE });
-  await restored.openWritable(config);
-  await restored.openWritable(config);
+  await restored.openWritable(config, writerOf(config));
+  await restored.openWritable(config, writerOf(config));
   assert.deepEqual(missing, [EARLIER.url]);
 });
 

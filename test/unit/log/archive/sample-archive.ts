@@ -104,6 +104,7 @@ export class Site {
       this.isDown ? Promise.reject(new StoreError('the store is down')) : request();
     this.store = {
       url: real.url,
+      replace: (name, content) => call(() => real.replace(name, content)),
       create: (name, content) =>
         call(async () => {
           if (isDurable || !(content instanceof Uint8Array)) return real.create(name, content);

@@ -280,7 +280,16 @@ test('a node describes its disk', async (t) => {
 test('a node describes its archive, with a whole lag and a bounded message, and offset 0 differs from an unknown offset', async (t) => {
   const world = await worldOf(t);
   const failure = { code: 'STORE', message: 'x'.repeat(1_001) } as const;
-  const archive = { url: 's3://b/p', offset: 0, lagMs: 12.6, snapshotOffset: undefined, failure, failures: 2, uploadedBytes: 2 ** 40 };
+  const archive = {
+    url: 's3://b/p',
+    offset: 0,
+    lagMs: 12.6,
+    snapshotOffset: undefined,
+    restorableOffset: 0,
+    failure,
+    failures: 2,
+    uploadedBytes: 2 ** 40,
+  };
   world.partition.storage = { ...world.partition.storage, archive };
   const described = sdk.decodeDescribeResponse(await callUnary(world, 'describe', sdk.encodeDescribeRequest({ hello: HELLO })));
   const expected = { ...archive, lagMs: 13, failure: { code: 'STORE', message: 'x'.repeat(1_000) } };

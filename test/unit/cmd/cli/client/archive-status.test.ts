@@ -11,7 +11,7 @@ const CURRENT: ArchiveStatus = {
   url: 's3://bucket/ledger',
   offset: 120,
   lagMs: 0,
-  snapshotOffset: undefined,
+  snapshotOffset: undefined, restorableOffset: undefined,
   failure: undefined,
   failures: 0,
   uploadedBytes: 0,

@@ -55,7 +55,16 @@ test('the archive has metrics only while it is configured, and repeated scrapes 
   const archiveLines = async () => (await metrics.text()).split('\n').filter((line) => line.startsWith('ledgerline_archive'));
   assert.deepEqual(await archiveLines(), []);
   const failure = { code: 'STORE', message: 'down' } as const;
-  const archive = { url: 's3://b', offset: 7, lagMs: 1_500, snapshotOffset: 5, failure, failures: 3, uploadedBytes: 4_096 };
+  const archive = {
+    url: 's3://b',
+    offset: 7,
+    restorableOffset: 7,
+    lagMs: 1_500,
+    snapshotOffset: 5,
+    failure,
+    failures: 3,
+    uploadedBytes: 4_096,
+  };
   partition.storage = { ...partition.storage, archive };
   await archiveLines();
   assert.deepEqual(await archiveLines(), [

@@ -60,6 +60,7 @@ export async function emptyArchive(
   const store: ObjectStore = {
     url: files.url,
     create: (name, content) => files.create(name, content),
+    replace: (name, content) => files.replace(name, content),
     get: (name, bytesMax) => recorded(`${bytesMax > 1024 * 1024 ? 'get' : 'head'} ${name}`, () => files.get(name, bytesMax)),
     stream: (name) => recorded(`stream ${name}`, () => files.stream(name)),
     list: (name) => recorded(`list ${name}`, () => files.list(name)),

@@ -30,10 +30,10 @@ test('a node that was down when the archive started keeps its older entries, and
   world.start(longest);
   world.commit();
   await world.pass(4_000);
-  assert.deepEqual([longest.archivedIndex, longest.status.offset, longest.status.failure?.code], [0, 33, 'GAP']);
+  assert.deepEqual([longest.verifiedIndex, longest.status.offset, longest.status.failure?.code], [0, 33, 'GAP']);
   assert.match(longest.status.failure?.message ?? '', /entries 1 to 4.*new, empty location/);
   await world.pass(10_000);
-  for (const node of others) assert.deepEqual([node.archivedIndex, node.status.failure], [11, undefined]);
+  for (const node of others) assert.deepEqual([node.verifiedIndex, node.status.failure], [11, undefined]);
 });
 
 test('a rolling restart leaves the first chunk to the longest log, even if that node restarts last', async (t) => {
@@ -47,7 +47,7 @@ test('a rolling restart leaves the first chunk to the longest log, even if that 
   world.start(longest);
   await world.pass(15_000);
   assert.equal(await baseOfArchive(world), 0);
-  for (const node of world.nodes) assert.deepEqual([node.archivedIndex, node.status.failure], [10, undefined]);
+  for (const node of world.nodes) assert.deepEqual([node.verifiedIndex, node.status.failure], [10, undefined]);
 });
 
 test('entries in an earlier archive neither delay the start nor hold retention', async (t) => {
@@ -61,7 +61,7 @@ test('entries in an earlier archive neither delay the start nor hold retention',
   assert.equal(await baseOfArchive(world), 4);
   world.start(longest);
   await world.pass(3_000);
-  assert.deepEqual([longest.archivedIndex, longest.status.failure], [10, undefined]);
+  assert.deepEqual([longest.verifiedIndex, longest.status.failure], [10, undefined]);
 });
 
 test('one follower uploads the snapshots that the leader does not', async (t) => {
@@ -144,7 +144,7 @@ test('an archive that starts later is restorable only with a snapshot that its c
   follower.isThin = true;
   world.start(...world.nodes);
   await world.load(15_000);
-  assert.ok(leader.archivedIndex > 5);
+  assert.ok(leader.verifiedIndex > 5);
   for (const { archiver } of world.nodes) assert.deepEqual([archiver?.isRestorable, archiver?.newestSnapshot], [false, 'none']);
   assert.ok(!world.requests.some(({ kind, name }) => kind === 'create' && name.endsWith('.snapshot')));
   const info = await world.snapshot();

@@ -37,7 +37,7 @@ class Observer {
       assert.ok(Number(digits) <= this.index, 'a snapshot follows its chunk');
       this.snapshots++;
     }
-    for (const node of this.#world.nodes) assert.ok(node.archivedIndex <= this.index, 'archivedIndex is within the archive');
+    for (const node of this.#world.nodes) assert.ok(node.verifiedIndex <= this.index, 'verifiedIndex is within the archive');
   }
 
   async #checkChunk(number: number): Promise<void> {
@@ -96,7 +96,7 @@ async function simulate(t: TestContext, seed: number): Promise<void> {
       if (world.leader !== undefined && random.chance(0.04)) await world.snapshot();
       await world.pass(TURN_MS);
       await observer.check();
-      for (const node of world.nodes) if (random.chance(0.2)) node.firstIndex = Math.max(node.firstIndex, node.archivedIndex + 1);
+      for (const node of world.nodes) if (random.chance(0.2)) node.firstIndex = Math.max(node.firstIndex, node.verifiedIndex + 1);
       if (phase === 'outage') storeUpAt = world.time.now;
       // Until a leader is elected, no node can upload an entry that only the crashed leader knew to be committed.
       const known = Math.max(...world.nodes.map(({ archiver, appliedIndex }) => (archiver === undefined ? 0 : appliedIndex)));
@@ -113,7 +113,7 @@ async function simulate(t: TestContext, seed: number): Promise<void> {
   assert.equal(observer.index, index);
   assert.ok(observer.snapshots > 0);
   for (const node of world.nodes) {
-    assert.deepEqual([node.archivedIndex, node.status.lagMs, node.status.failure], [index, 0, undefined], `seed ${seed}`);
+    assert.deepEqual([node.verifiedIndex, node.status.lagMs, node.status.failure], [index, 0, undefined], `seed ${seed}`);
     const codes = node.events.flatMap((event) => (event.kind === 'failed' && event.error.code !== 'STORE' ? [event.error.message] : []));
     assert.deepEqual(codes, [], `seed ${seed}: no fault needs an operator`);
   }

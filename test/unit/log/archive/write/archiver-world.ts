@@ -1,5 +1,5 @@
 // Real archivers on a real file store, in virtual time. Requests take effect one at a time while time stands still, so
-// a run is deterministic. The nodes share one committed log, and compact it as far as `archivedIndex` allows.
+// a run is deterministic. The nodes share one committed log, and keep asking for all of it to be verified.
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,14 +8,19 @@ import { setImmediate } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { defined } from '../../../../../consensus/vocabulary/assert.ts';
 import { DEFAULT_CLUSTER_LIMITS } from '../../../../../consensus/vocabulary/limits.ts';
-import { type Entry, type SnapshotInfo, ZERO_DIGEST } from '../../../../../consensus/vocabulary/types.ts';
+import { type Entry, type NodeId, type SnapshotInfo, ZERO_DIGEST } from '../../../../../consensus/vocabulary/types.ts';
 import { createArchive, openArchive } from '../../../../../log/archive/archive.ts';
 import type { ArchivedPartition, EarlierArchive } from '../../../../../log/archive/archive-types.ts';
+import { KnownArchives } from '../../../../../log/archive/known-archives.ts';
 import { CHUNKS, objectName } from '../../../../../log/archive/numbered-objects.ts';
+import { ArchiveHistory } from '../../../../../log/archive/read/archive-history.ts';
+import { ChunkCache } from '../../../../../log/archive/read/chunk-cache.ts';
 import { type ObjectStore, StoreError } from '../../../../../log/archive/stores/object-store.ts';
 import { openStore } from '../../../../../log/archive/stores/open-store.ts';
-import { type ArchivedService, type ArchiverEvent, PartitionArchiver } from '../../../../../log/archive/write/partition-archiver.ts';
+import type { ArchivedService, ArchiverEvent } from '../../../../../log/archive/write/archiver-parts.ts';
+import { PartitionArchiver } from '../../../../../log/archive/write/partition-archiver.ts';
 import { openSnapshotFile } from '../../../../../log/archive/write/snapshot-file.ts';
+import type { RecordedArchive } from '../../../../../log/identity/archive-source-file.ts';
 import { openSnapshotStore } from '../../../../../log/snapshots/snapshot-store.ts';
 import { baseAt, diskWith, entryAfter, PARTITION } from '../../../../support/log-fixture.ts';
 import { VirtualTime } from '../../../../support/virtual-time.ts';
@@ -27,8 +32,10 @@ export const IDENTITY = { cluster: 'c1'.repeat(32), partitions: 1, limits: DEFAU
 export interface Request {
   readonly node: WorldNode;
   /** `head` is a `get` of the first bytes of an object. */
-  readonly kind: 'create' | 'get' | 'head' | 'list';
+  readonly kind: 'create' | 'replace' | 'get' | 'head' | 'list';
   readonly name: string;
+  /** The size of an uploaded chunk. */
+  readonly bytes?: number;
 }
 
 /** `lost` takes effect and then fails. `hung` takes effect and never responds. A number is an extra latency. */
@@ -43,6 +50,18 @@ export class WorldNode {
   lag = 0;
   /** The node takes only thin snapshots. */
   isThin = false;
+  /** The index up to which retention wants to delete. By default, that is everything that is uploaded. */
+  wanted: number | undefined;
+  /** The index up to which retention has been allowed to delete. */
+  verifiedIndex = 0;
+  /** The node is of a release that sends no report to its peers. */
+  isOld = false;
+  lostThrough = 0;
+  lost: readonly { readonly from: number; readonly to: number }[] = [];
+  recorded: readonly RecordedArchive[] = [];
+  /** The store behind the URL, if it is not that of the other nodes. */
+  store: ObjectStore | undefined;
+  history: ArchiveHistory | undefined;
   segmentBytes = 64 * 1024 * 1024;
   archiver: PartitionArchiver | undefined;
   readonly events: ArchiverEvent[] = [];
@@ -57,8 +76,8 @@ export class WorldNode {
     return defined(this.archiver, 'a running archiver').status();
   }
 
-  get archivedIndex(): number {
-    return this.archiver?.archivedIndex ?? 0;
+  get id(): NodeId {
+    return `n${this.rank + 1}` as NodeId;
   }
 }
 
@@ -71,6 +90,8 @@ export class World {
   readonly store: ObjectStore;
   leader: WorldNode | undefined = this.nodes[0];
   earlier: readonly EarlierArchive[] = [];
+  /** The stores of the earlier archives, by URL. */
+  readonly earlierStores = new Map<string, ObjectStore>();
   fault: (request: Request) => Fault = () => undefined;
   /** Called after an object has been created. */
   onCreated: (name: string) => Promise<void> = async () => undefined;
@@ -84,33 +105,54 @@ export class World {
   }
 
   static async open(t: TestContext): Promise<World> {
-    const path = await mkdtemp(join(tmpdir(), 'ledgerline-archiver-'));
-    const store = await openStore({ url: pathToFileURL(path).href }, { env: {}, isReadOnly: false });
-    t.after(async () => {
-      store.close();
-      await rm(path, { recursive: true, force: true });
-    });
+    const { path, store } = await temporaryStore(t);
     return new World(path, store, await snapshotsInMemory());
   }
 
   start(...nodes: readonly WorldNode[]): void {
     for (const node of nodes) {
       const store = this.#storeOf(node);
+      const others = this.nodes.filter((peer) => peer !== node);
+      const known = new KnownArchives({
+        current: { settings: { url: store.url } },
+        partitions: 1,
+        recorded: node.recorded,
+        save: async (archives) => {
+          node.recorded = archives;
+        },
+      });
+      const ask = async (id: NodeId) => {
+        const peer = others.find((other) => other.id === id && (other.archiver !== undefined || other.isUp));
+        if (peer === undefined) throw new Error(`${id} is down`);
+        const archive = peer.isOld ? undefined : peer.archiver?.report(peer.firstIndex);
+        return { firstIndex: peer.firstIndex, ...(archive && { archive }) };
+      };
+      node.verifiedIndex = 0;
+      node.history = new ArchiveHistory({
+        partition: 1,
+        cluster: IDENTITY.cluster,
+        cache: new ChunkCache({ bytesMax: 1 << 20, now: () => this.time.now }),
+        openOwn: () => openArchive(store),
+        earlier: this.earlier,
+        openEarlier: ({ url }) => openArchive(this.#storeOf(node, defined(this.earlierStores.get(url), 'an earlier store'))),
+      });
       node.archiver = new PartitionArchiver({
         partition: 1,
         url: store.url,
         timers: this.time,
         segmentBytes: node.segmentBytes,
-        open: () => createArchive(store, { ...IDENTITY, earlier: this.earlier }),
+        record: known.partition(1),
+        history: node.history,
+        lostThrough: node.lostThrough,
+        open: () =>
+          known.openOrCreate({
+            open: () => openArchive(store),
+            create: () => createArchive(store, { ...IDENTITY, earlier: this.earlier }),
+            askPeers: () => Promise.all(others.map(({ id }) => ask(id).catch(() => undefined))),
+            compaction: () => 'none',
+          }),
         openSnapshot: (info) => openSnapshotFile(this.#snapshots.disk, PARTITION, info),
-        peerStarts: async () =>
-          this.nodes
-            .filter((peer) => peer !== node)
-            .map((peer) => ({
-              node: `n${peer.rank + 1}`,
-              firstIndex: peer.archiver !== undefined || peer.isUp ? peer.firstIndex : undefined,
-            })),
-        rank: () => node.rank,
+        peers: { self: node.id, others: () => others.map(({ id }) => id), leader: () => this.leader?.id, ask },
         observe: (event) => node.events.push(event),
       });
       node.archiver.start(this.#serviceOf(node));
@@ -151,6 +193,7 @@ export class World {
         await run();
         await setImmediate();
       }
+      for (const node of this.nodes) this.#retain(node);
     }
   }
 
@@ -176,6 +219,14 @@ export class World {
     await writeFile(this.chunkPath(number), bytes.subarray(0, bytes.length - 1));
   }
 
+  /** Asks for verification as the compactor does. */
+  #retain(node: WorldNode): void {
+    const { archiver } = node;
+    if (archiver === undefined) return;
+    const through = node.wanted ?? archiver.archivedIndex;
+    if (through > node.verifiedIndex) node.verifiedIndex = Math.max(node.verifiedIndex, archiver.verifiedThrough(through));
+  }
+
   #apply(): void {
     for (const node of this.nodes) {
       const index = Math.max(node.appliedIndex, node.firstIndex - 1, this.log.length - (node === this.leader ? 0 : node.lag));
@@ -186,6 +237,7 @@ export class World {
   }
 
   #serviceOf(node: WorldNode): ArchivedService {
+    const readableThrough = (index: number) => (node.lost.find(({ to }) => to >= index)?.from ?? Number.POSITIVE_INFINITY) - 1;
     const last = () => this.log[node.appliedIndex - 1];
     return {
       status: () => ({
@@ -195,6 +247,7 @@ export class World {
       }),
       storageStatus: () => ({
         firstIndex: node.firstIndex,
+        lost: node.lost.map((range) => ({ ...range, firstOffset: undefined, lastOffset: undefined })),
         snapshotIndex: this.#snapshots.store.list().find(({ index }) => index <= node.appliedIndex)?.index ?? 0,
         logBytes: this.log.slice(node.firstIndex - 1, node.appliedIndex).reduce((bytes, { payload }) => bytes + payload.length, 0),
       }),
@@ -206,16 +259,15 @@ export class World {
       readEntries: async ({ fromIndex }) =>
         fromIndex < node.firstIndex
           ? { kind: 'refused', code: 'COMPACTED', outcome: 'none' }
-          : this.log.slice(fromIndex - 1, Math.min(node.appliedIndex, fromIndex + 4)),
+          : this.log.slice(fromIndex - 1, Math.min(node.appliedIndex, fromIndex + 4, readableThrough(fromIndex))),
       digestAt: async (index) => {
-        if (index > node.appliedIndex || index < node.firstIndex - 1) return undefined;
+        if (index > node.appliedIndex || index < node.firstIndex - 1 || readableThrough(index) < index) return undefined;
         return this.log[index - 1]?.digest ?? ZERO_DIGEST;
       },
     };
   }
 
-  #storeOf(node: WorldNode): ObjectStore {
-    const { store } = this;
+  #storeOf(node: WorldNode, store = node.store ?? this.store): ObjectStore {
     const send = <T>(request: Request, effect: () => Promise<T>): Promise<T> =>
       new Promise((resolve, reject) => {
         this.requests.push(request);
@@ -235,14 +287,26 @@ export class World {
       return result;
     };
     return {
-      url: store.url,
-      create: (name, content) => send({ node, kind: 'create', name }, () => create(name, content)),
+      url: store === node.store ? this.store.url : store.url,
+      create: (name, content) =>
+        send({ node, kind: 'create', name, bytes: content instanceof Uint8Array ? content.length : 0 }, () => create(name, content)),
+      replace: (name, content) => send({ node, kind: 'replace', name }, () => store.replace(name, content)),
       get: (name, bytesMax) => send({ node, kind: bytesMax < 10_000 ? 'head' : 'get', name }, () => store.get(name, bytesMax)),
       stream: (name) => send({ node, kind: 'get', name }, () => store.stream(name)),
       list: (name) => send({ node, kind: 'list', name }, () => store.list(name)),
       close: () => undefined,
     };
   }
+}
+
+export async function temporaryStore(t: TestContext): Promise<{ readonly path: string; readonly store: ObjectStore }> {
+  const path = await mkdtemp(join(tmpdir(), 'ledgerline-archiver-'));
+  const store = await openStore({ url: pathToFileURL(path).href }, { env: {}, isReadOnly: false });
+  t.after(async () => {
+    store.close();
+    await rm(path, { recursive: true, force: true });
+  });
+  return { path, store };
 }
 
 async function snapshotsInMemory() {

@@ -26,7 +26,7 @@ test('only the leader uploads, and an idle cluster makes no request, even across
   await world.pass(8_000);
   const end = world.log.length;
   assert.ok(world.requests.filter(isChunk('create')).every(({ node }) => node === world.leader));
-  for (const node of world.nodes) assert.deepEqual([node.archivedIndex, node.status.offset, node.status.lagMs], [end, 36, 0]);
+  for (const node of world.nodes) assert.deepEqual([node.verifiedIndex, node.status.offset, node.status.lagMs], [end, 36, 0]);
   world.requests.length = 0;
   for (const leader of world.nodes) {
     world.leader = leader;
@@ -47,7 +47,7 @@ test('a fast log is uploaded by size, and a follower keeps up without downloadin
   const chunks = await chunkCount(world);
   assert.ok(chunks >= 10, `${chunks} chunks`);
   assert.ok(world.requests.filter(isChunk('get')).filter(({ node }) => node === follower).length <= 2);
-  assert.ok(follower.archivedIndex >= world.log.length - 6, `${follower.archivedIndex}`);
+  assert.ok(follower.verifiedIndex >= world.log.length - 6, `${follower.verifiedIndex}`);
 });
 
 test('a follower of a busy leader reads only the heads of chunks, and still takes over within 10 s', async (t) => {
@@ -61,7 +61,7 @@ test('a follower of a busy leader reads only the heads of chunks, and still take
   const requests = world.requests.filter(({ node }) => node === follower);
   assert.deepEqual(requests.filter(isChunk('get')), []);
   assert.ok(requests.filter(({ name }) => name === 'archive.json').length <= 1, 'it checks the listings rarely');
-  assert.ok(follower.archivedIndex > 0 && follower.status.lagMs <= 5_000);
+  assert.ok(follower.verifiedIndex > 0 && follower.status.lagMs <= 5_000);
   world.fault = ({ node }) => (node === leader ? 'refused' : undefined);
   const { index } = world.commit(batchBytes);
   await world.load(10_000, batchBytes);
@@ -75,7 +75,7 @@ test('a single node repeats a hung upload', async (t) => {
   world.start(world.nodes[0]);
   world.commit();
   await world.pass(8_000);
-  assert.equal(world.nodes[0].archivedIndex, 1);
+  assert.equal(world.nodes[0].verifiedIndex, 1);
 });
 
 test('an outage is reported with its lag, and the archive catches up afterwards', async (t) => {
@@ -84,11 +84,11 @@ test('an outage is reported with its lag, and the archive catches up afterwards'
   world.fault = () => 'refused';
   world.start(node);
   await world.load(20_000);
-  assert.deepEqual([node.archivedIndex, node.status.offset, node.status.lagMs, node.status.failure?.code], [0, undefined, 20_000, 'STORE']);
+  assert.deepEqual([node.verifiedIndex, node.status.offset, node.status.lagMs, node.status.failure?.code], [0, undefined, 20_000, 'STORE']);
   assert.ok(world.requests.length < 20, 'it backs off');
   world.fault = () => undefined;
   await world.pass(10_000);
-  assert.deepEqual([node.archivedIndex, node.status.failure, kinds(node)], [40, undefined, ['failed', 'started', 'recovered']]);
+  assert.deepEqual([node.verifiedIndex, node.status.failure, kinds(node)], [40, undefined, ['failed', 'started', 'recovered']]);
 });
 
 test('a flush uploads at once, and gives up at its timeout', async (t) => {
@@ -116,7 +116,7 @@ test('another history under the same cluster id is never extended, and holds ret
   await world.pass(5_000);
   assert.equal(node.status.failure, undefined, 'a node that is behind the archive waits');
   await world.load(10_000);
-  assert.deepEqual([node.archivedIndex, await chunkCount(world)], [0, 1]);
+  assert.deepEqual([node.verifiedIndex, await chunkCount(world)], [0, 1]);
   assert.match(JSON.stringify(node.status.failure), /OTHER_HISTORY.*differ at entry 2/);
 });
 
@@ -127,7 +127,7 @@ test('the node with the longest log starts an empty archive', async (t) => {
   world.start(...world.nodes);
   await world.pass(10_000);
   assert.equal((await (await world.archived()).chunkHead(1))?.base.index, 4);
-  for (const node of world.nodes) assert.equal(node.archivedIndex, 10);
+  for (const node of world.nodes) assert.equal(node.verifiedIndex, 10);
 });
 
 test('a gap is reported only if it persists, and ends when a node with the entries returns', async (t) => {
@@ -142,10 +142,10 @@ test('a gap is reported only if it persists, and ends when a node with the entri
   await world.pass(20_000);
   assert.deepEqual(kinds(leader), ['started']);
   await world.pass(15_000);
-  assert.deepEqual([leader.status.failure?.code, leader.archivedIndex, await chunkCount(world)], ['GAP', 0, 1]);
+  assert.deepEqual([leader.status.failure?.code, leader.verifiedIndex, await chunkCount(world)], ['GAP', 0, 1]);
   world.start(follower);
   await world.pass(15_000);
-  assert.deepEqual([leader.status.failure, leader.archivedIndex], [undefined, 5]);
+  assert.deepEqual([leader.status.failure, leader.verifiedIndex], [undefined, 5]);
 });
 
 test('a deleted chunk is uploaded again', async (t) => {
@@ -157,7 +157,7 @@ test('a deleted chunk is uploaded again', async (t) => {
   await rm(world.chunkPath(2));
   await writeChunks(world, 2);
   assert.deepEqual(await (await world.archived()).chunk(2), before);
-  assert.deepEqual([node.archivedIndex, kinds(node)], [5, ['started', 'chunk-refilled']]);
+  assert.deepEqual([node.verifiedIndex, kinds(node)], [5, ['started', 'chunk-refilled']]);
 });
 
 test('missing chunks hold retention, but not new uploads, unless they precede the local log', async (t) => {
@@ -167,11 +167,11 @@ test('missing chunks hold retention, but not new uploads, unless they precede th
   await writeChunks(world, 4);
   for (const number of [2, 3]) await rm(world.chunkPath(number));
   await writeChunks(world, 2);
-  assert.deepEqual([node.archivedIndex, node.status.failure?.code, await chunkCount(world)], [0, 'DAMAGED', 6]);
+  assert.deepEqual([node.verifiedIndex, node.status.failure?.code, await chunkCount(world)], [0, 'DAMAGED', 6]);
   other.firstIndex = 4;
   world.start(other);
   await world.pass(5_000);
-  assert.deepEqual([other.archivedIndex, other.status.failure], [6, undefined]);
+  assert.deepEqual([other.verifiedIndex, other.status.failure], [6, undefined]);
 });
 
 test('the older chunks of a long log are rechecked periodically', async (t) => {
@@ -186,10 +186,10 @@ test('the older chunks of a long log are rechecked periodically', async (t) => {
   await world.pass(3_000);
   await rm(world.chunkPath(500));
   await writeChunks(world, 1);
-  assert.equal(node.archivedIndex, 2);
+  assert.equal(node.verifiedIndex, 2);
   await world.pass(30_000);
   await writeChunks(world, 1);
-  assert.deepEqual([node.archivedIndex, node.status.failure?.code], [0, 'DAMAGED']);
+  assert.deepEqual([node.verifiedIndex, node.status.failure?.code], [0, 'DAMAGED']);
 });
 
 test('an emptied store holds retention, and is not written to', async (t) => {
@@ -199,7 +199,7 @@ test('an emptied store holds retention, and is not written to', async (t) => {
   await writeChunks(world, 2);
   for (const name of await readdir(world.path)) await rm(join(world.path, name), { recursive: true });
   await world.load(10_000);
-  assert.deepEqual([node.archivedIndex, node.status.failure?.code, await readdir(world.path)], [0, 'DAMAGED', []]);
+  assert.deepEqual([node.verifiedIndex, node.status.failure?.code, await readdir(world.path)], [0, 'DAMAGED', []]);
 });
 
 test('a damaged newest chunk is reported, and uploaded again once it is deleted', async (t) => {
@@ -213,7 +213,7 @@ test('a damaged newest chunk is reported, and uploaded again once it is deleted'
   assert.match(node.status.failure?.message ?? '', /Delete chunk 2 of partition 1/);
   await rm(world.chunkPath(2));
   await world.pass(10_000);
-  assert.deepEqual([node.archivedIndex, node.status.failure, await chunkCount(world)], [3, undefined, 2]);
+  assert.deepEqual([node.verifiedIndex, node.status.failure, await chunkCount(world)], [3, undefined, 2]);
 });
 
 test('snapshots reach a store that is slower than their turnover, and do not delay chunks', async (t) => {
@@ -236,7 +236,7 @@ test('a new leader uploads the newest snapshot, and a follower learns of it', as
   world.commit();
   await world.snapshot();
   await world.pass(8_000);
-  assert.deepEqual([leader.archivedIndex, leader.status.snapshotOffset], [2, undefined]);
+  assert.deepEqual([leader.verifiedIndex, leader.status.snapshotOffset], [2, undefined]);
   world.leader = leader;
   await world.pass(5_000);
   assert.equal(leader.status.snapshotOffset, 3);

@@ -29,7 +29,7 @@ test('a snapshot does not make an archive restorable whose chunks were lost and 
   const info = await world.snapshot();
   await world.load(15_000);
   await world.pass(10_000);
-  for (const node of world.nodes) Object.assign(node, { firstIndex: leader.archivedIndex, isUp: true, isThin: true });
+  for (const node of world.nodes) Object.assign(node, { firstIndex: leader.verifiedIndex, isUp: true, isThin: true });
   const archive = await world.archived();
   for (let number = await archive.lastChunkNumber(); number > 0; number--) await rm(world.chunkPath(number));
   await world.crash(leader);

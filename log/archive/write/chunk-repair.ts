@@ -1,0 +1,168 @@
+// Uploads missing and corrupt chunks again from the local log, and remembers the newest range that it could not refill.
+// The verifier and the auditor find such chunks.
+import type { ChunkEnd } from '../../../consensus/ports/archive.ts';
+import type { LogBase } from '../../../consensus/vocabulary/types.ts';
+import { ignoreDamage } from '../archive-errors.ts';
+import { ArchiveError, type Chunk } from '../archive-types.ts';
+import { isSamePosition } from '../chunk-format.ts';
+import { type ChunkWriter, NEW_URL } from './chunk-writer.ts';
+import type { WatchedPartition } from './hedged-requests.ts';
+
+/** Consecutive chunks that are missing or corrupt. */
+export interface Hole {
+  readonly first: number;
+  readonly last: number;
+  /** The position before the first chunk. `undefined` for chunk 1, whose start only that chunk shows. */
+  readonly after: LogBase | undefined;
+  readonly through: LogBase;
+}
+
+export interface RepairOptions {
+  readonly archive: WatchedPartition;
+  readonly writer: ChunkWriter;
+  /** The first index of the local log. */
+  readonly firstIndex: () => number;
+  /** The index before chunk 1, if this node has recorded it. */
+  readonly recordedStart: () => number | undefined;
+  /** The last offset whose loss the operator has accepted. */
+  readonly lostThrough: number;
+  readonly onRefilled: (chunk: { readonly number: number; readonly bytes: number }) => void;
+  /** The end of the archive is not the one that the caller gave, and must be read again. */
+  readonly onEndChanged: () => void;
+}
+
+export class ChunkRepair {
+  /** The newest range that this node could not refill. */
+  hole: Hole | undefined;
+  readonly #options: RepairOptions;
+
+  constructor(options: RepairOptions) {
+    this.#options = options;
+  }
+
+  /** Repairs a chunk and its lost neighbours. Returns the range that remains lost, if any. */
+  async run(number: number, end: ChunkEnd): Promise<Hole | undefined> {
+    const { archive, onEndChanged } = this.#options;
+    // An empty mount point, or another archive, also lacks the chunk.
+    await archive.checkIdentity();
+    const successor = await this.#successorOf(number, end);
+    if (successor === undefined) {
+      onEndChanged();
+      return undefined;
+    }
+    const lost = { ...(await this.#predecessorOf(number)), last: successor.number, through: successor.last };
+    const hole = await this.#refill(lost);
+    const known = this.hole;
+    if (known === undefined || known.last <= lost.last) this.hole = hole ?? (known && known.last < lost.first ? known : undefined);
+    return hole;
+  }
+
+  /** The failure to report for a hole, unless the operator has accepted the loss. */
+  failureOf({ first, last, after, through }: Hole): ArchiveError | undefined {
+    const { archive, firstIndex, lostThrough } = this.#options;
+    const offset = through.nextOffset - 1;
+    if (lostThrough > 0 && offset <= lostThrough) return undefined;
+    const chunks =
+      first === last
+        ? `chunk ${first} of partition ${archive.partition} is`
+        : `chunks ${first} to ${last} of partition ${archive.partition} are`;
+    const offsets = after === undefined ? `up to ${offset}` : `${after.nextOffset} to ${offset}`;
+    const isLocal = through.index >= firstIndex();
+    return new ArchiveError(isLocal ? 'DAMAGED' : 'UNRESTORABLE', {
+      what: `${chunks} missing or corrupt, and this node cannot upload the offsets ${offsets} again`,
+      next: `Put the objects back from a copy of the archive, or start a node that has those offsets. ${acceptLoss(archive.partition, offset)}`,
+    });
+  }
+
+  /** The end of the lost range: the base of the next readable chunk, or the known end of the archive. */
+  async #successorOf(number: number, end: ChunkEnd): Promise<ChunkEnd | undefined> {
+    const { archive } = this.#options;
+    const newest = await archive.lastChunkNumber();
+    if (newest < end.number) return undefined;
+    for (let next = number + 1; next <= newest; ) {
+      const head = await archive.chunkHead(next).catch(ignoreDamage);
+      if (head !== undefined) return { number: next - 1, last: head.base };
+      next = await this.#firstListed({ after: next, newest });
+    }
+    return newest === end.number ? end : undefined;
+  }
+
+  /** A binary search, because a lifecycle rule can delete millions of consecutive chunks. */
+  async #firstListed({ after, newest }: { readonly after: number; readonly newest: number }): Promise<number> {
+    let [low, high] = [after, Math.max(newest, after + 1)];
+    while (low + 1 < high) {
+      const middle = Math.floor((low + high) / 2);
+      const listed = await this.#options.archive.lastChunkNumber(middle);
+      if (listed > low) high = listed;
+      else low = middle;
+    }
+    return high;
+  }
+
+  /** The start of the lost range. The head of a corrupt chunk often still shows it. */
+  async #predecessorOf(number: number): Promise<Pick<Hole, 'first' | 'after'>> {
+    const { archive } = this.#options;
+    for (let first = number; ; ) {
+      const head = await archive.chunkHead(first).catch(ignoreDamage);
+      if (head !== undefined) return { first, after: head.base };
+      const previous = first === 1 ? 0 : await archive.lastChunkNumber(first - 1);
+      if (previous === 0) return { first: 1, after: undefined };
+      const chunk = await archive.chunk(previous).catch(ignoreDamage);
+      if (chunk !== undefined) return { first: previous + 1, after: chunk.last };
+      first = previous;
+    }
+  }
+
+  /** Every node divides a range in the same way, and continues after a chunk that another has uploaded. */
+  async #refill({ first, last, after, through }: Hole): Promise<Hole | undefined> {
+    let base = after;
+    for (let number = first; number <= last; number++) {
+      // Each later chunk needs at least one entry.
+      const to = through.index - (last - number);
+      const fits = (chunk: Chunk): boolean =>
+        (base === undefined || isSamePosition(chunk.base, base)) &&
+        (number === last ? isSamePosition(chunk.last, through) : chunk.last.index <= to);
+      const from = (base?.index ?? this.#options.recordedStart() ?? 0) + 1;
+      const chunk = await this.#ensure(number, { from, to, through, isLast: number === last, fits });
+      if (chunk === undefined) return { first: number, last, after: base, through };
+      base = chunk.last;
+    }
+    return undefined;
+  }
+
+  /** Uploads a chunk unless a fitting one exists, and reads it back. `undefined` if the local log lacks its entries. */
+  async #ensure(number: number, { from, to, through, isLast, fits }: Refill): Promise<Chunk | undefined> {
+    const { archive, writer, onRefilled } = this.#options;
+    const found = await archive.chunk(number).catch((error: unknown) => ignoreDamage(error) ?? ('corrupt' as const));
+    if (typeof found === 'object' && fits(found)) return found;
+    // These reject if the archive has another history, which must not be overwritten.
+    if (typeof found === 'object') await writer.compare(found.last);
+    if ((await writer.compare(through)) !== 'matches') return undefined;
+    const entries = await writer.entriesOfChunk({ from, to, isWhole: isLast });
+    if (entries === undefined) return undefined;
+    const { isCreated, bytes } =
+      found === undefined
+        ? await archive.createChunk(number, entries)
+        : { isCreated: true, bytes: await archive.replaceChunk(number, entries) };
+    if (isCreated) onRefilled({ number, bytes });
+    const stored = await archive.chunk(number).catch(ignoreDamage);
+    if (stored !== undefined && fits(stored)) return stored;
+    throw new ArchiveError('DAMAGED', {
+      what: `chunk ${number} of partition ${archive.partition} was uploaded again, but the store does not return it`,
+      next: `Check the store, and any cache in front of it. Otherwise: ${NEW_URL}`,
+    });
+  }
+}
+
+/** The next chunk of a range has the entries from `from` to at most `to`. The last one must reach `to`. */
+interface Refill {
+  readonly from: number;
+  readonly to: number;
+  readonly through: LogBase;
+  readonly isLast: boolean;
+  fits(chunk: Chunk): boolean;
+}
+
+export function acceptLoss(partition: number, offset: number): string {
+  return `To accept the loss, set history.lostThrough to { ${partition}: ${Math.max(offset, 1)} } on all nodes.`;
+}
