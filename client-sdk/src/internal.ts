@@ -22,4 +22,5 @@ export { parseTarget, parseUrl } from './cluster/url.ts';
 export { parseCursor } from './input/cursor.ts';
 export { committedTransaction } from './read/committed-transaction.ts';
 export { type HistoryEnd, parseTrustedDigest, readReceipt, trustedEnd } from './read/receipt-file.ts';
+export { TailOverload } from './read/tail-overload.ts';
 export { OVERTAKING_CHANNEL } from './transact/key-queues.ts';

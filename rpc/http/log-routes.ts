@@ -1,5 +1,6 @@
 // The routes that read the log: in pages, and as server-sent events.
-import { type Ledgerline, LedgerlineError, type Tail, type TailFilter, type TailPage } from '@ledgerline/client';
+import { type Ledgerline, LedgerlineError, type Tail, type TailFilter, type TailPage, type TailState } from '@ledgerline/client';
+import { TailOverload } from '@ledgerline/client/internal';
 import { z } from 'zod';
 import { integerParameter, numberOrTimeParameter, pageParameters, partitionParameter, repeatedParameter } from './fields.ts';
 import { type LogRange, logRange, placeAt } from './log-range.ts';
@@ -32,11 +33,16 @@ function filterOf({ type, header, lockPrefix, account }: z.infer<typeof EventsQu
 }
 
 /** A tail retries indefinitely, so the gateway bounds each wait for transactions that it knows to be committed. */
-async function nextPage(tail: Tail, pages: AsyncIterator<TailPage, undefined>, deadlineMs: number): Promise<TailPage> {
+async function nextPage(
+  tail: Tail,
+  pages: AsyncIterator<TailPage, undefined>,
+  { deadlineMs, overload }: { readonly deadlineMs: number; readonly overload: TailOverload },
+): Promise<TailPage> {
   const timer = setTimeout(() => tail.close(), deadlineMs);
   try {
     const { value } = await pages.next();
-    if (value === undefined) throw new LedgerlineError('DEADLINE', `no node sent the log within ${deadlineMs} ms`);
+    if (value === undefined) throw overload.error ?? new LedgerlineError('DEADLINE', `no node sent the log within ${deadlineMs} ms`);
+    overload.onProgress();
     return value;
   } finally {
     clearTimeout(timer);
@@ -53,12 +59,13 @@ async function readPage(ledger: Ledgerline, { query, options, request }: Call<un
   const to = Math.min(query.to ?? range.committed, range.committed);
   const page = new Page(request, query.limit);
   const end = ({ offset, place }: Pick<TailPage, 'offset' | 'place'>) => page.text(offset < to ? place : undefined, { offset, place });
-  const tail = ledger.tail({ ...range.start, ...filterOf(query), to });
+  const overload = new TailOverload();
+  const tail = ledger.tail({ ...range.start, ...filterOf(query), to, onState: (state) => overload.onState(state) });
   try {
     if (range.first > to)
       return end({ offset: Math.min(range.first - 1, range.committed), place: await placeBefore(ledger, range, options) });
     for (const pages = tail.pages(); ; ) {
-      const read = await nextPage(tail, pages, options.deadlineMs);
+      const read = await nextPage(tail, pages, { deadlineMs: options.deadlineMs, overload });
       for (const transaction of read.transactions) {
         page.add(transactionText(transaction));
         if (page.isFull && transaction !== read.transactions.at(-1)) return end(transaction);
@@ -105,10 +112,15 @@ async function sendUntilPause(
 ): Promise<LogRange['start'] | undefined> {
   const { partition } = start;
   const release = await stream.reserveReadAhead();
-  const tail = ledger.tail({ ...start, ...filter, signal: stream.signal, onState: ({ kind }) => kind === 'live' && release() });
+  const overload = new TailOverload();
+  const onState = (state: TailState): void => {
+    overload.onState(state);
+    if (state.kind === 'live') release();
+  };
+  const tail = ledger.tail({ ...start, ...filter, signal: stream.signal, onState });
   try {
     for (const pages = tail.pages(); ; ) {
-      const page = stream.hasBegun ? (await pages.next()).value : await nextPage(tail, pages, deadlineMs);
+      const page = stream.hasBegun ? (await pages.next()).value : await nextPage(tail, pages, { deadlineMs, overload });
       if (page === undefined) return undefined;
       if (!stream.hasBegun) await beginEvents(stream);
       const last = await sendPage(stream, page);

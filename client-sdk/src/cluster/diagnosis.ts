@@ -1,6 +1,6 @@
 // Explains why no node responded to a call, from the last failure of each connection. cluster.ts records the failures.
 import { LedgerlineError } from '../api/errors.ts';
-import { type NodeConnection, TransportError } from './connection.ts';
+import { type NodeConnection, TransportError, transportError } from './connection.ts';
 import { handshakeFailure } from './tls.ts';
 
 /** The diagnosis of a call that timed out. */
@@ -12,6 +12,7 @@ export interface Diagnosis {
 }
 
 const UNTRUSTED_HINT = 'check the certificate of that node, `tls.ca` of this client, and the clocks of both';
+const OVERLOAD_HINT = 'the node is running, but cannot serve this read now: try again later, or correct the cause in the message';
 const FORMING_HINT =
   'start the nodes that this node is waiting for, and check that it can reach their peer addresses: its log has the details';
 /** The status message of a node that does not serve clients yet. It has no code, and is the same in every release. */
@@ -36,6 +37,15 @@ export function refusalAt({ address, failure, isFailing }: NodeConnection, messa
     };
   const why = handshakeFailure(failure.message);
   return why === undefined ? undefined : { code: 'UNREACHABLE', message: `${message}: ${why}`, hint: UNTRUSTED_HINT };
+}
+
+/**
+ * Describes a read that a running node rejected for now, for example because it cannot read its archive. That explains
+ * a timeout better than the state of the connections does.
+ */
+export function overloadOf(cause: unknown): { readonly code: 'OVERLOADED'; readonly message: string; readonly hint: string } | undefined {
+  const { code, message } = transportError('node', cause);
+  return code === 'OVERLOADED' ? { code, message, hint: OVERLOAD_HINT } : undefined;
 }
 
 /** The diagnosis when all connections fail. An explicit rejection takes precedence over a node that is down. */

@@ -8,6 +8,7 @@ import { aborted } from './backoff.ts';
 import { type CallScope, READ_RETRY } from './call-scope.ts';
 import { ATTEMPT_MS, type Cluster } from './cluster.ts';
 import { isForbidden, isUnimplemented, type NodeConnection, TransportError, type UnaryMethod } from './connection.ts';
+import { overloadOf } from './diagnosis.ts';
 
 /** Each attempt has a longer timeout, up to this multiple of `ATTEMPT_MS`. Frequent retries do not help a slow disk. */
 const TIMEOUT_FACTOR_MAX = 4;
@@ -125,7 +126,7 @@ async function attempt<T extends Tagged>(cluster: Cluster, options: Attempt<T>):
     if (scope.hasExpired) cluster.probe();
     scope.check();
     scope.lastFailure = cause;
-    scope.lastBusy = undefined;
+    scope.lastBusy = call.writes ? undefined : overloadOf(cause);
     cluster.suspect(scope.partition, connection);
     cluster.noteFailure(connection, cause);
     if (cause instanceof LedgerlineError && cause.code === 'VERSION_SKEW') throw scope.failure(cause.code, cause.message);

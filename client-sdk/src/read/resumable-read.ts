@@ -6,6 +6,7 @@ import type { CallOptions } from '../api/api.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { CallScope, type ClientContext } from '../cluster/call-scope.ts';
 import { type Download, type DownloadMethod, type NodeConnection, TransportError, transportError } from '../cluster/connection.ts';
+import { overloadOf } from '../cluster/diagnosis.ts';
 import { NodeChoice } from '../cluster/node-choice.ts';
 import { partitionHint } from './partition-hint.ts';
 
@@ -81,6 +82,7 @@ export async function* readAll<T>(
         if (terminal?.code === 'COMPACTED' && options.node === undefined) holder = await reading.findHolder?.(connection);
         if (terminal !== undefined && holder === undefined) throw terminal;
         scope.lastFailure = cause;
+        scope.lastBusy = overloadOf(cause) ?? scope.lastBusy;
         windowBytes = stream.windowForRetry() ?? windowBytes;
         if (holder === undefined) context.cluster.noteFailure(connection, cause);
       } finally {

@@ -1,7 +1,7 @@
 // `ledgerline tail` and `ledgerline get`: read the committed log from any node, or from a specific one.
 
 import type { CommittedTransaction, TailState } from '@ledgerline/client';
-import { parseCursor } from '@ledgerline/client/internal';
+import { parseCursor, TailOverload } from '@ledgerline/client/internal';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { transactionJson } from '../../../rpc/formats/transaction-json.ts';
 import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
@@ -227,6 +227,7 @@ function compactedError(cause: unknown, { partition, node }: TailPlan, logStart:
 async function* read(client: ClientContext, plan: TailPlan): AsyncGenerator<CommittedTransaction> {
   const { ledger, settings, signal } = client;
   const idle = new AbortController();
+  const overload = new TailOverload();
   let state: TailState | undefined;
   let timer: NodeJS.Timeout | undefined;
   const arm = (): void => {
@@ -239,7 +240,11 @@ async function* read(client: ClientContext, plan: TailPlan): AsyncGenerator<Comm
     signal: AbortSignal.any([signal, idle.signal]),
     onState: (next: TailState) => {
       state = next;
-      if (plan.follow) noteState(client, next);
+      const wasRejected = overload.error !== undefined;
+      overload.onState(next);
+      if (!plan.follow) return;
+      if (!wasRejected && overload.error !== undefined) client.render.note(`-- ${overload.error.message}; retrying --`);
+      noteState(client, next);
     },
     ...(plan.to === undefined ? {} : { to: plan.to }),
     ...(plan.node === undefined ? {} : { node: plan.node }),
@@ -251,6 +256,7 @@ async function* read(client: ClientContext, plan: TailPlan): AsyncGenerator<Comm
   try {
     for await (const page of ledger.tail(options).pages()) {
       last = page.offset;
+      overload.onProgress();
       arm();
       for (const transaction of page.transactions) {
         if (options.signal.aborted) break;
@@ -266,7 +272,7 @@ async function* read(client: ClientContext, plan: TailPlan): AsyncGenerator<Comm
     clearTimeout(timer);
   }
   if (signal.aborted || plan.to === undefined) return;
-  throw stallError(plan, { last, state, timeoutMs: settings.timeoutMs });
+  throw overload.error ?? stallError(plan, { last, state, timeoutMs: settings.timeoutMs });
 }
 
 function stallError(plan: TailPlan, seen: { last: number; state: TailState | undefined; timeoutMs: number }): CommandError {

@@ -1,15 +1,16 @@
 // Restores from archives of single-node clusters: to a point in time, twice in a row, after archiving was enabled late,
 // and with damaged or missing objects.
 import assert from 'node:assert/strict';
-import { after, before, describe, test } from 'node:test';
+import { after, before, describe, type TestContext, test } from 'node:test';
 import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { EXIT } from '../../../cmd/shared/exit.ts';
 import { listOf } from '../../support/account-history.ts';
+import { startGateway } from '../../support/gateway.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, until } from '../../support/processes.ts';
 import { type Payment, Payments } from './payments.ts';
 import { displace, fill, MiB, untilArchived, untilEveryNode } from './progress.ts';
-import { enableArchive, Site, startNodes } from './site.ts';
+import { enableArchive, type Running, Site, startNodes } from './site.ts';
 
 const LIMIT_BYTES = 2 * MiB;
 const storage = { retention: { bytes: '2MiB' } };
@@ -71,6 +72,27 @@ async function checkVerifyFails(name: string): Promise<void> {
   const { code, out, err } = await site.run('backup', 'verify', url);
   assert.equal(code, EXIT.damage, out + err);
   assert.ok((out + err).includes(name), out + err);
+}
+
+/** Reads of the first offset fail with a retryable error that names the archive, in the SDK, the CLI and over HTTP. */
+async function checkReadsNameArchive(context: TestContext, { cluster, ledger }: Running): Promise<void> {
+  const message = /in the archive, which cannot be read now/;
+  const gateway = await startGateway(context, cluster, { args: ['--timeout', '2s'] });
+  const runs = async (...words: string[]): Promise<void> => {
+    const { err } = await site.run(...words, '--url', cluster.url, '--timeout', '2s');
+    assert.match(err, /OVERLOADED/);
+    assert.match(err, message);
+  };
+  const fetches = async (path: string): Promise<void> => {
+    const response = await fetch(`${gateway.http}${path}`);
+    assert.match(await response.text(), message, path);
+  };
+  await Promise.all([
+    assert.rejects(ledger.get(1, { deadlineMs: 2_000 }), { code: 'OVERLOADED', retryable: true, message }),
+    runs('tail', '--from', '1', '--to', '2'),
+    runs('get', '1'),
+    ...['/v1/log', '/v1/log/events', '/v1/transactions/1'].map(fetches),
+  ]);
 }
 
 describe('recovery from an archive', { skip: needs('SeaweedFS') }, () => {
@@ -143,10 +165,9 @@ describe('recovery from an archive', { skip: needs('SeaweedFS') }, () => {
       let restored: Ledgerline | undefined;
       await withDamage((await site.names(url, '.chunk'))[0], kind, async (name) => {
         await checkVerifyFails(name);
-        const { ledger } = await site.restore(context, [url]);
+        const { cluster, ledger } = await site.restore(context, [url]);
         assert.deepEqual(await payments.checkBalances(ledger), []);
-        const isRetryable = (error: unknown): boolean => LedgerlineError.is(error) && error.code !== 'COMPACTED';
-        await assert.rejects(ledger.get(1, { deadlineMs: 2_000 }), isRetryable);
+        await checkReadsNameArchive(context, { cluster, ledger });
         restored = ledger;
       });
       await payments.checkComplete(restored ?? assert.fail());
