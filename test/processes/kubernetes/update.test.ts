@@ -72,4 +72,23 @@ test('an update never stops a ready pod while another one is not ready', { skip:
   }
   const { code, text } = await resumed;
   assert.equal(code, 0, text);
+
+  await t.test('the restore overlay starts the same pods without a node, and the manifests undo it', async () => {
+    const specOfNewPod = async (manifests: string) => {
+      await kubectl('scale', 'statefulset/ledgerline', '--replicas=0');
+      await until('no pod exists', async () => (await uids()).length === 0, SETTLE_MS);
+      await kubectl('apply', '-k', manifests);
+      await until('three pods exist', async () => (await uids()).length === 3, SETTLE_MS);
+      const { spec } = JSON.parse(await kubectl('get', 'pod', 'ledgerline-0', '-o', 'json'));
+      // The name of the service account's volume is random.
+      return JSON.parse(JSON.stringify(spec).replaceAll(/kube-api-access-\w+/g, 'token'));
+    };
+    const idle = await specOfNewPod('deploy/kubernetes-restore');
+    const serving = await specOfNewPod('deploy/kubernetes');
+    const { command, ...container } = idle.containers[0];
+    const { startupProbe, livenessProbe, ...rest } = serving.containers[0];
+    assert.equal(command[0], 'node');
+    assert.deepEqual([startupProbe.httpGet.path, livenessProbe.httpGet.path], ['/livez', '/livez']);
+    assert.deepEqual({ ...idle, containers: [container] }, { ...serving, containers: [rest] });
+  });
 });
