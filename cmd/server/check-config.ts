@@ -25,7 +25,7 @@ export async function readChecked(file: string, env: NodeJS.ProcessEnv): Promise
   const { id, data } = config.node;
   await checkUsableDirectory(data);
   const stored = await readDataDirectory({ disk: readOnlyDisk(), path: data, nodeId: id });
-  const changed = stored === undefined ? undefined : clusterEntryOf(config, stored, () => undefined).changedMembers;
+  const changed = stored === undefined ? undefined : clusterEntryOf(config, stored, { newestMembership: () => undefined }).changedMembers;
   return { config, isNew: stored?.genesisText === undefined, hasOtherMembers: changed !== undefined, archiveSource: stored?.archiveSource };
 }
 

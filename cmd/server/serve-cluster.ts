@@ -2,11 +2,10 @@
 // dials to do so, and whether the configuration matches the data directory. The member list may have been edited since
 // bootstrap.
 import { createHash } from 'node:crypto';
-import { Forming } from '../../consensus/node/membership/forming-machine.ts';
+import { Forming, type FormingConfig } from '../../consensus/node/membership/forming-machine.ts';
 import { givenDifference, Joining } from '../../consensus/node/membership/joining-machine.ts';
 import type { FormingMachine } from '../../consensus/ports/forming-protocol.ts';
 import { type ClusterConfiguration, configurationDifference, configurationTextOf } from '../../consensus/ports/genesis.ts';
-import type { MembershipAt } from '../../consensus/ports/members-view.ts';
 import type { Genesis, Member } from '../../consensus/vocabulary/types.ts';
 import type { DataDirectory } from '../../log/data-directory.ts';
 import { CommandError, EXIT } from '../shared/exit.ts';
@@ -36,7 +35,7 @@ export interface ChangedMembers {
 export function clusterEntryOf(
   config: ServerConfig,
   directory: StoredState,
-  newestMembership: () => MembershipAt | undefined,
+  { newestMembership, blocker }: Pick<FormingConfig, 'newestMembership' | 'blocker'>,
 ): ClusterEntry {
   const { cluster, node } = config;
   const common = {
@@ -59,6 +58,7 @@ export function clusterEntryOf(
             ...common,
             configuration: configurationOf(cluster, directory.restoredFrom),
             laterIdentities: config.pod?.later.map(({ id }) => id),
+            blocker,
           }),
           peers: [...cluster.initialMembers, ...(config.pod?.later ?? [])]
             .filter(({ id }) => id !== node.id)

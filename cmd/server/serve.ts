@@ -21,6 +21,7 @@ import { VERSION } from '../../rpc/version.ts';
 import { CommandError, describeError, EXIT, type ExitCode } from '../shared/exit.ts';
 import { parentGone } from '../shared/parent-gone.ts';
 import { pathOf } from '../shared/paths.ts';
+import type { BootstrapGuard } from './archive/bootstrap-guard.ts';
 import type { NodeArchive, NodeArchiveOptions } from './archive/node-archive.ts';
 import { NodeAudit } from './audit/node-audit.ts';
 import { checkUsableDirectory, openKeyIndex } from './directory-guard.ts';
@@ -177,7 +178,8 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
   audit.begin();
   const files = new PartitionFiles(directory, log);
   let node: Node | undefined;
-  const entry = clusterEntryOf(config, directory, () => node?.newestMembership());
+  const guard = await openBootstrapGuard(config, directory, context);
+  const entry = clusterEntryOf(config, directory, { newestMembership: () => node?.newestMembership(), blocker: guard?.blocker });
   const { machine, peers } = entry;
   if (entry.changedMembers !== undefined) await checkChangedMembers(entry.changedMembers, files, log);
   const formingDriver = new FormingDriver({
@@ -190,6 +192,7 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
     format,
   });
   opened.push(() => formingDriver.close());
+  metrics?.forming(() => formingDriver.waitingFor());
   const servers = await listen(config, formingDriver, { ...context, tls, format });
   if (!servesMetrics) await serveMetrics(config, context);
   const { pod, cluster } = config;
@@ -198,6 +201,7 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
     opened.push(startPodReconciler({ own, url: urlOf(pod), ...connectTls(config), isNew: () => directory.genesisText === undefined, log }));
   }
   const genesis = await form(formingDriver, signal).catch((error) => handleLostData(error, { config, directory, log }));
+  guard?.close();
   if (genesis === undefined) return;
   if (genesis.acknowledge === 'received') {
     log('acknowledge-received', { cluster: genesis.clusterId, acknowledge: genesis.acknowledge });
@@ -236,6 +240,19 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
   // Transfer leadership while clients are still connected, so that they receive their pending responses and find the
   // new leader without a timeout.
   await node.transferAllLeadership();
+}
+
+/** Only a new ledger is guarded. A node that joins, was restored or has a genesis continues an existing one. */
+async function openBootstrapGuard(
+  { archive, cluster }: ServerConfig,
+  { genesisText, restoredFrom }: DataDirectory,
+  { env, opened }: ServeContext,
+): Promise<BootstrapGuard | undefined> {
+  if (archive === undefined || cluster.kind === 'join' || genesisText !== undefined || restoredFrom !== undefined) return undefined;
+  const { BootstrapGuard } = await import('./archive/bootstrap-guard.ts');
+  const guard = new BootstrapGuard(archive.settings, env);
+  opened.push(() => guard.close());
+  return guard;
 }
 
 function urlOf(pod: PodIdentity): string {

@@ -92,6 +92,11 @@ export interface FormingMachine {
   readonly genesis: Genesis | undefined;
   /** The current hello of this node. */
   hello(): FormingHello;
+  /**
+   * Why this node must not become part of a new cluster now. The caller then refuses introductions with this reason, so
+   * that no other node creates a genesis either.
+   */
+  blocker?(): string | undefined;
   /** The nodes that this node is waiting for. Empty once bootstrap is complete. */
   waits(): readonly FormingWait[];
   step(input: FormingInput): FormingReady;

@@ -77,10 +77,17 @@ async function readIdentity(store: ObjectStore, key: Uint8Array | undefined): Pr
   return bytes === undefined ? undefined : decodeIdentity(bytes, { key, url: urlIn(store, IDENTITY_NAME) });
 }
 
-/** Returns the name of any object. System files and the store's probe do not count. */
-async function findOccupant(store: ObjectStore): Promise<string | undefined> {
+/** Whether the location has `archive.json` or an object of a partition, readable or not. Rejects with `STORE`. */
+export async function holdsHistory(store: ObjectStore): Promise<boolean> {
+  const { objects, directories } = await fromStore(store.list(''));
+  const partitions = directories.filter((name) => /^partition-\d+$/.test(name));
+  return objects.includes(IDENTITY_NAME) || (await findOccupant(store, partitions)) !== undefined;
+}
+
+/** Returns the name of any object under `roots`. System files and the store's probe do not count. */
+async function findOccupant(store: ObjectStore, roots: readonly string[] = ['']): Promise<string | undefined> {
   const counts = (name: string): boolean => !isSystemFile(name);
-  const pending = [''];
+  const pending = [...roots];
   for (let listed = 0; listed < EMPTY_DIRECTORIES_MAX; listed++) {
     const directory = pending.pop();
     if (directory === undefined) break;
@@ -98,7 +105,7 @@ async function findOccupant(store: ObjectStore): Promise<string | undefined> {
 }
 
 function identityMissing(store: ObjectStore): ArchiveError {
-  const next = 'Check that the storage is mounted. Put the object back from a copy of the archive, or use an empty location.';
+  const next = 'Check that the storage is mounted. Put the object back from a copy of the archive: `ledgerline restore` needs it too.';
   return new ArchiveError('DAMAGED', { what: `${urlIn(store, IDENTITY_NAME)} is missing`, next });
 }
 
@@ -113,7 +120,9 @@ function otherHistory(
 ): ArchiveError {
   return new ArchiveError('OTHER_HISTORY', {
     what: `${url} is the archive of cluster ${found.cluster.slice(0, 12)}, not of cluster ${expected.cluster.slice(0, 12)}`,
-    next: 'Use an empty location. Every cluster, including a restored one, needs an archive of its own.',
+    next:
+      `If this cluster should continue that ledger, stop it, and run \`ledgerline restore ${url} --config FILE\`: it does not know the keys that were paid there. ` +
+      'Otherwise use an empty location. Every cluster, including a restored one, needs an archive of its own.',
   });
 }
 

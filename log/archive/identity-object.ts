@@ -76,7 +76,7 @@ export function decodeIdentity(
 function checkKey({ mac, ...body }: Json, { key, url }: { readonly key: Uint8Array | undefined; readonly url: string }): void {
   if (body.encryption === null) {
     if (key === undefined) return;
-    const next = 'Remove the key file from the settings, or use an empty location for a new, encrypted archive.';
+    const next = 'Remove the key file from the settings to use or restore this archive. An encrypted archive needs a new location.';
     throw new ArchiveError('KEY', { what: `a key was given, but ${url} describes an unencrypted archive`, next });
   }
   const encryption = recordOf(body.encryption);

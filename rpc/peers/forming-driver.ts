@@ -78,6 +78,8 @@ export class FormingDriver {
 
   /** Handles an introduction that `PeerServer` received, and returns the reply. */
   answer(introduction: Introduction): IntroduceReply {
+    const blocker = this.#options.machine.blocker?.();
+    if (blocker !== undefined) return { kind: 'refused', refusal: { code: 'FORMING', detail: `it ${blocker}` } };
     this.#step({ kind: 'introduced', hello: introduction.hello });
     return { kind: 'introduction', introduction: introductionOf(this.#options.machine.hello(), this.#options.format) };
   }

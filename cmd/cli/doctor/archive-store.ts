@@ -48,10 +48,12 @@ async function ownFinding(location: Location, cluster: string | undefined, { con
   }
   const owner = `cluster ${archive.identity.cluster.slice(0, CLUSTER_DIGITS)}`;
   if (archive.identity.cluster === cluster) return ok(`${url} is the archive of this cluster${encryptionText(archive)}`);
-  const remedy = 'set archive.url to an empty location: every cluster, including a restored one, needs its own';
+  const remedy =
+    `to continue that ledger after the loss of its nodes, run \`ledgerline restore ${url} --config FILE\`. ` +
+    'A restored or new cluster needs an empty location of its own in archive.url';
   if (cluster !== undefined) return fail(`${url} is the archive of ${owner}, not of cluster ${cluster.slice(0, CLUSTER_DIGITS)}`, remedy);
   if (config.cluster.kind === 'join') return ok(`${url} is the archive of ${owner}${encryptionText(archive)}`);
-  return warn(`${url} is the archive of ${owner}, and this node belongs to no cluster yet`, `unless it joins that cluster, ${remedy}`);
+  return warn(`${url} is the archive of ${owner}, and this node belongs to no cluster yet`, remedy);
 }
 
 async function sourceFinding(source: ArchiveSource, { env }: Subject): Promise<Finding> {

@@ -125,6 +125,7 @@ export class NodeMetrics {
   /** The partitions that cannot commit, with the reason. */
   readonly #outages = new Map<number, Outage['why']>();
   #sources: MetricSources | undefined;
+  #waitingFor = (): string => '';
   #tlsSource: TlsMetricSource = { isProtected: true, certificateExpiry: () => undefined, expiresSoon: () => false };
 
   /** Records the latency and the refusals of client submits. */
@@ -143,6 +144,11 @@ export class NodeMetrics {
   /** Sets the source of the TLS metrics. */
   protect(protection: TlsMetricSource): void {
     this.#tlsSource = protection;
+  }
+
+  /** Sets the source of what bootstrap is waiting for, which is empty afterwards. */
+  forming(waitingFor: () => string): void {
+    this.#waitingFor = waitingFor;
   }
 
   /** Starts reading from the node, once it is serving. */
@@ -177,7 +183,10 @@ export class NodeMetrics {
 
   /** The reason why this node is not ready, or `undefined` if it is. */
   whyNotReady(): string | undefined {
-    if (this.#sources === undefined) return 'this node does not serve clients: it is starting or stopping';
+    if (this.#sources === undefined) {
+      const waits = this.#waitingFor();
+      return `this node does not serve clients: it is starting or stopping${waits === '' ? '' : `. It is waiting for ${waits}`}`;
+    }
     const partitions = partitionsWithoutLeader(this.#sources.node);
     return partitions.length === 0 ? undefined : `this node has no known leader for partition ${partitions.join(', ')}`;
   }

@@ -1,7 +1,7 @@
 // Cluster bootstrap as a pure state machine: hellos and ticks in, effects out. rpc provides I/O and timers. Bootstrap
 // happens once and is unanimous: the initial voter with the smallest id creates the genesis when all initial voters
-// have responded recently, none has bootstrapped, and their configurations are equal. Decisions depend only on
-// responses from the configured addresses, never on incoming calls.
+// have responded recently, none has bootstrapped or has a blocker, and their configurations are equal. Decisions depend
+// only on responses from the configured addresses, never on incoming calls.
 
 import type {
   FormingEvent,
@@ -36,6 +36,11 @@ export interface FormingConfig extends LocalNodeInfo {
    * that joined under them may still have the data of an existing cluster.
    */
   readonly laterIdentities?: readonly string[] | undefined;
+  /**
+   * Returns why this node must not become part of a new cluster now, or `undefined` if it may. It never keeps the node
+   * from accepting a genesis that already exists.
+   */
+  readonly blocker?: (() => string | undefined) | undefined;
 }
 
 /** The known state of another initial member. */
@@ -104,12 +109,18 @@ export class Forming implements FormingMachine {
     };
   }
 
+  blocker(): string | undefined {
+    return this.#state === 'unformed' ? this.#config.blocker?.() : undefined;
+  }
+
   waits(): readonly FormingWait[] {
     if (this.#state === 'formed') return [];
     if (this.#state === 'saving') return [{ node: this.#config.id, reason: 'is saving the genesis' }];
-    const waits: FormingWait[] = [];
+    const blocker = this.blocker();
+    const waits: FormingWait[] = blocker === undefined ? [] : [{ node: this.#config.id, reason: blocker }];
     for (const [node, other] of this.#others) {
-      if (!this.#isReady(other)) waits.push({ node, reason: other.reason });
+      const hasSameBlocker = blocker !== undefined && other.reason.endsWith(blocker);
+      if (!this.#isReady(other) && !hasSameBlocker) waits.push({ node, reason: other.reason });
     }
     if (waits.length === 0 && this.#genesisCreator !== this.#config.id)
       waits.push({ node: this.#genesisCreator, reason: 'is creating the genesis' });
@@ -277,7 +288,7 @@ export class Forming implements FormingMachine {
   }
 
   #maybeCreateGenesis(ready: Ready): void {
-    if (this.#genesisCreator !== this.#config.id) return;
+    if (this.#genesisCreator !== this.#config.id || this.blocker() !== undefined) return;
     const members: Genesis['members'][number][] = [];
     for (const member of this.#config.configuration.members) {
       const other = this.#others.get(member.id);

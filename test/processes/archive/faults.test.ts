@@ -9,7 +9,7 @@ import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandsOf, leaderOf, READY_MS, ready, until } from '../../support/processes.ts';
 import { Payments } from './payments.ts';
 import { displace, fill, indexOf, MiB, untilArchived, untilCompacted, untilEveryNode, untilFailure } from './progress.ts';
-import { Site } from './site.ts';
+import { enableArchive, Site } from './site.ts';
 
 const LIMIT_BYTES = 4 * MiB;
 const storage = { retention: { bytes: '4MiB' } };
@@ -113,9 +113,24 @@ describe('archiving', { skip: needs('SeaweedFS') }, () => {
     await payments.checkComplete((await site.restore(context, [url])).ledger);
   });
 
+  test('keeps a new cluster from bootstrapping at the same URL, in a missing bucket, or with a wrong secret', async (context) => {
+    const source = await site.s3.list(url);
+    const waits = async (options: Parameters<Site['prepare']>[1], text: string): Promise<void> => {
+      const empty = await site.prepare(context, options);
+      empty.startNode('n1');
+      await until(text, async () => JSON.stringify(await linesLogged(empty, 'n1', 'waiting to be')).includes(text));
+      await empty.stop();
+    };
+    await waits({ archive: { url } }, `and run \`ledgerline restore ${url} --config FILE\``);
+    await waits({ archive: { url: 's3://no-such-bucket/a' } }, 'until it can read s3://no-such-bucket/a');
+    await waits({ archive: { url: site.s3.newUrl() }, env: { ...site.s3.env, AWS_SECRET_ACCESS_KEY: 'wrong' } }, 'until it can read');
+    assert.deepEqual(await site.s3.list(url), source);
+  });
+
   test('refuses a different cluster at the same URL, which serves and keeps its log', async (context) => {
     const source = await site.s3.list(url);
-    const { ledger: other } = await site.startCluster(context, { storage, archive: { url } });
+    const { cluster: existing, ledger: other } = await site.startCluster(context, { storage });
+    await enableArchive(existing, url);
     await checkRetentionWaits(other, await Payments.open(other));
     await untilFailure(other, 'OTHER_HISTORY');
     assert.deepEqual(await site.s3.list(url), source);

@@ -47,7 +47,7 @@ function changedOf(initialMembers: readonly InitialMember[], changes: Partial<Fo
   };
   const identity = { nodeId: 'n1' as NodeId, incarnation: '1'.repeat(32) };
   const held = { identity, genesisText: GENESIS, joined: undefined, restoredFrom: undefined };
-  return clusterEntryOf(config, held, () => undefined).changedMembers;
+  return clusterEntryOf(config, held, { newestMembership: () => undefined }).changedMembers;
 }
 
 /** Returns what the node logs about this list, or its error code. `known` has the members in its log. */

@@ -45,6 +45,7 @@ function formingOf(
     joined?: MembershipAt;
     membership?: MembershipAt;
     laterIdentities?: readonly string[];
+    blocker?: () => string | undefined;
   } = {},
 ): Forming {
   const { configuration = configurationOf(), genesis, life } = options;
@@ -55,6 +56,7 @@ function formingOf(
     genesis,
     joined: options.joined,
     laterIdentities: options.laterIdentities,
+    blocker: options.blocker,
     newestMembership: () => options.membership,
     hash,
   });
@@ -115,6 +117,25 @@ test('a single-node cluster bootstraps by itself', () => {
   const node = formingOf(N1, { configuration: configurationOf([N1]) });
   assert.ok(node.step({ kind: 'tick' }).save);
   assert.ok(node.step({ kind: 'saved' }).formed);
+});
+
+test('no genesis is composed until the blocker is gone, and the same blocker of another node is not repeated', () => {
+  let blocker: string | undefined = 'is blocked';
+  const node = formingOf(N1, { blocker: () => blocker });
+  answered(node, helloOf(N2));
+  node.step({ kind: 'failed', dialed: N3, reason: 'refuses this node: it is blocked' });
+  assert.deepEqual(node.waits(), [{ node: N1, reason: 'is blocked' }]);
+  assert.equal(answered(node, helloOf(N3)).save, undefined);
+  blocker = undefined;
+  assert.ok(node.step({ kind: 'tick' }).save);
+});
+
+test('a node with a blocker completes an interrupted bootstrap, and then has no blocker', () => {
+  const node = formingOf(N2, { blocker: () => 'is blocked' });
+  assert.equal(node.blocker(), 'is blocked');
+  assert.ok(answered(node, helloOf(N1, { state: 'formed', genesis: genesisText() })).save);
+  assert.ok(node.step({ kind: 'saved' }).formed);
+  assert.equal(node.blocker(), undefined);
 });
 
 test('no other node composes the genesis, even if all have responded', () => {

@@ -1,0 +1,42 @@
+// A cluster that has lost all disks does not bootstrap an empty ledger beside its own archive.
+import assert from 'node:assert/strict';
+import { readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { metricsAddress } from '../../support/alerts.ts';
+import { commandInProcess, commandsOf, ready, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
+
+test('empty nodes wait for a restore, even if the creator of the genesis has no archive', async (context) => {
+  const url = pathToFileURL(join(await temporaryDirectory(context), 'archive')).href;
+  const cluster = await startCluster(context, { nodes: 3, archive: { url }, hasMetrics: true });
+  const { run } = commandsOf(cluster);
+  const pay = async () => JSON.parse((await run('submit', 'payment', '--key', 'payout-1', '-o', 'json')).out).duplicate;
+  const emptyAll = async (): Promise<void> => {
+    await cluster.stop();
+    for (const id of cluster.ids()) await rm(cluster.dataDirectory(id), { recursive: true });
+  };
+  assert.equal(await pay(), false);
+  await until('the payment is archived', async () => (await run('status')).out.includes('offset 1   lag 0 ms'));
+  await emptyAll();
+
+  const file = cluster.configFile('n1');
+  await writeFile(file, (await readFile(file, 'utf8')).replace(/^archive:.*\n( .*\n)*/m, ''));
+  for (const id of cluster.ids()) cluster.startNode(id);
+  const restore = `ledgerline restore ${url} --config FILE`;
+  for (const id of cluster.ids()) {
+    const readiness = async () => (await fetch(`http://${await metricsAddress(cluster, id)}/readyz`)).text();
+    await until(`${id} names the restore`, async () => (await readiness().catch(() => '')).includes(restore));
+  }
+  const status = await run('status', '--timeout', '2s');
+  assert.ok((status.out + status.err).includes(restore), status.out + status.err);
+
+  await emptyAll();
+  for (const id of cluster.ids()) {
+    const { code, err } = await commandInProcess(['restore', url, '--config', cluster.configFile(id)]);
+    assert.equal(code, 0, err);
+    cluster.startNode(id);
+  }
+  await ready(cluster);
+  assert.equal(await pay(), true);
+});
