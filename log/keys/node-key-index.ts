@@ -120,7 +120,7 @@ export class NodeKeyIndex implements KeyIndex, VersionedKeyIndex {
     });
   }
 
-  /** The binding is stored next to the runs in both formats, because earlier versions reject unknown keys in LevelDB. */
+  /** It is stored next to the runs in both formats, because earlier versions reject unknown keys in LevelDB. */
   binding(partition: number): Promise<Binding | undefined> {
     return this.#runs.binding(partition);
   }

@@ -78,7 +78,7 @@ async function verify(log: OpenLog, context: Context): Promise<VerifyResult | un
   }
 }
 
-/** The state can always be rebuilt, so an unreadable one does not fail the command. A running node may be changing it. */
+/** An unreadable state does not fail the command: it can be rebuilt, and a running node may be changing it. */
 async function stateBindingsOf({ path, render }: OpenLog): Promise<ReadonlyMap<number, Binding> | undefined> {
   try {
     const { readStateBindings } = await import('../../../log/level/state-progress.ts');

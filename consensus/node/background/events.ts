@@ -54,7 +54,7 @@ export type NodeEvent =
   | { readonly kind: 'snapshot-skipped'; readonly partition: number; readonly index: number; readonly why: string }
   /** A snapshot is unreadable and has been quarantined. The node uses an older snapshot or the log instead. */
   | { readonly kind: 'snapshot-damaged'; readonly partition: number; readonly index: number; readonly why: string }
-  /** At startup, a store could not be attributed to this log. It is emptied, and rebuilt from a snapshot and the log. */
+  /** At startup, a store is not known to match the log. It is emptied, and rebuilt from a snapshot and the log. */
   | { readonly kind: 'store-rebuilding'; readonly partition: number; readonly store: 'key-index' | 'state'; readonly why: string }
   /**
    * The replica restarted with a log that ends at `lastIndex`, either because the corruption was repaired, or because
