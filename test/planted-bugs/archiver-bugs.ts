@@ -4,14 +4,16 @@ import type { Bug } from './bug.ts';
 
 const SIMULATION = 'unit/log/archive/write/archiver-simulation: racing archivers keep the invariants and the 10 s bound';
 const SCENARIO = 'unit/log/archive/write/partition-archiver';
+const REPAIR = 'unit/log/archive/write/chunk-repair';
+const KNOWN = 'unit/log/archive/write/lost-archives';
 const THIN = 'unit/consensus/node/snapshots/thin-compaction';
 
 export const ARCHIVER_BUGS = {
   'thin-compaction-without-second-copy': {
     story: 'The log is compacted up to a thin snapshot although the archive cannot rebuild the named keys.',
     file: 'consensus/node/snapshots/compactor.js',
-    find: 'progress?.isRestorable !== true',
-    replace: 'progress === undefined',
+    find: '!progress.isRestorable',
+    replace: 'false',
     unit: `${THIN}: the log is not compacted up to a thin snapshot until the archive can rebuild the keys`,
   },
   'log-dropped-during-installation': {
@@ -44,15 +46,15 @@ export const ARCHIVER_BUGS = {
   },
   'archived-index-too-high': {
     story: 'Retention may drop the first entry after the archive.',
-    file: 'log/archive/write/chunk-coverage.js',
-    find: 'this.index = last.index;',
-    replace: 'this.index = last.index + 1;',
+    file: 'log/archive/write/chunk-verifier.js',
+    find: 'return Math.min(index, through);',
+    replace: 'return index + 1;',
     unit: SIMULATION,
   },
   'snapshot-before-its-chunk': {
     story: 'A snapshot is uploaded before the chunk that contains its entry.',
     file: 'log/archive/write/snapshot-uploader.js',
-    find: 'if (mayUpload && info.index > chunksIndex)',
+    find: 'if (mayUpload && !this.#isReached(info, chunksIndex))',
     replace: 'if (false)',
     unit: SIMULATION,
   },
@@ -65,9 +67,24 @@ export const ARCHIVER_BUGS = {
   },
   'archive-hole-ignored': {
     story: 'Retention drops entries whose chunk has been deleted.',
-    file: 'log/archive/write/chunk-coverage.js',
-    find: 'if (hole !== undefined)',
+    file: 'log/archive/write/chunk-verifier.js',
+    find: 'if (failure !== undefined)',
     replace: 'if (false)',
-    unit: `${SCENARIO}: missing chunks hold retention, but not new uploads, unless they precede the local log`,
+    unit: `${REPAIR}: a hole that reaches the local log holds retention but not uploads, until a peer refills it`,
+  },
+  'corrupt-chunk-trusted': {
+    story: 'Only the head of a chunk is read back, so retention drops the good copies of a truncated one.',
+    file: 'log/archive/write/chunk-verifier.js',
+    find: 'const chunk = await archive.chunk(number).catch(ignoreDamage);',
+    replace:
+      'const chunk = await archive.chunk(number).catch(async () => ({ ...(await archive.chunkHead(number)), last: (await archive.chunkHead(number + 1)).base, bytes: 0 }));',
+    unit: `${REPAIR}: a chunk that is corrupted after its upload is replaced before retention deletes its entries`,
+  },
+  'missing-archive-created-again': {
+    story: 'A node whose volume is not mounted starts a second archive in the mount point.',
+    file: 'log/archive/known-archives.js',
+    find: 'evidence === undefined ?',
+    replace: 'true ?',
+    unit: `${KNOWN}: an archive that is missing at the start is reported, not created again, and continues when it is back`,
   },
 } as const satisfies Readonly<Record<string, Bug>>;

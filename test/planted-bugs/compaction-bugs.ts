@@ -7,14 +7,14 @@ export const COMPACTION_BUGS = {
   'unarchived-entries-compacted': {
     story: 'Compaction ignores how far the archive has got, and deletes entries that exist nowhere else.',
     file: COMPACTOR,
-    find: 'Math.min(through, archivedIndex)',
-    replace: 'through',
+    find: 'progress.verifiedThrough(deletable)',
+    replace: 'deletable',
     simulator: ['retention'],
   },
   'unrestorable-archive-trusted': {
     story: 'A node compacts up to thin snapshots although the archive starts late and has no snapshot with the earlier keys.',
     file: COMPACTOR,
-    find: 'this.#context.archive?.progress?.isRestorable !== true',
+    find: '!progress.isRestorable',
     replace: 'false',
     simulator: ['retention'],
   },

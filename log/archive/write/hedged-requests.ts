@@ -30,7 +30,7 @@ export function hedgedPartition(archive: Archive, partition: number, timers: Tim
     earlierIndex: earlier.find((source) => source.cluster !== cluster)?.through[partition - 1]?.index ?? 0,
     isUploading: createLarge.isWaiting,
     checkIdentity: hedged(() => archive.checkIdentity(), timers),
-    lastChunkNumber: hedged(() => inner.lastChunkNumber(), timers),
+    lastChunkNumber: hedged(inner.lastChunkNumber.bind(inner), timers),
     chunkHead: hedged(inner.chunkHead.bind(inner), timers),
     chunk: hedged(inner.chunk.bind(inner), timers),
     createChunk: (number, entries) => (isLarge(entries) ? createLarge : createSmall)(number, entries),

@@ -42,6 +42,26 @@ test('a data directory reports its archive source, with or without the optional 
   }
 });
 
+test('the archives of the cluster are recorded where the releases of its format tolerate them', async () => {
+  const own = [{ settings: { url: 's3://ledger/third', region: 'eu-west-1' }, keyFile: '/etc/key', starts: [9, null] }];
+  for (const [format, source, isAtTop] of [
+    [1, undefined, false],
+    [1, SOURCE, true],
+    [2, undefined, true],
+    [2, SOURCE, true],
+  ] as const) {
+    const disk = source === undefined ? new MemoryDisk() : await directoryWith(source);
+    const open = () => openDataDirectory({ disk, path: ROOT, nodeId: 'n1' as NodeId, newIncarnation: () => INCARNATION });
+    const directory = await open();
+    await disk.makeDirectory(`${ROOT}/state`);
+    if (format === 2) await directory.raiseFormat();
+    await directory.saveOwnArchives(own);
+    const { archiveSource, ownArchives } = await open();
+    assert.deepEqual([archiveSource, ownArchives, (await disk.list(ROOT)).includes(ARCHIVE_SOURCE_FILE)], [source, own, isAtTop]);
+    assert.deepEqual((await takeInventory(disk, ROOT)).findings, []);
+  }
+});
+
 test('version 1 of the file is read', async () => {
   const disk = await directoryWith({ settings: { url: 'file:///archive' }, earlier: [] });
   const bytes = await readFile(FIXTURE);

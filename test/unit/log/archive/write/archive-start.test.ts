@@ -4,9 +4,7 @@ import assert from 'node:assert/strict';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { defined } from '../../../../../consensus/vocabulary/assert.ts';
 import { objectName, SNAPSHOTS } from '../../../../../log/archive/numbered-objects.ts';
-import { baseAt } from '../../../../support/log-fixture.ts';
 import { World } from './archiver-world.ts';
 
 const baseOfArchive = async (world: World) => (await (await world.archived()).chunkHead(1))?.base.index;
@@ -53,15 +51,36 @@ test('a rolling restart leaves the first chunk to the longest log, even if that 
 test('entries in an earlier archive neither delay the start nor hold retention', async (t) => {
   const world = await compactedWorld(t);
   const [longest, restored] = world.nodes;
-  world.earlier = [
-    { url: 'file:///earlier', cluster: 'd2'.repeat(32), through: [baseAt(defined(world.log[3], 'entry 4'))], restoredOffsets: [0] },
-  ];
+  await world.addEarlier(t, { cluster: 'd2'.repeat(32), through: 4 });
   world.start(restored);
   await world.pass(8_000);
   assert.equal(await baseOfArchive(world), 4);
   world.start(longest);
   await world.pass(3_000);
   assert.deepEqual([longest.verifiedIndex, longest.status.failure], [10, undefined]);
+});
+
+test('a longer log with an unrepairable range does not keep the others from starting the archive', async (t) => {
+  const world = await compactedWorld(t);
+  const [damaged] = world.nodes;
+  damaged.lost = [{ from: 3, to: 6 }];
+  world.start(...world.nodes);
+  await world.pass(15_000);
+  await world.checkChunks(5);
+  for (const node of world.nodes) assert.deepEqual([node.verifiedIndex, node.failure], [10, undefined]);
+});
+
+test('a node that cannot read the entry at the end of the archive follows a later end', async (t) => {
+  const world = await World.open(t);
+  const [leader, damaged] = world.nodes;
+  world.start(leader);
+  await world.writeChunks(2);
+  damaged.lost = [{ from: 2, to: 2 }];
+  world.start(damaged);
+  await world.pass(3_000);
+  await world.writeChunks(2);
+  await world.pass(3_000);
+  assert.deepEqual([damaged.verifiedIndex, damaged.failure], [4, undefined]);
 });
 
 test('one follower uploads the snapshots that the leader does not', async (t) => {

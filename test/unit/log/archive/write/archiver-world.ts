@@ -15,14 +15,14 @@ import { KnownArchives } from '../../../../../log/archive/known-archives.ts';
 import { CHUNKS, objectName } from '../../../../../log/archive/numbered-objects.ts';
 import { ArchiveHistory } from '../../../../../log/archive/read/archive-history.ts';
 import { ChunkCache } from '../../../../../log/archive/read/chunk-cache.ts';
-import { type ObjectStore, StoreError } from '../../../../../log/archive/stores/object-store.ts';
+import { ColdObjectError, type ObjectStore, StoreError } from '../../../../../log/archive/stores/object-store.ts';
 import { openStore } from '../../../../../log/archive/stores/open-store.ts';
 import type { ArchivedService, ArchiverEvent } from '../../../../../log/archive/write/archiver-parts.ts';
 import { PartitionArchiver } from '../../../../../log/archive/write/partition-archiver.ts';
 import { openSnapshotFile } from '../../../../../log/archive/write/snapshot-file.ts';
 import type { RecordedArchive } from '../../../../../log/identity/archive-source-file.ts';
 import { openSnapshotStore } from '../../../../../log/snapshots/snapshot-store.ts';
-import { baseAt, diskWith, entryAfter, PARTITION } from '../../../../support/log-fixture.ts';
+import { assertSameEntries, baseAt, diskWith, entryAfter, PARTITION } from '../../../../support/log-fixture.ts';
 import { VirtualTime } from '../../../../support/virtual-time.ts';
 
 /** The latency of a request. */
@@ -39,7 +39,7 @@ export interface Request {
 }
 
 /** `lost` takes effect and then fails. `hung` takes effect and never responds. A number is an extra latency. */
-export type Fault = 'refused' | 'lost' | 'hung' | number | undefined;
+export type Fault = 'refused' | 'cold' | 'lost' | 'hung' | number | undefined;
 
 export class WorldNode {
   firstIndex = 1;
@@ -74,6 +74,11 @@ export class WorldNode {
 
   get status() {
     return defined(this.archiver, 'a running archiver').status();
+  }
+
+  get failure(): string | undefined {
+    const { failure } = this.status;
+    return failure && `${failure.code}: ${failure.message}`;
   }
 
   get id(): NodeId {
@@ -134,6 +139,7 @@ export class World {
         cache: new ChunkCache({ bytesMax: 1 << 20, now: () => this.time.now }),
         openOwn: () => openArchive(store),
         earlier: this.earlier,
+        lostThrough: node.lostThrough,
         openEarlier: ({ url }) => openArchive(this.#storeOf(node, defined(this.earlierStores.get(url), 'an earlier store'))),
       });
       node.archiver = new PartitionArchiver({
@@ -164,6 +170,11 @@ export class World {
   async crash(node: WorldNode): Promise<void> {
     await node.archiver?.close();
     node.archiver = undefined;
+  }
+
+  async restart(node: WorldNode): Promise<void> {
+    await this.crash(node);
+    this.start(node);
   }
 
   /** Commits a batch, or a no-op if `bytes` is 0. */
@@ -203,6 +214,35 @@ export class World {
       this.commit(bytes);
       await this.pass(500);
     }
+  }
+
+  /** Adds an earlier archive with one chunk for each entry up to `through`. Returns its directory. */
+  async addEarlier(t: TestContext, { cluster, through }: { readonly cluster: string; readonly through: number }): Promise<string> {
+    const { path, store } = await temporaryStore(t);
+    const chunks = (await createArchive(store, { ...IDENTITY, cluster })).partition(1);
+    for (const entry of this.log.slice(0, through)) await chunks.createChunk(entry.index, [entry]);
+    const end = baseAt(defined(this.log[through - 1], 'the last entry of the earlier archive'));
+    this.earlier = [{ url: store.url, cluster, through: [end], restoredOffsets: [0] }];
+    this.earlierStores.set(store.url, store);
+    return path;
+  }
+
+  /** Writes one chunk for each of `count` batches. */
+  async writeChunks(count: number): Promise<void> {
+    for (let chunk = 0; chunk < count; chunk++) {
+      this.commit();
+      await this.pass(3_000);
+    }
+  }
+
+  /** Checks that the chunks are the log from the entry `from` on, and returns their number. */
+  async checkChunks(from = 1): Promise<number> {
+    const archive = await this.archived();
+    const count = await archive.lastChunkNumber();
+    const entries: Entry[] = [];
+    for (let number = 1; number <= count; number++) entries.push(...defined(await archive.chunk(number), `chunk ${number}`).entries);
+    assertSameEntries(entries, this.log.slice(from - 1));
+    return count;
   }
 
   /** The archive as an observer without faults sees it. */
@@ -274,6 +314,7 @@ export class World {
         const fault = this.fault(request);
         const run = async (): Promise<void> => {
           if (fault === 'refused') return reject(new StoreError('the store refused the request'));
+          if (fault === 'cold') return reject(new ColdObjectError('the object is in cold storage'));
           const [result] = await Promise.allSettled([effect()]);
           if (fault === 'lost') reject(new StoreError('the response was lost'));
           else if (result.status === 'rejected') reject(result.reason);

@@ -1,25 +1,15 @@
-// The archiver in single scenarios: its schedule and cost, the start of an archive, and damage to the archive.
+// The archiver in single scenarios: its schedule and cost, and the start of an archive.
 import assert from 'node:assert/strict';
-import { readdir, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { createArchive } from '../../../../../log/archive/archive.ts';
 import { entriesAfter } from '../../../../support/log-fixture.ts';
-import { IDENTITY, type Request, World, type WorldNode } from './archiver-world.ts';
+import { IDENTITY, type Request, temporaryStore, World, type WorldNode } from './archiver-world.ts';
 
 const kinds = (node: WorldNode): string[] => [...new Set(node.events.map(({ kind }) => kind))];
 const isChunk = (kind: Request['kind']) => (request: Request) => request.kind === kind && request.name.endsWith('.chunk');
 const chunkCount = async (world: World): Promise<number> => (await world.archived()).lastChunkNumber();
 
-/** Writes one chunk for each of `count` batches. */
-async function writeChunks(world: World, count: number): Promise<void> {
-  for (let chunk = 0; chunk < count; chunk++) {
-    world.commit();
-    await world.pass(3_000);
-  }
-}
-
-test('only the leader uploads, and an idle cluster makes no request, even across elections', async (t) => {
+test('only the leader uploads, and an idle cluster only audits, even across elections', async (t) => {
   const world = await World.open(t);
   world.start(...world.nodes);
   await world.load(6_000);
@@ -27,15 +17,34 @@ test('only the leader uploads, and an idle cluster makes no request, even across
   const end = world.log.length;
   assert.ok(world.requests.filter(isChunk('create')).every(({ node }) => node === world.leader));
   for (const node of world.nodes) assert.deepEqual([node.verifiedIndex, node.status.offset, node.status.lagMs], [end, 36, 0]);
+  await world.pass(300_000);
   world.requests.length = 0;
   for (const leader of world.nodes) {
     world.leader = leader;
     world.commit(0);
-    await world.pass(10_000);
+    await world.pass(60_000);
   }
-  assert.deepEqual(world.requests, []);
+  assert.ok(world.requests.every(({ kind }) => kind !== 'create'));
+  assert.ok(world.requests.length <= 3 * 11, `${world.requests.length} requests in three minutes`);
   for (const node of world.nodes) await world.crash(node);
   assert.equal(world.time.running, 0);
+});
+
+test('a chunk costs at most three requests in a healthy cluster, including its verification', async (t) => {
+  const world = await World.open(t);
+  const retain = async (ms: number): Promise<void> => {
+    for (const node of world.nodes) node.wanted = Math.max(0, world.log.length - 20);
+    await world.load(ms);
+    for (const node of world.nodes) node.firstIndex = node.verifiedIndex + 1;
+  };
+  world.start(...world.nodes);
+  for (let round = 0; round < 2; round++) await retain(20_000);
+  const before = await chunkCount(world);
+  world.requests.length = 0;
+  for (let round = 0; round < 3; round++) await retain(40_000);
+  const chunks = (await chunkCount(world)) - before;
+  for (const node of world.nodes) assert.equal(node.verifiedIndex, node.wanted);
+  assert.ok(world.requests.length <= 3 * chunks, `${world.requests.length} requests for ${chunks} chunks`);
 });
 
 test('a fast log is uploaded by size, and a follower keeps up without downloading every chunk', async (t) => {
@@ -43,25 +52,64 @@ test('a fast log is uploaded by size, and a follower keeps up without downloadin
   const [leader, follower] = world.nodes;
   for (const node of world.nodes) node.segmentBytes = 100;
   world.start(leader, follower);
-  await world.load(8_000, 100);
+  for (let second = 0; second < 8; second++) {
+    for (const node of world.nodes) node.wanted = Math.max(0, world.log.length - 2);
+    await world.load(1_000, 100);
+  }
   const chunks = await chunkCount(world);
   assert.ok(chunks >= 10, `${chunks} chunks`);
   assert.ok(world.requests.filter(isChunk('get')).filter(({ node }) => node === follower).length <= 2);
   assert.ok(follower.verifiedIndex >= world.log.length - 6, `${follower.verifiedIndex}`);
 });
 
-test('a follower of a busy leader reads only the heads of chunks, and still takes over within 10 s', async (t) => {
+test('followers of a release without reports, or with another store at the URL, keep their archive complete', async (t) => {
+  const world = await World.open(t);
+  const [leader, follower, apart] = world.nodes;
+  leader.isOld = true;
+  apart.store = (await temporaryStore(t)).store;
+  const own = (await createArchive(apart.store, IDENTITY)).partition(1);
+  world.start(...world.nodes);
+  await world.load(10_000);
+  leader.isOld = false;
+  await world.load(10_000);
+  await world.pass(15_000);
+  for (const node of [follower, apart]) assert.deepEqual([node.verifiedIndex, node.failure], [40, undefined]);
+  assert.equal((await own.chunk(await own.lastChunkNumber()))?.last.index, 40);
+});
+
+test('a backlog crosses a slow uplink that all nodes share, and little is sent twice', async (t) => {
+  const world = await World.open(t);
+  const bytesPerMs = 200;
+  world.start(...world.nodes);
+  await world.writeChunks(1);
+  world.fault = () => 'refused';
+  await world.load(12_000, 256 * 1024);
+  let [freeAt, sent] = [0, 0];
+  world.fault = ({ bytes = 0 }) => {
+    if (bytes === 0) return undefined;
+    sent += bytes;
+    freeAt = Math.max(freeAt, world.time.now) + bytes / bytesPerMs;
+    return freeAt - world.time.now;
+  };
+  await world.pass(45_000);
+  await world.checkChunks();
+  assert.ok(sent <= 1.15 * 24 * 256 * 1024, `${sent} bytes sent`);
+});
+
+test('a follower of a busy leader makes no requests, and still takes over within 10 s', async (t) => {
   const world = await World.open(t);
   const [leader, follower] = world.nodes;
-  const batchBytes = 2 * 1024 * 1024;
+  const batchBytes = 512 * 1024;
+  for (const node of world.nodes) node.wanted = 0;
   world.start(leader, follower);
   await world.load(6_000, batchBytes);
   world.requests.length = 0;
   await world.load(12_000, batchBytes);
-  const requests = world.requests.filter(({ node }) => node === follower);
-  assert.deepEqual(requests.filter(isChunk('get')), []);
-  assert.ok(requests.filter(({ name }) => name === 'archive.json').length <= 1, 'it checks the listings rarely');
-  assert.ok(follower.verifiedIndex > 0 && follower.status.lagMs <= 5_000);
+  assert.deepEqual(
+    world.requests.flatMap(({ node, kind, name }) => (node === follower ? [`${kind} ${name}`] : [])),
+    [],
+  );
+  assert.ok(follower.status.lagMs <= 5_000);
   world.fault = ({ node }) => (node === leader ? 'refused' : undefined);
   const { index } = world.commit(batchBytes);
   await world.load(10_000, batchBytes);
@@ -134,7 +182,7 @@ test('a gap is reported only if it persists, and ends when a node with the entri
   const world = await World.open(t);
   const [leader, follower] = world.nodes;
   world.start(leader);
-  await writeChunks(world, 1);
+  await world.writeChunks(1);
   await world.crash(leader);
   await world.load(2_000);
   leader.firstIndex = 4;
@@ -146,74 +194,6 @@ test('a gap is reported only if it persists, and ends when a node with the entri
   world.start(follower);
   await world.pass(15_000);
   assert.deepEqual([leader.status.failure, leader.verifiedIndex], [undefined, 5]);
-});
-
-test('a deleted chunk is uploaded again', async (t) => {
-  const world = await World.open(t);
-  const [node] = world.nodes;
-  world.start(node);
-  await writeChunks(world, 3);
-  const before = await (await world.archived()).chunk(2);
-  await rm(world.chunkPath(2));
-  await writeChunks(world, 2);
-  assert.deepEqual(await (await world.archived()).chunk(2), before);
-  assert.deepEqual([node.verifiedIndex, kinds(node)], [5, ['started', 'chunk-refilled']]);
-});
-
-test('missing chunks hold retention, but not new uploads, unless they precede the local log', async (t) => {
-  const world = await World.open(t);
-  const [node, other] = world.nodes;
-  world.start(node);
-  await writeChunks(world, 4);
-  for (const number of [2, 3]) await rm(world.chunkPath(number));
-  await writeChunks(world, 2);
-  assert.deepEqual([node.verifiedIndex, node.status.failure?.code, await chunkCount(world)], [0, 'DAMAGED', 6]);
-  other.firstIndex = 4;
-  world.start(other);
-  await world.pass(5_000);
-  assert.deepEqual([other.verifiedIndex, other.status.failure], [6, undefined]);
-});
-
-test('the older chunks of a long log are rechecked periodically', async (t) => {
-  const world = await World.open(t);
-  const [node] = world.nodes;
-  const archived = (await createArchive(world.store, IDENTITY)).partition(1);
-  const entry = world.commit();
-  for (const number of [1, 1_002]) await archived.createChunk(number, [entry]);
-  // Listings reveal only names, so the other chunks need no content.
-  for (let number = 2; number < 1_002; number++) await writeFile(world.chunkPath(number), '');
-  world.start(node);
-  await world.pass(3_000);
-  await rm(world.chunkPath(500));
-  await writeChunks(world, 1);
-  assert.equal(node.verifiedIndex, 2);
-  await world.pass(30_000);
-  await writeChunks(world, 1);
-  assert.deepEqual([node.verifiedIndex, node.status.failure?.code], [0, 'DAMAGED']);
-});
-
-test('an emptied store holds retention, and is not written to', async (t) => {
-  const world = await World.open(t);
-  const [node] = world.nodes;
-  world.start(node);
-  await writeChunks(world, 2);
-  for (const name of await readdir(world.path)) await rm(join(world.path, name), { recursive: true });
-  await world.load(10_000);
-  assert.deepEqual([node.verifiedIndex, node.status.failure?.code, await readdir(world.path)], [0, 'DAMAGED', []]);
-});
-
-test('a damaged newest chunk is reported, and uploaded again once it is deleted', async (t) => {
-  const world = await World.open(t);
-  const [node] = world.nodes;
-  world.start(node);
-  await writeChunks(world, 2);
-  await world.damageChunk(2);
-  await world.pass(5_000);
-  await writeChunks(world, 1);
-  assert.match(node.status.failure?.message ?? '', /Delete chunk 2 of partition 1/);
-  await rm(world.chunkPath(2));
-  await world.pass(10_000);
-  assert.deepEqual([node.verifiedIndex, node.status.failure, await chunkCount(world)], [3, undefined, 2]);
 });
 
 test('snapshots reach a store that is slower than their turnover, and do not delay chunks', async (t) => {

@@ -1,0 +1,111 @@
+// Whole archives that disappear: the configured one, its chunks, and those with earlier history.
+import assert from 'node:assert/strict';
+import { cp, readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { defined } from '../../../../../consensus/vocabulary/assert.ts';
+import { CHUNKS, objectName } from '../../../../../log/archive/numbered-objects.ts';
+import { emptyBase } from '../../../../../log/format/log-end.ts';
+import { IDENTITY, temporaryStore, World } from './archiver-world.ts';
+
+/** Empties a directory. Returns a function that puts its content back. */
+async function takeAway(t: TestContext, path: string): Promise<() => Promise<void>> {
+  const { path: copy } = await temporaryStore(t);
+  await cp(path, copy, { recursive: true });
+  for (const name of await readdir(path)) await rm(join(path, name), { recursive: true });
+  return () => cp(copy, path, { recursive: true });
+}
+
+test('an archive that is missing at the start is reported, not created again, and continues when it is back', async (t) => {
+  const world = await World.open(t);
+  const [node, joined] = world.nodes;
+  world.start(node);
+  await world.writeChunks(2);
+  await world.crash(node);
+  const putBack = await takeAway(t, world.path);
+  world.start(node, joined);
+  await world.load(10_000);
+  assert.deepEqual([await readdir(world.path), node.verifiedIndex, node.status.restorableOffset], [[], 0, 0]);
+  assert.match(node.failure ?? '', /^DAMAGED: the archive is missing.*this node has used/);
+  assert.match(joined.failure ?? '', /^DAMAGED: the archive is missing.*another node has used/);
+  await putBack();
+  await world.pass(15_000);
+  await world.checkChunks();
+  for (const one of [node, joined]) assert.deepEqual([one.verifiedIndex, one.status.restorableOffset, one.failure], [22, 66, undefined]);
+});
+
+test('a node without a record adopts the archive of its cluster', async (t) => {
+  const world = await World.open(t);
+  const [node] = world.nodes;
+  world.start(node);
+  await world.writeChunks(1);
+  const { recorded } = node;
+  node.recorded = [];
+  await world.restart(node);
+  await world.pass(2_000);
+  assert.deepEqual([node.recorded, recorded.map(({ starts }) => starts)], [recorded, [[0]]]);
+});
+
+test('a store that is emptied under a running node holds retention, and is not written to', async (t) => {
+  const world = await World.open(t);
+  const [node] = world.nodes;
+  world.start(node);
+  await world.writeChunks(2);
+  await world.pass(2_000);
+  await takeAway(t, world.path);
+  await world.load(10_000);
+  assert.deepEqual([node.verifiedIndex, node.status.failure?.code, await readdir(world.path)], [2, 'DAMAGED', []]);
+});
+
+test('lost chunks are not restarted from a later entry', async (t) => {
+  const world = await World.open(t);
+  const [node] = world.nodes;
+  world.start(node);
+  await world.writeChunks(2);
+  for (const one of world.nodes) Object.assign(one, { firstIndex: 2, isUp: true });
+  const putBack = await takeAway(t, join(world.path, 'partition-0001'));
+  await world.pass(2_000);
+  await world.load(10_000);
+  assert.match(node.failure ?? '', /^DAMAGED: all chunks of partition 1 are missing/);
+  await putBack();
+  await world.pass(15_000);
+  assert.deepEqual([await world.checkChunks(), node.failure], [3, undefined]);
+});
+
+for (const [kind, cluster] of Object.entries({ 'a previous archive': IDENTITY.cluster, 'the source of a restore': 'd2'.repeat(32) })) {
+  test(`${kind} stays readable, and its loss is reported until it is accepted`, async (t) => {
+    const world = await World.open(t);
+    const [node] = world.nodes;
+    await world.load(3_000);
+    const path = await world.addEarlier(t, { cluster, through: 4 });
+    for (const one of world.nodes) Object.assign(one, { firstIndex: 5, isUp: true });
+    await world.snapshot();
+    world.start(node);
+    await world.pass(8_000);
+    const history = defined(node.history, 'the history');
+    const base = { ...emptyBase(), index: 7, nextOffset: 19, digest: defined(world.log[6], 'entry 7').digest };
+    const reads = Promise.all([
+      history.read({ from: 2, to: 2, bytesMax: 1 }).then(([entry]) => entry?.index),
+      history.indexOfOffset(10),
+      history.indexOfOffset(13),
+      history.firstEntryAt({ time: 0, to: 7 }).then((entry) => entry?.index),
+    ]);
+    history.startBefore(base);
+    await world.pass(2_000);
+    assert.deepEqual([await reads, history.startBefore(base)?.index, node.failure], [[2, 4, 5, 1], 0, undefined]);
+
+    const putBack = await takeAway(t, path);
+    await world.pass(80_000);
+    assert.match(node.failure ?? '', /^UNRESTORABLE: .*up to offset 12 is not available.*archive\.json is missing/);
+    assert.equal(node.status.restorableOffset, 18);
+    await putBack();
+    await rm(join(path, objectName(CHUNKS, { partition: 1, number: 2 })));
+    await world.pass(45_000);
+    assert.match(node.failure ?? '', /^UNRESTORABLE: .*up to offset 6 is not available/);
+
+    node.lostThrough = 6;
+    await world.restart(node);
+    await world.pass(8_000);
+    assert.equal(node.failure, undefined);
+  });
+}
