@@ -29,7 +29,7 @@ import { KnownCommitted } from './peers/known-committed.ts';
 import { Outbox } from './peers/outbox.ts';
 import { ReceivedAppends } from './peers/received-appends.ts';
 import { SnapshotCompleter } from './snapshots/snapshot-completer.ts';
-import { SnapshotHandover } from './snapshots/snapshot-handover.ts';
+import { SnapshotFallback } from './snapshots/snapshot-fallback.ts';
 import { progressOf } from './snapshots/snapshot-loading.ts';
 import { SnapshotPoints } from './snapshots/snapshot-points.ts';
 import { SnapshotRestorer } from './snapshots/snapshot-restorer.ts';
@@ -62,7 +62,7 @@ export class Replica implements RunningReplica {
   readonly #reads = new LinearizableReads(PENDING_READS_MAX);
   readonly #outbox: Outbox;
   readonly #spaceGuard: SpaceGuard;
-  readonly #handover: SnapshotHandover;
+  readonly #fallback: SnapshotFallback;
   readonly #receivedAppends: ReceivedAppends;
   /** The index of the no-op entry that this node appended when it became leader. */
   #noOpIndex = 0;
@@ -103,8 +103,8 @@ export class Replica implements RunningReplica {
     const onRestored = (info: SnapshotInfo) => core.guard(() => this.#handleRestored(info));
     this.points = new SnapshotPoints(context, core, taker);
     this.leadershipTransfer = new LeadershipTransferer(context, core);
-    this.#handover = new SnapshotHandover(context, core, this.leadershipTransfer);
-    const completer = new SnapshotCompleter(context, host, this.#handover);
+    this.#fallback = new SnapshotFallback(context, core, this.leadershipTransfer);
+    const completer = new SnapshotCompleter(context, host, this.#fallback);
     this.completer = completer;
     this.restorer = new SnapshotRestorer(context, { core, ledger, reader, state, applier, taker, completer, onRestored });
     this.#spaceGuard = new SpaceGuard(context, core, this.leadershipTransfer);
@@ -198,7 +198,7 @@ export class Replica implements RunningReplica {
   }
 
   canTransferTo(node: NodeId): boolean {
-    return this.#core.leadership === 'ready' && !this.#handover.isFollowerWaiting && this.#core.raft.canTransferTo(node);
+    return this.#core.leadership === 'ready' && !this.#fallback.isFollowerWaiting && this.#core.raft.canTransferTo(node);
   }
 
   leaderHint(): { readonly leader?: NodeId } {

@@ -291,7 +291,7 @@ export const NODE_BUGS = {
   'thin-snapshot-without-keys': {
     story: 'A node whose key index was deleted starts from a thin snapshot, which has no named keys.',
     file: 'consensus/node/start.js',
-    find: 'progressOf(info).offset <= indexedThrough',
+    find: 'progressOf(info).offset <= applied.indexedThrough',
     replace: 'true',
     unit: 'unit/consensus/node/snapshots/thin-snapshots: the key index can be deleted on one node after another, in a cluster of 1 that keeps its log',
   },
@@ -320,7 +320,7 @@ export const NODE_BUGS = {
     story:
       'A restarted node lets its log be truncated below its state and key index. It serves a diverged state, and acknowledges payments that no log holds.',
     file: 'consensus/node/start.js',
-    find: 'index: await appliedIndex(storage, applied)',
+    find: 'index: await appliedIndex(storage, checked.applied)',
     replace: 'index: 0',
     unit: 'simulation/old-copies: with rolled-back disks, every response matches the node’s own log, and a node that detects a contradiction exits with an explanation',
   },

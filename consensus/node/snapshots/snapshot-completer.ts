@@ -9,13 +9,13 @@ import type { PartitionContext, ReplicaHost } from '../background/context.ts';
 import { isSnapshotInLog } from '../log/starting-log.ts';
 import { canCatchUp } from './follower-hold.ts';
 import { PacedWriter, reportFailure, SnapshotWriteError, writing } from './paced-writer.ts';
-import type { SnapshotHandover } from './snapshot-handover.ts';
+import type { SnapshotFallback } from './snapshot-fallback.ts';
 import { isCompletionDue } from './snapshot-kinds.ts';
 
 export class SnapshotCompleter {
   readonly #context: PartitionContext;
   readonly #host: ReplicaHost;
-  readonly #handover: SnapshotHandover;
+  readonly #fallback: SnapshotFallback;
   #running: Promise<void> | undefined;
   #isCancelled = false;
   /** Cancels the timer that ends the retry delay after a failure. */
@@ -27,8 +27,8 @@ export class SnapshotCompleter {
   /** The monotonic time since which the archive is known to be unrestorable. */
   #unrestorableSince: number | undefined;
 
-  constructor(context: PartitionContext, host: ReplicaHost, handover: SnapshotHandover) {
-    this.#handover = handover;
+  constructor(context: PartitionContext, host: ReplicaHost, fallback: SnapshotFallback) {
+    this.#fallback = fallback;
     this.#context = context;
     this.#host = host;
   }
@@ -81,7 +81,7 @@ export class SnapshotCompleter {
     const { snapshots, replica } = this.#context;
     const followers = replica()?.membership.followers() ?? [];
     const isWaiting = followers.some((follower) => follower.id === offer.to && canCatchUp(this.#context, follower));
-    if (isWaiting) this.#handover.handleFollowerWaiting();
+    if (isWaiting) this.#fallback.handleFollowerWaiting();
     const thin = this.#inLog(snapshots.thin.list()).find(({ index }) => index >= baseIndex);
     const complete = this.#inLog(snapshots.list()).find(({ index }) => index >= baseIndex);
     if (complete !== undefined) return { ...offer, index: complete.index, indexTerm: complete.term };
@@ -138,7 +138,7 @@ export class SnapshotCompleter {
       reportFailure(this.#context, thin.index, error);
       if (this.#isCancelled || closableTimers.isClosed) return;
       const baseIndex = this.#context.storage.base.index;
-      if (!this.#context.snapshots.list().some(({ index }) => index >= baseIndex)) this.#handover.handleNoSnapshot();
+      if (!this.#context.snapshots.list().some(({ index }) => index >= baseIndex)) this.#fallback.handleNoSnapshot();
       this.#cancelRetryDelay = timers.after(SNAPSHOT_COMPLETION_RETRY_MS, () => {
         this.#cancelRetryDelay = undefined;
       });

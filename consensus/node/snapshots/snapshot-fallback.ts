@@ -7,9 +7,9 @@ import type { LeadershipTransferer } from '../leadership/leadership-transfer.ts'
 /** A follower counts as waiting for this long after an offer. The core repeats the offer with every heartbeat. */
 const WAITING_MS = 5_000;
 /** Each transfer delays submissions briefly, so it must be infrequent if no node can write the snapshot. */
-const HANDOVER_INTERVAL_MS = 30_000;
+const TRANSFER_INTERVAL_MS = 30_000;
 
-export class SnapshotHandover {
+export class SnapshotFallback {
   readonly #context: PartitionContext;
   readonly #core: ReplicaCore;
   readonly #transferer: LeadershipTransferer;
@@ -24,7 +24,7 @@ export class SnapshotHandover {
     this.#transferer = transferer;
   }
 
-  /** While this is true, leader balancing leaves the partition alone, so that it does not undo a handover. */
+  /** While this is true, leader balancing leaves the partition alone, so that it does not undo a transfer. */
   get isFollowerWaiting(): boolean {
     return this.#context.timers.monotonic() < this.#waitingUntil;
   }
@@ -46,7 +46,7 @@ export class SnapshotHandover {
     const to = candidates[this.#attempts % candidates.length];
     if (to === undefined) return;
     this.#attempts++;
-    this.#nextAttemptAt = timers.monotonic() + HANDOVER_INTERVAL_MS;
+    this.#nextAttemptAt = timers.monotonic() + TRANSFER_INTERVAL_MS;
     this.#core.input({ kind: 'transfer', to });
   }
 }
