@@ -54,13 +54,16 @@ export async function runBundle(args: BundleArguments, context: Context): Promis
 }
 
 /**
- * `redacted` cannot recognize an archive key, which looks like a digest. If one was pasted into `archive.keyFile`, the
+ * `redacted` cannot recognize an archive key, which looks like a digest. If one was pasted into a `keyFile`, the
  * configuration and the error messages quote it as a path.
  */
 function redactorFor({ config }: Sources): (text: string) => string {
   try {
-    const [key] = /(?:[0-9a-f]{64}|[\w+/-]{43}=)$/i.exec(config().archive?.keyFile ?? '') ?? [];
-    return key === undefined ? redacted : (text) => redacted(text.replaceAll(key, REDACTED));
+    const { archive, history } = config();
+    const keys = [archive, ...(history?.archives ?? [])].flatMap(
+      (one) => /(?:[0-9a-f]{64}|[\w+/-]{43}=)$/i.exec(one?.keyFile ?? '')?.[0] ?? [],
+    );
+    return (text) => redacted(keys.reduce((rest, key) => rest.replaceAll(key, REDACTED), text));
   } catch {
     return redacted;
   }

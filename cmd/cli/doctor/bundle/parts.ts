@@ -1,10 +1,12 @@
 // The files of a debug bundle, each with its description and source. None contains transactions or keys.
+
 import { open } from 'node:fs/promises';
 import { arch, availableParallelism, release, totalmem, type, uptime } from 'node:os';
 import type { ClusterMembers, ClusterStatus } from '@ledgerline/client';
 import { takeInventory } from '../../../../log/inspect/inventory.ts';
 import { readOnlyDisk } from '../../../../log/inspect/read-only-disk.ts';
 import { VERSION } from '../../../../rpc/version.ts';
+import type { ArchiveConfig } from '../../../server/archive/archive-config.ts';
 import { CONFIG_VARIABLES } from '../../../server/config-schema.ts';
 import type { ServerConfig } from '../../../server/server-config.ts';
 import { redactedUrl } from '../../../shared/redact.ts';
@@ -87,13 +89,18 @@ function variables(env: NodeJS.ProcessEnv): unknown {
 }
 
 function redactedConfig(config: ServerConfig): ServerConfig {
-  const { tracing, archive } = config;
+  const { tracing, archive, history } = config;
   const withRedactedEndpoint = <T extends { readonly endpoint?: string | undefined }>(section: T): T =>
     section.endpoint === undefined ? section : { ...section, endpoint: redactedUrl(section.endpoint) };
+  const withRedactedSettings = <T extends Pick<ArchiveConfig, 'settings'>>(one: T): T => ({
+    ...one,
+    settings: withRedactedEndpoint(one.settings),
+  });
   return {
     ...config,
     tracing: withRedactedEndpoint(tracing),
-    ...(archive && { archive: { ...archive, settings: withRedactedEndpoint(archive.settings) } }),
+    ...(archive && { archive: withRedactedSettings(archive) }),
+    ...(history && { history: { ...history, archives: history.archives.map(withRedactedSettings) } }),
   };
 }
 
