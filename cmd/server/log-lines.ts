@@ -28,7 +28,7 @@ const PROCESS_LINES = {
   'tracing-setting-ignored': ['warn', 'an OTEL_* variable has a value that the node cannot use'],
   'tracing-recovered': ['info', 'exporting spans to the collector again'],
   'archive-started': ['info', 'connected to the archive, which holds this partition up to `offset`'],
-  'archive-failed': ['warn', 'cannot archive this partition: commits continue, and retention keeps the unarchived entries'],
+  'archive-failed': ['warn', 'the archive of this partition needs attention: commits continue, and retention keeps the unarchived entries'],
   'archive-recovered': ['info', 'archiving this partition again'],
   'archive-chunk-refilled': ['warn', 'uploaded a chunk again that was missing from the archive, or corrupt'],
   'archive-snapshot-skipped': ['warn', 'a snapshot in the archive is corrupt or in cold storage, so a restore needs another one'],

@@ -96,7 +96,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: the disk of {{ $labels.node }} is full, and the node refuses transactions"
           description: "Free space, and the node resumes automatically: docs/operating/full-disk.md."
-      # Followers only poll the archive, so the lag is that of the nodes with the highest archived offset.
+      # Followers trail the uploads, so the lag is that of the nodes with the highest archived offset.
       - alert: LedgerlineArchiveLag
         expr: >-
           max by (job, partition) (ledgerline_archive_lag_seconds
@@ -106,12 +106,23 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: the archive of partition {{ $labels.partition }} lags by {{ $value | humanizeDuration }}"
           description: "Newer transactions exist only on the nodes. Check the store: docs/operating/runbook.md, the archive lags."
+      # Only the leader audits a healthy archive. If it finds none, it reports a failure, and 0 for both offsets.
+      - alert: LedgerlineUnrestorable
+        expr: >-
+          max by (job, partition) ((ledgerline_archive_restorable_offset < ledgerline_archive_offset
+          or (ledgerline_archive_restorable_offset == 0 and ledgerline_archive_failing == 1))
+          and on (job, node, partition) ledgerline_is_leader == 1)
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.job }}: the archive can restore partition {{ $labels.partition }} only up to offset {{ $value | printf "%.0f" }}'
+          description: "`ledgerline status` shows the cause: docs/operating/runbook.md, the archive cannot be restored."
       - alert: LedgerlineArchiveFails
         expr: max by (job, node) (ledgerline_archive_failing) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.job }}: {{ $labels.node }} cannot archive, so its log grows on disk"
+          summary: "{{ $labels.job }}: {{ $labels.node }} cannot archive, or has found that archived history is missing"
           description: "`ledgerline status` shows the cause: docs/operating/runbook.md, a node cannot archive."
       - alert: LedgerlineDiskFilling
         expr: predict_linear(ledgerline_disk_free_bytes[6h], 3 * 86400) < 0

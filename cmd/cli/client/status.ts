@@ -84,13 +84,15 @@ export function statusJson(status: ClusterStatus): unknown {
 
 function partitionArchiveJson(nodes: readonly NodeStatus[]): object {
   const archive = archiveProgressOf(nodes);
-  return archive === undefined ? {} : { archive: { url: archive.url, offset: archive.offset ?? null, lagMs: archive.lagMs } };
+  if (archive === undefined) return {};
+  const { url, offset = null, restorableOffset = null, lagMs } = archive;
+  return { archive: { url, offset, restorableOffset, lagMs } };
 }
 
 function nodeArchiveJson(archive: ArchiveStatus | undefined): object {
   if (archive === undefined) return {};
-  const { offset = null, snapshotOffset = null, failure = null } = archive;
-  return { archive: { ...archive, offset, snapshotOffset, failure } };
+  const { offset = null, restorableOffset = null, snapshotOffset = null, failure = null } = archive;
+  return { archive: { ...archive, offset, restorableOffset, snapshotOffset, failure } };
 }
 
 function nodeJson(node: NodeStatus, nodes: readonly NodeStatus[]): unknown {

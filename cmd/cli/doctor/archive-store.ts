@@ -7,7 +7,7 @@ import { AccessDeniedError, StoreError } from '../../../log/archive/stores/objec
 import { checkStoreWrites, openStore, parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
 import { readDataDirectory } from '../../../log/data-directory.ts';
 import { hasCode } from '../../../log/format/errors.ts';
-import type { ArchiveSource } from '../../../log/identity/archive-source-file.ts';
+import type { ArchiveRecord, ArchiveSource } from '../../../log/identity/archive-source-file.ts';
 import { clusterIdOf } from '../../../log/identity/genesis-file.ts';
 import { readOnlyDisk } from '../../../log/inspect/read-only-disk.ts';
 import { type Finding, fail, ok, warn } from './finding.ts';
@@ -20,26 +20,60 @@ const CLUSTER_DIGITS = 12;
 type Location = Pick<ArchiveSource, 'settings' | 'keyFile'>;
 type Subject = Pick<Machine, 'config' | 'env' | 'pid'>;
 
-/** Checks the configured archive, and the one from which the node was restored. Reports nothing if there is neither. */
+/** An archive with older history. `cluster` is its owner, if the node has recorded that. */
+interface Earlier {
+  readonly location: Location;
+  readonly cluster: string | undefined;
+  readonly description: string;
+}
+
+/** Checks the configured archive and the earlier ones. Reports nothing if there is none. */
 export async function machineArchiveFindings(machine: Subject): Promise<readonly Finding[]> {
   const { archive, node } = machine.config;
   const stored = await readDataDirectory({ disk: readOnlyDisk(), path: node.data, nodeId: node.id });
   const cluster = stored?.genesisText === undefined ? undefined : clusterIdOf(stored.genesisText);
-  const source = stored?.archiveSource;
-  return [
-    ...(archive === undefined ? [] : [await ownFinding(archive, cluster, machine).catch(failureOf)]),
-    ...(source === undefined ? [] : [await sourceFinding(source, machine).catch(failureOf)]),
-  ];
+  const record = { source: stored?.archiveSource, own: stored?.ownArchives ?? [] };
+  const isRecorded = record.own.some(({ settings }) => settings.url === archive?.settings.url);
+  const found = archive === undefined ? [] : [await ownFinding(archive, { cluster, isRecorded }, machine).catch(failureOf)];
+  for (const earlier of earlierArchives(record, cluster, machine)) {
+    const finding = await earlierFinding(earlier, record.source, machine).catch(failureOf);
+    const mayBeAccepted = finding.result === 'FAIL' && Object.keys(machine.config.history?.lostThrough ?? {}).length > 0;
+    found.push(mayBeAccepted ? warn(finding.message, 'ledgerline status reports whether history.lostThrough covers this loss') : finding);
+  }
+  return found;
+}
+
+/** The archives of the record and of `history.archives`, whose settings take precedence. */
+function earlierArchives({ source, own }: ArchiveRecord, cluster: string | undefined, { config }: Subject): Earlier[] {
+  const description = 'an earlier archive of this cluster';
+  const byUrl = new Map<string, Earlier>();
+  for (const location of config.archive === undefined ? [] : own)
+    if (location.starts.some((start) => start !== null)) byUrl.set(location.settings.url, { location, cluster, description });
+  if (config.archive !== undefined) byUrl.delete(config.archive.settings.url);
+  if (source !== undefined) {
+    const restored = { cluster: source.earlier[0]?.cluster, description: 'the archive from which this node was restored' };
+    byUrl.set(source.settings.url, { location: source, ...restored });
+  }
+  for (const location of config.history?.archives ?? [])
+    byUrl.set(location.knownAs, { cluster: undefined, description, ...byUrl.get(location.knownAs), location });
+  return [...byUrl.values()];
 }
 
 /** `cluster` is the id of the node's cluster, or `undefined` before its first start. */
-async function ownFinding(location: Location, cluster: string | undefined, { config, env, pid }: Subject): Promise<Finding> {
+async function ownFinding(
+  location: Location,
+  { cluster, isRecorded }: { readonly cluster: string | undefined; readonly isRecorded: boolean },
+  { config, env, pid }: Subject,
+): Promise<Finding> {
   const key = await keyOf(location);
   const parsed = parseArchiveUrl(location.settings.url);
   const { url } = parsed;
-  if (parsed.kind === 'file' && pid === undefined && (await isMissing(parsed.path)))
+  const isAbsent = parsed.kind === 'file' && (isRecorded || pid === undefined) && (await isMissing(parsed.path));
+  const archive = isAbsent ? undefined : await inspect(location, { key, env });
+  if (archive === undefined && isRecorded)
+    return fail(`the archive is missing: this node has used one at ${url}`, `mount its volume, put it back, or see ${RUNBOOK}`);
+  if (isAbsent)
     return warn(`${url} does not exist, and the node creates it when it starts`, 'if it belongs on another volume, mount that first');
-  const archive = await inspect(location, { key, env });
   // Nothing is written to the archive of another cluster.
   if (archive === undefined || archive.identity.cluster === cluster) await checkStoreWrites(location.settings, env);
   if (archive === undefined) {
@@ -56,15 +90,30 @@ async function ownFinding(location: Location, cluster: string | undefined, { con
   return warn(`${url} is the archive of ${owner}, and this node belongs to no cluster yet`, remedy);
 }
 
-async function sourceFinding(source: ArchiveSource, { env }: Subject): Promise<Finding> {
-  const archive = await inspect(source, { key: await keyOf(source), env });
-  const { url } = source.settings;
-  if (archive !== undefined && archive.identity.cluster === source.earlier[0]?.cluster)
-    return ok(`${url} is the archive from which this node was restored${encryptionText(archive)}`);
-  return fail(`${url} no longer holds the archive from which this node was restored`, 'put it back: the earlier history is read from it');
+async function earlierFinding(earlier: Earlier, source: Location | undefined, { config, env }: Subject): Promise<Finding> {
+  const { location, cluster, description } = earlier;
+  const { url } = location.settings;
+  const archive = await inspectWithAnyKey(location, [location.keyFile, source?.keyFile, config.archive?.keyFile, undefined], env);
+  if (archive !== undefined && archive.identity.cluster === (cluster ?? archive.identity.cluster))
+    return ok(`${url} is ${description}${encryptionText(archive)}`);
+  return fail(`${url} no longer holds ${description}`, 'put it back, or name its new location in history.archives');
 }
 
-async function keyOf({ keyFile }: Location): Promise<Uint8Array | undefined> {
+/** Tries each key file in turn, as the node does. `undefined` means no encryption. */
+async function inspectWithAnyKey(location: Location, keyFiles: readonly (string | undefined)[], env: NodeJS.ProcessEnv) {
+  let failure: unknown;
+  for (const keyFile of new Set(keyFiles)) {
+    try {
+      return await inspect(location, { key: await keyOf({ keyFile }), env });
+    } catch (error) {
+      if (!hasCode(error, 'KEY')) throw error;
+      failure ??= error;
+    }
+  }
+  throw failure;
+}
+
+async function keyOf({ keyFile }: Pick<Location, 'keyFile'>): Promise<Uint8Array | undefined> {
   return keyFile === undefined ? undefined : readKeyFile(keyFile);
 }
 

@@ -26,6 +26,7 @@ const BY_TOPIC: Readonly<Record<Concern['topic'], ((message: string) => Finding)
   blocked: undefined,
   clock: undefined,
   'archive-failing': undefined,
+  'archive-unrestorable': undefined,
   'archive-lag': undefined,
   'archive-missing': undefined,
 };

@@ -135,6 +135,7 @@ function ArchiveRow({ partition }: { readonly partition: PartitionStatus }) {
   return (
     <dl class="figures cluster-figures archive-figures">
       <Fact name="Archived offset">{count(archive.offset)}</Fact>
+      <Fact name="Restorable offset">{count(archive.restorableOffset)}</Fact>
       <Fact name="Archive lag">{timeAmount(archive.lagMs)}</Fact>
       <Fact name="Archive">
         <Text value={archive.url} />

@@ -311,8 +311,8 @@ function accountMetrics(registry: Registry): (node: NodeService | undefined) => 
 }
 
 /**
- * Registers the metrics of the archive. A node without an archive has no series. Every node reports what it has
- * verified itself, so followers trail the leader.
+ * Registers the metrics of the archive. A node without an archive has no series. Every node reports what it knows,
+ * so followers trail the leader.
  */
 function archiveMetrics(registry: Registry): ArchiveMetrics {
   const { gauge, counter } = metricFactory(registry);
@@ -327,20 +327,26 @@ function archiveMetrics(registry: Registry): ArchiveMetrics {
     'Last offset that this node knows to be archived; 0 until the store has responded.',
     'partition',
   );
+  const restorable = gauge(
+    'ledgerline_archive_restorable_offset',
+    'Last offset that a restore from the archive would reach; absent while this node does not know it. The leader is the best informed.',
+    'partition',
+  );
   const failing = gauge(
     'ledgerline_archive_failing',
-    '1 from a failed attempt to archive until an attempt succeeds, else 0. Meanwhile, the log grows on disk.',
+    '1 while this node cannot archive, or finds that the archive cannot restore all history, else 0.',
     'partition',
   );
   const failures = counter('ledgerline_archive_failures_total', 'Failed attempts to archive. The node retries automatically.', 'partition');
   const uploaded = counter('ledgerline_archive_uploaded_bytes_total', 'Bytes that this node uploaded to the archive.', 'partition');
   return {
     reset() {
-      for (const metric of [lag, offset, failing, failures, uploaded]) metric.reset();
+      for (const metric of [lag, offset, restorable, failing, failures, uploaded]) metric.reset();
     },
     record(partition, status) {
       lag.set({ partition }, status.lagMs / 1000);
       offset.set({ partition }, status.offset ?? 0);
+      if (status.restorableOffset !== undefined) restorable.set({ partition }, status.restorableOffset);
       failing.set({ partition }, Number(status.failure !== undefined));
       failures.inc({ partition }, status.failures);
       uploaded.inc({ partition }, status.uploadedBytes);

@@ -6,47 +6,81 @@ import { timeAmount } from '../units.ts';
 /** Three times the lag that archiving stays within under load. The archive lag alert has the same threshold. */
 export const ARCHIVE_LAG_MS_MAX = 30_000;
 
+const INCOMPLETE = 'the archive cannot restore all history';
+
 export interface ArchiveConcern {
-  readonly topic: 'archive-failing' | 'archive-lag' | 'archive-missing';
+  readonly topic: 'archive-failing' | 'archive-unrestorable' | 'archive-lag' | 'archive-missing';
   readonly message: string;
 }
 
 /**
  * The report of the best-informed node of a partition, or `undefined` if no reachable node has an archive. Followers
- * only poll the archive, so the highest offset is the most recent. Among equal offsets the longest lag counts, because
- * a node that is cut off has not applied the transactions that are waiting.
+ * trail the uploads, so the highest offset is the most recent. Among equal offsets the longest lag counts, because
+ * a node that is cut off has not applied the transactions that are waiting. `restorableOffset` may be another node's.
  */
 export function archiveProgressOf(nodes: readonly NodeStatus[]): ArchiveStatus | undefined {
   const reports = nodes.flatMap(({ storage }) => storage?.archive ?? []);
-  return reports.sort((left, right) => (right.offset ?? -1) - (left.offset ?? -1) || right.lagMs - left.lagMs)[0];
+  const [best] = reports.sort((left, right) => (right.offset ?? -1) - (left.offset ?? -1) || right.lagMs - left.lagMs);
+  return best && { ...best, restorableOffset: restorabilityOf(nodes, best.url)?.restorableOffset };
 }
 
-/** For example, `s3://bucket/prefix   archived offset 120   lag 1.5 s`. */
-export function archiveProgressText({ url, offset, lagMs }: ArchiveStatus): string {
-  return `${url}   archived offset ${offset ?? 'unknown'}   lag ${timeAmount(lagMs)}`;
+/**
+ * The report that counts for the restorable offset of the archive at `url`. Only the leader audits a healthy archive,
+ * so it learns of a loss first. If it does not know the offset or cannot reach the store, the highest offset counts.
+ */
+function restorabilityOf(nodes: readonly NodeStatus[], url: string | undefined) {
+  const reports = nodes.flatMap(({ role, storage }) => {
+    const archive = storage?.archive;
+    if (archive?.restorableOffset === undefined || archive.url !== url) return [];
+    return [{ ...archive, restorableOffset: archive.restorableOffset, isLeader: role === 'leader' }];
+  });
+  const leader = reports.find(({ isLeader, failure }) => isLeader && failure?.code !== 'STORE');
+  return leader ?? reports.sort((left, right) => right.restorableOffset - left.restorableOffset)[0];
+}
+
+/** For example, `s3://bucket/prefix   archived offset 120   lag 1.5 s   restorable offset 120`. */
+export function archiveProgressText({ url, offset, lagMs, restorableOffset }: ArchiveStatus): string {
+  return `${url}   archived offset ${offset ?? 'unknown'}   lag ${timeAmount(lagMs)}   restorable offset ${restorableOffset ?? 'unknown'}`;
 }
 
 export function archiveConcerns(status: ClusterStatus): ArchiveConcern[] {
   return [
-    ...failures(status).map((message) => ({ topic: 'archive-failing', message }) as const),
+    ...failures(status, 'archive-failing'),
+    ...failures(status, 'archive-unrestorable'),
+    ...unreportedShortfalls(status).map((message) => ({ topic: 'archive-unrestorable', message }) as const),
     ...lags(status).map((message) => ({ topic: 'archive-lag', message }) as const),
     ...omissions(status).map((message) => ({ topic: 'archive-missing', message }) as const),
   ];
 }
 
 /** A store outage affects every node and partition, so each node reports one cause, and equal causes are merged. */
-function failures({ partitions }: ClusterStatus): string[] {
-  const failing = partitions.flatMap(({ partition, nodes }) =>
-    nodes.flatMap(({ id, storage }) => (storage?.archive?.failure === undefined ? [] : [{ id, partition, ...storage.archive.failure }])),
-  );
+function failures({ partitions }: ClusterStatus, topic: 'archive-failing' | 'archive-unrestorable'): ArchiveConcern[] {
+  const isUploading = topic === 'archive-unrestorable';
+  const failing = partitions
+    .flatMap(({ partition, nodes }) =>
+      nodes.flatMap(({ id, storage }) => (storage?.archive?.failure === undefined ? [] : [{ id, partition, ...storage.archive.failure }])),
+    )
+    .filter(({ code }) => (code === 'UNRESTORABLE') === isUploading);
   const nodesByText = new Map<string, string[]>();
   for (const id of new Set(failing.map((one) => one.id))) {
     const own = failing.filter((one) => one.id === id);
     const where = own.length === partitions.length ? '' : ` partition ${own.map(({ partition }) => partition).join(', ')}`;
-    const text = `cannot archive${where}, so the log grows on disk: ${own[0]?.message}`;
+    const summary = isUploading ? `${INCOMPLETE}${where && ` in${where}`}` : `cannot archive${where}, so the log grows on disk`;
+    const text = `${summary}: ${own[0]?.message}`;
     nodesByText.set(text, [...(nodesByText.get(text) ?? []), id]);
   }
-  return [...nodesByText].map(([text, ids]) => `${ids.join(', ')}: ${text}`);
+  return [...nodesByText].map(([text, ids]) => ({ topic, message: `${ids.join(', ')}: ${text}` }));
+}
+
+/** Only a leader reports an unrestorable archive as a failure, and one of version 0.2.0 does not. */
+function unreportedShortfalls({ partitions }: ClusterStatus): string[] {
+  return partitions.flatMap(({ partition, nodes }) => {
+    const report = restorabilityOf(nodes, archiveProgressOf(nodes)?.url);
+    if (report === undefined || report.isLeader || report.failure !== undefined || report.restorableOffset >= (report.offset ?? 0))
+      return [];
+    const reach = `a restore reaches only offset ${report.restorableOffset}`;
+    return [`${INCOMPLETE} in partition ${partition}: ${reach}. If this persists, run ledgerline snapshot now`];
+  });
 }
 
 function lags({ partitions }: ClusterStatus): string[] {

@@ -32,8 +32,9 @@ test('an archive outage and its end are visible to the operator', async (context
   };
 
   await submit();
-  await statusHas(`archive ${url}   archived offset 1   lag 0 ms`);
+  await statusHas(`archive ${url}   archived offset 1   lag 0 ms   restorable offset 1`);
   assert.deepEqual(await doctor(), ['OK', 'OK']);
+  assert.equal(await metric('restorable_offset'), 1);
   assert.ok((await metric('uploaded_bytes_total')) > 0);
 
   await rename(path, `${path}.unmounted`);
@@ -49,13 +50,13 @@ test('an archive outage and its end are visible to the operator', async (context
     const { page } = await openBrowser(inner, [gateway.http]);
     await page.goto(`${gateway.http}/#/cluster`);
     await page.locator('.health-panel').getByText('n1: cannot archive').waitFor();
-    const [offset, , location] = await page.locator('.archive-figures dd').allTextContents();
+    const [offset, , , location] = await page.locator('.archive-figures dd').allTextContents();
     assert.deepEqual([offset, location], ['1', url]);
     assert.deepEqual(await accessibilityViolations(page), []);
   });
 
   await rename(`${path}.unmounted`, path);
-  await statusHas(`archive ${url}   archived offset 2   lag 0 ms`);
+  await statusHas(`archive ${url}   archived offset 2   lag 0 ms   restorable offset 2`);
   await until('the failure is cleared', async () => (await metric('failing')) === 0, DEADLINE_MS);
   assert.equal((await run('status', '--check')).code, 0);
   assert.deepEqual(await doctor(), ['OK', 'OK']);

@@ -37,11 +37,33 @@ const ARCHIVING_NODES = [
   'ledgerline_archive_lag_seconds{node="n3"} 0',
 ];
 
+/** n1 leads. The follower n2 has lost its mount of the archive, which does not affect a restore. */
+const AUDITING_NODES = [
+  'ledgerline_is_leader{node="n1"} 1',
+  'ledgerline_archive_offset{node="n1"} 50',
+  'ledgerline_is_leader{node="n2"} 0',
+  'ledgerline_archive_offset{node="n2"} 50',
+  'ledgerline_archive_restorable_offset{node="n2"} 0',
+  'ledgerline_archive_failing{node="n2"} 1',
+];
+
+/** A leader that has never found an archive. Only its failure distinguishes a missing archive from an empty one. */
+const MISSING_ARCHIVE: Case = [
+  'ledgerline_archive_failing',
+  '0x120',
+  '0 1x119',
+  'ledgerline_is_leader 1',
+  'ledgerline_archive_offset 0',
+  'ledgerline_archive_restorable_offset 0',
+];
+
+type Case = readonly [metric: string, well: string, ill: string, ...steady: string[]];
+
 /**
  * For each alert: a metric, its per-minute values over two hours when healthy and when the alert must fire, and other
  * series with constant values.
  */
-const CASES: Readonly<Record<string, readonly [metric: string, well: string, ill: string, ...steady: string[]]>> = {
+const CASES: Readonly<Record<string, Case>> = {
   LedgerlineNoLeader: ['ledgerline_has_leader{partition="1"}', '1x120', '1 0x119'],
   LedgerlineNothingCommits: ['ledgerline_outage{why="not-acknowledged"}', '_x120', '1x120'],
   LedgerlineNodeDown: ['up{job="ledgerline"}', '1x120', '1 0x119'],
@@ -56,6 +78,7 @@ const CASES: Readonly<Record<string, readonly [metric: string, well: string, ill
   LedgerlineEndUnclear: ['ledgerline_unclear_end', '0x120', '0 1x119'],
   LedgerlineDiskFull: ['ledgerline_disk_full', '0x120', '0 1x119'],
   LedgerlineArchiveLag: ['ledgerline_archive_lag_seconds{node="n1"}', '30x120', '2 31x119', ...ARCHIVING_NODES],
+  LedgerlineUnrestorable: ['ledgerline_archive_restorable_offset{node="n1"}', '50x120', '50 20x119', ...AUDITING_NODES],
   LedgerlineArchiveFails: ['ledgerline_archive_failing{node="n1"}', '0x112 1x2 0x5', '0 1x119'],
   LedgerlineDiskFilling: ['ledgerline_disk_free_bytes', '900000-1x120', '900000-300x120'],
   LedgerlineAccountMemory: ['ledgerline_account_memory_bytes', '900x120', '900 901x119', 'ledgerline_account_memory_limit_bytes 1000'],
@@ -104,7 +127,8 @@ test('each alert has a test case', () => {
 test('each alert fires when it should, and only then', { skip: needs('promtool') }, (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'alerts-'));
   t.after(() => rmSync(directory, { recursive: true }));
-  const tests = Object.entries(CASES).flatMap(([alert, [metric, well, ill, ...steady]]) =>
+  const cases = [...Object.entries(CASES), ['LedgerlineUnrestorable', MISSING_ARCHIVE] as const];
+  const tests = cases.flatMap(([alert, [metric, well, ill, ...steady]]) =>
     [well, ill].map((values) => ({
       interval: '1m',
       // Adds the series of all fsyncs next to the bucket under test.

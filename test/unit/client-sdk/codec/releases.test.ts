@@ -14,8 +14,19 @@ import { bytes, key, maybe, record, text, transaction, uint, uint32 } from './ar
 
 const current = { ...protocol, ...submitCodec, ...tailCodec };
 const SAMPLES = { seed: 1, numRuns: 150 };
-/** This release has every field of this build, so both must accept the same messages and decode equal values. */
+/** Apart from `ADDED_FIELDS`, this release has every field of this build, so both must decode equal values. */
 const LATEST = ALL_RELEASES.at(-1) ?? '';
+const ADDED_FIELDS = ['restorableOffset'];
+
+/** Deletes the added fields from a decoded value, unless they are set, which no message of a release can cause. */
+function deleteAddedFields<T>(value: T): T {
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return value;
+  for (const [name, field] of Object.entries(value)) {
+    if (ADDED_FIELDS.includes(name) && field === undefined) Reflect.deleteProperty(value, name);
+    else deleteAddedFields(field);
+  }
+  return value;
+}
 
 /** Mostly values that pass validation, so that deeply nested messages are often valid as a whole. */
 function mostly(usual: fc.Arbitrary<unknown>, rare: fc.Arbitrary<unknown>): fc.Arbitrary<unknown> {
@@ -61,7 +72,7 @@ function compareMessage(commit: string, codecs: { readonly own: object; readonly
   for (const fields of fc.sample(messagesOf(type), SAMPLES)) {
     const input = Buffer.from(type.encode(fields).finish());
     const theirs = attempt(released, decode, input);
-    if (commit === LATEST) assert.deepEqual(attempt(own, decode, input), theirs, `${name} decodes differently`);
+    if (commit === LATEST) assert.deepEqual(deleteAddedFields(attempt(own, decode, input)), theirs, `${name} decodes differently`);
     if (theirs.error !== undefined) continue;
     const sent = call(released, encode, theirs.value);
     const resent = call(own, encode, call(own, decode, sent));

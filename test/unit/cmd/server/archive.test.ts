@@ -1,6 +1,6 @@
 // The `archive` section of the configuration, its check, and the rules for opening the archive of a restored cluster.
 import assert from 'node:assert/strict';
-import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -21,6 +21,14 @@ cluster: { initialMembers: [{ id: n1, peer: "127.0.0.1:7501", client: "127.0.0.1
 const GENESIS = { clusterId: 'c1'.repeat(32), formatVersion: 1, partitions: 1, limits: DEFAULT_CLUSTER_LIMITS, members: [] };
 
 const parse = (text: string, env: NodeJS.ProcessEnv = {}) => parseConfig(NODE + text, { file: '/etc/ledgerline/node.yaml', env });
+
+test('each YAML example of the archive page can be appended to the shipped configuration', async () => {
+  const [page, shipped] = await Promise.all(['docs/operating/archive.md', 'deploy/node.yaml'].map((file) => readFile(file, 'utf8')));
+  const examples = [...(page ?? '').matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, text]) => text);
+  const { archive, history } = parseConfig([shipped, ...examples].join(''), { file: '/etc/ledgerline/node.yaml', env: {} });
+  assert.equal(archive?.settings.url, 's3://acme-ledger/production');
+  assert.equal(history?.archives[0]?.knownAs, 's3://acme-ledger/2025');
+});
 
 async function site(t: TestContext) {
   const path = await mkdtemp(join(tmpdir(), 'ledgerline-node-archive-'));

@@ -11,7 +11,8 @@ const CURRENT: ArchiveStatus = {
   url: 's3://bucket/ledger',
   offset: 120,
   lagMs: 0,
-  snapshotOffset: undefined, restorableOffset: undefined,
+  snapshotOffset: undefined,
+  restorableOffset: 120,
   failure: undefined,
   failures: 0,
   uploadedBytes: 0,
@@ -21,12 +22,12 @@ const DENIED = { code: 'STORE', message: 'access denied. Check the credentials' 
 type Report = Partial<ArchiveStatus> | 'none' | 'unreachable';
 
 function nodeOf(report: Report, at: number): NodeStatus {
-  const node = { id: `n${at + 1}`, role: 'follower', last: 1, applied: 1, digest: 'aa' } as const;
+  const node = { id: `n${at + 1}`, role: at === 0 ? 'leader' : 'follower', last: 1, applied: 1, digest: 'aa' } as const;
   if (report === 'unreachable') return { ...node, role: 'unreachable', storage: undefined };
   return { ...node, storage: report === 'none' ? HEALTHY_STORAGE : { ...HEALTHY_STORAGE, archive: { ...CURRENT, ...report } } };
 }
 
-/** Each argument has the reports of n1, n2 and so on for one partition. */
+/** Each argument has the reports of n1, n2 and so on for one partition. n1 leads. */
 function statusOf(...partitions: Report[][]): ClusterStatus {
   const common = { leader: 'n1', term: 1, committed: 120, digestIndex: 1, joint: undefined };
   return {
@@ -47,9 +48,48 @@ test('without an archive, no output mentions one', () => {
 });
 
 test('a healthy archive takes one line, with the progress of the best-informed node', () => {
-  const status = statusOf([{ offset: 90, lagMs: 60_000 }, { lagMs: 1_500 }, { offset: undefined, lagMs: 90_000 }]);
-  assert.deepEqual(archiveLines(status), ['archive s3://bucket/ledger   archived offset 120   lag 1.5 s']);
-  assert.deepEqual(clusterArchiveFindings({ status }), [{ result: 'OK', message: 's3://bucket/ledger is current, with a lag of 1.5 s' }]);
+  const status = statusOf([
+    { offset: 90, restorableOffset: 90, lagMs: 60_000, url: 's3://bucket/old' },
+    { lagMs: 1_500 },
+    { offset: undefined, lagMs: 90_000 },
+  ]);
+  assert.deepEqual(archiveLines(status), ['archive s3://bucket/ledger   archived offset 120   lag 1.5 s   restorable offset 120']);
+  assert.deepEqual(clusterArchiveFindings({ status }), [
+    { result: 'OK', message: 's3://bucket/ledger is current, with a lag of 1.5 s (restorable offset 120)' },
+  ]);
+});
+
+test("the restorable offset is the leader's, unless it does not know it or cannot reach the store", () => {
+  const restorable = (leader: Report) =>
+    JSON.parse(JSON.stringify(statusJson(statusOf([leader, { restorableOffset: 110 }, {}])))).partitions[0].archive.restorableOffset;
+  assert.equal(restorable({ restorableOffset: 40 }), 40);
+  assert.equal(restorable({ restorableOffset: 0, failure: { code: 'DAMAGED', message: 'missing' } }), 0);
+  for (const leader of [{ restorableOffset: undefined }, { restorableOffset: 40, failure: DENIED }, 'none', 'unreachable'] as const)
+    assert.equal(restorable(leader), 120);
+});
+
+test('an unrestorable archive is not reported as a failure to upload, and hides none', () => {
+  const failure = { code: 'UNRESTORABLE', message: 'chunk 2 is missing.' };
+  assert.deepEqual(clusterArchiveFindings({ status: statusOf([{ failure }]) }), [
+    {
+      result: 'FAIL',
+      message: 'n1: the archive cannot restore all history: chunk 2 is missing',
+      remedy: 'docs/operating/runbook.md#the-archive-cannot-be-restored',
+    },
+  ]);
+  assert.deepEqual(warningsOf(statusOf([{ failure }], [{ failure: DENIED }])), [
+    'n1: cannot archive partition 2, so the log grows on disk: access denied. Check the credentials',
+    'n1: the archive cannot restore all history in partition 1: chunk 2 is missing.',
+  ]);
+});
+
+test('an unrestorable archive needs attention although the leader has version 0.2.0', () => {
+  const released = { restorableOffset: undefined };
+  assert.deepEqual(warningsOf(statusOf([released, { restorableOffset: 0 }])), [
+    'the archive cannot restore all history in partition 1: a restore reaches only offset 0. If this persists, run ledgerline snapshot now',
+  ]);
+  assert.deepEqual(warningsOf(statusOf([released, { offset: 90, restorableOffset: 90 }])), []);
+  assert.deepEqual(results(statusOf([released, released])), ['OK']);
 });
 
 test('a lag above 30 seconds needs attention, even if a node with nothing to archive reports none', () => {
@@ -93,10 +133,16 @@ test('a node without an archive is named once, and nothing is assumed about an u
 });
 
 test('a store that has not responded yet is not reported as current, and unknown values are null in JSON', () => {
-  const status = statusOf([{ offset: undefined }]);
-  assert.deepEqual(archiveLines(status), ['archive s3://bucket/ledger   archived offset unknown   lag 0 ms']);
+  const status = statusOf([{ offset: undefined, restorableOffset: undefined }]);
+  assert.deepEqual(archiveLines(status), ['archive s3://bucket/ledger   archived offset unknown   lag 0 ms   restorable offset unknown']);
   assert.deepEqual(results(status), ['WARN']);
   const [partition] = JSON.parse(JSON.stringify(statusJson(status))).partitions;
-  assert.deepEqual(partition.archive, { url: CURRENT.url, offset: null, lagMs: 0 });
-  assert.deepEqual(partition.nodes[0].storage.archive, { ...CURRENT, offset: null, snapshotOffset: null, failure: null });
+  assert.deepEqual(partition.archive, { url: CURRENT.url, offset: null, restorableOffset: null, lagMs: 0 });
+  assert.deepEqual(partition.nodes[0].storage.archive, {
+    ...CURRENT,
+    offset: null,
+    restorableOffset: null,
+    snapshotOffset: null,
+    failure: null,
+  });
 });

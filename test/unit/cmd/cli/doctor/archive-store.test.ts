@@ -1,7 +1,7 @@
 // The archive check of `ledgerline doctor --config` on real archives in a directory, and the secrets of a debug bundle.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
@@ -16,7 +16,7 @@ import { createArchive } from '../../../../../log/archive/archive.ts';
 import { openStore } from '../../../../../log/archive/stores/open-store.ts';
 import { openDataDirectory } from '../../../../../log/data-directory.ts';
 import { nodeDisk } from '../../../../../log/disk/node-disk.ts';
-import { writeArchiveSource } from '../../../../../log/identity/archive-source-file.ts';
+import { writeArchiveRecord, writeArchiveSource } from '../../../../../log/identity/archive-source-file.ts';
 import { clusterIdOf } from '../../../../../log/identity/genesis-file.ts';
 import { commandInProcess, temporaryDirectory } from '../../../../support/processes.ts';
 
@@ -32,8 +32,8 @@ async function nodeIn(context: TestContext) {
   const initialMembers = await freePorts(2).then(([client, peer]) => [
     { id: 'n1', client: `127.0.0.1:${client}`, peer: `127.0.0.1:${peer}` },
   ]);
-  const configure = (archive: object | undefined) =>
-    writeFile(file, stringify({ node: { id: 'n1', data }, cluster: { initialMembers }, archive }));
+  const configure = (archive: object | undefined, history?: object) =>
+    writeFile(file, stringify({ node: { id: 'n1', data }, cluster: { initialMembers }, archive, history }));
   return {
     directory,
     file,
@@ -57,8 +57,8 @@ async function nodeIn(context: TestContext) {
       await createArchive(store, { cluster, partitions: 1, limits: DEFAULT_CLUSTER_LIMITS, earlier: [] }, { key });
       store.close();
     },
-    async check(archive: object | undefined, pid?: number) {
-      await configure(archive);
+    async check(archive: object | undefined, { pid, history }: { readonly pid?: number; readonly history?: object } = {}) {
+      await configure(archive, history);
       const found = await machineArchiveFindings({ config: await loadConfig(file, {}), env: {}, pid });
       return found.map(({ result, message }) => `${result} ${message.replaceAll(url, 'URL')}`).join('\n');
     },
@@ -69,12 +69,43 @@ test('a missing archive is expected only before the node starts, and the check c
   const { directory, path, url, check } = await nodeIn(context);
   assert.equal(await check(undefined), '');
   assert.equal(await check({ url }), 'WARN URL does not exist, and the node creates it when it starts');
-  assert.match(await check({ url }, process.pid), /^FAIL .*does not exist/);
+  assert.match(await check({ url }, { pid: process.pid }), /^FAIL .*does not exist/);
   assert.deepEqual(await readdir(directory), ['node.yaml']);
   await mkdir(path);
   assert.equal(await check({ url }), 'OK URL is reachable, and holds no archive yet');
-  assert.equal(await check({ url }, process.pid), 'WARN URL holds no archive, although the node is running');
+  assert.equal(await check({ url }, { pid: process.pid }), 'WARN URL holds no archive, although the node is running');
   assert.deepEqual(await readdir(path), []);
+});
+
+test('a recorded archive that is missing fails the check, whether or not the node runs', async (context) => {
+  const { data, path, url, check, archiveOf, bootstrap } = await nodeIn(context);
+  await bootstrap();
+  await writeArchiveRecord(nodeDisk(), data, { source: undefined, own: [{ settings: { url }, starts: [0] }] });
+  const missing = 'FAIL the archive is missing: this node has used one at URL';
+  assert.deepEqual([await check({ url }), await check({ url }, { pid: process.pid })], [missing, missing]);
+  await mkdir(path);
+  assert.deepEqual([await check({ url }), await check({ url }, { pid: process.pid })], [missing, missing]);
+  assert.deepEqual(await readdir(path), []);
+  await archiveOf(OWN);
+  assert.equal(await check({ url }), 'OK URL is the archive of this cluster');
+});
+
+test('a previous archive is checked where the record or the history section locates it', async (context) => {
+  const { directory, data, path, url, check, archiveOf, bootstrap } = await nodeIn(context);
+  const [key, keyFile] = [randomBytes(32), join(directory, 'archive.key')];
+  await writeFile(keyFile, key.toString('hex'));
+  await bootstrap();
+  await archiveOf(OWN, key);
+  await writeArchiveRecord(nodeDisk(), data, { source: undefined, own: [{ settings: { url }, keyFile, starts: [0] }] });
+  const previous = async (history: object) => (await check({ url: `${url}-new`, keyFile }, { history })).split('\n').slice(1);
+  assert.deepEqual(await previous({}), ['OK URL is an earlier archive of this cluster, and the key fits']);
+  await rename(path, `${path}-moved`);
+  await mkdir(path);
+  assert.deepEqual(await previous({}), ['FAIL URL no longer holds an earlier archive of this cluster']);
+  assert.deepEqual(await previous({ lostThrough: { 1: 5 } }), ['WARN URL no longer holds an earlier archive of this cluster']);
+  assert.deepEqual(await previous({ archives: [{ url: `${url}-moved`, movedFrom: url }] }), [
+    'OK URL-moved is an earlier archive of this cluster, and the key fits',
+  ]);
 });
 
 test("the archive must be this cluster's", async (context) => {
@@ -105,13 +136,17 @@ test('a key that is wrong, missing or malformed fails the check', async (context
 });
 
 test('the archive from which a node was restored is checked without being configured', async (context) => {
-  const { data, url, check, archiveOf, bootstrap } = await nodeIn(context);
+  const { data, path, url, check, archiveOf, bootstrap } = await nodeIn(context);
   await bootstrap();
   await writeArchiveSource(nodeDisk(), data, { settings: { url }, earlier: [{ url, cluster: OTHER, through: [], restoredOffsets: [] }] });
   await archiveOf(OTHER);
   assert.equal(await check(undefined), 'OK URL is the archive from which this node was restored');
   await archiveOf(OWN);
   assert.equal(await check(undefined), 'FAIL URL no longer holds the archive from which this node was restored');
+  await archiveOf(OTHER);
+  await rename(path, `${path}-moved`);
+  const history = { archives: [{ url: `${url}-moved`, movedFrom: url }] };
+  assert.equal(await check(undefined, { history }), 'OK URL-moved is the archive from which this node was restored');
 });
 
 test('a debug bundle contains neither credentials nor the key, even if the key was given instead of its path', async (context) => {
@@ -119,8 +154,13 @@ test('a debug bundle contains neither credentials nor the key, even if the key w
   const key = randomBytes(32).toString('hex');
   await writeFile(join(directory, 'archive.key'), key);
   const env = { AWS_ACCESS_KEY_ID: 'planted-id', AWS_SECRET_ACCESS_KEY: 'planted-secret', AWS_SESSION_TOKEN: 'planted-token' };
-  for (const [at, keyFile] of ['archive.key', key].entries()) {
-    await configure({ url, keyFile, endpoint: 'http://127.0.0.1/planted-path?planted-query' });
+  const endpoint = 'http://127.0.0.1/planted-path?planted-query';
+  const keyFiles = [
+    ['archive.key', key],
+    [key, 'archive.key'],
+  ];
+  for (const [at, [keyFile, earlierKeyFile]] of keyFiles.entries()) {
+    await configure({ url, keyFile, endpoint }, { archives: [{ url: `${url}-old`, keyFile: earlierKeyFile, endpoint }] });
     const out = join(directory, `${at}.tar.gz`);
     const { code, err } = await commandInProcess(['debug', 'bundle', '--config', file, '--out', out, '--timeout', '100ms'], { env });
     assert.equal(code, 0, err);

@@ -58,7 +58,7 @@ test('the archive has metrics only while it is configured, and repeated scrapes 
   const archive = {
     url: 's3://b',
     offset: 7,
-    restorableOffset: 7,
+    restorableOffset: 6,
     lagMs: 1_500,
     snapshotOffset: 5,
     failure,
@@ -70,11 +70,12 @@ test('the archive has metrics only while it is configured, and repeated scrapes 
   assert.deepEqual(await archiveLines(), [
     'ledgerline_archive_lag_seconds{partition="1",node="n1"} 1.5',
     'ledgerline_archive_offset{partition="1",node="n1"} 7',
+    'ledgerline_archive_restorable_offset{partition="1",node="n1"} 6',
     'ledgerline_archive_failing{partition="1",node="n1"} 1',
     'ledgerline_archive_failures_total{partition="1",node="n1"} 3',
     'ledgerline_archive_uploaded_bytes_total{partition="1",node="n1"} 4096',
   ]);
-  partition.storage = { ...partition.storage, archive: { ...archive, offset: undefined, failure: undefined } };
+  partition.storage = { ...partition.storage, archive: { ...archive, offset: undefined, restorableOffset: undefined, failure: undefined } };
   assert.deepEqual((await archiveLines()).slice(1, 3), [
     'ledgerline_archive_offset{partition="1",node="n1"} 0',
     'ledgerline_archive_failing{partition="1",node="n1"} 0',
