@@ -57,7 +57,7 @@ export interface VerifiedRange {
   readonly end: ChunkEnd;
 }
 
-/** What a node tells its peers about the archive. See `ArchiveReport` in peer.proto. */
+/** What a node reports to its peers about the archive. See `ArchiveReport` in peer.proto. */
 export interface ArchiveReport {
   readonly url: string;
   readonly knownUrls: readonly string[];
