@@ -8,9 +8,19 @@ import { type ArchivePlan, type Plan, SUDDEN_FAULTS, type SuddenFault } from './
 /**
  * `beyond` causes more corruption than the fault model allows. `members` is a membership change by the operator.
  * `lost-disk` destroys a member's disk. In a history with an archive, `store-outage` disturbs the object store,
- * `lost-keys` deletes a key index, and `archive-start` restarts all nodes with the archive in their configuration.
+ * `store-damage` makes it lose data, `lost-keys` deletes a key index, and `archive-start` restarts all nodes with the
+ * archive in their configuration.
  */
-export type ActionKind = SuddenFault | 'every-copy' | 'beyond' | 'members' | 'lost-disk' | 'store-outage' | 'lost-keys' | 'archive-start';
+export type ActionKind =
+  | SuddenFault
+  | 'every-copy'
+  | 'beyond'
+  | 'members'
+  | 'lost-disk'
+  | 'store-outage'
+  | 'store-damage'
+  | 'lost-keys'
+  | 'archive-start';
 
 export interface PlannedAction {
   /** Simulated milliseconds since the faults began. */
@@ -38,6 +48,8 @@ const EVERY_COPY_MS = 3000;
 /** The mean intervals between outages of the object store, and between attempts to delete a key index. */
 const STORE_OUTAGE_MS = 6000;
 const LOST_KEYS_MS = 4000;
+/** The mean interval between attempts to make the object store lose data. */
+const STORE_DAMAGE_MS = 5000;
 
 /** Plans the actions of a fault phase of `ms` milliseconds. */
 export function planActions(options: {
@@ -58,11 +70,12 @@ export function planActions(options: {
   return [...faults, ...exceeding, ...members, ...lost, ...copies, ...archive].sort((left, right) => left.at - right.at);
 }
 
-function archiveActions({ hasOutages, losesKeys, startsAtMs }: ArchivePlan, ms: number, random: Random): PlannedAction[] {
+function archiveActions({ hasOutages, damage, losesKeys, startsAtMs }: ArchivePlan, ms: number, random: Random): PlannedAction[] {
   return [
     ...(hasOutages ? spread(ms, STORE_OUTAGE_MS, random.fork('store-outage'), () => 'store-outage') : []),
     ...(losesKeys ? spread(ms, LOST_KEYS_MS, random.fork('lost-keys'), () => 'lost-keys') : []),
     ...(startsAtMs === undefined ? [] : [{ at: startsAtMs, fault: 'archive-start' as const, node: undefined, seed: random.next() }]),
+    ...(damage.length > 0 ? spread(ms, STORE_DAMAGE_MS, random.fork('store-damage'), () => 'store-damage') : []),
   ];
 }
 

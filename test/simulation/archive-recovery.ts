@@ -1,8 +1,10 @@
 // The final checks of a history with an archive, after all faults are healed: the archive catches up, every log returns
 // to its retention bound, a node recovers from the loss of its key index, and every node knows every named key.
+// An archive that has lost data for good cannot catch up, so only archive-audit.ts and the last check apply to it.
 import type { Random } from '../../cmd/shared/random.ts';
 import type { PartitionService } from '../../consensus/ports/service.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
+import { checkAbsenceIsReported, checkAudited } from './archive-audit.ts';
 import { type CommittedTransaction, printable } from './committed-log.ts';
 import { agrees } from './comparison.ts';
 import type { SimNode } from './sim-node.ts';
@@ -19,13 +21,17 @@ const MISSED_SNAPSHOTS = 4;
 const RETRY_MS = 50;
 const NAMED = 'named:';
 
-/** Returns false if entries were lost before they were archived, so that an operator must start a new archive. */
+/** Returns whether the archive is in order. Otherwise it has lost entries or objects, and needs an operator. */
 export async function checkArchive(world: World, members: readonly SimNode[], random: Random): Promise<boolean> {
-  if (world.cluster.archive?.isConfigured !== true) return true;
+  const store = world.cluster.archive;
+  if (store?.isConfigured !== true) return true;
   let isWhole = true;
+  await checkAbsenceIsReported(world, store, members);
   for (const partition of world.partitions) {
     await writeUntilSnapshot(world, partition, members);
-    if (await checkCatchUp(world, partition, members)) await checkRetention(world, partition, members);
+    const isInOrder = await checkAudited(world, partition, members);
+    const isExcused = !isInOrder && store.checkers.get(partition.number)?.isDamaged === true;
+    if (!isExcused && (await checkCatchUp(world, partition, members))) await checkRetention(world, partition, members);
     else isWhole = false;
   }
   if (isWhole && world.plan.archive?.losesKeys === true) {
@@ -69,7 +75,7 @@ async function checkCatchUp(world: World, partition: SimPartition, members: read
   const isLost = (index: number) =>
     storages().every(({ firstIndex, damage }) => index < firstIndex || damage.some(({ from, to }) => from <= index && index <= to));
   const hasGap = () => archive.lastIndex > 0 && isLost(archive.lastIndex + 1);
-  const isArchived = () => archive.chunks.at(-1)?.last.nextOffset === checker.committed.lastOffset + 1;
+  const isArchived = () => archive.objects.newest?.chunk.last.nextOffset === checker.committed.lastOffset + 1;
   await wait(
     world,
     () => agrees(world, partition, members) && (isArchived() || hasGap()),

@@ -1,5 +1,6 @@
 // The final checks, after all faults are healed: all nodes agree, each serves the whole log and the whole state, and
 // that log determines the outcome of every client attempt.
+import { ArchiveUnavailableError } from '../../consensus/ports/archive.ts';
 import { type IntendedSet, type Membership, membershipTextOf } from '../../consensus/ports/membership.ts';
 import type { PartitionService, StateQuery } from '../../consensus/ports/service.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
@@ -58,12 +59,19 @@ function isForgotten({ knownOthers }: SimNode, members: readonly NodeId[]): bool
   return knownOthers.filter((id) => members.includes(id)).length < enough;
 }
 
+export interface ComparisonOptions {
+  readonly msMax: number;
+  /** If it is false, a node may fail to serve the entries before its local log. Default: true. */
+  readonly isArchiveWhole?: boolean;
+}
+
 /** Checks that each node serves the whole log within `msMax`, and that this log is consistent with every attempt. */
-export async function compareAll(world: World, nodes: readonly SimNode[], msMax: number): Promise<void> {
+export async function compareAll(world: World, nodes: readonly SimNode[], options: ComparisonOptions): Promise<void> {
+  const { msMax } = options;
   for (const { number, checker, oracle } of world.partitions) {
     for (const { id } of nodes) {
       let done = false;
-      compareNode(world, { id, partition: number, checker, msMax }).then(
+      compareNode(world, { id, partition: number, checker, ...options }).then(
         () => {
           done = true;
         },
@@ -80,11 +88,10 @@ export async function compareAll(world: World, nodes: readonly SimNode[], msMax:
   }
 }
 
-interface Compared {
+interface Compared extends ComparisonOptions {
   readonly id: NodeId;
   readonly partition: number;
   readonly checker: PartitionChecker;
-  readonly msMax: number;
 }
 
 async function compareNode(world: World, compared: Compared): Promise<void> {
@@ -94,7 +101,11 @@ async function compareNode(world: World, compared: Compared): Promise<void> {
   const { committed } = checker;
   for (let next = 1; next <= committed.lastOffset; ) {
     next = Math.max(next, service.firstOffset(), offsetAfterLost(world, compared));
-    const entries = await service.readApplied({ fromOffset: next, bytesMax: 64 * 1024 });
+    const entries = await service.readApplied({ fromOffset: next, bytesMax: 64 * 1024 }).catch((error: unknown) => {
+      if (compared.isArchiveWhole !== false || !(error instanceof ArchiveUnavailableError)) throw error;
+      next = Math.max(next, service.logBase().nextOffset);
+      return [];
+    });
     // The entry is corrupt and being repaired, or it has just been compacted.
     if (entries.length === 0) await world.sleep(REPAIR_MS);
     for (const entry of entries) {

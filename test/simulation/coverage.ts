@@ -5,6 +5,7 @@ import type { Message } from '../../consensus/vocabulary/messages.ts';
 import type { Role } from '../../consensus/vocabulary/types.ts';
 import { REASONS } from '../support/account-model.ts';
 import { LASTING_FAULTS, SUDDEN_FAULTS } from './plan.ts';
+import { DAMAGE_KINDS } from './store-damage.ts';
 
 type MessageKind = Message['kind'];
 
@@ -261,10 +262,17 @@ export const MUST_HAPPEN_TO_THIN_LOGS: readonly string[] = [
 export const MUST_HAPPEN_TO_ARCHIVES: readonly string[] = [
   ...MUST_HAPPEN_TO_THIN_LOGS,
   ...[...SUDDEN_FAULTS, 'archive-start', 'lost-disk', 'lost-keys', 'store-outage'].map((fault) => `fault: ${fault}`),
+  ...DAMAGE_KINDS.map((kind) => `store: ${kind}`),
+  'archive: an absent store is reported',
+  'archive: in order after damage',
+  'archive: needs an operator after damage',
   'archive: keys rebuilt',
   'archive: keys rebuilt while a peer is down',
   'archive: starts after entry 1',
+  'archiver: chunk-refilled',
+  'archiver: failed, DAMAGED',
   'archiver: failed, STORE',
+  'archiver: failed, UNRESTORABLE',
   'members: a new node begins with a snapshot',
 ];
 

@@ -13,6 +13,7 @@ import type { Plan } from './plan.ts';
 import type { Rot } from './rot.ts';
 import type { Scheduler } from './scheduler.ts';
 import type { SimNode } from './sim-node.ts';
+import { damageStore } from './store-damage.ts';
 import type { Trace } from './trace.ts';
 
 /** The maximum duration of a long outage. */
@@ -63,7 +64,7 @@ export class Faults {
   /** Stops injecting faults. Nodes restart immediately from now on, except those in `away`. */
   end(away: readonly SimNode[]): void {
     this.#active = false;
-    this.#options.cluster.archive?.outages.clear();
+    this.#options.cluster.archive?.heal();
     this.#away.clear();
     for (const node of away) this.#away.add(node);
   }
@@ -103,6 +104,7 @@ export class Faults {
     else if (fault === 'wiped-store') this.#wipe(node, random);
     else if (fault === 'lost-keys') this.#loseKeys(node, random);
     else if (fault === 'store-outage') this.#disturbStore(node, random);
+    else if (fault === 'store-damage') this.#damageStore(node, random);
     else if (fault === 'archive-start') this.#startArchive(random);
     else if (fault === 'members') {
       if (this.#active) this.#options.operator?.act(random);
@@ -189,6 +191,18 @@ export class Faults {
     trace.add(scheduler.now, 'store-outage', outage.kind, outage.node ?? 'all');
     cluster.archive?.outages.add(outage);
     scheduler.after(random.exponential(STORE_OUTAGE_MS), () => cluster.archive?.outages.delete(outage));
+  }
+
+  /** Often also restarts one node or all, which then know only what they have recorded. */
+  #damageStore(node: SimNode, random: Random): void {
+    const { cluster, plan, scheduler, trace, coverage } = this.#options;
+    if (cluster.archive?.isConfigured !== true || plan.archive === undefined) return;
+    const kind = random.pick(plan.archive.damage);
+    const what = damageStore(kind, { store: cluster.archive, node: node.id, scheduler, random });
+    if (what === undefined) return;
+    coverage.hit(`store: ${kind}`);
+    trace.add(scheduler.now, 'store-damage', kind, what);
+    for (const each of random.pick([[], [], [node], cluster.nodes])) this.#crashAs('kill', each, random);
   }
 
   #startArchive(random: Random): void {

@@ -7,14 +7,15 @@ import type { PeerRequests } from '../../consensus/ports/peer-requests.ts';
 import type { Timers } from '../../consensus/ports/timers.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import type { Genesis, NodeId } from '../../consensus/vocabulary/types.ts';
-import { KnownArchives } from '../../log/archive/known-archives.ts';
+import type { Archive } from '../../log/archive/archive-types.ts';
+import { compactionOf, KnownArchives } from '../../log/archive/known-archives.ts';
 import { ArchiveHistory } from '../../log/archive/read/archive-history.ts';
 import { ChunkCache } from '../../log/archive/read/chunk-cache.ts';
 import type { ArchiverEvent } from '../../log/archive/write/archiver-parts.ts';
 import { PartitionArchiver } from '../../log/archive/write/partition-archiver.ts';
 import { openSnapshotFile } from '../../log/archive/write/snapshot-file.ts';
-import { partitionName } from '../../log/data-directory.ts';
-import { ARCHIVE_URL, type ArchiveStore } from './archive-store.ts';
+import { type DataDirectory, partitionName } from '../../log/data-directory.ts';
+import { ARCHIVE_URL, type ArchiveStore, type StoreConnection } from './archive-store.ts';
 import type { SimProcess } from './process.ts';
 import type { SimNodeOptions } from './sim-node-options.ts';
 
@@ -30,7 +31,9 @@ export interface NodeArchiveOptions extends Pick<SimNodeOptions, 'id' | 'plan' |
   readonly timers: Timers;
   readonly peerRequests: PeerRequests;
   readonly disk: Disk;
-  /** The data directory. */
+  readonly directory: Pick<DataDirectory, 'ownArchives' | 'saveOwnArchives'>;
+  readonly incarnation: string;
+  /** The path of the data directory. */
   readonly path: string;
 }
 
@@ -39,19 +42,31 @@ export class NodeArchive {
   readonly #cache: ChunkCache;
   readonly #known: KnownArchives;
   readonly #archivers = new Map<number, PartitionArchiver>();
+  readonly #connection: StoreConnection;
+  /** The partitions share one attempt, and a failed one is not remembered. */
+  #writable: Promise<Archive> | undefined;
   #node: Node | undefined;
 
   constructor(options: NodeArchiveOptions) {
     this.#options = options;
-    const current = { settings: { url: ARCHIVE_URL } };
-    this.#known = new KnownArchives({ current, partitions: options.genesis.partitions, recorded: [], save: async () => undefined });
+    const { id, store, process, genesis, directory, incarnation } = options;
+    this.#connection = store.connect(id, process, genesis);
+    this.#known = new KnownArchives({
+      current: { settings: { url: ARCHIVE_URL } },
+      partitions: genesis.partitions,
+      recorded: directory.ownArchives,
+      save: async (archives) => {
+        await directory.saveOwnArchives(archives);
+        store.records.set(incarnation, archives[0]?.starts ?? []);
+      },
+    });
     this.#cache = new ChunkCache({ bytesMax: CACHE_BYTES, now: () => options.timers.monotonic() });
   }
 
   /** See `NodeOptions.archiveOf`. */
   readonly archiveOf = (partition: number): PartitionArchive => {
-    const { id, store, process, genesis, timers, plan, disk, path, peerRequests } = this.#options;
-    const open = () => store.open(id, process, genesis);
+    const { id, genesis, timers, plan, disk, path, peerRequests } = this.#options;
+    const { open } = this.#connection;
     const cluster = genesis.clusterId;
     const history = new ArchiveHistory({ partition, cluster, cache: this.#cache, openOwn: open, earlier: [], openEarlier: open });
     const progress = new PartitionArchiver({
@@ -59,7 +74,13 @@ export class NodeArchive {
       url: ARCHIVE_URL,
       timers,
       segmentBytes: plan.segmentBytes,
-      open,
+      open: () => {
+        this.#writable ??= this.#openOrCreate().catch((error: unknown) => {
+          this.#writable = undefined;
+          throw error;
+        });
+        return this.#writable;
+      },
       openSnapshot: (info) => openSnapshotFile(disk, `${path}/${partitionName(partition)}`, info),
       history,
       record: this.#known.partition(partition),
@@ -94,6 +115,26 @@ export class NodeArchive {
     await Promise.all(archivers.map((archiver) => archiver.close()));
   }
 
+  /** A node that has no record and reaches no peer with one cannot tell an absent archive from a new location. */
+  #openOrCreate(): Promise<Archive> {
+    const { id, store, incarnation, peerRequests, coverage, report } = this.#options;
+    let isKnown = store.records.has(incarnation);
+    return this.#known.openOrCreate({
+      open: this.#connection.open,
+      create: () =>
+        this.#connection.create(() => {
+          if (isKnown) report('second-archive', `${id} creates a second archive, although it or a peer has recorded the first`);
+          else coverage.hit('archive: a node cannot know that the store is absent');
+        }),
+      askPeers: async () => {
+        const answers = await Promise.all(this.#others().map((node) => peerRequests.logEnd(node, 1).catch(() => undefined)));
+        isKnown ||= answers.some((answer) => answer?.archive?.knownUrls.includes(ARCHIVE_URL));
+        return answers;
+      },
+      compaction: () => compactionOf([...this.#archivers.keys()].map((number) => defined(this.#node?.partition(number), 'a partition'))),
+    });
+  }
+
   #others(): NodeId[] {
     return (this.#node?.members().members ?? []).map(({ id }) => id).filter((id) => id !== this.#options.id);
   }
@@ -102,7 +143,7 @@ export class NodeArchive {
     const { id, process, trace, coverage, report } = this.#options;
     const what = event.kind === 'failed' ? `failed, ${event.error.code}` : event.kind;
     coverage.hit(`archiver: ${what}`);
-    trace.add(process.scheduler.now, id, `archiver ${what}`, partition);
+    trace.add(process.scheduler.now, id, `archiver ${what}`, partition, event.kind === 'failed' ? event.error.message : undefined);
     if (event.kind === 'failed' && event.error.code === 'OTHER_HISTORY') report('archive', `${id}: ${event.error.message}`);
   }
 }

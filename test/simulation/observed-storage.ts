@@ -153,7 +153,7 @@ export class ObservedStorage implements PartitionStorage {
     if (base.index === before) return;
     coverage.hit('log: compacted');
     snapshotChecker.compacted(node, { base, snapshots: kept, damage, hasArchive: archiveChecker !== undefined });
-    archiveChecker?.compacted(node, { baseIndex: base.index, complete: kept.filter(({ isThin }) => !isThin) });
+    archiveChecker?.compacted(node, { from: before + 1, to: base.index, complete: kept.filter(({ isThin }) => !isThin) });
     checker.compacted(node, base);
   }
 

@@ -4,6 +4,7 @@
 import type { Random } from '../../cmd/shared/random.ts';
 import type { StorageOptions } from '../../consensus/ports/storage-options.ts';
 import type { ClusterLimits } from '../../consensus/vocabulary/types.ts';
+import { DAMAGE_KINDS, type DamageKind } from './store-damage.ts';
 
 /** Faults that last for the whole fault phase. */
 export const LASTING_FAULTS = ['loss', 'duplication', 'straggling', 'slow-network', 'clocks', 'client-loss', 'garbage-tail'] as const;
@@ -99,6 +100,8 @@ export interface ArchivePlan {
   /** The additional time to fetch a snapshot from a peer, as if it were large. The leader holds its log meanwhile. */
   readonly snapshotFetchMs: number;
   readonly hasOutages: boolean;
+  /** The ways in which the store loses data. Usually none. */
+  readonly damage: readonly DamageKind[];
   /** Whether nodes lose their key indexes on a schedule of its own, in addition to `wiped-store`. */
   readonly losesKeys: boolean;
   /** When the nodes are restarted with the archive. If absent, they have it from the start. */
@@ -132,6 +135,9 @@ export function planOf(seed: number, random: Random): Plan {
   return archive === undefined ? plan : withArchive(plan, archive);
 }
 
+/** The fraction of seeds with an archive whose store loses data. */
+const DAMAGE_SHARE = 0.5;
+
 /** Many named keys and frequent snapshots make the snapshots thin within seconds. */
 function withArchive(plan: Plan, random: Random): Plan {
   const retention = random.pick<StorageOptions['retention']>([
@@ -161,6 +167,8 @@ function withArchive(plan: Plan, random: Random): Plan {
       losesKeys: random.chance(0.6),
       ...(startsLate && { startsAtMs: random.integer(5000, 16_000) }),
       snapshotFetchMs: random.pick([0, 800, 1500]),
+      // A client retries a reversal for ever if the archive has lost its target.
+      damage: random.chance(DAMAGE_SHARE) && !plan.hasAccounts ? random.shuffle(DAMAGE_KINDS).slice(0, random.integer(1, 4)) : [],
     },
   };
 }

@@ -308,7 +308,10 @@ export class SimNode {
       snapshotFetchMs: plan.archive?.snapshotFetchMs ?? 0,
     });
     const store = this.#options.archive?.isConfigured === true ? this.#options.archive : undefined;
-    const archive = store && new NodeArchive({ ...this.#options, ...runs, store, process, genesis, peerRequests, path: DATA });
+    // In format 1, the record of archives is kept with the state, which is not on the simulated disk.
+    if (store !== undefined) await directory.raiseFormat();
+    const data = { directory, incarnation: this.incarnation, path: DATA };
+    const archive = store && new NodeArchive({ ...this.#options, ...runs, ...data, store, process, genesis, peerRequests });
     const indexedThrough = (partition: number) => (store && !plan.hasKeyRuns ? this.#keys.partition(partition).appliedOffset : undefined);
     const files = new ObservedFiles({ ...this.#options, directory, disk: this.disk, hasArchive: store !== undefined, indexedThrough });
     /** Damaged ranges that the driver knows of. */

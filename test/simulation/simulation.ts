@@ -176,11 +176,12 @@ class Simulation {
     else await this.#checkRecovery();
     if (world.violation === undefined && !beyond && !this.#isGivenUp) await this.#checkProgressWithFullDisk();
     if (world.violation === undefined && !beyond && !this.#isGivenUp) world.checkTimes();
-    if (world.violation === undefined && !beyond && !this.#isGivenUp)
-      this.#isGivenUp = !(await checkArchive(world, this.#members(), new Random(seed).fork('archive-recovery')));
+    const isChecked = world.violation === undefined && !beyond && !this.#isGivenUp;
+    const isArchiveWhole = isChecked && (await checkArchive(world, this.#members(), new Random(seed).fork('archive-recovery')));
     if (world.violation === undefined && !beyond) world.checkSnapshots();
     const readingMs = plan.archive === undefined ? HEALING_MS : ARCHIVE_READING_MS;
-    if (world.violation === undefined && !beyond && !this.#isGivenUp) await compareAll(world, this.#members(), readingMs);
+    if (world.violation === undefined && !beyond && !this.#isGivenUp)
+      await compareAll(world, this.#members(), { msMax: readingMs, isArchiveWhole });
     const cpu = process.cpuUsage(cpuBefore);
     const last = world.partitions.map(({ checker }) => checker.committed.lastOffset);
     return {

@@ -37,6 +37,10 @@ export type ViolationKind =
   | 'retention'
   /** The archive differs from the committed log, or does not catch up with it. */
   | 'archive'
+  /** A loss in the archive is neither repaired nor reported, or a node reports a wrong restorable offset. */
+  | 'archive-audit'
+  /** A node created an archive where the cluster is known to have one. */
+  | 'second-archive'
   /** An outcome in the log, a node's accounts or a read of them differs from the model, or money is not conserved. */
   | 'accounts'
   /** A hold expired early, or did not expire on a healthy cluster. */

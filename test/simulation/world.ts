@@ -93,7 +93,7 @@ export class World {
       const committed = new CommittedLog(plan.limits, memberships, this.report, accounts, time);
       checkers.set(partition, new PartitionChecker({ nodes: [...ids, ...spares], committed, report: this.report }));
       snapshotCheckers.set(partition, new SnapshotChecker({ committed, report: this.report }));
-      archiveCheckers.set(partition, new ArchiveChecker({ committed, report: this.report, coverage }));
+      archiveCheckers.set(partition, new ArchiveChecker({ committed, scheduler, report: this.report, coverage }));
     }
     const archive =
       plan.archive &&
