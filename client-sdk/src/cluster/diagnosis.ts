@@ -14,7 +14,7 @@ export interface Diagnosis {
 const UNTRUSTED_HINT = 'check the certificate of that node, `tls.ca` of this client, and the clocks of both';
 const OVERLOAD_HINT = 'the node is running, but cannot serve this read now: try again later, or correct the cause in the message';
 const FORMING_HINT =
-  'start the nodes that this node is waiting for, and check that it can reach their peer addresses: its log has the details';
+  'unless the message has a next step, start the nodes that this node is waiting for, and check that it can reach their peer addresses: its log has the details';
 /** The status message of a node that does not serve clients yet. It has no code, and is the same in every release. */
 const FORMING = /the node is forming: (waiting for .*)$/s;
 
