@@ -56,11 +56,11 @@ import { KeyCalls } from './read/key-calls.ts';
 import { KeyResolver } from './read/key-resolver.ts';
 import { checkTime, offsetAt } from './read/offset-at.ts';
 import { openTail } from './read/open-tail.ts';
+import { readWithin } from './read/read-within.ts';
 import { makeReceipt, type ReceiptOptions } from './read/receipt.ts';
 import { type EntriesOptions, PartitionSnapshots, readEntries } from './read/snapshots.ts';
 import { PartitionState } from './read/state.ts';
 import type { Tail } from './read/tail.ts';
-import { TailOverload } from './read/tail-overload.ts';
 import { type BeginOptions, OpenTransaction } from './submit/open-transaction.ts';
 import { Submits } from './submit/submits.ts';
 import { DecisionClock } from './transact/decision-clock.ts';
@@ -488,18 +488,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   }
 
   /** Reads a range of the log within the deadline of a call. */
-  async *#read(scope: CallScope, range: Pick<TailOptions, 'from' | 'to' | 'node'>): AsyncGenerator<readonly CommittedTransaction[]> {
-    const overload = new TailOverload();
-    const tail = this.tail({ partition: scope.partition, ...range, signal: scope.signal, onState: (state) => overload.onState(state) });
-    try {
-      for await (const batch of tail.batches()) {
-        overload.onProgress();
-        yield batch;
-      }
-    } catch (cause) {
-      if (scope.hasExpired && overload.error !== undefined) throw overload.error;
-      scope.check();
-      throw cause;
-    }
+  #read(scope: CallScope, range: Pick<TailOptions, 'from' | 'to' | 'node'>): AsyncGenerator<readonly CommittedTransaction[]> {
+    return readWithin(scope, (options) => this.tail({ ...options, ...range }));
   }
 }

@@ -9,6 +9,7 @@ import { type ClusterConfiguration, configurationDifference, configurationTextOf
 import type { Genesis, Member } from '../../consensus/vocabulary/types.ts';
 import type { DataDirectory } from '../../log/data-directory.ts';
 import { CommandError, EXIT } from '../shared/exit.ts';
+import type { BootstrapGuard } from './archive/bootstrap-guard.ts';
 import type { Log } from './log-lines.ts';
 import type { PartitionFiles } from './partition-files.ts';
 import type { FormingCluster, InitialMember, ServerConfig } from './server-config.ts';
@@ -71,6 +72,17 @@ export function clusterEntryOf(
   }
   if (cluster.kind === 'join') checkNotRestored(config, directory.restoredFrom);
   return entry;
+}
+
+/** Only a new ledger is guarded. A node that joins, was restored or has a genesis continues an existing one. */
+export async function openBootstrapGuard(
+  { archive, cluster }: ServerConfig,
+  { genesisText, restoredFrom }: StoredState,
+  env: NodeJS.ProcessEnv,
+): Promise<BootstrapGuard | undefined> {
+  if (archive === undefined || cluster.kind === 'join' || genesisText !== undefined || restoredFrom !== undefined) return undefined;
+  const { BootstrapGuard } = await import('./archive/bootstrap-guard.ts');
+  return new BootstrapGuard(archive.settings, env);
 }
 
 /** The settings on which all nodes must agree at bootstrap, including the backup that they were restored from. */

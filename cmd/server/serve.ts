@@ -21,7 +21,6 @@ import { VERSION } from '../../rpc/version.ts';
 import { CommandError, describeError, EXIT, type ExitCode } from '../shared/exit.ts';
 import { parentGone } from '../shared/parent-gone.ts';
 import { pathOf } from '../shared/paths.ts';
-import type { BootstrapGuard } from './archive/bootstrap-guard.ts';
 import type { NodeArchive, NodeArchiveOptions } from './archive/node-archive.ts';
 import { NodeAudit } from './audit/node-audit.ts';
 import { checkUsableDirectory, openKeyIndex } from './directory-guard.ts';
@@ -38,7 +37,7 @@ import { PartitionFiles } from './partition-files.ts';
 import { newNodeIdFor, otherPods, type PodIdentity } from './pod-identity.ts';
 import { confirmRemoved, startPodReconciler } from './pod-reconciler.ts';
 import { leaveIfScaledDown } from './pod-scale-down.ts';
-import { checkChangedMembers, clusterEntryOf } from './serve-cluster.ts';
+import { checkChangedMembers, clusterEntryOf, openBootstrapGuard } from './serve-cluster.ts';
 import { rolledBack, serveError, supervisedError } from './serve-errors.ts';
 import { Peers } from './serve-peers.ts';
 import { listenToSignals } from './serve-signals.ts';
@@ -178,7 +177,8 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
   audit.begin();
   const files = new PartitionFiles(directory, log);
   let node: Node | undefined;
-  const guard = await openBootstrapGuard(config, directory, context);
+  const guard = await openBootstrapGuard(config, directory, context.env);
+  opened.push(() => guard?.close());
   const entry = clusterEntryOf(config, directory, { newestMembership: () => node?.newestMembership(), blocker: guard?.blocker });
   const { machine, peers } = entry;
   if (entry.changedMembers !== undefined) await checkChangedMembers(entry.changedMembers, files, log);
@@ -240,19 +240,6 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
   // Transfer leadership while clients are still connected, so that they receive their pending responses and find the
   // new leader without a timeout.
   await node.transferAllLeadership();
-}
-
-/** Only a new ledger is guarded. A node that joins, was restored or has a genesis continues an existing one. */
-async function openBootstrapGuard(
-  { archive, cluster }: ServerConfig,
-  { genesisText, restoredFrom }: DataDirectory,
-  { env, opened }: ServeContext,
-): Promise<BootstrapGuard | undefined> {
-  if (archive === undefined || cluster.kind === 'join' || genesisText !== undefined || restoredFrom !== undefined) return undefined;
-  const { BootstrapGuard } = await import('./archive/bootstrap-guard.ts');
-  const guard = new BootstrapGuard(archive.settings, env);
-  opened.push(() => guard.close());
-  return guard;
 }
 
 function urlOf(pod: PodIdentity): string {

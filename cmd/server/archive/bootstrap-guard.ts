@@ -1,5 +1,5 @@
 // Keeps a new cluster from bootstrapping unless its archive location is known to hold no history. After the loss of all
-// disks, an empty ledger would otherwise accept old idempotency keys as new. serve.ts loads this module only for a node
+// disks, an empty ledger would otherwise accept old idempotency keys as new. This module is loaded only for a node
 // that may bootstrap a new ledger with an archive.
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { holdsHistory } from '../../../log/archive/archive.ts';
