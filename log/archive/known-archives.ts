@@ -17,18 +17,25 @@ export interface KnownArchivesOptions {
 /** What the archiver of one partition needs of the record. */
 export interface PartitionRecord {
   urls(): readonly string[];
-  /** The index before the first chunk of the configured archive, if this node has seen that chunk. */
-  start(): number | undefined;
+  /** The index before the first chunk of an archive, by default the configured one, if this node has seen that chunk. */
+  start(url?: string): number | undefined;
   /** The lowest such index of all recorded archives. */
   earliestStart(): number | undefined;
+  /** Call it only once the local log is known to continue the archive, which thereby becomes the newest. */
   saveStart(index: number): Promise<void>;
+  /** The last chunk of the newest range that could not be repaired. */
+  hole(): number | undefined;
+  saveHole(number: number | undefined): Promise<void>;
 }
 
 /** The configured location, and the evidence that an archive belongs there. */
 export interface Location {
   /** Returns `undefined` if the location has no archive. It creates nothing. */
   open(): Promise<Archive | undefined>;
-  create(): Promise<Archive>;
+  /** `others` are archives that only peers have recorded, and that may hold the history before the local log. */
+  create(others: readonly string[]): Promise<Archive>;
+  /** The operator has confirmed that the location is new, even if the log has relied on an unrecorded archive. */
+  readonly isConfirmedNew?: boolean;
   /** One element for each other member, which is `undefined` if it did not respond. */
   askPeers(): Promise<readonly ({ readonly archive?: Pick<ArchiveReport, 'knownUrls'> } | undefined)[]>;
   /** `beyond-snapshots`: a log starts after its newest complete snapshot, which only an archive allows. */
@@ -61,25 +68,38 @@ export class KnownArchives {
     const startIn = (archive: RecordedArchive | undefined) => archive?.starts[partition - 1] ?? undefined;
     return {
       urls: () => this.#archives.map(({ settings }) => settings.url),
-      start: () => startIn(this.#current),
+      start: (url = this.#url) => startIn(this.#archives.find(({ settings }) => settings.url === url)),
       earliestStart: () => {
         const starts = this.#archives.flatMap((archive) => startIn(archive) ?? []);
         return starts.length === 0 ? undefined : Math.min(...starts);
       },
       saveStart: async (index) => {
-        if (index >= (startIn(this.#current) ?? Number.POSITIVE_INFINITY)) return;
-        await this.#save((starts) => starts.with(partition - 1, index));
+        const recorded = startIn(this.#current) ?? Number.POSITIVE_INFINITY;
+        if (index >= recorded && this.#archives[0] === this.#current) return;
+        await this.#save(({ starts }) => ({ starts: starts.with(partition - 1, Math.min(index, recorded)) }), { isNewest: true });
+      },
+      hole: () => this.#current?.holes?.[partition],
+      saveHole: async (number) => {
+        if (number === this.#current?.holes?.[partition]) return;
+        await this.#save(({ holes: { [partition]: _, ...holes } = {} }) => ({
+          holes: number === undefined ? holes : { ...holes, [partition]: number },
+        }));
       },
     };
   }
 
   /** Opens the configured archive, or creates it unless one belongs there, and records it. */
   async openOrCreate(location: Location): Promise<Archive> {
+    const isRecorded = this.#current !== undefined;
     let archive = await location.open();
     if (archive === undefined) {
-      const evidence = await this.#evidenceOfArchive(location);
+      const answers = isRecorded ? [] : await location.askPeers();
+      const urls = new Set(answers.flatMap((answer) => answer?.archive?.knownUrls ?? []));
+      const others = [...urls].filter((url) => !this.#archives.some(({ settings }) => settings.url === url));
+      const evidence = this.#evidenceOfArchive(location, urls);
+      if (evidence === undefined) checkMajority(location, answers);
       // A peer may have created the archive since it was found to be missing.
-      archive = evidence === undefined ? await location.create() : await location.open();
+      archive = evidence === undefined ? await location.create(location.compaction() === 'none' ? [] : others) : await location.open();
       if (archive === undefined) {
         throw new ArchiveError('DAMAGED', {
           what: `the archive is missing: ${this.#url} has no archive.json, although ${evidence}`,
@@ -87,7 +107,8 @@ export class KnownArchives {
         });
       }
     }
-    await this.#save((starts) => starts);
+    // For a recorded archive this only updates the settings. A full disk must not keep retention from freeing space.
+    await this.#save(() => ({})).catch((error: unknown) => (isRecorded ? undefined : Promise.reject(error)));
     return archive;
   }
 
@@ -99,29 +120,35 @@ export class KnownArchives {
     return this.#archives.find(({ settings }) => settings.url === this.#url);
   }
 
-  async #evidenceOfArchive(location: Location): Promise<string | undefined> {
+  #evidenceOfArchive(location: Location, peerUrls: ReadonlySet<string>): string | undefined {
     if (this.#current !== undefined) return 'this node has used an archive there';
-    const answers = await location.askPeers();
-    if (answers.some((answer) => answer?.archive?.knownUrls.includes(this.#url) === true)) return 'another node has used an archive there';
-    if (this.#archives.length > 0 || location.compaction() === 'none') return undefined;
-    if (location.compaction() === 'beyond-snapshots') return 'this node has compacted its log in reliance on an archive';
-    if (2 * (answers.filter((answer) => answer !== undefined).length + 1) > answers.length + 1) return undefined;
-    const what = 'the archive does not exist yet: waiting for a majority of the nodes to confirm that it is new';
-    throw new ArchiveError('STORE', { what, next: 'Start the other nodes.' });
+    if (peerUrls.has(this.#url)) return 'another node has used an archive there';
+    if (this.#archives.length > 0 || peerUrls.size > 0 || location.isConfirmedNew === true) return undefined;
+    return location.compaction() === 'beyond-snapshots' ? 'this node has compacted its log in reliance on an archive' : undefined;
   }
 
-  /** Makes the configured archive the newest, and forgets those that start no earlier in any partition. */
-  #save(change: (starts: RecordedArchive['starts']) => RecordedArchive['starts']): Promise<void> {
+  /** Changes the record of the configured archive, or adds one. */
+  #save(change: (recorded: RecordedArchive) => Partial<RecordedArchive>, { isNewest } = { isNewest: false }): Promise<void> {
     const { current, partitions, save } = this.#options;
     const saved = this.#saving.then(async () => {
-      const starts = change(this.#current?.starts ?? new Array<null>(partitions).fill(null));
-      const startsEarlier = (start: number | null, at: number): boolean =>
-        start !== null && start < (starts[at] ?? Number.POSITIVE_INFINITY);
-      const archives = [{ ...current, starts }, ...this.previous.filter((archive) => archive.starts.some(startsEarlier))];
+      const before = this.#current;
+      const recorded = { starts: new Array<null>(partitions).fill(null), ...before, ...current };
+      const after = { ...recorded, ...change(recorded) };
+      const archives =
+        isNewest || before === undefined
+          ? [after, ...this.#archives.filter((archive) => archive !== before)]
+          : this.#archives.map((archive) => (archive === before ? after : archive));
       await save(archives);
       this.#archives = archives;
     });
     this.#saving = saved.catch(() => undefined);
     return saved;
   }
+}
+
+/** A node with a compacted log may have missed the creation of the archive, so it does not decide alone. */
+function checkMajority(location: Location, answers: readonly unknown[]): void {
+  if (location.compaction() === 'none' || 2 * (answers.filter((answer) => answer !== undefined).length + 1) > answers.length + 1) return;
+  const what = 'the archive does not exist yet: waiting for a majority of the nodes to confirm that it is new';
+  throw new ArchiveError('STORE', { what, next: 'Start the other nodes.' });
 }

@@ -37,6 +37,8 @@ export interface ArchiveAccess {
 export interface RecordedArchive extends ArchiveAccess {
   /** For each partition in order, the index that precedes its first chunk, or `null` if the node has seen none. */
   readonly starts: readonly (number | null)[];
+  /** By partition number, the newest chunk that is known to be lost. */
+  readonly holes?: Readonly<Record<number, number>>;
 }
 
 /** The archive from which a node was restored. */
@@ -65,7 +67,7 @@ export function writeArchiveSource(disk: Disk, directory: string, source: Archiv
 export async function writeArchiveRecord(disk: Disk, directory: string, { source, own }: ArchiveRecord): Promise<void> {
   // Version 0.2.0 requires the keys of a source, and ignores one without `earlier`.
   const body = archiveSourceJson(source ?? { ...defined(own[0], 'an archive to record'), earlier: [] });
-  if (own.length > 0) body.own = own.map((archive) => ({ ...accessJson(archive), starts: archive.starts }));
+  if (own.length > 0) body.own = own.map((archive) => ({ ...accessJson(archive), starts: archive.starts, holes: archive.holes }));
   const text = Buffer.from(JSON.stringify(body));
   const firstLine = Buffer.from(`ledgerline archive-source ${VERSION} ${digestOf(text)}\n`);
   await removeIfExists(disk, `${directory}/${ARCHIVE_SOURCE_FILE}${TEMPORARY_SUFFIX}`);
@@ -138,7 +140,10 @@ function accessOf(body: Record<string, unknown>): ArchiveAccess {
 }
 
 function recordedArchiveOf(body: Record<string, unknown>): RecordedArchive {
-  return { ...accessOf(body), starts: listOf(body.starts).map((start) => (start === null ? null : integerAt({ start }, 'start'))) };
+  const starts = listOf(body.starts).map((start) => (start === null ? null : integerAt({ start }, 'start')));
+  const holes = recordOf(body.holes ?? {});
+  const entries = Object.keys(holes).map((partition) => [partition, integerAt(holes, partition)]);
+  return { ...accessOf(body), starts, ...(entries.length > 0 && { holes: Object.fromEntries(entries) }) };
 }
 
 /** Throws `TypeError`. */

@@ -85,8 +85,8 @@ export class ArchiveConnections {
       const store = () => this.#store(config.settings, { isReadOnly: false });
       const archive = await context.known.openOrCreate({
         askPeers: context.askPeers,
-        // An operator who has written this section knows that the location is new.
-        compaction: () => (history === undefined ? context.compaction() : 'none'),
+        compaction: context.compaction,
+        isConfirmedNew: history !== undefined,
         open: async () => {
           const found = await openArchive(await store(), { key }).catch((error: unknown) => {
             // While the store fails, the restored nodes cannot create the archive either.
@@ -96,9 +96,9 @@ export class ArchiveConnections {
           if (found !== undefined) checkOwner(found, { cluster, partitions });
           return found;
         },
-        create: async () => {
+        create: async (others) => {
           if (this.#options.mayPeerKnowEarlier()) this.#checkMayCreate();
-          return createArchive(await store(), { cluster, partitions, limits, earlier: this.#links(context) }, { key });
+          return createArchive(await store(), { cluster, partitions, limits, earlier: this.#links(context, others) }, { key });
         },
       });
       const [earlier] = source?.earlier ?? [];
@@ -143,10 +143,13 @@ export class ArchiveConnections {
   }
 
   /** The links of a new archive. A restore from it is complete only once it has everything that is applied now. */
-  #links(context: WriterContext): EarlierArchive[] {
+  #links(context: WriterContext, others: readonly string[]): EarlierArchive[] {
+    const cluster = this.#options.genesis.clusterId;
+    const { earlier } = this;
     const positions = context.positions();
     const bounds = { through: positions.map(({ base }) => base), restoredOffsets: positions.map(({ appliedOffset }) => appliedOffset) };
-    return this.earlier.map((archive) => (archive.cluster === this.#options.genesis.clusterId ? { ...archive, ...bounds } : archive));
+    const own = new Set([...others, ...earlier.filter((archive) => archive.cluster === cluster).map(({ url }) => url)]);
+    return [...[...own].map((url) => ({ url, cluster, ...bounds })), ...earlier.filter((archive) => archive.cluster !== cluster)];
   }
 
   /** Only a restored node knows the earlier archives, which `archive.json` must name from its creation. */

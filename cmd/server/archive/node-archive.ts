@@ -82,6 +82,7 @@ export class NodeArchive {
       cache: this.#cache,
       openOwn: own && (() => this.#connections.openOwn(own)),
       earlier: this.#connections.earlier,
+      recordedStart: (url) => this.#known?.partition(partition).start(url),
       lostThrough: this.#lostThrough(partition),
       openEarlier: (earlier) => this.#connections.openEarlier(earlier),
     });

@@ -25,12 +25,16 @@ export interface ArchiveHistoryOptions {
   readonly earlier: readonly EarlierArchive[];
   /** The last offset whose loss the operator has accepted. Earlier archives are not used for it. Default: 0. */
   readonly lostThrough?: number;
+  /** The index before the first chunk of an earlier archive, if the node has recorded it. */
+  readonly recordedStart?: (url: string) => number | undefined;
   /** Opens an earlier archive, and is called until it succeeds. */
   readonly openEarlier: (earlier: EarlierArchive) => Promise<Archive | undefined>;
 }
 
 /** An earlier archive, and its span. */
-export interface EarlierLink extends Pick<Span, 'after' | 'through'> {
+export interface EarlierLink extends Pick<Span, 'through'> {
+  /** It holds no entry of the history up to this index. */
+  readonly floor: number;
   open(): Promise<Archive>;
 }
 
@@ -71,7 +75,7 @@ export class ArchiveHistory implements ArchivedHistory {
     let position = base;
     for (const span of this.#spans ?? [this.#own]) {
       if (this.#isOutOfReach(span, position)) return position;
-      if (position.index <= (span.after?.index ?? 0) || (span === this.#own && this.#options.openOwn === undefined)) continue;
+      if (position.index <= this.#floorOf(span) || (span === this.#own && this.#options.openOwn === undefined)) continue;
       const start = span.reader?.start;
       if (start === undefined) {
         // A failure is reported by the read that follows.
@@ -109,7 +113,7 @@ export class ArchiveHistory implements ArchivedHistory {
         const span = defined(spans[at], 'a span');
         const after = span.after?.index ?? 0;
         const last = Math.min(searched, span.through?.index ?? to);
-        if (last <= after) continue;
+        if (last <= this.#floorOf(span)) continue;
         try {
           const reader = await this.#open(span);
           if (this.#hasReplica(span)) await reader.loadStart();
@@ -135,11 +139,16 @@ export class ArchiveHistory implements ArchivedHistory {
   async earlierLinks(): Promise<EarlierLink[]> {
     await this.#open(this.#own);
     const spans = (await this.#allSpans()).slice(1);
-    return spans.map((span) => ({ after: span.after, through: span.through, open: async () => (await this.#open(span)).archive }));
+    return spans.map((span) => ({ floor: this.#floorOf(span), through: span.through, open: async () => (await this.#open(span)).archive }));
   }
 
   get #lostThrough(): number {
     return this.#options.lostThrough ?? 0;
+  }
+
+  /** The recorded start spares a request to an archive that adds nothing, such as the old location of a moved one. */
+  #floorOf({ earlier, after }: Span): number {
+    return Math.max(after?.index ?? 0, (earlier && this.#options.recordedStart?.(earlier.url)) ?? 0);
   }
 
   /** Whether the history before a position is accepted as lost, or is separated from a restore's source by a gap. */
@@ -216,7 +225,7 @@ export class ArchiveHistory implements ArchivedHistory {
     let position = base;
     for (const span of await this.#allSpans()) {
       if (this.#isOutOfReach(span, position)) return;
-      if (position.index <= (span.after?.index ?? 0) || (span === this.#own && this.#options.openOwn === undefined)) continue;
+      if (position.index <= this.#floorOf(span) || (span === this.#own && this.#options.openOwn === undefined)) continue;
       const reader = await this.#open(span);
       await reader.loadStart();
       if (reader.start === undefined) return;

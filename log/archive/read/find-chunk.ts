@@ -65,9 +65,9 @@ export class ChunkFinder {
     return head;
   }
 
-  /** Records a loaded chunk. Throws `DAMAGED` if it does not join a neighbour that is known. */
+  /** Records a loaded chunk. Throws `DAMAGED` if it contradicts its own head or a neighbour. */
   add({ number, base, timestamp, last }: Chunk): void {
-    const previous = this.#known.get(number - 1)?.last;
+    const previous = this.#known.get(number - 1)?.last ?? this.#known.get(number)?.base;
     const next = this.#known.get(number + 1)?.base;
     if (previous !== undefined && !isSameEnd(endOf(previous), endOf(base))) throw this.#disjoint(number);
     if (next !== undefined && !isSameEnd(endOf(last), endOf(next))) throw this.#disjoint(number + 1);

@@ -5,6 +5,7 @@ import type { Timers } from '../../../consensus/ports/timers.ts';
 import type { LogBase } from '../../../consensus/vocabulary/types.ts';
 import { ignoreDamage } from '../archive-errors.ts';
 import { isSamePosition } from '../chunk-format.ts';
+import type { PartitionRecord } from '../known-archives.ts';
 import { directoryStartOf } from '../numbered-objects.ts';
 import type { ChunkRepair } from './chunk-repair.ts';
 import type { EarlierAudit } from './earlier-audit.ts';
@@ -29,8 +30,7 @@ export interface AuditorOptions {
   readonly earlier: EarlierAudit;
   readonly peers: PeerReports;
   readonly timers: Timers;
-  /** Durably records the index before the first chunk. */
-  readonly recordStart: (index: number) => Promise<void>;
+  readonly record: PartitionRecord;
   readonly onEndChanged: () => void;
   readonly onAudited: () => void;
 }
@@ -41,7 +41,8 @@ export class ArchiveAuditor {
   readonly #options: AuditorOptions;
   #audited = { at: Number.NEGATIVE_INFINITY, number: 0 };
   #grownAt = Number.NEGATIVE_INFINITY;
-  #scrub = { number: 0, bytesLeft: 0 };
+  /** The next chunk to read, and the position at which it must end. */
+  #scrub: { number: number; last?: LogBase | undefined; bytesLeft: number } = { number: 0, bytesLeft: 0 };
   /** The chunks up to `to` are yet to be listed in this pass. `undefined` before a pass. */
   #history: { to: number | undefined; at: number } = { to: undefined, at: Number.NEGATIVE_INFINITY };
   #isFirstPass = true;
@@ -67,7 +68,7 @@ export class ArchiveAuditor {
 
   /** Does what is due. Resolves with the pause before the next step, in milliseconds. Calls must not overlap. */
   async step(end: ChunkEnd | undefined, { isLeader }: { readonly isLeader: boolean }): Promise<number> {
-    const { peers, repair } = this.#options;
+    const { peers, repair, record } = this.#options;
     const hasFailed = this.#hasFailed;
     this.#hasFailed = true;
     if (end !== undefined && this.continuousFrom === undefined) await this.#loadStart(end);
@@ -75,6 +76,7 @@ export class ArchiveAuditor {
     if (hasFailed || this.#isAuditDue(end, { isThorough })) await this.#audit(end, { isThorough });
     if (end !== undefined && isThorough && (hasFailed || this.#isFirstPass || this.#now - this.#history.at >= HISTORY_MS))
       await this.#continuePass(end);
+    if (this.continuousFrom !== undefined) await record.saveHole(repair.hole?.last);
     const failure = repair.hole && repair.failureOf(repair.hole);
     if (failure !== undefined) throw failure;
     this.#hasFailed = false;
@@ -91,11 +93,14 @@ export class ArchiveAuditor {
   }
 
   async #loadStart(end: ChunkEnd): Promise<void> {
-    const { archive, repair, recordStart } = this.#options;
+    const { archive, repair, record } = this.#options;
+    // A listing does not show a corrupt chunk, so it might not be found again for a long time.
+    const hole = record.hole();
+    if (hole !== undefined && hole <= end.number) await repair.run(hole, end);
     let head = await archive.chunkHead(1).catch(ignoreDamage);
-    if (head === undefined && (await repair.run(1, end)) === undefined) head = await archive.chunkHead(1);
+    if (head === undefined && repair.hole?.first !== 1 && (await repair.run(1, end)) === undefined) head = await archive.chunkHead(1);
     if (head === undefined) return;
-    await recordStart(head.base.index);
+    await record.saveStart(head.base.index);
     this.start = head.base;
   }
 
@@ -143,8 +148,10 @@ export class ArchiveAuditor {
     for (let read = 0; read < Math.min(count, end.number - this.#firstNumber + 1) && scrub.bytesLeft > 0; read++) {
       const number = scrub.number < this.#firstNumber || scrub.number > end.number ? end.number : scrub.number;
       const chunk = await archive.chunk(number).catch(ignoreDamage);
-      if (chunk === undefined) await repair.run(number, end);
+      const last = number === end.number ? end.last : scrub.last;
+      if (chunk === undefined || !isSamePosition(chunk.last, last ?? chunk.last)) await repair.run(number, end);
       scrub.number = number - 1;
+      scrub.last = chunk?.base;
       scrub.bytesLeft -= chunk?.bytes ?? 0;
     }
   }

@@ -102,6 +102,10 @@ export async function openParts(options: ArchiverOptions, scheduler: Scheduler):
   const repair = new ChunkRepair({
     ...shared,
     onEndChanged,
+    onReplace: () => {
+      verifier.reset();
+      peers.distrust();
+    },
     onRefilled: ({ number, bytes }) => {
       onUploaded(bytes);
       observe({ kind: 'chunk-refilled', chunk: number });
@@ -111,7 +115,7 @@ export async function openParts(options: ArchiverOptions, scheduler: Scheduler):
     ...shared,
     repair,
     earlier: new EarlierAudit({ partition, history, lostThrough, now: () => timers.monotonic(), recordedStart: record.earliestStart }),
-    recordStart: record.saveStart,
+    record,
     onEndChanged,
     onAudited: () => snapshots.recheck(),
   });
@@ -126,5 +130,6 @@ export async function openParts(options: ArchiverOptions, scheduler: Scheduler):
     },
     onSkipped: (index, { message }) => observe({ kind: 'snapshot-skipped', index, why: message }),
   });
-  return { archive, chunks, repair, verifier: new ChunkVerifier({ ...shared, repair, history }), auditor, snapshots };
+  const verifier: ChunkVerifier = new ChunkVerifier({ ...shared, repair, history });
+  return { archive, chunks, repair, verifier, auditor, snapshots };
 }

@@ -1,7 +1,8 @@
 // Uploads missing and corrupt chunks again from the local log, and remembers the newest range that it could not refill.
 // The verifier and the auditor find such chunks.
 import type { ChunkEnd } from '../../../consensus/ports/archive.ts';
-import type { LogBase } from '../../../consensus/vocabulary/types.ts';
+import { assert } from '../../../consensus/vocabulary/assert.ts';
+import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
 import { ignoreDamage } from '../archive-errors.ts';
 import { ArchiveError, type Chunk } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
@@ -29,11 +30,15 @@ export interface RepairOptions {
   readonly onRefilled: (chunk: { readonly number: number; readonly bytes: number }) => void;
   /** The end of the archive is not the one that the caller gave, and must be read again. */
   readonly onEndChanged: () => void;
+  /** Called before and after an overwrite, which invalidates whatever was verified until then. */
+  readonly onReplace: () => void;
 }
 
 export class ChunkRepair {
   /** The newest range that this node could not refill. */
   hole: Hole | undefined;
+  /** The number of overwrites in progress. Retention waits for them, so that this node can correct a stale one. */
+  replacing = 0;
   readonly #options: RepairOptions;
 
   constructor(options: RepairOptions) {
@@ -51,6 +56,7 @@ export class ChunkRepair {
       return undefined;
     }
     const lost = { ...(await this.#predecessorOf(number)), last: successor.number, through: successor.last };
+    assert(lost.first <= number && number <= lost.last, 'a lost range contains its chunk');
     const hole = await this.#refill(lost);
     const known = this.hole;
     if (known === undefined || known.last <= lost.last) this.hole = hole ?? (known && known.last < lost.first ? known : undefined);
@@ -68,9 +74,10 @@ export class ChunkRepair {
         : `chunks ${first} to ${last} of partition ${archive.partition} are`;
     const offsets = after === undefined ? `up to ${offset}` : `${after.nextOffset} to ${offset}`;
     const isLocal = through.index >= firstIndex();
+    const otherwise = isLocal ? `To archive the part that this node has: ${NEW_URL}` : acceptLoss(archive.partition, offset);
     return new ArchiveError(isLocal ? 'DAMAGED' : 'UNRESTORABLE', {
       what: `${chunks} missing or corrupt, and this node cannot upload the offsets ${offsets} again`,
-      next: `Put the objects back from a copy of the archive, or start a node that has those offsets. ${acceptLoss(archive.partition, offset)}`,
+      next: `Put the objects back from a copy of the archive, or start a node that has those offsets. ${otherwise}`,
     });
   }
 
@@ -84,7 +91,10 @@ export class ChunkRepair {
       if (head !== undefined) return { number: next - 1, last: head.base };
       next = await this.#firstListed({ after: next, newest });
     }
-    return newest === end.number ? end : undefined;
+    if (newest !== end.number) return undefined;
+    // A newest chunk that was lost may have been uploaded again with more entries, which must not be cut off.
+    const chunk = await archive.chunk(newest).catch((error: unknown) => ignoreDamage(error) ?? ('corrupt' as const));
+    return chunk === 'corrupt' || (chunk !== undefined && isSamePosition(chunk.last, end.last)) ? end : undefined;
   }
 
   /** A binary search, because a lifecycle rule can delete millions of consecutive chunks. */
@@ -137,13 +147,13 @@ export class ChunkRepair {
     if (typeof found === 'object' && fits(found)) return found;
     // These reject if the archive has another history, which must not be overwritten.
     if (typeof found === 'object') await writer.compare(found.last);
+    // Only a successor can show that a valid chunk is too long.
+    if (typeof found === 'object' && (await archive.chunkHead(number + 1).catch(ignoreDamage)) === undefined && found.last.index > to)
+      throw new ArchiveError('STORE', { what: `chunk ${number} changed during its repair`, next: 'The repair is retried.' });
     if ((await writer.compare(through)) !== 'matches') return undefined;
     const entries = await writer.entriesOfChunk({ from, to, isWhole: isLast });
     if (entries === undefined) return undefined;
-    const { isCreated, bytes } =
-      found === undefined
-        ? await archive.createChunk(number, entries)
-        : { isCreated: true, bytes: await archive.replaceChunk(number, entries) };
+    const { isCreated, bytes } = await (found === undefined ? archive.createChunk(number, entries) : this.#replace(number, entries));
     if (isCreated) onRefilled({ number, bytes });
     const stored = await archive.chunk(number).catch(ignoreDamage);
     if (stored !== undefined && fits(stored)) return stored;
@@ -151,6 +161,18 @@ export class ChunkRepair {
       what: `chunk ${number} of partition ${archive.partition} was uploaded again, but the store does not return it`,
       next: `Check the store, and any cache in front of it. Otherwise: ${NEW_URL}`,
     });
+  }
+
+  async #replace(number: number, entries: readonly Entry[]): Promise<{ readonly isCreated: true; readonly bytes: number }> {
+    const { archive, onReplace } = this.#options;
+    this.replacing++;
+    onReplace();
+    try {
+      return { isCreated: true, bytes: await archive.replaceChunk(number, entries) };
+    } finally {
+      this.replacing--;
+      onReplace();
+    }
   }
 }
 

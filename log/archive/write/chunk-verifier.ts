@@ -77,7 +77,7 @@ export class ChunkVerifier {
 
   /** Resolves with the pause before the next step, in milliseconds. Calls must not overlap. */
   async step(end: ChunkEnd): Promise<number> {
-    const { archive, writer, peers, timers, firstIndex } = this.#options;
+    const { archive, writer, repair, peers, timers, firstIndex } = this.#options;
     const [resets, from, next] = [this.#resets, firstIndex(), this.#nextIndex];
     const previous = this.range?.end.last.index === next - 1 ? this.range.end : undefined;
     const others = (await peers.askAll()).flatMap(({ node, report }) => (report?.isFailing === false ? [{ node, ...report }] : []));
@@ -92,7 +92,7 @@ export class ChunkVerifier {
     await writer.compare(reached.last);
     // This comes last: it shows that the chunks belong to an archive that a restore can open.
     await archive.checkIdentity();
-    if (resets !== this.#resets) return 0;
+    if (resets !== this.#resets || repair.replacing > 0) return POLL_MS;
     const now = timers.monotonic();
     this.#steps = [...(previous === undefined ? [] : this.#steps.filter(({ at }) => now - at < VALID_MS)), { from, at: now }];
     this.#end = reached;

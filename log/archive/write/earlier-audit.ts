@@ -61,7 +61,7 @@ export class EarlierAudit {
   async #check(link: EarlierLink, needed: LogBase): Promise<Cursor> {
     const { partition, now } = this.#options;
     const next = { link: this.#cursor.link + 1, needed, to: undefined };
-    if (needed.index <= (link.after?.index ?? 0)) return next;
+    if (needed.index <= link.floor) return next;
     const archive = await link.open();
     await archive.checkIdentity();
     const chunks = archive.partition(partition);

@@ -175,10 +175,10 @@ export class PartitionArchiver implements ArchiveProgress {
     const code = this.#lanes.chunks.failure?.code;
     if (code === 'DAMAGED' || code === 'OTHER_HISTORY') return 0;
     if (this.isRestorable || offset === 0) return offset;
-    if (this.#parts === undefined || this.newestSnapshot !== 'none') return undefined;
-    const { auditor, repair, snapshots } = this.#parts;
-    const hasBase = auditor.start !== undefined && (snapshots.archived?.index ?? 0) >= auditor.start.index;
-    return hasBase ? (repair.hole?.after?.nextOffset ?? 1) - 1 : 0;
+    if (this.newestSnapshot !== 'none') return undefined;
+    // A snapshot before a hole restores at least its own offset. The chunks between them are not audited.
+    const snapshot = this.#parts?.repair.hole && this.#parts.snapshots.archived;
+    return (snapshot?.nextOffset ?? 1) - 1;
   }
 
   /** This is on the commit path. */

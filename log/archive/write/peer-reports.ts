@@ -35,7 +35,7 @@ export class PeerReports {
   readonly #url: string;
   readonly #timers: Timers;
   readonly #answers = new Map<NodeId, { readonly answer: PeerAnswer; readonly at: number }>();
-  readonly #pending = new Set<NodeId>();
+  readonly #pending = new Map<NodeId, { readonly done: Promise<void>; readonly at: number }>();
   #distrustUntil = Number.NEGATIVE_INFINITY;
 
   constructor(peers: Peers, { url, timers }: { readonly url: string; readonly timers: Timers }) {
@@ -63,13 +63,18 @@ export class PeerReports {
     return (await this.#ask(this.#peers.others().filter((node) => node === leader)))[0]?.report;
   }
 
-  /** The same URL can lead each node to another store, such as a local directory. */
+  /** Reports may be outdated, or about another store: the same URL can lead each node to a local directory. */
   distrust(): void {
     this.#distrustUntil = this.#timers.monotonic() + DISTRUST_MS;
   }
 
   async #ask(nodes: readonly NodeId[]): Promise<PeerState[]> {
-    const requests = nodes.filter((node) => !this.#pending.has(node)).map((node) => this.#request(node));
+    const at = this.#timers.monotonic();
+    const requests = nodes.flatMap((node) => {
+      const request = this.#pending.get(node) ?? { done: this.#request(node).finally(() => this.#pending.delete(node)), at };
+      this.#pending.set(node, request);
+      return at - request.at < WAIT_MS ? [request.done] : [];
+    });
     if (requests.length > 0) {
       await new Promise<void>((resolve) => {
         const cancel = this.#timers.after(WAIT_MS, resolve);
@@ -87,13 +92,10 @@ export class PeerReports {
   }
 
   async #request(node: NodeId): Promise<void> {
-    this.#pending.add(node);
     try {
       this.#answers.set(node, { answer: await this.#peers.ask(node), at: this.#timers.monotonic() });
     } catch {
       this.#answers.delete(node);
-    } finally {
-      this.#pending.delete(node);
     }
   }
 }

@@ -14,11 +14,11 @@ function knownWith(recorded: readonly RecordedArchive[]) {
   return { saved, known: new KnownArchives({ current: { settings: { url: URL } }, partitions: 2, recorded, save }) };
 }
 
-/** Returns `created`, or the code of the refusal. */
+/** Returns `opened`, or the code of the refusal. */
 function openEmpty(known: KnownArchives, location: Partial<Location> = {}): Promise<string> {
   const defaults = { open: async () => undefined, create: async () => ({}) as Archive, askPeers: async () => [] };
   return known.openOrCreate({ ...defaults, compaction: () => 'none', ...location }).then(
-    () => 'created',
+    () => 'opened',
     ({ code }) => code,
   );
 }
@@ -26,27 +26,51 @@ function openEmpty(known: KnownArchives, location: Partial<Location> = {}): Prom
 test('an archive is created only if nothing shows that one belongs at the location', async () => {
   const silent = async () => [undefined, undefined];
   const cases: [string, RecordedArchive[], Partial<Location>, string][] = [
-    ['a new node', [], { askPeers: silent }, 'created'],
+    ['a new node', [], { askPeers: silent }, 'opened'],
     ['a recorded URL', [recordOf(URL, [null, null])], {}, 'DAMAGED'],
     ['a peer with the URL', [], { askPeers: async () => [{ archive: { knownUrls: [URL] } }] }, 'DAMAGED'],
-    ['a changed URL', [recordOf('file:///old', [0, 0])], { compaction: () => 'beyond-snapshots' }, 'created'],
+    ['a changed URL', [recordOf('file:///old', [0, 0])], { compaction: () => 'beyond-snapshots' }, 'opened'],
     ['a log that relied on an archive', [], { compaction: () => 'beyond-snapshots' }, 'DAMAGED'],
     ['a compacted log without a majority', [], { compaction: () => 'within-snapshots', askPeers: silent }, 'STORE'],
-    ['a compacted log with a majority', [], { compaction: () => 'within-snapshots', askPeers: async () => [undefined, {}] }, 'created'],
+    [
+      'a changed URL without a majority',
+      [recordOf('file:///old', [0, 0])],
+      { compaction: () => 'within-snapshots', askPeers: silent },
+      'STORE',
+    ],
+    ['a confirmed location', [], { compaction: () => 'beyond-snapshots', isConfirmedNew: true }, 'opened'],
+    ['a compacted log with a majority', [], { compaction: () => 'within-snapshots', askPeers: async () => [undefined, {}] }, 'opened'],
   ];
   for (const [name, recorded, location, expected] of cases) {
     const { known, saved } = knownWith(recorded);
-    assert.deepEqual([await openEmpty(known, location), saved.length], [expected, expected === 'created' ? 1 : 0], name);
+    assert.deepEqual([await openEmpty(known, location), saved.length], [expected, expected === 'opened' ? 1 : 0], name);
   }
 });
 
-test('a previous archive stays in the record while it starts earlier in any partition', async () => {
-  const old = recordOf('file:///old', [5, 5]);
-  const { known, saved } = knownWith([recordOf('file:///typo', [null, null]), old]);
-  await openEmpty(known);
-  await Promise.all([known.partition(1).saveStart(5), known.partition(2).saveStart(9)]);
-  assert.deepEqual(saved.at(-1), [recordOf(URL, [5, 9]), old]);
-  assert.deepEqual([known.partition(2).start(), known.partition(2).earliestStart()], [9, 5]);
-  await known.partition(2).saveStart(5);
-  assert.deepEqual(saved.at(-1), [recordOf(URL, [5, 5])]);
+test('a new archive links those that only peers have recorded', async () => {
+  const linked: (readonly string[])[] = [];
+  await openEmpty(knownWith([]).known, {
+    askPeers: async () => [{ archive: { knownUrls: ['file:///old'] } }],
+    compaction: () => 'beyond-snapshots',
+    create: async (others) => ({ url: String(linked.push(others)) }) as Archive,
+  });
+  assert.deepEqual(linked, [['file:///old']]);
+});
+
+test('a return to an older archive forgets none, and makes it the newest only once the log continues it', async () => {
+  const [newer, older] = [recordOf('file:///newer', [9, 9]), recordOf(URL, [0, 0])];
+  const { known, saved } = knownWith([newer, older]);
+  await openEmpty(known, { open: async () => ({}) as Archive });
+  assert.deepEqual(saved.at(-1), [newer, older]);
+  await known.partition(2).saveStart(0);
+  assert.deepEqual([saved.at(-1), known.previous], [[older, newer], [newer]]);
+});
+
+test('a recorded archive opens on a full disk, and an unrecorded one does not', async () => {
+  const save = () => Promise.reject(Object.assign(new Error('the disk is full'), { code: 'ENOSPC' }));
+  const open = (recorded: RecordedArchive[]) =>
+    openEmpty(new KnownArchives({ current: { settings: { url: URL } }, partitions: 2, recorded, save }), {
+      open: async () => ({}) as Archive,
+    });
+  assert.deepEqual([await open([recordOf(URL, [0, 0])]), await open([])], ['opened', 'ENOSPC']);
 });

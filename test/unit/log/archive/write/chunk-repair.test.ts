@@ -78,8 +78,8 @@ test('a hole that reaches the local log holds retention but not uploads, until a
   await remove(world, 2, 3);
   Object.assign(node, { firstIndex: 4, wanted: 10 });
   await world.writeChunks(2);
-  assert.deepEqual([node.verifiedIndex, node.status.offset, node.status.restorableOffset], [0, 36, 6]);
-  assert.match(node.failure ?? '', /^DAMAGED: chunks 2 to 3 .* offsets 7 to 18/);
+  assert.deepEqual([node.verifiedIndex, node.status.offset, node.status.restorableOffset], [0, 36, 0]);
+  assert.match(node.failure ?? '', /^DAMAGED: chunks 2 to 3 .* offsets 7 to 18.*new, empty location/);
   world.start(peer);
   await world.pass(20_000);
   assert.deepEqual([await world.checkChunks(), node.verifiedIndex, node.status.restorableOffset, node.failure], [7, 10, 36, undefined]);
@@ -92,7 +92,7 @@ test('a hole before the local log is reported until it is put back, or the loss 
   node.firstIndex = 7;
   await remove(world, 2);
   await world.pass(14_000);
-  assert.deepEqual([node.archiver?.isRestorable, node.status.restorableOffset], [false, 6]);
+  assert.deepEqual([node.archiver?.isRestorable, node.status.restorableOffset], [false, 0]);
   assert.match(node.failure ?? '', /^UNRESTORABLE: chunk 2 .*lostThrough to \{ 1: 12 \}/);
   await writeFile(world.chunkPath(2), bytes);
   await world.pass(8_000);
@@ -105,6 +105,43 @@ test('a hole before the local log is reported until it is put back, or the loss 
   await world.restart(node);
   await world.pass(14_000);
   assert.deepEqual([node.status.restorableOffset, node.verifiedIndex, node.failure], [30, 10, undefined]);
+});
+
+test('a repair with an outdated end does not shorten a newest chunk that was uploaded again', async (t) => {
+  const world = await archivedWorld(t);
+  await remove(world, 5);
+  await (await world.archived()).createChunk(5, [...world.log.slice(8), world.commit(0), world.commit(0)]);
+  await world.pass(30_000);
+  assert.deepEqual([await world.checkChunks(), world.nodes[0].archiver?.archivedIndex], [5, 12]);
+  assert.ok(!world.requests.some(({ kind }) => kind === 'replace'));
+});
+
+test('retention waits for a replacement that is in flight', async (t) => {
+  const world = await archivedWorld(t);
+  const [node] = world.nodes;
+  const bytes = await readFile(world.chunkPath(2));
+  await world.damageChunk(2);
+  world.fault = ({ kind }) => (kind === 'replace' ? 20_000 : undefined);
+  await world.pass(14_000);
+  await writeFile(world.chunkPath(2), bytes);
+  node.wanted = 10;
+  await world.pass(5_000);
+  assert.equal(node.verifiedIndex, 0);
+  await world.pass(20_000);
+  assert.equal(node.verifiedIndex, 10);
+});
+
+test('the audit reports chunks that do not meet, and a restart does not forget them', async (t) => {
+  const world = await archivedWorld(t);
+  const [node] = world.nodes;
+  node.firstIndex = 7;
+  await (await world.archived()).replaceChunk(1, world.log.slice(0, 1));
+  await world.pass(25_000);
+  await world.writeChunks(8);
+  assert.match(node.failure ?? '', /^UNRESTORABLE: chunk 1 /);
+  await world.restart(node);
+  await world.pass(3_000);
+  assert.match(node.failure ?? '', /^UNRESTORABLE: chunk 1 /);
 });
 
 test('the audit reaches the older directories of a long archive', async (t) => {
