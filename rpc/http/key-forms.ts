@@ -1,7 +1,10 @@
 // Looks up and resolves a key that a URL names. The `Idempotency-Key` header drops quotes and outer white space, and
 // the SDK keeps them, so one text can stand for two keys. The URL does not show which was used, so both are covered.
+import { isUtf8 } from 'node:buffer';
 import type { KeyInput, Ledgerline, LookupAnswer, ResolveAnswer } from '@ledgerline/client';
 import { headerForm, KEY_BYTES_MAX } from './idempotency-key.ts';
+
+const [SPACE, TAB] = [0x20, 0x09];
 
 type Key = string | KeyInput;
 
@@ -15,8 +18,13 @@ function formsOf(key: Key): readonly [Key] | readonly [Key, Key] {
   if (typeof key !== 'string' && !('named' in key)) return [key];
   const literal = Buffer.from(typeof key === 'string' ? key : key.named);
   const named = Buffer.from(headerForm(literal.toString('latin1')), 'latin1');
-  if (named.length === 0 || named.equals(literal)) return [key];
+  if (!fitsInHeader(named) || named.equals(literal)) return [key];
   return literal.length > KEY_BYTES_MAX ? [{ named }] : [key, { named }];
+}
+
+/** A header cannot carry binary data, so the outer bytes of a binary key are never dropped. */
+function fitsInHeader(key: Buffer): boolean {
+  return key.length > 0 && isUtf8(key) && key.every((byte) => byte >= SPACE || byte === TAB);
 }
 
 /** A payment under either form takes precedence, and then a decline. */

@@ -166,6 +166,15 @@ test('a key that the header alters is also found as the SDK sent it, and is void
   for (const call of [lookup, resolve]) assert.equal((await call('"declined"')).declined.reason, 'UNKNOWN_ACCOUNT');
 });
 
+test('a key that no header can carry is not confused with the key without its outer bytes', async () => {
+  for (const paid of [Buffer.of(1), Buffer.of(0xff)]) {
+    await memory.ledger.accounts().transfer({ ...PAYMENT, key: paid });
+    const query = `keyBase64=${encodeURIComponent(Buffer.of(...paid, 0x20).toString('base64'))}`;
+    assert.deepEqual((await api.get(`/v1/keys/-?${query}`)).json, { kind: 'not-yet' });
+    assert.deepEqual((await api.send('POST', `/v1/keys/-/resolve?${query}`)).json, { kind: 'void' });
+  }
+});
+
 test('a generated key from beyond the end of the log is refused at once, and is not reported as void', async () => {
   const next = (await memory.ledger.committedOffset({ partition: 2 })) + 1;
   const resolveAt = (offset: number) =>
