@@ -16,6 +16,7 @@ import type { RowCounts } from './import-survey.ts';
 const SEND_ALONE_FRACTION = 1 / 16;
 /** With `--skip-bad`, the maximum number of bad lines to report individually. */
 const REPORTED_BAD_LINES_MAX = 20;
+const RERUN = 'run the same command again: committed records are recognized by their keys and are not duplicated';
 
 export interface ImportTotals {
   submitted: number;
@@ -174,7 +175,7 @@ export class Importer {
       new CommandError(`line ${line}: ${report.message}`, {
         exit: report.exit,
         code: report.code,
-        hint: 'run the same command again: committed records are recognized by their keys and are not duplicated',
+        hint: RERUN,
         cause: error,
       }),
     );
@@ -202,6 +203,17 @@ export class Importer {
     const isFirst = before === undefined || (isUnknown === (before.error.exit === EXIT.outcomeUnknown) ? line < before.line : isUnknown);
     if (isFirst) this.#failure = { line, error };
   }
+}
+
+/**
+ * The error to report for an import that stopped. A failure that concerns no row, such as that of a read, has the
+ * outcome `none`, which is wrong once rows were sent.
+ */
+export function importFailure(error: unknown, { submitted }: Pick<ImportTotals, 'submitted'>, signal: AbortSignal): unknown {
+  const isOfRow = error instanceof CommandError && error.code !== 'USAGE';
+  if (isOfRow || submitted === 0 || signal.aborted) return error;
+  const { code, message } = describeError(error);
+  return new CommandError(message, { exit: EXIT.outcomeUnknown, code, hint: RERUN, cause: error });
 }
 
 function differsOnlyInPadding({ type, header, data }: TransactionInput, first: CommittedTransaction): boolean {

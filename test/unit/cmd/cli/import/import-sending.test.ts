@@ -1,11 +1,14 @@
-// How an import counts its rows when responses are lost.
+// What an import reports when responses are lost, or when it fails after it has sent rows.
 import assert from 'node:assert/strict';
+import { truncateSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { runCommandLine } from '../../../../../cmd/cli/command-line.ts';
 import { runImport } from '../../../../../cmd/cli/import/import.ts';
 import { FakeCluster } from '../../../../support/fake-server.ts';
+import { openBank } from '../accounts/bank.ts';
 
 test('a row that this import committed is not counted as a duplicate when it is resent after a lost response', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'import-sending-'));
@@ -35,3 +38,25 @@ test('a row that this import committed is not counted as a duplicate when it is 
   assert.equal(lost, 2);
   assert.deepEqual(await imported(), { submitted: 3, committed: 0, duplicates: 3 });
 });
+
+for (const [flag, lastNote] of [
+  ['--transfers', 'ignored columns'],
+  ['--no-transfers', 'read as'],
+] as const) {
+  test(`import ${flag} does not report the outcome none if its file fails after rows were committed`, async (t) => {
+    const bank = await openBank(t);
+    const rows = Array.from({ length: 40 }, (_, id) => `${id},bank,alice,1.00,${'x'.repeat(10_000)}\n`);
+    const file = await bank.file(`id,from,to,amount,memo\n${rows.join('')}`);
+    const before = await bank.offset();
+    let last = '';
+    const err = (text: string): void => {
+      last = text;
+      if (text.startsWith(lastNote)) truncateSync(file, 300_000);
+    };
+    const env = { LEDGERLINE_URL: bank.testing.url, XDG_CONFIG_HOME: '/nonexistent' };
+    const context = { env, streams: { out: () => undefined, err }, signal: new AbortController().signal, isTerminal: false };
+    const code = await runCommandLine(['import', file, flag, '--key-field', 'id', '-o', 'json'], context);
+    assert.ok((await bank.offset()) > before, last);
+    assert.deepEqual([code, JSON.parse(last).error.outcome], [7, 'unknown']);
+  });
+}
