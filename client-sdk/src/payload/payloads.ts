@@ -5,7 +5,7 @@ import { invalid, LedgerlineError } from '../api/errors.ts';
 import { checkList, checkRecord, shown } from '../input/arguments.ts';
 import { fieldsOf } from '../input/copy-input.ts';
 import { decodeJson, encodeJson } from './json.ts';
-import { type Parsed, runSchema } from './run-schema.ts';
+import { type Parsed, runSchema, runWithoutBounds } from './run-schema.ts';
 import { addedFields, firstDifference } from './schema-output.ts';
 import { withoutStripped } from './strip.ts';
 
@@ -159,17 +159,18 @@ function payloadOf(transaction: CommittedTransaction, schema: PayloadSchema): un
   } catch (cause) {
     throw new PayloadError(transaction, 'is not JSON', cause);
   }
-  const result = parseCommitted(transaction.timestamp, () => runSchema(schema, () => decoded.pop() ?? decodeJson(text)));
+  const result = parseCommitted(schema, () => decoded.pop() ?? decodeJson(text), transaction.timestamp);
   if (result.failure !== undefined) throw new PayloadError(transaction, result.failure, result.cause);
   return result.value;
 }
 
 /** A payload that was valid when it was committed stays valid, even under a rule such as "must be in the future". */
-function parseCommitted(timestamp: number, parse: () => Parsed): Parsed {
-  const current = parse();
+function parseCommitted(schema: PayloadSchema, input: () => unknown, timestamp: number): Parsed {
+  const current = runSchema(schema, input);
   if (current.failure === undefined) return current;
+  const sinceCommit = { from: timestamp, to: Date.now() };
   for (const offsetMs of WRITER_CLOCK_OFFSETS_MS) {
-    const result = withEarlierClock(Date.now() - (timestamp + offsetMs), parse);
+    const result = withEarlierClock(Date.now() - (timestamp + offsetMs), () => runWithoutBounds(schema, input, sinceCommit));
     if (result.failure === undefined) return result;
   }
   return current;

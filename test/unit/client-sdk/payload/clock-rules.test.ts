@@ -53,6 +53,24 @@ for (const [name, schema, atMs] of VALID) {
   });
 }
 
+test('a lower bound that the reader fixed at its startup does not apply to earlier commits', async (context) => {
+  const startup = Date.now() + YEAR_MS / 2;
+  const date = z.coerce.date().min(new Date(startup));
+  for (const schema of [date.transform(Number), z.number().min(startup), future.gt(startup).pipe(z.number().min(startup))]) {
+    const { at, read } = await committed(context, schema, 10 * MINUTE_MS);
+    assert.equal(read(), at);
+    assert.equal(schema.safeParse(at).success, false);
+  }
+});
+
+test('other bounds and rules still apply beside a bound that was fixed at startup', async (context) => {
+  const startup = z.number().min(Date.now() + YEAR_MS / 2);
+  const schemas = [z.number().min(Date.now() - 10 * MINUTE_MS), z.number().min(Date.now() + 3 * YEAR_MS), startup.negative()];
+  for (const schema of schemas) {
+    assert.throws((await committed(context, schema, -20 * MINUTE_MS)).read, { name: 'PayloadError' });
+  }
+});
+
 test('the transforms after a rule about the time still run', async (context) => {
   const { at, read } = await committed(context, future.transform(BigInt), MINUTE_MS);
   assert.equal(read(), BigInt(at));
