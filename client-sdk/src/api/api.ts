@@ -368,7 +368,10 @@ export type ErrorCode =
   | 'KEY_EXPIRED'
   /** `commitBefore` has passed. Another call with a later limit, or none, can still commit under the same key. */
   | 'TOO_LATE'
-  /** An account operation would break the rule in `reason`. No money moved, and the idempotency key is consumed. */
+  /**
+   * An account operation would break the rule in `reason`. No money moved, and the idempotency key is consumed.
+   * @outcome always `none`
+   */
   | 'DECLINED'
   /** Accounts are disabled in an upgraded cluster until `ledgerline upgrade finalize` has run. */
   | 'NOT_FINALIZED'

@@ -129,9 +129,9 @@ export class LedgerlineError extends Error {
   /** Identifies the cause of the failure. */
   readonly code: ErrorCode;
   /**
-   * Whether the call may have written. `none`: this call wrote nothing and never will, although with KEY_REUSED an
-   * earlier call did. `unknown`: the transaction is in doubt, and may have committed or may still commit. Retry it
-   * under the same key, or call `resolve(key)`.
+   * Whether the call may have written. `none`: this call changed no data and never will, although DECLINED consumes
+   * the key, and with KEY_REUSED an earlier call used it. `unknown`: the transaction is in doubt, and may have
+   * committed or may still commit. Retry it under the same key, or call `resolve(key)`.
    */
   readonly outcome: Outcome;
   /** Whether a retry can succeed once `hint` has been followed. */
