@@ -11,6 +11,7 @@ import { hasCode, LogError, unknownVersion } from '../format/errors.ts';
 import { baseJson, HEX_64, integerAt, limitsJson, limitsOf, listOf, logBaseOf, recordOf, sha256, stringAt } from '../format/json-fields.ts';
 import { type ArchiveSource, archiveSourceJson, archiveSourceOf } from '../identity/archive-source-file.ts';
 import { DATA_DIRECTORY_FORMAT } from '../identity/format-file.ts';
+import { isInherited } from './archive-link.ts';
 
 export const MANIFEST_FILE = 'manifest.json';
 const FORMAT = 'ledgerline backup';
@@ -90,7 +91,7 @@ export interface BackupManifest extends History {
   /** Name of the data directory inside the backup. */
   readonly data: string;
   readonly partitions: readonly BackedUpPartition[];
-  /** The cluster's archive, which holds the history up to each `base`. `earlier` lists only those that precede it. */
+  /** The archive with the history up to each `base`. `earlier` omits that archive, unless `isInherited`. */
   readonly archive?: ArchiveSource;
 }
 
@@ -153,7 +154,7 @@ function damaged(file: string, error: unknown): LogError {
 }
 
 function manifestJson(manifest: BackupManifest): Record<string, unknown> {
-  const { savedAt, cluster, limits, data, partitions } = manifest;
+  const { savedAt, cluster, limits, data, partitions, archive } = manifest;
   return {
     format: FORMAT,
     version: manifest.isFinalized ? VERSION_MAX : 1,
@@ -171,12 +172,14 @@ function manifestJson(manifest: BackupManifest): Record<string, unknown> {
       state: state === undefined ? null : { index: state.index, stateDigest: toHex(state.stateDigest), stateKeys: state.stateKeys },
       ...(fromData === undefined ? {} : { fromData: { provenOffset: fromData.provenOffset, missing: fromData.missing } }),
     })),
-    ...(manifest.archive === undefined ? {} : { archive: archiveSourceJson(manifest.archive) }),
+    // Version 0.2.0 would take an inherited link under the key `archive` for an archive of this cluster.
+    ...(archive === undefined ? {} : { [isInherited(archive) ? 'source' : 'archive']: archiveSourceJson(archive) }),
   };
 }
 
 /** Throws `TypeError`. The checksum has been verified, so an invalid value must come from another program. */
 function manifestOf(body: Record<string, unknown>): BackupManifest {
+  const archive = body.archive ?? body.source;
   const manifest: BackupManifest = {
     savedAt: Date.parse(stringAt(body, 'savedAt', /^/)),
     ...(body.savedAtIs === BEGINNING ? {} : { isEndTime: true }),
@@ -185,7 +188,7 @@ function manifestOf(body: Record<string, unknown>): BackupManifest {
     limits: limitsOf(body.limits),
     data: stringAt(body, 'data', DATA_NAME),
     partitions: listOf(body.partitions).map(partitionOf),
-    ...(body.archive === undefined ? {} : { archive: archiveSourceOf(recordOf(body.archive)) }),
+    ...(archive === undefined ? {} : { archive: archiveSourceOf(recordOf(archive)) }),
   };
   const inOrder = manifest.partitions.every(({ partition }, at) => partition === at + 1);
   if (!inOrder || manifest.partitions.length === 0) throw new TypeError('its partitions are not numbered consecutively from 1');

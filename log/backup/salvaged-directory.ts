@@ -9,9 +9,11 @@ import { BACKUP_WRITE_BYTES } from '../../consensus/vocabulary/limits.ts';
 import type { ClusterLimits, Genesis } from '../../consensus/vocabulary/types.ts';
 import { type DataDirectory, openDataDirectory } from '../data-directory.ts';
 import { hasCode, LogError, unknownVersion } from '../format/errors.ts';
+import type { ArchiveSource } from '../identity/archive-source-file.ts';
 import { clusterIdOf, GENESIS_FILE, readGenesis } from '../identity/genesis-file.ts';
 import { IDENTITY_FILE, type Identity, loadIdentity } from '../identity/identity-file.ts';
 import { overlayDisk } from '../inspect/overlay-disk.ts';
+import { recordedLink } from './archive-link.ts';
 import { findBackup } from './generations.ts';
 import type { BackupManifest } from './manifest.ts';
 import type { BackupSource } from './reading.ts';
@@ -44,6 +46,8 @@ export class SalvagedDirectory {
   readonly partitions: number;
   readonly format: ClusterFormat;
   readonly origin: Origin;
+  /** The archives that the directory or its manifest records. */
+  readonly link: ArchiveSource | undefined;
   readonly #disk: Disk;
   readonly #directory: DataDirectory;
 
@@ -61,6 +65,8 @@ export class SalvagedDirectory {
     this.cluster = cluster;
     this.limits = limits;
     this.partitions = partitions;
+    const record = { source: directory.archiveSource, own: directory.ownArchives };
+    this.link = origin.kind === 'backup' ? origin.manifest.archive : recordedLink(record, { id: cluster, partitions });
   }
 
   /** Never writes to `disk`. Throws `WRONG_NODE` if no cluster member has used the directory, or a recovery error. */

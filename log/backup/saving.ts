@@ -67,7 +67,7 @@ export interface ClusterSource extends SnapshotSource {
   /** Only for a source that never grows: the partition's exact end, and how much of it is known to be committed. */
   finalState?(partition: number): Promise<{ readonly last: LogBase; readonly fromData: FromData }>;
   /** The archive that holds the history before these partitions, for the manifest. */
-  archiveBefore?(partitions: readonly BackedUpPartition[]): BackupManifest['archive'];
+  archiveBefore?(partitions: readonly BackedUpPartition[]): Promise<BackupManifest['archive']>;
 }
 
 export type SaveEvent =
@@ -125,8 +125,7 @@ export async function saveBackup(options: SaveOptions): Promise<BackupManifest> 
     const data = dataName(generation);
     const { manifest, isComplete } = await fillGeneration(options, { data, previous, goals });
     if (isComplete) {
-      const archive = source.archiveBefore?.(manifest.partitions);
-      const complete = { ...manifest, savedAt, ...(archive === undefined ? {} : { archive }) };
+      const complete = { ...manifest, savedAt };
       await writeManifest(disk, path, complete);
       // An interrupted save may have closed this generation while the only node with the missing entries was down.
       await removeIfExists(disk, `${path}/${earlierManifestName(data)}`);
@@ -205,7 +204,8 @@ async function fillGeneration(options: SaveOptions, { data, previous, goals }: G
     const isComplete = endTimes.length === 0;
     const format = previous?.isFinalized || (await source.format?.()) === 2 ? { isFinalized: true as const } : {};
     const savedAt = before?.savedAt ?? Math.min(...endTimes);
-    const manifest = { savedAt, ...(isComplete ? {} : time), ...format, cluster, limits, data, partitions };
+    const archive = (await source.archiveBefore?.(partitions)) ?? before?.archive;
+    const manifest = { savedAt, ...(isComplete ? {} : time), ...format, cluster, limits, data, partitions, ...(archive && { archive }) };
     return { manifest, isComplete };
   } finally {
     await directory?.close();

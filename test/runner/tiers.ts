@@ -48,6 +48,7 @@ const SLOW = [
   'unit/cmd/chaos/verdict.test.ts',
   'unit/cmd/cli/backup/archive-commands.test.ts',
   'unit/cmd/cli/backup/from-data-archive.test.ts',
+  'unit/cmd/cli/backup/restore-link.test.ts',
   'unit/cmd/cli/client/storage-commands.test.ts',
   'unit/cmd/cli/doctor/machine.test.ts',
   'unit/cmd/cli/import/statements.test.ts',

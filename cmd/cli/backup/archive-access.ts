@@ -27,6 +27,7 @@ export interface ArchiveFlags {
   readonly keyFile?: string | undefined;
 }
 
+type Configured = Pick<ArchiveConfig, 'settings' | 'keyFile'>;
 type Arguments = ArchiveFlags & { readonly dir: string };
 
 /** `directory` is still to be resolved with `pathOf`. */
@@ -65,7 +66,12 @@ function isLocalName(url: string): boolean {
 }
 
 function backupAt(directory: string, flags: ArchiveFlags): Location {
-  if ([flags.keyFile, ...Object.values(s3SettingsOf(flags))].every((value) => value === undefined)) return { kind: 'backup', directory };
+  checkNoArchiveFlags(directory, flags);
+  return { kind: 'backup', directory };
+}
+
+export function checkNoArchiveFlags(directory: string, flags: ArchiveFlags): void {
+  if ([flags.keyFile, ...Object.values(s3SettingsOf(flags))].every((value) => value === undefined)) return;
   throw usageError(
     `--key-file and the --s3 flags apply only to archives, and ${directory} is not one`,
     'omit them, or give the URL of an archive: s3://bucket/prefix or file:///path',
@@ -88,7 +94,7 @@ export interface ArchiveAccess {
   readonly isKeyOptional: boolean;
 }
 
-export function accessOf(location: ArchiveUrl, flags: ArchiveFlags, configured?: ArchiveConfig): ArchiveAccess {
+export function accessOf(location: ArchiveUrl, flags: ArchiveFlags, configured?: Configured): ArchiveAccess {
   const { url } = location;
   const key = {
     keyFile: flags.keyFile === undefined ? configured?.keyFile : pathOf(flags.keyFile),
@@ -118,7 +124,7 @@ export async function effectiveSettings(settings: StoreSettings, env: Context['e
 }
 
 /** Whether the configuration archives to this normalized URL. */
-export function isConfigured(url: string, configured: ArchiveConfig | undefined): boolean {
+export function isConfigured(url: string, configured: Configured | undefined): boolean {
   return configured !== undefined && parseUrl(configured.settings.url).url === url;
 }
 

@@ -8,6 +8,7 @@ import {
   planPartition,
 } from '../../../log/archive/restore/partition-plan.ts';
 import { type PlannedHistory, plannedHistory } from '../../../log/archive/restore/restore-archive.ts';
+import { linksToReach } from '../../../log/backup/archive-link.ts';
 import { historyDigest } from '../../../log/backup/manifest.ts';
 import { toHex } from '../../../log/format/bytes.ts';
 import type { CommandError } from '../../shared/exit.ts';
@@ -52,7 +53,7 @@ export async function archivePlan(archive: Archive, targets: readonly PartitionT
   const ends = hasTarget ? partitions.map((partition) => cutEndOf(partition, partition.leftOut)) : [];
   if (targets.some(({ point }) => point?.kind === 'time')) checkKeepsTransactions(ends, archive.url);
   checkCoversTime(history);
-  checkCoversEarlierRestore(history, { earlier: archive.identity.earlier[0], targets });
+  for (const earlier of linksToReach(archive.identity)) checkCoversEarlier(history, { earlier, targets });
   return {
     history,
     marks: partitions.map(({ info }) => info),
@@ -62,25 +63,27 @@ export async function archivePlan(archive: Archive, targets: readonly PartitionT
   };
 }
 
-/** A restored cluster uploads the restored log again. Until it finishes, only the earlier archive has all of it. */
-function checkCoversEarlierRestore(
+/** A new archive receives the local log again. Until that upload finishes, the earlier archive may have more of it. */
+function checkCoversEarlier(
   history: PlannedHistory,
-  { earlier, targets }: { readonly earlier: EarlierArchive | undefined; readonly targets: readonly PartitionTarget[] },
+  { earlier, targets }: { readonly earlier: EarlierArchive; readonly targets: readonly PartitionTarget[] },
 ): void {
-  if (earlier === undefined) return;
   const short = history.partitions.flatMap(({ partition, last }, at) => {
     const [end, restored = 0] = [last.nextOffset - 1, earlier.restoredOffsets[at]];
     return targets[at]?.point === undefined && end < restored ? [`partition ${partition} ends with offset ${end} of ${restored}`] : [];
   });
   if (short.length === 0) return;
+  const which = earlier.cluster === history.cluster ? 'were committed before it was created' : 'its cluster was restored with';
   throw notInBackup(
-    `${history.location} lacks transactions that its cluster was restored with: ${short.join(', ')}`,
-    `if the cluster still runs, retry when more is archived; or ${repeatRestoreHint(earlier)}; or accept what is archived with ${toFlags(toValues(history))}`,
+    `${history.location} lacks transactions that ${which}: ${short.join(', ')}`,
+    `if the cluster still runs, retry when more is archived; or ${restoreEarlierHint(earlier, history)}; or accept what is archived with ${toFlags(toValues(history))}`,
   );
 }
 
-/** The offsets matter, because the earlier archive may continue with transactions that the restore excluded. */
-function repeatRestoreHint({ url, restoredOffsets }: EarlierArchive): string {
+/** For the source of a restore, the offsets matter: it may continue with transactions that the restore excluded. */
+function restoreEarlierHint({ url, cluster, restoredOffsets }: EarlierArchive, current: { readonly cluster: string }): string {
+  if (cluster === current.cluster)
+    return `restore from the previous archive ${url}, which omits everything committed since its last upload`;
   const flags = toFlags(restoredOffsets.map((offset, at) => `${at + 1}:${offset}`));
   return `restore from the earlier archive ${url} with ${flags}, which omits everything committed since that restore`;
 }
@@ -120,7 +123,7 @@ function notInArchive(
   if (plan.first === undefined)
     return notInBackup(
       `${where} has neither the start of the log nor a usable snapshot`,
-      earlier === undefined ? older : repeatRestoreHint(earlier),
+      earlier === undefined ? older : restoreEarlierHint(earlier, archive.identity),
     );
   const { offset, time } = withIsoTime(plan.first);
   return notInBackup(

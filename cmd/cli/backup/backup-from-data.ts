@@ -24,14 +24,7 @@ import { withTemporaryDirectory } from '../common/temporary-directory.ts';
 import { checkFree } from '../log/log-open.ts';
 import { locationToSave } from './archive-access.ts';
 import { type BackupSaveArguments, type SaveContext, saveAndReport } from './backup-save.ts';
-import {
-  checkReachesArchive,
-  linkedSource,
-  type SalvagedArchive,
-  sourcesOf,
-  withInheritedArchive,
-  withSalvagedArchive,
-} from './from-data-archive.ts';
+import { checkReachesArchive, linkedSource, type SalvagedArchive, sourcesOf, withSalvagedArchive } from './from-data-archive.ts';
 
 const HINT_IN_USE =
   'nothing was saved; stop the node first. If this system cannot detect a running node, use a copy of the directory without the file key-index/LOCK';
@@ -103,10 +96,8 @@ async function saveFrom(
     await checkNoneInUse();
     return source.finalState(partition);
   };
-  const cluster = { ...source, finalState };
-  const linked =
-    archive === undefined ? withInheritedArchive(cluster, directories, saveContext) : linkedSource(cluster, archive, saveContext);
-  return saveAndReport(path, { cluster: linked, verb: 'saved' }, saveContext);
+  const cluster = linkedSource({ ...source, finalState }, { archive, directories }, saveContext);
+  return saveAndReport(path, { cluster, verb: 'saved' }, saveContext);
 }
 
 async function survey(directories: readonly SalvagedDirectory[], saveContext: SaveContext): Promise<Survey> {

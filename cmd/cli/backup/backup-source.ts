@@ -1,8 +1,10 @@
 // Adapts a running cluster as the source of a backup. It uses the SDK, so any available node can serve the requests.
 import { setTimeout as delay } from 'node:timers/promises';
-import { type ClusterStatus, LedgerlineError, type LogEntry, type NodeStatus } from '@ledgerline/client';
+import { type ArchiveStatus, type ClusterStatus, LedgerlineError, type LogEntry, type NodeStatus } from '@ledgerline/client';
+import type { PartitionRange } from '../../../log/backup/manifest.ts';
 import { type ClusterSource, CompactedError, type SaveGoal } from '../../../log/backup/saving.ts';
 import type { LocalLogs, NewestSnapshot } from '../../../log/backup/starting-snapshot.ts';
+import type { ArchiveSource } from '../../../log/identity/archive-source-file.ts';
 import { CommandError, EXIT } from '../../shared/exit.ts';
 import type { ClientContext } from '../common/context.ts';
 
@@ -31,6 +33,10 @@ export function clusterSource(client: ClientContext, options: { readonly takeSna
       localLogs: async (partition) => localLogsOf(nodesOf(await ledger.status({ signal }), partition)),
       request: (partition, wanted) => requestCompletion(client, partition, wanted),
     },
+    async archiveBefore(partitions) {
+      if (partitions.every(({ base }) => base.index === 0)) return undefined;
+      return archiveLinkOf(await ledger.status({ signal }), partitions, (text) => client.render.note(text));
+    },
     format: () => ledger.clusterFormat({ signal }),
     entries: (partition, from) => entriesOf(ledger.entries({ partition, from, signal, deadlineMs: settings.timeoutMs })),
     async snapshots(partition) {
@@ -45,7 +51,32 @@ export function clusterSource(client: ClientContext, options: { readonly takeSna
   };
 }
 
-function nodesOf(status: ClusterStatus, partition: number): readonly NodeStatus[] {
+/** The status has only the URL. `restore` supplies the settings, and reads the earlier links from the archive. */
+export function archiveLinkOf(
+  status: Statuses<Pick<NodeStatus, 'storage'>>,
+  partitions: readonly PartitionRange[],
+  onNote: (text: string) => void,
+): ArchiveSource | undefined {
+  const reports = (partition: number): ArchiveStatus[] =>
+    nodesOf(status, partition)
+      .flatMap(({ storage }) => storage?.archive ?? [])
+      .filter(({ failure }) => failure?.code !== 'OTHER_HISTORY')
+      .sort((left, right) => (right.offset ?? -1) - (left.offset ?? -1));
+  const url = partitions.flatMap(({ partition }) => reports(partition))[0]?.url;
+  if (url === undefined) return undefined;
+  for (const { partition, base } of partitions) {
+    const offset = reports(partition).find((report) => report.url === url)?.offset ?? 0;
+    if (offset < base.nextOffset - 1)
+      onNote(`partition ${partition}: ${url} is not known to reach the start of the backup yet. ledgerline restore checks it again`);
+  }
+  return { settings: { url }, earlier: [] };
+}
+
+interface Statuses<Node> {
+  readonly partitions: readonly { readonly partition: number; readonly nodes: readonly Node[] }[];
+}
+
+function nodesOf<Node>(status: Statuses<Node>, partition: number): readonly Node[] {
   return status.partitions.find((found) => found.partition === partition)?.nodes ?? [];
 }
 

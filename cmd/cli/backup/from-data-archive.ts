@@ -1,5 +1,5 @@
 // The archive among the sources of `backup save --from-data`: recognizes it, downloads it into a staging directory
-// beside the new backup, and links the backup to it. The archive is opened read-only.
+// beside the new backup, and links the backup to it or to the one that the directories record. It only reads.
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -7,6 +7,7 @@ import { defined } from '../../../consensus/vocabulary/assert.ts';
 import type { Archive } from '../../../log/archive/archive-types.ts';
 import { type StagedArchive, stageArchive } from '../../../log/archive/restore/archive-staging.ts';
 import { type ArchiveUrl, parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
+import { isInherited, linksToReach, mergedLinks } from '../../../log/backup/archive-link.ts';
 import type { SalvagedDirectory } from '../../../log/backup/salvaged-directory.ts';
 import type { Survey } from '../../../log/backup/salvaged-source.ts';
 import type { ClusterSource } from '../../../log/backup/saving.ts';
@@ -62,7 +63,7 @@ export function withSalvagedArchive<T>(input: StagingInput, body: (archive: Salv
   return withArchive(access, context, async (archive) => {
     checkSameCluster(archive, directories);
     const settings = await effectiveSettings(access.settings, context.env);
-    const link = { settings, keyFile: access.keyFile, earlier: archive.identity.earlier };
+    const link = { settings, keyFile: access.keyFile, earlier: mergedLinks(archive.identity, recordedBefore(archive, directories)) };
     return withStagingDirectory(path, async (staging) => {
       const staged = await download(archive, staging, context);
       try {
@@ -72,6 +73,11 @@ export function withSalvagedArchive<T>(input: StagingInput, body: (archive: Salv
       }
     });
   });
+}
+
+/** The archives that precede this one, according to the directories. */
+function recordedBefore({ url }: Archive, directories: readonly SalvagedDirectory[]): ArchiveSource['earlier'] {
+  return linkedDirectories(directories).find(({ link }) => link.settings.url === url)?.link.earlier ?? [];
 }
 
 function checkSameCluster({ url, identity }: Archive, directories: readonly SalvagedDirectory[]): void {
@@ -143,7 +149,7 @@ async function download(archive: Archive, path: string, context: SaveContext): P
 
 /** Throws if the history lacks entries that the archive proves to be committed, because they may be recoverable. */
 export async function checkReachesArchive({ directory, partitions, link }: SalvagedArchive, { histories }: Survey): Promise<void> {
-  const [earlier] = link.earlier;
+  const earlierLinks = linksToReach({ cluster: directory.cluster, earlier: link.earlier });
   for (const { partition, committedIndex, lastReadable, damage } of partitions) {
     const { history } = defined(histories[partition - 1], 'a partition');
     const { end } = history;
@@ -161,48 +167,53 @@ export async function checkReachesArchive({ directory, partitions, link }: Salva
           'entries. To accept the loss, restore from the archive with --to, or omit the archive',
       });
     }
-    const restored = earlier?.restoredOffsets[partition - 1] ?? 0;
-    if (end.nextOffset > restored) continue;
+    const earlier = earlierLinks.find(({ restoredOffsets }) => end.nextOffset <= (restoredOffsets[partition - 1] ?? 0));
+    if (earlier === undefined) continue;
+    const reached = earlier.cluster === directory.cluster ? 'had committed' : 'was restored';
     throw new CommandError(
-      `partition ${partition} ends with offset ${end.nextOffset - 1}, but the cluster of ${directory.path} was restored up to offset ${restored}`,
+      `partition ${partition} ends with offset ${end.nextOffset - 1}, but the cluster of ${directory.path} ${reached} up to offset ${earlier.restoredOffsets[partition - 1]}`,
       {
         exit: EXIT.failed,
         code: 'NOT_IN_BACKUP',
-        hint: `nothing was saved; add a data directory of that cluster, or restore from the earlier archive ${earlier?.url}`,
+        hint: `nothing was saved; add a data directory of that cluster, or restore from the earlier archive ${earlier.url}`,
       },
     );
   }
 }
 
-/** Keeps the archive that a backup among the sources records, if the new backup does not start later than that one. */
-export function withInheritedArchive(
-  source: ClusterSource,
-  directories: readonly SalvagedDirectory[],
-  { render }: SaveContext,
-): ClusterSource {
-  const linked = directories.flatMap(({ origin }) => (origin.kind === 'backup' && origin.manifest.archive ? [origin.manifest] : []));
-  return {
-    ...source,
-    archiveBefore(partitions) {
-      const found = linked.find((manifest) =>
-        partitions.every(({ base }, at) => base.index <= defined(manifest.partitions[at], 'a partition').base.index),
-      );
-      if (found === undefined && linked.length > 0)
-        render.note(
-          'WARNING: the new backup begins later than the given one, so the restored cluster cannot read the archived history. To keep it, add the URL of the archive with --from-data',
-        );
-      return found?.archive;
-    },
-  };
+interface Candidate {
+  readonly link: ArchiveSource;
+  /** For each partition, the last index that is known to be archived. Without it, `restore` does the only check. */
+  readonly ends: readonly number[] | undefined;
+}
+
+/** Best first. A node that joined later, or was down while `archive.url` changed, has a shorter list of archives. */
+function linkedDirectories(directories: readonly SalvagedDirectory[]): Candidate[] {
+  const candidates = directories.flatMap(({ link, origin }) => {
+    if (link === undefined) return [];
+    if (origin.kind === 'backup') return { link, ends: origin.manifest.partitions.map(({ base }) => base.index) };
+    return { link, ends: isInherited(link) ? link.earlier[0]?.through.map(({ index }) => index) : undefined };
+  });
+  const rank = ({ link, ends }: Candidate): number => (ends === undefined ? 1 + link.earlier.length : 0);
+  return candidates.sort((left, right) => rank(right) - rank(left));
 }
 
 /**
- * Makes the backup start within the archive if it can, although a directory may have a later snapshot. Only then do
- * the archive and the backup together hold the whole history.
+ * Links the backup to the given archive, or else to one that the directories record. The backup starts within that
+ * archive if it can, although a directory may have a later snapshot. Only then do the two hold the whole history.
  */
-export function linkedSource(source: ClusterSource, archive: SalvagedArchive, { render }: SaveContext): ClusterSource {
-  const isArchived = (partition: number, index: number): boolean =>
-    index <= defined(archive.partitions[partition - 1], 'a partition').committedIndex;
+export function linkedSource(
+  source: ClusterSource,
+  { archive, directories }: { readonly archive: SalvagedArchive | undefined; readonly directories: readonly SalvagedDirectory[] },
+  { render }: SaveContext,
+): ClusterSource {
+  const [candidate] =
+    archive === undefined
+      ? linkedDirectories(directories)
+      : [{ link: archive.link, ends: archive.partitions.map(({ committedIndex }) => committedIndex) }];
+  if (candidate === undefined) return source;
+  const { link, ends } = candidate;
+  const isArchived = (partition: number, index: number): boolean => index <= (ends?.[partition - 1] ?? index);
   return {
     ...source,
     async snapshots(partition) {
@@ -210,11 +221,14 @@ export function linkedSource(source: ClusterSource, archive: SalvagedArchive, { 
       const archived = all.filter(({ info }) => isArchived(partition, info.index));
       return archived.length > 0 ? archived : all;
     },
-    archiveBefore(partitions) {
+    async archiveBefore(partitions) {
+      if (archive === undefined && partitions.every(({ base }) => base.index === 0)) return undefined;
       const later = partitions.find(({ partition, base }) => !isArchived(partition, base.index));
-      if (later === undefined) return archive.link;
+      if (later === undefined) return link;
+      const isKnown = archive !== undefined || isInherited(link);
+      const next = isKnown ? '' : '. To keep it, add the URL of the archive with --from-data';
       render.note(
-        `WARNING: partition ${later.partition}: ${archive.directory.path} ends before the backup begins, so the restored cluster cannot read the archived history`,
+        `WARNING: partition ${later.partition}: ${link.settings.url} ${isKnown ? 'ends' : 'may end'} before the backup begins, so the restored cluster cannot read the archived history${next}`,
       );
       return undefined;
     },

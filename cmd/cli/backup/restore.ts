@@ -13,11 +13,20 @@ import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { outputFormat } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';
 import { Renderer } from '../common/render.ts';
-import { type ArchiveFlags, accessOf, effectiveSettings, isConfigured, locationToRead, withArchive } from './archive-access.ts';
+import {
+  type ArchiveFlags,
+  accessOf,
+  checkNoArchiveFlags,
+  effectiveSettings,
+  isConfigured,
+  locationToRead,
+  withArchive,
+} from './archive-access.ts';
 import { archivePlan, archiveTargetsOf } from './archive-plan.ts';
 import { backupPlan, cutBackup } from './backup-cut.ts';
 import { unevenPartitionsWarning } from './backup-generations.ts';
 import { bytesOf, type OutputContext, openBackup, RESUME_NOTE, withProgress } from './backup-open.ts';
+import { resolveLink } from './restore-link.ts';
 import { type CutArguments, type RestorePlan, toFlags } from './restore-plan.ts';
 import { checkTarget, nextStepsText, restoreInto, rootWarning } from './restore-target.ts';
 
@@ -42,11 +51,11 @@ interface Restore {
 export async function runRestore(args: RestoreArguments, context: Context): Promise<ExitCode> {
   const render = new Renderer(outputFormat(args.output, context.env), context.streams);
   const output = { context, render };
-  const location = locationToRead(args);
+  const location = locationToRead({ dir: args.dir });
   const { config, others, plan, archive } = await (location.kind === 'archive'
     ? restoreFromArchive(location.url, args, output)
     : restoreFromBackup(location.directory, args, output));
-  if (archive !== undefined) warnAboutArchiveSettings(archive.settings.url, config, output);
+  if (archive !== undefined) warnAboutArchiveSettings(archive, config, output);
   const nextSteps = nextStepsText(config, { others, digest: historyDigest(plan.history), flags: toFlags(plan.to) });
   render.document({ node: config.node.id, data: config.node.data, ...plan.json }, () => `${plan.text}\n${nextSteps}`);
   return EXIT.ok;
@@ -54,12 +63,14 @@ export async function runRestore(args: RestoreArguments, context: Context): Prom
 
 async function restoreFromBackup(directory: string, args: RestoreArguments, output: OutputContext): Promise<Restore> {
   const backup = await openBackup(directory);
-  const { partitions, limits, archive } = backup.manifest;
+  const { partitions, limits } = backup.manifest;
+  if (backup.manifest.archive === undefined) checkNoArchiveFlags(directory, args);
   const config = await loadConfig(args.config, output.context.env);
   const others = await checkTarget(config, { location: backup.path, partitions: partitions.length, limits });
   const { source, ends } = await cutBackup(backup, args);
   const uneven = ends.length === 0 ? await unevenPartitionsWarning(backup) : undefined;
   if (uneven !== undefined) output.render.note(uneven);
+  const archive = await resolveLink(source, { flags: args, config }, output);
   const restore = { config, others, plan: backupPlan(source, ends), archive, bytes: bytesOf(source.manifest) };
   await execute(restore, output);
   return restore;
@@ -128,9 +139,9 @@ function transactionsOf({ partitions }: HistorySource): number {
   return partitions.reduce((sum, { base, last }) => sum + last.nextOffset - base.nextOffset, 0);
 }
 
-/** Warns if the configuration would not let the new cluster archive, or keep reading the history at `url`. */
-function warnAboutArchiveSettings(url: string, config: ServerConfig, { render }: OutputContext): void {
-  if (isConfigured(url, config.archive)) {
+/** Warns if the configuration would not let the new cluster archive, or keep reading its earlier history. */
+function warnAboutArchiveSettings({ settings: { url }, earlier }: ArchiveSource, config: ServerConfig, { render }: OutputContext): void {
+  if ([{ url }, ...earlier].some((archive) => isConfigured(archive.url, config.archive))) {
     render.note(
       `WARNING: archive.url in ${config.file} is the archive of the old cluster, and the new cluster never writes there. ` +
         'Set it to a new, empty location on all nodes: until then, nothing is archived and the log is not compacted',

@@ -23,7 +23,7 @@ export interface PartitionCheck {
   /** The size of the newest snapshot and the chunks after it. */
   readonly restoreBytes: number;
   readonly findings: readonly ArchiveFinding[];
-  /** The transactions between the earlier archive and the first chunk, if any. A restore does not need them. */
+  /** The transactions between a restored cluster's source and the first chunk. A restore does not need them. */
   readonly gap: HistoryGap | undefined;
 }
 
@@ -46,7 +46,9 @@ export async function checkPartition(archive: Archive, partition: number, onProg
     const { object, message } = walk.unusable(1, `does not continue the earlier archive ${earlier?.url}`);
     findings.push({ object, what: message });
   }
-  const hasGap = start !== undefined && through !== undefined && through.nextOffset < start.nextOffset;
+  // A previous archive of the same cluster continues beyond `through`, so only its own objects show where it ends.
+  const isSource = earlier?.cluster !== archive.identity.cluster;
+  const hasGap = isSource && start !== undefined && through !== undefined && through.nextOffset < start.nextOffset;
   const gap = hasGap ? { partition, fromOffset: through.nextOffset, toOffset: start.nextOffset - 1 } : undefined;
   for (const index of [...indexes].reverse()) {
     const object = `${archive.url}/${objectName(SNAPSHOTS, { partition, number: index })}`;

@@ -4,6 +4,7 @@
 import type { Disk } from '../../../consensus/ports/disk.ts';
 import type { LogBase } from '../../../consensus/vocabulary/types.ts';
 import { lastOf } from '../../backup/appender.ts';
+import { isInherited } from '../../backup/archive-link.ts';
 import type { HistorySource, PartitionSource } from '../../backup/history-source.ts';
 import { historyDigest } from '../../backup/manifest.ts';
 import { type RestoreObserver, type RestoreTarget, restoreBackup } from '../../backup/restoring.ts';
@@ -28,7 +29,7 @@ export function plannedHistory({ url, identity }: Archive, partitions: readonly 
   return { cluster: identity.cluster, limits: identity.limits, location: url, isFinalized: true, partitions };
 }
 
-/** `earlier` lists only the archives that precede the one at `settings.url`. */
+/** `earlier` lists only the archives that precede the one at `settings.url`, unless `isInherited`. */
 export interface ArchiveRestore extends ArchiveSource {
   /** Read from that archive, or from a backup that continues it. */
   readonly history: HistorySource;
@@ -36,14 +37,8 @@ export interface ArchiveRestore extends ArchiveSource {
 
 /** As `restoreBackup`. Also throws `ArchiveError` and `DamagedSnapshotError`. */
 export async function restoreArchive(restore: ArchiveRestore, target: RestoreTarget, observer: RestoreObserver): Promise<void> {
-  const { history, settings, keyFile, earlier } = restore;
-  const own = {
-    url: settings.url,
-    cluster: history.cluster,
-    through: history.partitions.map(({ base }) => base),
-    restoredOffsets: history.partitions.map(({ last }) => last.nextOffset - 1),
-  };
-  const source = { settings, keyFile, earlier: [own, ...earlier] };
+  const { history, settings, keyFile } = restore;
+  const source = { settings, keyFile, earlier: linksOf(restore) };
   const digest = historyDigest(history);
   const hasNewPlan = await maybeDiscardStale(history, target);
   // This refuses a directory with other data, and marks a new one as incomplete before anything else is written.
@@ -55,6 +50,18 @@ export async function restoreArchive(restore: ArchiveRestore, target: RestoreTar
     throw asLogError('cannot record the source archive', target.path, error);
   }
   await restoreBackup(history, target, observer);
+}
+
+function linksOf(restore: ArchiveRestore): ArchiveSource['earlier'] {
+  const { history, settings, earlier } = restore;
+  const through = history.partitions.map(({ base }) => base);
+  const restoredOffsets = history.partitions.map(({ last }) => last.nextOffset - 1);
+  const [first, ...older] = earlier;
+  if (first === undefined || !isInherited(restore))
+    return [{ url: settings.url, cluster: history.cluster, through, restoredOffsets }, ...earlier];
+  // After the offsets of the first restore, that archive has another history.
+  const shared = restoredOffsets.map((offset, at) => Math.min(offset, first.restoredOffsets[at] ?? 0));
+  return [{ ...first, through, restoredOffsets: shared }, ...older];
 }
 
 /** Acts only on an incomplete restore of the same cluster's archive, with another plan. */

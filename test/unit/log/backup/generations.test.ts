@@ -46,6 +46,17 @@ test('every generation stays restorable after repeated gaps, and the gaps are kn
   assert.deepEqual(await gaps(disk), expected);
 });
 
+test('every generation keeps its link to the archive, even if the cluster no longer reports one', async () => {
+  const [disk, cluster] = [new MemoryDisk(), new FakeCluster()];
+  const link = { settings: { url: 's3://bucket/ledger' }, earlier: [] };
+  await compactPast(cluster);
+  await save(disk, Object.assign(cluster, { archiveBefore: async () => link }));
+  await compactPast(cluster);
+  await save(disk, cluster);
+  await save(disk, Object.assign(cluster, { archiveBefore: async () => undefined }));
+  for (const data of ['data-0001', 'data-0002']) assert.deepEqual((await generation(disk, data)).archive, link);
+});
+
 test('a power cut at any step of a new generation loses nothing, and the next save completes it', async () => {
   const [before, cluster] = [new MemoryDisk(), new FakeCluster()];
   cluster.commit([10, 20]);

@@ -9,7 +9,7 @@ import { stringify } from 'yaml';
 import { emptyBase } from '../../../../../log/format/log-end.ts';
 import { commandInProcess } from '../../../../support/processes.ts';
 import { chunkName, emptyArchive, regularArchive, type SavedArchive, snapshotName } from '../../../log/archive/restore/saved-archive.ts';
-import { commit, TIME } from '../../../log/backup/fake-cluster.ts';
+import { CLUSTER, commit, TIME } from '../../../log/backup/fake-cluster.ts';
 
 const at = (second: number): string => new Date(TIME + second * 1000).toISOString();
 
@@ -182,6 +182,18 @@ test('an archive that ends before the log its cluster was restored with needs an
   commit(saved.cluster, { count: 2, second: 2 });
   await saved.save();
   assert.deepEqual((await restore(saved)).json?.to, ['1:4@0']);
+});
+
+test('an archive that lacks transactions from before a change of its URL names the previous archive', async (context) => {
+  const previous = { url: 'file:///previous', cluster: CLUSTER, through: [emptyBase()], restoredOffsets: [4] };
+  const source = { ...previous, url: 's3://first', cluster: 'a'.repeat(64), restoredOffsets: [6] };
+  const saved = await regularArchive(context, { entries: 1, earlier: [previous, source] });
+  assert.match((await restore(saved)).err, /committed before it was created.*offset 2 of 4.*previous archive file:\/\/\/previous, which/s);
+  commit(saved.cluster, { count: 2, second: 2 });
+  await saved.save();
+  assert.match((await restore(saved)).err, /was restored with.*offset 4 of 6.*s3:\/\/first with --to 1:6/s);
+  const { err } = await restore(saved, ['--to', '4'], { archive: { url: previous.url } });
+  assert.match(err, /WARNING: archive.url .* is the archive of the old cluster/);
 });
 
 test('restore warns about retention without a new archive', async (context) => {

@@ -1,8 +1,10 @@
-// What a backup concludes from the status of the nodes: where their logs start, and which should complete a snapshot.
+// What a backup concludes from the status of the nodes: where their logs start, which should complete a snapshot, and
+// which archive they use.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { NodeStatus, StorageStatus } from '@ledgerline/client';
-import { localLogsOf } from '../../../../../cmd/cli/backup/backup-source.ts';
+import type { ArchiveStatus, NodeStatus, StorageStatus } from '@ledgerline/client';
+import { archiveLinkOf, localLogsOf } from '../../../../../cmd/cli/backup/backup-source.ts';
+import { emptyBase } from '../../../../../log/format/log-end.ts';
 import { HEALTHY_STORAGE } from '../../../../support/storage-status.ts';
 
 function node(id: string, role: NodeStatus['role'], last: number, storage: Partial<StorageStatus>) {
@@ -26,4 +28,18 @@ test('followers are asked before the leader, and full or unreachable nodes are n
     { node: 'n2', index: 180 },
     { node: 'n1', index: 190 },
   ]);
+});
+
+test('a backup links to the archive that is furthest ahead, and notes if it does not reach the backup', () => {
+  const base = { ...emptyBase(), index: 5, nextOffset: 11 };
+  const linkOf = (...archives: Partial<ArchiveStatus>[]) => {
+    const notes: string[] = [];
+    const nodes = archives.map((archive) => node('n1', 'follower', 9, { archive: archive as ArchiveStatus }));
+    const link = archiveLinkOf({ partitions: [{ partition: 1, nodes }] }, [{ partition: 1, base, last: base }], (text) => notes.push(text));
+    return [link?.settings.url, notes.length];
+  };
+  assert.deepEqual(linkOf({ url: 's3://old', offset: 4 }, { url: 's3://new', offset: 10 }), ['s3://new', 0]);
+  assert.deepEqual(linkOf({ url: 's3://new', offset: 9 }), ['s3://new', 1]);
+  assert.deepEqual(linkOf({ url: 's3://foreign', failure: { code: 'OTHER_HISTORY', message: '' } }), [undefined, 0]);
+  assert.deepEqual(linkOf(), [undefined, 0]);
 });

@@ -1,7 +1,7 @@
 // `backup save --from-data` combines an archive with the data directory of a one-node cluster that has no usable
 // snapshot. Entry N has the offsets 2N - 1 and 2N, and is alone in chunk N.
 import assert from 'node:assert/strict';
-import { mkdir, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { stringify } from 'yaml';
@@ -16,7 +16,7 @@ import { receiveSnapshot } from '../../../../../log/backup/restoring.ts';
 import { openDataDirectory } from '../../../../../log/data-directory.ts';
 import { nodeDisk } from '../../../../../log/disk/node-disk.ts';
 import { emptyBase } from '../../../../../log/format/log-end.ts';
-import { ARCHIVE_SOURCE_FILE, readArchiveSource } from '../../../../../log/identity/archive-source-file.ts';
+import { ARCHIVE_SOURCE_FILE, readArchiveSource, writeArchiveRecord } from '../../../../../log/identity/archive-source-file.ts';
 import { clusterIdOf } from '../../../../../log/identity/genesis-file.ts';
 import { listOf } from '../../../../support/account-history.ts';
 import { assertSameEntries, baseAt, INCARNATION, SIZES } from '../../../../support/log-fixture.ts';
@@ -216,8 +216,13 @@ test('a backup that is a source passes on its archive, unless the new one starts
   await saved.cluster.snapshot();
   commit(saved.cluster, { count: 2, second: 9 });
   await leaveNode(saved, { base: 8, snapshot: 8 });
+  const continued = await save(saved, { from });
+  assert.deepEqual([continued.ends, continued.json.archive], [[[2, 9, 'nothing']], saved.archive.url]);
+  await saved.cluster.snapshot();
+  commit(saved.cluster, { count: 2, second: 10 });
+  await leaveNode(saved, { base: 9, snapshot: 9 });
   const { ends, json, err } = await save(saved, { from });
-  assert.deepEqual([ends, json.archive], [[[8, 9, 'nothing']], undefined]);
+  assert.deepEqual([ends, json.archive], [[[9, 10, 'nothing']], undefined]);
   assert.match(err, /cannot read the archived history/);
 });
 
@@ -249,6 +254,50 @@ test('a history that ends before the log its cluster was restored with is refuse
   assert.match((await save(saved)).err, /NOT_IN_BACKUP.*ends with offset 12.*restored up to offset 14.*earlier archive s3:\/\/first/s);
   await leaveNode(saved, { base: 5, last: 7 });
   assert.deepEqual((await save(saved)).ends, [[2, 7, 'nothing']]);
+});
+
+test('a history that ends before the previous archive was replaced is refused', async (context) => {
+  const saved = await archiveOf(context, { earlier: [{ ...EARLIER, cluster: clusterIdOf(genesisOf(1)), restoredOffsets: [14] }] });
+  await leaveNode(saved, { base: 5, last: 6 });
+  assert.match((await save(saved)).err, /NOT_IN_BACKUP.*had committed up to offset 14.*earlier archive s3:\/\/first/s);
+});
+
+test('a data directory passes on the archives that it records, with their settings and key file', async (context) => {
+  const saved = await archiveOf(context);
+  await leaveNode(saved, { base: 2, snapshot: 2 });
+  const node = join(saved.directory, NODE);
+  const own = ['s3://bucket/b', 's3://bucket/a'].map((url) => ({ settings: { url, region: 'eu-west-1' }, keyFile: '/key', starts: [0] }));
+  await writeArchiveRecord(nodeDisk(), node, { source: { settings: { url: EARLIER.url }, earlier: [EARLIER] }, own });
+  await save(saved, { from: [node] });
+  const { settings, keyFile, earlier = [] } = (await openBackup(join(saved.directory, 'left'))).manifest.archive ?? {};
+  assert.deepEqual(
+    [settings, keyFile, earlier.map(({ url, cluster }) => [url, cluster])],
+    [
+      own[0]?.settings,
+      '/key',
+      [
+        ['s3://bucket/a', saved.cluster.cluster],
+        [EARLIER.url, EARLIER.cluster],
+      ],
+    ],
+  );
+});
+
+test('the source of a restored cluster without an archive is passed on only if it reaches the backup', async (context) => {
+  const saved = await archiveOf(context);
+  const node = join(saved.directory, NODE);
+  for (const [index, archive] of [
+    [2, EARLIER.url],
+    [1, undefined],
+  ] as const) {
+    await leaveNode(saved, { base: 2, snapshot: 2 });
+    const through = [baseAt(defined(saved.cluster.log()[index - 1], 'an entry'))];
+    await writeArchiveRecord(nodeDisk(), node, { source: { settings: { url: EARLIER.url }, earlier: [{ ...EARLIER, through }] }, own: [] });
+    const { json, err } = await save(saved, { from: [node] });
+    assert.deepEqual([json.archive, /ends before the backup begins/.test(err)], [archive, archive === undefined], err);
+    // Version 0.2.0 would take this key for an archive of the backup's own cluster.
+    assert.doesNotMatch(await readFile(join(saved.directory, 'left', 'manifest.json'), 'utf8'), /"archive"/);
+  }
 });
 
 test('sources that are not the one archive of this cluster are refused', async (context) => {

@@ -4,15 +4,18 @@ import { type TestContext, test } from 'node:test';
 import { defined } from '../../../../../consensus/vocabulary/assert.ts';
 import { checkPartition } from '../../../../../log/archive/restore/archive-check.ts';
 import { baseAt } from '../../../../support/log-fixture.ts';
-import { commit, FakeCluster } from '../../backup/fake-cluster.ts';
+import { CLUSTER, commit, FakeCluster } from '../../backup/fake-cluster.ts';
 import { chunkName, emptyArchive, regularArchive, snapshotName } from './saved-archive.ts';
 
 /** Checks an archive that starts after entry 3, of a cluster that was restored from the snapshot of entry `index`. */
-async function check(context: TestContext, { index, firstSecond = 1 }: { index: number; firstSecond?: number }) {
+async function check(
+  context: TestContext,
+  { index, firstSecond = 1, cluster = 'a'.repeat(64) }: { index: number; firstSecond?: number; cluster?: string },
+) {
   const original = new FakeCluster();
   for (const second of [firstSecond, 2, 3, 4]) commit(original, { count: 2, second });
   const through = [baseAt(defined(original.log()[index - 1], 'an entry'))];
-  const saved = await emptyArchive(context, { earlier: [{ url: 's3://first', cluster: 'a'.repeat(64), through, restoredOffsets: [0] }] });
+  const saved = await emptyArchive(context, { earlier: [{ url: 's3://first', cluster, through, restoredOffsets: [0] }] });
   for (const second of [1, 2, 3]) commit(saved.cluster, { count: 2, second });
   await saved.cluster.snapshot({ compact: true });
   commit(saved.cluster, { count: 2, second: 4 });
@@ -23,6 +26,10 @@ async function check(context: TestContext, { index, firstSecond = 1 }: { index: 
 
 test('a gap after the earlier archive is reported, but is not damage', async (context) => {
   assert.deepEqual(await check(context, { index: 2 }), { gap: { partition: 1, fromOffset: 5, toOffset: 6 }, findings: [] });
+});
+
+test('a previous archive of the same cluster may continue beyond its link, so no gap is reported', async (context) => {
+  assert.deepEqual(await check(context, { index: 2, cluster: CLUSTER }), { gap: undefined, findings: [] });
 });
 
 test('an archive that continues or overlaps the earlier one has no gap', async (context) => {

@@ -1,0 +1,124 @@
+// Resolves the link from a backup to its cluster's archive for a restored node: selects the settings and the key, and
+// checks that the archive reaches the backup. A backup must be restorable while the store is down, so problems are
+// only warnings. The audit of the restored node reports them until they are resolved.
+import { existsSync } from 'node:fs';
+import type { Archive } from '../../../log/archive/archive-types.ts';
+import { ChunkWalk, unlessUnusable } from '../../../log/archive/restore/chunk-walk.ts';
+import { StoreError } from '../../../log/archive/stores/object-store.ts';
+import { type ArchiveUrl, parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
+import { hasAmbientLocation } from '../../../log/archive/stores/s3-settings.ts';
+import { isInherited, mergedLinks } from '../../../log/backup/archive-link.ts';
+import type { BackupManifest, PartitionRange } from '../../../log/backup/manifest.ts';
+import type { BackupSource } from '../../../log/backup/reading.ts';
+import type { ArchiveSource } from '../../../log/identity/archive-source-file.ts';
+import type { ServerConfig } from '../../server/server-config.ts';
+import { CommandError } from '../../shared/exit.ts';
+import { shellLine } from '../../shared/shell.ts';
+import type { Context } from '../common/context.ts';
+import { type ArchiveAccess, type ArchiveFlags, accessOf, effectiveSettings, isConfigured, withArchive } from './archive-access.ts';
+import type { OutputContext } from './backup-open.ts';
+
+interface Target {
+  readonly flags: ArchiveFlags;
+  readonly config: ServerConfig;
+}
+
+/** Returns what the restored node records, or `undefined` if it gets no link. */
+export async function resolveLink(
+  { path, manifest }: BackupSource,
+  target: Target,
+  { context, render }: OutputContext,
+): Promise<ArchiveSource | undefined> {
+  const needed = manifest.partitions.filter(({ base }) => base.nextOffset > 1);
+  if (needed.length === 0) return manifest.archive;
+  const warn = (problem: string, next: string): void => render.note(`WARNING: the new cluster cannot read ${problem}. ${next}`);
+  if (manifest.archive === undefined) {
+    const command = shellLine(['ledgerline', 'backup', 'save', 'NEW', '--from-data', path, '--from-data', 'SOURCE']);
+    warn(
+      `${rangesText(needed)}: the backup starts after them, and names no archive`,
+      `If an archive has them, run ${command}, and restore NEW instead. SOURCE is the old archive.url, or a data directory of the old cluster`,
+    );
+    return undefined;
+  }
+  const { url, access } = accessFor(manifest.archive, target);
+  // An inherited link follows its archive to a new URL.
+  const earlier = manifest.archive.earlier.map((link) => (link.url === manifest.archive?.settings.url ? { ...link, url: url.url } : link));
+  let link: ArchiveSource = { settings: access.settings, keyFile: access.keyFile, earlier };
+  try {
+    await checkLocated(access, target, context);
+    link = { ...link, settings: await effectiveSettings(access.settings, context.env) };
+    await withArchive(access, context, async (archive) => {
+      checkCluster(archive, link, manifest);
+      const keyFile = archive.isEncrypted ? access.keyFile : undefined;
+      link = { ...link, keyFile, earlier: isInherited(link) ? earlier : mergedLinks(archive.identity, earlier) };
+      const short = await unreached(archive, needed);
+      if (short.length === 0) return;
+      warn(
+        `all of ${rangesText(short)}: ${url.url} lacks the entry after which the backup starts`,
+        `Unless the old cluster still uploads it, save again with --from-data for the archive and for each surviving data directory, or ${acceptLoss(short)}`,
+      );
+    });
+  } catch (error) {
+    context.signal.throwIfAborted();
+    if (!(error instanceof CommandError || error instanceof StoreError)) throw error;
+    const problem = `${rangesText(needed)} without ${url.url}, which is not available: ${error.message.replace(/\.$/, '')}`;
+    const isGone = url.kind === 'file' && !existsSync(url.path);
+    // A node never writes to an archive that it links to, so a link would prevent the reuse of an empty location.
+    if (isConfigured(url.url, target.config.archive) && (isGone || (error instanceof CommandError && error.code === 'USAGE'))) {
+      warn(
+        problem,
+        'A new archive replaces it at that URL. To keep it, make it available, change archive.url, and restore again into an empty directory',
+      );
+      return undefined;
+    }
+    warn(
+      problem,
+      `Make it available, and restore again into an empty directory, with --key-file or the --s3 flags if needed; or name it in history.archives. If it is lost, ${acceptLoss(needed)}`,
+    );
+  }
+  return link;
+}
+
+/** Flags take precedence, followed by `history.archives`, the backup, and the `archive` section. */
+function accessFor(recorded: ArchiveSource, { flags, config }: Target): { readonly url: ArchiveUrl; readonly access: ArchiveAccess } {
+  const listed = config.history?.archives.find(({ knownAs }) => knownAs === recorded.settings.url);
+  const known = listed ?? recorded;
+  const url = parseArchiveUrl(known.settings.url);
+  const isLocated = listed !== undefined || (known.settings.endpoint ?? known.settings.region) !== undefined;
+  const settings = isLocated ? known.settings : { ...known.settings, ...config.archive?.settings };
+  // The backup has the path that the key had on another machine.
+  const keyFile = known.keyFile !== undefined && existsSync(known.keyFile) ? known.keyFile : (config.archive?.keyFile ?? known.keyFile);
+  return { url, access: { ...accessOf(url, flags, { settings, keyFile }), isKeyOptional: flags.keyFile === undefined } };
+}
+
+/** A URL alone does not name the store, and credentials must not be sent to AWS on a guess. */
+async function checkLocated({ settings }: ArchiveAccess, { config }: Target, { env }: Context): Promise<void> {
+  const isS3 = (url: string | undefined): boolean => url?.startsWith('s3:') === true;
+  if (!isS3(settings.url) || isS3(config.archive?.settings.url) || (settings.endpoint ?? settings.region) !== undefined) return;
+  if (!(await hasAmbientLocation(env))) throw new StoreError('its S3 endpoint or region is not known');
+}
+
+function checkCluster({ identity }: Archive, link: ArchiveSource, manifest: BackupManifest): void {
+  if (identity.cluster !== (isInherited(link) ? link.earlier[0]?.cluster : manifest.cluster))
+    throw new StoreError('it belongs to another cluster');
+}
+
+/** The partitions whose base is neither in the archive nor in an earlier one. */
+async function unreached(archive: Archive, partitions: readonly PartitionRange[]): Promise<PartitionRange[]> {
+  const found: PartitionRange[] = [];
+  for (const range of partitions) {
+    const { partition, base } = range;
+    if (base.index <= (archive.identity.earlier[0]?.through[partition - 1]?.index ?? 0)) continue;
+    const walk = await ChunkWalk.open(archive, partition);
+    if ((await unlessUnusable(walk.chunkWithIndex(base.index))) === undefined) found.push(range);
+  }
+  return found;
+}
+
+function rangesText(partitions: readonly PartitionRange[]): string {
+  return partitions.map(({ partition, base }) => `offsets 1 to ${base.nextOffset - 1} of partition ${partition}`).join(' and ');
+}
+
+function acceptLoss(partitions: readonly PartitionRange[]): string {
+  return `set history.lostThrough to { ${partitions.map(({ partition, base }) => `${partition}: ${base.nextOffset - 1}`).join(', ')} } on all nodes`;
+}
