@@ -55,7 +55,10 @@ export class ChunkRepair {
       onEndChanged();
       return undefined;
     }
-    const lost = { ...(await this.#predecessorOf(number)), last: successor.number, through: successor.last };
+    let lost = { ...(await this.#predecessorOf(number)), last: successor.number, through: successor.last };
+    // An interrupted repair can leave a predecessor that has taken the entries of this range, which is then widened.
+    while (lost.first > 1 && lost.through.index - (lost.after?.index ?? 0) <= lost.last - lost.first)
+      lost = { ...lost, ...(await this.#predecessorOf(lost.first - 1)) };
     assert(lost.first <= number && number <= lost.last, 'a lost range contains its chunk');
     const hole = await this.#refill(lost);
     const known = this.hole;
@@ -148,7 +151,7 @@ export class ChunkRepair {
     // These reject if the archive has another history, which must not be overwritten.
     if (typeof found === 'object') await writer.compare(found.last);
     // Only a successor can show that a valid chunk is too long.
-    if (typeof found === 'object' && (await archive.chunkHead(number + 1).catch(ignoreDamage)) === undefined && found.last.index > to)
+    if (typeof found === 'object' && found.last.index > to && (await archive.lastChunkNumber()) <= number)
       throw new ArchiveError('STORE', { what: `chunk ${number} changed during its repair`, next: 'The repair is retried.' });
     if ((await writer.compare(through)) !== 'matches') return undefined;
     const entries = await writer.entriesOfChunk({ from, to, isWhole: isLast });

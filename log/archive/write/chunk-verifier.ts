@@ -117,6 +117,8 @@ export class ChunkVerifier {
   /** Reads chunks from the one with the entry `next` on. Returns the end of the last that continues the others. */
   async #read({ next, previous, end }: { readonly next: number; readonly previous: ChunkEnd | undefined; readonly end: ChunkEnd }) {
     const { archive, timers } = this.#options;
+    // The chunks may have been uploaded to a store that takes the place of the archive until the final check.
+    await archive.checkIdentity();
     const finder = new ChunkFinder(archive, () => timers.monotonic());
     const first = previous === undefined ? ((await finder.find({ index: next }))?.number ?? 1) : previous.number + 1;
     let reached = previous;

@@ -3,7 +3,7 @@
 // every node reads one back.
 import type { Timers } from '../../../consensus/ports/timers.ts';
 import type { SnapshotInfo } from '../../../consensus/vocabulary/types.ts';
-import { isCold } from '../archive-errors.ts';
+import { ignoreDamage, isCold } from '../archive-errors.ts';
 import { ArchiveError } from '../archive-types.ts';
 import type { StreamedContent } from '../stores/object-store.ts';
 import type { WatchedPartition } from './hedged-requests.ts';
@@ -202,8 +202,17 @@ export class SnapshotUploader {
       return;
     }
     if (info === undefined) return;
-    try {
+    const readWhole = async (): Promise<void> => {
       for await (const _ of archive.snapshotBytes(info)) if (this.#isClosed) return;
+    };
+    // A snapshot is skipped for good, so a volume that is absent for a moment must not be taken for a corrupt object.
+    const isRead = await readWhole().then(
+      () => true,
+      (error: unknown) => (isCold(error) ? undefined : ignoreDamage(error)),
+    );
+    if (isRead === undefined) await archive.checkIdentity();
+    try {
+      if (isRead === undefined) await readWhole();
       if (this.archived === info) this.#readBack = { index: info.index, at: timers.monotonic(), isPresent: true };
     } catch (error) {
       this.#skip(info.index, error);
