@@ -127,7 +127,13 @@ async function checkRebuild(world: World, members: readonly SimNode[], random: R
   world.coverage.hit(absent === undefined ? 'archive: keys rebuilt' : 'archive: keys rebuilt while a peer is down');
 }
 
-async function checkKeys(world: World, { number, checker }: SimPartition, members: readonly SimNode[]): Promise<void> {
+async function checkKeys(world: World, partition: SimPartition, members: readonly SimNode[]): Promise<void> {
+  const { number, checker } = partition;
+  await wait(
+    world,
+    () => agrees(world, partition, members),
+    (suffix) => world.report('liveness', `the nodes do not agree ${suffix}`),
+  );
   const named = [...checker.committed.byKey.values()].filter(({ key }) => key.startsWith(NAMED));
   let waiting = 0;
   const lookUp = async (node: SimNode, service: PartitionService, queue: CommittedTransaction[]) => {
