@@ -47,9 +47,15 @@ export async function machineArchiveFindings(machine: Subject): Promise<readonly
 function earlierArchives({ source, own }: ArchiveRecord, cluster: string | undefined, { config }: Subject): Earlier[] {
   const description = 'an earlier archive of this cluster';
   const byUrl = new Map<string, Earlier>();
-  for (const location of config.archive === undefined ? [] : own)
-    if (location.starts.some((start) => start !== null)) byUrl.set(location.settings.url, { location, cluster, description });
-  if (config.archive !== undefined) byUrl.delete(config.archive.settings.url);
+  const newer = own.filter(({ settings }) => settings.url === config.archive?.settings.url);
+  for (const location of config.archive === undefined ? [] : own) {
+    // An archive that adds no history, such as the old location of a moved one, may be deleted.
+    const addsHistory = location.starts.some(
+      (start, at) => start !== null && newer.every(({ starts }) => start < (starts[at] ?? Number.POSITIVE_INFINITY)),
+    );
+    if (addsHistory) byUrl.set(location.settings.url, { location, cluster, description });
+    newer.push(location);
+  }
   if (source !== undefined) {
     const restored = { cluster: source.earlier[0]?.cluster, description: 'the archive from which this node was restored' };
     byUrl.set(source.settings.url, { location: source, ...restored });

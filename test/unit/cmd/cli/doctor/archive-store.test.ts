@@ -108,6 +108,22 @@ test('a previous archive is checked where the record or the history section loca
   ]);
 });
 
+test('a previous archive may be missing if a newer one starts no later', async (context) => {
+  const { data, url, check, archiveOf, bootstrap } = await nodeIn(context);
+  await bootstrap();
+  await archiveOf(OWN);
+  const results = async (start: number) => {
+    const own = [
+      { settings: { url }, starts: [start] },
+      { settings: { url: `${url}-old` }, starts: [5] },
+    ];
+    await writeArchiveRecord(nodeDisk(), data, { source: undefined, own });
+    return (await check({ url })).match(/^\w+/gm);
+  };
+  assert.deepEqual(await results(5), ['OK']);
+  assert.deepEqual(await results(6), ['OK', 'FAIL']);
+});
+
 test("the archive must be this cluster's", async (context) => {
   const { path, url, check, archiveOf, bootstrap } = await nodeIn(context);
   await archiveOf(OTHER);
