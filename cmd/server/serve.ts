@@ -203,9 +203,7 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
   const genesis = await form(formingDriver, signal).catch((error) => handleLostData(error, { config, directory, log }));
   guard?.close();
   if (genesis === undefined) return;
-  if (genesis.acknowledge === 'received') {
-    log('acknowledge-received', { cluster: genesis.clusterId, acknowledge: genesis.acknowledge });
-  }
+  if (genesis.acknowledge === 'received') log('acknowledge-received', { cluster: genesis.clusterId, acknowledge: genesis.acknowledge });
   const removed = new AbortController();
   node = await startNode({ ...storage, genesis, files, config, formingDriver }, servers, { ...context, removed, tls });
   const probe = formingDriver.probe.bind(formingDriver);

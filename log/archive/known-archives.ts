@@ -17,7 +17,7 @@ export interface KnownArchivesOptions {
 /** What the archiver of one partition needs of the record. */
 export interface PartitionRecord {
   urls(): readonly string[];
-  /** The index before the first chunk of an archive, by default the configured one, if this node has seen that chunk. */
+  /** The index before the first chunk of an archive, by default the configured one, if this node has seen it. */
   start(url?: string): number | undefined;
   /** The lowest such index of all recorded archives. */
   earliestStart(): number | undefined;

@@ -28,7 +28,7 @@ export interface StoreOutage {
 
 /** `vanished`: the location is empty, and writes fail. `swapped`: it is another, empty store that accepts writes. */
 export const ABSENCE_KINDS = ['vanished', 'swapped'] as const;
-/** `garbled`: half of the chunk reads return wrong bytes. The others acknowledge uploads, but do not keep them intact. */
+/** `garbled`: half of the chunk reads return wrong bytes. The others acknowledge uploads, but lose or corrupt them. */
 export const MALFUNCTION_KINDS = ['garbled', 'dropping', 'truncating'] as const;
 
 /** A state in which the store responds, but not with what was uploaded. */
