@@ -119,7 +119,9 @@ export const hasShortFunctions: Rule = ({ path, text }) => {
       line,
     );
     if (start === null || /^ *(if|for|while|switch|catch|return|await|yield)\b/.test(line)) continue;
-    const end = lines.indexOf(`${start[1] ?? ''}}`, at + 1);
+    // A method of an object literal ends with a comma.
+    const closings = ['}', '},'].map((text) => `${start[1] ?? ''}${text}`);
+    const end = lines.findIndex((other, index) => index > at && closings.includes(other));
     if (end - at + 1 > FUNCTION_LINES_MAX)
       found.push(`line ${at + 1}: a function of ${end - at + 1} lines, more than ${FUNCTION_LINES_MAX}`);
   }
