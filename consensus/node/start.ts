@@ -8,6 +8,7 @@ import type { PartitionStorage } from '../ports/partition-storage.ts';
 import { allSnapshots, storeOf } from '../ports/snapshot-store.ts';
 import type { StateProgress } from '../ports/state-store.ts';
 import { messageOf } from '../vocabulary/message-of.ts';
+import type { SnapshotInfo } from '../vocabulary/types.ts';
 import type { PartitionContext } from './background/context.ts';
 import { MissingKeysError, MissingSnapshotError } from './background/events.ts';
 import { isSnapshotInLog, type StartingLog } from './log/starting-log.ts';
@@ -31,6 +32,8 @@ export async function restoreAtStart(context: PartitionContext, log: StartingLog
   const checked = await checkStores(context, log, lastOffset);
   const committed = { index: await appliedIndex(storage, checked.applied), termMax: log.claim?.term ?? storage.hardState.term };
   await dropThinSnapshotsWithoutKeys(context, log, checked);
+  // The state may be the last intact copy, so it stays until its replacement has been verified.
+  if (checked.stateWhy !== undefined && !(await canReplay(context, log, allSnapshots(snapshots)))) throw missingSnapshot(context);
   await clearStores(context, checked);
   const restored = await restoreNewest(context, log);
   const snapshot = restored?.snapshot;
@@ -77,7 +80,7 @@ async function dropThinSnapshotsWithoutKeys(
 ): Promise<void> {
   const { partition, snapshots } = context;
   if (snapshots.thin.list().every((info) => progressOf(info).offset <= applied.indexedThrough)) return;
-  if (log.base.index > 0 && !(await hasValidCompleteSnapshot(context, log))) {
+  if (!(await canReplay(context, log, snapshots.list()))) {
     const problem = keysWhy === undefined ? 'lacks the keys of the thin snapshots' : `belongs to another history (${keysWhy})`;
     throw new MissingKeysError(
       `partition ${partition}: the key index ${problem}, and cannot be rebuilt from this node: ` +
@@ -87,13 +90,16 @@ async function dropThinSnapshotsWithoutKeys(
   await snapshots.thin.removeBelow(Number.POSITIVE_INFINITY);
 }
 
-async function hasValidCompleteSnapshot({ partition, snapshots, observe }: PartitionContext, log: StartingLog): Promise<boolean> {
-  for (const { index } of snapshots.list().filter((info) => isSnapshotInLog(log, info))) {
+/** Whether the log is whole, or continues from a valid one of these snapshots. */
+async function canReplay(context: PartitionContext, log: StartingLog, among: readonly SnapshotInfo[]): Promise<boolean> {
+  const { partition, snapshots, observe } = context;
+  if (log.base.index === 0) return true;
+  for (const info of among.filter((each) => isSnapshotInLog(log, each))) {
     try {
-      await snapshots.verify(index);
+      await storeOf(snapshots, info).verify(info.index);
       return true;
     } catch (error) {
-      observe({ kind: 'snapshot-damaged', partition, index, why: messageOf(error) });
+      observe({ kind: 'snapshot-damaged', partition, index: info.index, why: messageOf(error) });
     }
   }
   return false;

@@ -1,7 +1,7 @@
 // A key index, a state or a snapshot of another history is never used. Those of earlier versions have no binding.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { LostEntriesError } from '../../../../../consensus/node/background/events.ts';
+import { LostEntriesError, MissingSnapshotError } from '../../../../../consensus/node/background/events.ts';
 import { defined } from '../../../../../consensus/vocabulary/assert.ts';
 import { type Host, TestCluster, valuesOf } from '../../../../support/node-cluster.ts';
 import { started } from '../snapshots/archiving-cluster.ts';
@@ -137,4 +137,16 @@ test('a key index of another history is left untouched if it cannot be rebuilt',
   host.keyIndex.binding = binding;
   await site.cluster.start(host);
   await site.assertKnowsKeys(host);
+});
+
+test('a state without a binding is left untouched if no snapshot can rebuild it', async (t) => {
+  const site = await started(t, 1);
+  await site.commitUntilOnlyThin();
+  const host = site.cluster.host(1);
+  await site.cluster.stop(host);
+  const { progress } = host.state;
+  host.state.binding = undefined;
+  for (const { index } of host.snapshots.thin.list()) host.snapshots.thin.unreadable.add(index);
+  await assert.rejects(site.cluster.start(host), MissingSnapshotError);
+  assert.deepEqual(host.state.progress, progress);
 });
