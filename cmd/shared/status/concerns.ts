@@ -46,7 +46,12 @@ export function concernsOf(status: ClusterStatus): Concern[] {
     add('entries-lost', ...lostEntries(each));
     // `no-space` is omitted here, because each full disk is reported for its own node.
     if (each.blocked === 'not-acknowledged') add('blocked', `partition ${partition} commits nothing: ${BLOCKED[each.blocked]}`);
-    for (const node of nodes) found.push(...nodeConcerns(node, { name: `${node.id}${where}`, leader: each.leader }));
+    const leaderFirstIndex = nodes.find(({ id }) => id === each.leader)?.storage?.firstIndex ?? 0;
+    for (const node of nodes) {
+      const name = `${node.id}${where}`;
+      found.push(...nodeConcerns(node, { name, leader: each.leader }));
+      if (node.storage !== undefined && !node.isCutOff && node.last + 1 < leaderFirstIndex) add('cut-off', `${name}: ${NEEDS_SNAPSHOT}`);
+    }
     const digests = new Set(nodes.map(({ digest }) => digest).filter((digest) => digest !== ''));
     if (digests.size > 1)
       add(
@@ -57,6 +62,9 @@ export function concernsOf(status: ClusterStatus): Concern[] {
   if (status.clocks !== undefined) add('clock', ...clockWarnings(status.clocks));
   return [...found, ...archiveConcerns(status)];
 }
+
+const NEEDS_SNAPSHOT =
+  'waits for a snapshot, and does not count towards the quorum. If this persists, check the logs and the free disk space of all nodes';
 
 /** Why a partition with a leader commits nothing. */
 export const BLOCKED = {

@@ -54,6 +54,13 @@ test('a cut-off voter, a leader out of reach and a stalled partition need attent
   assert.match(warningsOf(stalled).join(), /^partition 1 commits nothing: the disks of a majority/);
 });
 
+test("a follower needs attention if its log ends before the leader's begins", () => {
+  const leader = { ...nodeOf('n1', { firstIndex: 101 }), last: 200 };
+  const warningsAt = (last: number) => warningsOf(statusOf([leader, { ...nodeOf('n2'), last }]));
+  assert.match(warningsAt(99).join(), /^n2: waits for a snapshot/);
+  assert.deepEqual(warningsAt(100), []);
+});
+
 test("the first line shows the version, or each node's version if they differ", () => {
   const firstLine = (...versions: (string | undefined)[]) => {
     const nodes = versions.map((version, at) => ({ ...nodeOf(`n${at + 1}`), ...(version === undefined ? {} : { version }) }));
