@@ -8,6 +8,11 @@ export interface StateProgress {
   readonly offset: number;
 }
 
+/** The progress of a state, and the history to which it refers. Earlier versions wrote no binding. */
+export interface BoundProgress extends StateProgress {
+  readonly binding: Binding | undefined;
+}
+
 /** A change to the state. A `value` of `undefined` deletes the key. */
 export interface StateChange {
   readonly key: Uint8Array;

@@ -19,7 +19,7 @@ import type { BackupManifest } from './manifest.ts';
 import type { BackupSource } from './reading.ts';
 import { foreignKeysError, indexedOffset } from './salvaged-keys.ts';
 import { SalvagedLog } from './salvaged-log.ts';
-import { SalvagedSnapshots } from './salvaged-snapshots.ts';
+import { quarantineForeignSnapshots, SalvagedSnapshots } from './salvaged-snapshots.ts';
 import { BACKUP_NODE } from './saving.ts';
 
 /** One directory's copy of a partition. */
@@ -108,6 +108,7 @@ export class SalvagedDirectory {
     }
     const keys = { disk: this.#disk, path: this.dataPath, partition };
     const log = SalvagedLog.ofStorage(this.path, storage);
+    await quarantineForeignSnapshots(snapshots, { cluster: this.cluster, log });
     const foreign = await foreignKeysError(keys, { cluster: this.cluster, log });
     const salvaged = new SalvagedSnapshots(snapshots, log, keys, foreign);
     return { log, storage, snapshots: salvaged, indexedOffset: foreign === undefined ? await indexedOffset(keys) : 0 };

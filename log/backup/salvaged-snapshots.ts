@@ -2,8 +2,15 @@
 // completed with the directory's key index, as a node would complete it. The result is never stored: one pass verifies
 // the inputs and computes the size and the digest, and a second pass streams the same bytes into the backup.
 
+import { readMembership } from '../../consensus/ports/membership.ts';
 import { namedKeyRecords, SnapshotRecordError } from '../../consensus/ports/snapshot-records.ts';
-import { allSnapshots, type SnapshotRecord, type SnapshotStores, storeOf } from '../../consensus/ports/snapshot-store.ts';
+import {
+  allSnapshots,
+  type SnapshotRecord,
+  type SnapshotStore,
+  type SnapshotStores,
+  storeOf,
+} from '../../consensus/ports/snapshot-store.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import { batchRows, isBatch } from '../../consensus/vocabulary/batch.ts';
 import { compareIds, KEY_ROW_BYTES, type KeyRows, keyOffsetAt } from '../../consensus/vocabulary/key-rows.ts';
@@ -24,6 +31,7 @@ export interface UnusableSnapshot {
 
 /** Bounds the search in a log that has no named keys, because entries are read one at a time. */
 const SEARCHED_ENTRIES_MAX = 1000;
+const FOREIGN = 'it was taken in another cluster';
 
 /**
  * The key index of an earlier version has no binding, so one that was copied from another cluster, or from the time
@@ -53,7 +61,8 @@ export class SalvagedSnapshots {
     this.#stores = stores;
     this.#log = log;
     this.#keys = keys;
-    for (const { index } of stores.thin.damaged()) this.#unusable.set(index, 'its header or trailer is damaged');
+    for (const { index, why } of stores.thin.damaged())
+      this.#unusable.set(index, why === FOREIGN ? why : 'its header or trailer is damaged');
   }
 
   /** The snapshots from which a backup may start: the complete ones, and the thin ones not known to be unusable. */
@@ -101,10 +110,8 @@ export class SalvagedSnapshots {
   }
 
   /** The membership record of the snapshot that `completeAt` returns, if it has one. */
-  async membershipRecord(index: number): Promise<Uint8Array | undefined> {
-    const store = this.#completed.has(index) ? this.#stores.thin : this.#stores;
-    for await (const { section, bytes } of store.read(index)) return section === 'membership' ? bytes : undefined;
-    return undefined;
+  membershipRecord(index: number): Promise<Uint8Array | undefined> {
+    return membershipRecordIn(this.#completed.has(index) ? this.#stores.thin : this.#stores, index);
   }
 
   /** Yields the parts of the complete snapshot's file, and returns its description. */
@@ -145,6 +152,30 @@ export class SalvagedSnapshots {
       throw error;
     }
   }
+}
+
+/**
+ * A snapshot competes with the logs for the history, so one from the time before a restore could replace it. A restored
+ * cluster begins with a snapshot of another cluster, which is kept unless the log contradicts it or does not reach it.
+ */
+export async function quarantineForeignSnapshots(
+  stores: SnapshotStores,
+  { cluster, log }: { readonly cluster: string; readonly log: SalvagedLog },
+): Promise<void> {
+  for (const info of allSnapshots(stores)) {
+    const { index, digest } = info;
+    const isInRange = log.base.index <= index && index <= log.lastIndex;
+    if (isInRange && (log.knownUpTo(index) !== index || equalBytes(await log.digestAt(index), digest))) continue;
+    const store = storeOf(stores, info);
+    // The store quarantines a snapshot that it cannot read.
+    const record = await membershipRecordIn(store, index).catch(() => undefined);
+    if (record !== undefined && readMembership(record).cluster !== cluster) store.quarantine(index, FOREIGN);
+  }
+}
+
+async function membershipRecordIn(store: SnapshotStore, index: number): Promise<Uint8Array | undefined> {
+  for await (const { section, bytes } of store.read(index)) return section === 'membership' ? bytes : undefined;
+  return undefined;
 }
 
 /** Inserts the section of the named keys at its place, which is before the state. */

@@ -2,8 +2,9 @@
 // an election would choose, and determines how much of it is provably committed. It reports that nothing is missing
 // only if it was given the directories of a majority of the voters.
 
+import { whyForeign } from '../../consensus/ports/binding.ts';
 import { decodeMembership, genesisMembership, type Membership } from '../../consensus/ports/membership.ts';
-import type { StateProgress } from '../../consensus/ports/state-store.ts';
+import type { BoundProgress } from '../../consensus/ports/state-store.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import { electorsOf } from '../../consensus/vocabulary/configuration.ts';
 import type { Genesis, NodeId, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
@@ -51,7 +52,7 @@ type FinalState = NonNullable<ClusterSource['finalState']>;
 
 export interface SurveyOptions {
   /** Reads the applied position of each partition's state in a directory. Applied entries are committed. */
-  readonly applied: (directory: SalvagedDirectory) => Promise<ReadonlyMap<number, StateProgress>>;
+  readonly applied: (directory: SalvagedDirectory) => Promise<ReadonlyMap<number, BoundProgress>>;
   /** Called with the number of bytes read since the previous call. Throwing cancels the survey. */
   readonly onRead: (bytes: number) => void;
   /** Called before a thin snapshot and its key index are verified, which takes long if there are many keys. */
@@ -69,7 +70,7 @@ export async function surveyDirectories(directories: readonly SalvagedDirectory[
   const first = defined(directories[0], 'a directory');
   const other = directories.find(({ cluster }) => cluster !== first.cluster);
   if (other !== undefined) throw otherCluster(first, other);
-  const applied = new Map<SalvagedDirectory, ReadonlyMap<number, StateProgress>>();
+  const applied = new Map<SalvagedDirectory, ReadonlyMap<number, BoundProgress>>();
   for (const directory of directories) applied.set(directory, await options.applied(directory));
   const found: PartitionSurvey[] = [];
   for (let partition = 1; partition <= first.partitions; partition++) {
@@ -89,8 +90,8 @@ interface PartitionSurvey {
 }
 
 /** The index up to which a directory proves that the log is committed, not counting its snapshots. */
-function committedIn({ origin }: SalvagedDirectory, partition: number, progress: StateProgress | undefined): number {
-  if (origin.kind === 'node') return progress?.index ?? 0;
+function committedIn({ origin, cluster }: SalvagedDirectory, partition: number, progress: BoundProgress | undefined): number {
+  if (origin.kind === 'node') return whyForeign(progress?.binding, { cluster }) === undefined ? (progress?.index ?? 0) : 0;
   const { last, fromData } = defined(origin.manifest.partitions[partition - 1], 'a partition');
   return fromData === undefined ? last.index : 0;
 }

@@ -1,8 +1,8 @@
 // Verifies a whole data directory without modifying it: the node's files, and each partition's hard state, segments,
 // digest chain, base and snapshots. It is independent of the recovery code. It checks that the key index and the
 // state belong to the log, and verifies the key index's checksums only if a compacted log depends on it.
-import type { Binding } from '../../consensus/ports/binding.ts';
 import type { Disk } from '../../consensus/ports/disk.ts';
+import type { BoundProgress } from '../../consensus/ports/state-store.ts';
 import type { SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import { equalBytes } from '../format/bytes.ts';
 import { endOf } from '../format/log-end.ts';
@@ -31,8 +31,8 @@ export interface VerifiedPartition {
 export interface VerifyOptions {
   /** Verifies only this partition. */
   readonly partition?: number | undefined;
-  /** The bindings of the state store, by partition. The caller reads them, because that needs LevelDB. */
-  readonly stateBindings?: ReadonlyMap<number, Binding> | undefined;
+  /** The progress of the state store, by partition. The caller reads it, because that needs LevelDB. */
+  readonly states?: ReadonlyMap<number, BoundProgress> | undefined;
   /** Called after each file with its size. */
   readonly progress?: ((bytes: number) => void) | undefined;
 }
@@ -59,7 +59,7 @@ export async function* verifyDirectory(
 async function* verifyPartition(
   disk: Disk,
   inventory: PartitionInventory,
-  { progress, path, cluster, stateBindings }: VerifyOptions & { readonly path: string; readonly cluster: string | undefined },
+  { progress, path, cluster, states }: VerifyOptions & { readonly path: string; readonly cluster: string | undefined },
 ): AsyncGenerator<Finding, VerifiedPartition, undefined> {
   const { partition, base, incarnation } = inventory;
   yield* inventory.findings;
@@ -72,7 +72,7 @@ async function* verifyPartition(
     else snapshots.push(checked);
     progress?.('severity' in checked ? 0 : checked.bytes);
   }
-  const bindings = await BindingCheck.open(disk, { path, partition, cluster, state: stateBindings?.get(partition) });
+  const bindings = await BindingCheck.open(disk, { path, partition, cluster, state: states?.get(partition)?.binding });
   const chain = new ChainCheck(endOf(base), [...snapshots.map(({ index }) => index), ...bindings.indexes]);
   chain.onEntry = (entry) => bindings.addEntry(entry);
   const live = inventory.segments.filter(({ state }) => state === 'live');

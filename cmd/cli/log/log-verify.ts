@@ -3,7 +3,7 @@
 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Binding } from '../../../consensus/ports/binding.ts';
+import type { BoundProgress } from '../../../consensus/ports/state-store.ts';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { toHex } from '../../../log/format/bytes.ts';
 import { type Finding, isDamage } from '../../../log/inspect/finding.ts';
@@ -49,7 +49,7 @@ async function verify(log: OpenLog, context: Context): Promise<VerifyResult | un
     .filter((found) => partition === undefined || found.partition === partition)
     .flatMap(({ segments, snapshots }) => [...segments.filter(({ state }) => state === 'live'), ...snapshots])
     .reduce((sum, { bytes }) => sum + bytes, 0);
-  const stateBindings = await stateBindingsOf(log);
+  const states = await statesOf(log);
   const bar = await maybeProgress({ ...context, render }, { label: 'verifying', total, unit: 'bytes' });
   let done = 0;
   const progress = (bytes: number): void => {
@@ -59,7 +59,7 @@ async function verify(log: OpenLog, context: Context): Promise<VerifyResult | un
   const findings: Finding[] = [];
   let damaged = 0;
   let more = 0;
-  const run = verifyDirectory(disk, path, { partition, progress, stateBindings });
+  const run = verifyDirectory(disk, path, { partition, progress, states });
   try {
     for (;;) {
       const next = await asCommandError(() => run.next());
@@ -79,11 +79,11 @@ async function verify(log: OpenLog, context: Context): Promise<VerifyResult | un
 }
 
 /** An unreadable state does not fail the command: it can be rebuilt, and a running node may be changing it. */
-async function stateBindingsOf({ path, render }: OpenLog): Promise<ReadonlyMap<number, Binding> | undefined> {
+async function statesOf({ path, render }: OpenLog): Promise<ReadonlyMap<number, BoundProgress> | undefined> {
   try {
-    const { readStateBindings } = await import('../../../log/level/state-progress.ts');
+    const { readStateProgress } = await import('../../../log/level/state-progress.ts');
     return await withTemporaryDirectory(join(tmpdir(), 'ledgerline-state-'), (scratch) =>
-      readStateBindings(join(path, STATE_DIRECTORY), join(scratch, STATE_DIRECTORY)),
+      readStateProgress(join(path, STATE_DIRECTORY), join(scratch, STATE_DIRECTORY)),
     );
   } catch (error) {
     render.note(`the state was not compared with the log, because it cannot be read: ${messageOf(error)}`);

@@ -2,7 +2,7 @@
 // followers. They become data directories on an in-memory disk, compacted and damaged as each test requires.
 import { genesisTextOf, parseGenesis } from '../../../../consensus/ports/genesis.ts';
 import { encodeMembership, genesisMembership, membershipOf } from '../../../../consensus/ports/membership.ts';
-import type { StateProgress } from '../../../../consensus/ports/state-store.ts';
+import type { BoundProgress, StateProgress } from '../../../../consensus/ports/state-store.ts';
 import { defined } from '../../../../consensus/vocabulary/assert.ts';
 import type { Configuration } from '../../../../consensus/vocabulary/configuration.ts';
 import { DEFAULT_CLUSTER_LIMITS } from '../../../../consensus/vocabulary/limits.ts';
@@ -117,6 +117,8 @@ export class LeftDisks {
   readonly raft: SmallRaft;
   /** Whether each state has applied all the committed entries of its node. */
   isApplied = true;
+  /** The cluster that the bindings of the states name. They have none by default, as in earlier versions. */
+  stateCluster: string | undefined;
 
   private constructor(raft: SmallRaft) {
     this.raft = raft;
@@ -151,6 +153,19 @@ export class LeftDisks {
     await storage.compact(snapshotIndex);
   }
 
+  /** Adds a complete snapshot that a node of `cluster` took at `entry`. */
+  async addSnapshot(id: Id, entry: Entry, cluster: string): Promise<void> {
+    const newIncarnation = (): string => incarnationOf(id);
+    const directory = await openDataDirectory({ disk: this.disk.mount(), path: `/${id}`, nodeId: id as NodeId, newIncarnation, ...SIZES });
+    await directory.openPartition(1);
+    const snapshots = await directory.openSnapshots(1);
+    const writer = await snapshots.create({ ...baseAt(entry), partition: 1, timestamp: entry.timestamp });
+    await writer.write('membership', encodeMembership(genesisMembership(parseGenesis(GENESIS, clusterIdOf), 1), cluster));
+    await writer.write('tables', Buffer.from('tables'));
+    await writer.finish();
+    await directory.close();
+  }
+
   /** Flips a byte of an entry of this log, somewhere in its segments. */
   async rot(id: Id, random: Random): Promise<void> {
     const directory = `/${id}/partition-0001`;
@@ -171,12 +186,18 @@ export class LeftDisks {
     return own === undefined || !this.isApplied ? { index: 0, offset: 0 } : { index: own.index, offset: baseAt(own).nextOffset - 1 };
   }
 
+  #stateOf(id: Id): BoundProgress {
+    const progress = this.appliedBy(id);
+    const cluster = this.stateCluster;
+    return { ...progress, binding: cluster === undefined ? undefined : { ...progress, cluster, digest: new Uint8Array(32) } };
+  }
+
   /** `others`: directories on other disks. */
   async survey(ids: readonly Id[], others: readonly SalvagedDirectory[] = []): Promise<Survey> {
     const directories = [...others];
     for (const id of ids) directories.push(await SalvagedDirectory.open(this.disk.mount(), `/${id}`));
     return surveyDirectories(directories, {
-      applied: async ({ path }) => new Map(isId(path.slice(1)) ? [[1, this.appliedBy(path.slice(1) as Id)]] : []),
+      applied: async ({ path }) => new Map(isId(path.slice(1)) ? [[1, this.#stateOf(path.slice(1) as Id)]] : []),
       onRead: () => undefined,
     });
   }

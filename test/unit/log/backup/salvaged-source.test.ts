@@ -5,11 +5,12 @@ import { describe, test } from 'node:test';
 import type { Entry } from '../../../../consensus/vocabulary/types.ts';
 import { SalvagedDirectory } from '../../../../log/backup/salvaged-directory.ts';
 import type { Survey } from '../../../../log/backup/salvaged-source.ts';
+import { clusterIdOf } from '../../../../log/identity/genesis-file.ts';
 import { assertSameEntries, baseAt, damage, entriesAfter, rejectsWith, seeded } from '../../../support/log-fixture.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
 import { runsOf } from '../../../support/property-runs.ts';
 import { BACKUP, entriesIn, FakeCluster, save } from './fake-cluster.ts';
-import { type Id, LeftDisks, NODES, SmallRaft } from './lost-cluster.ts';
+import { GENESIS, type Id, LeftDisks, NODES, SmallRaft } from './lost-cluster.ts';
 
 const SUBSETS: readonly (readonly Id[])[] = [['n1'], ['n2'], ['n3'], ['n1', 'n2'], ['n1', 'n3'], ['n2', 'n3'], NODES];
 
@@ -89,6 +90,51 @@ test('a log of a newer term wins over a longer log that conflicts with committed
     assertSameEntries((await saved(await left.survey(ids))).entries, raft.committed);
   }
   assert.equal(raft.committed.length, 3);
+});
+
+describe('files of another cluster', () => {
+  const OTHER_CLUSTER = 'f'.repeat(64);
+
+  function committedRaft(): SmallRaft {
+    const raft = new SmallRaft();
+    raft.append(5);
+    for (const id of NODES) raft.replicate(id);
+    return raft;
+  }
+
+  function otherEntry({ index, term }: { readonly index: number; readonly term: number }): Entry {
+    return entriesAfter(undefined, { term, sizes: Array.from({ length: index }, () => 33) }).at(-1) ?? assert.fail('an entry');
+  }
+
+  for (const [where, position] of [
+    ['ahead of the log', { index: 9, term: 1 }],
+    ['within the log, of a later term', { index: 3, term: 7 }],
+  ] as const) {
+    test(`a snapshot ${where} is ignored`, async () => {
+      const left = await LeftDisks.of(committedRaft());
+      await left.addSnapshot('n1', otherEntry(position), OTHER_CLUSTER);
+      const survey = await left.survey(NODES);
+      assertSameEntries((await saved(survey)).entries, left.raft.committed);
+      assert.equal(onlyHistory(survey).missing, 'nothing');
+    });
+  }
+
+  test('the snapshot from which the cluster was restored is used, and so is its own one ahead of the log', async () => {
+    const left = await LeftDisks.of(committedRaft());
+    const ahead = entriesAfter(left.raft.committed.at(-1), { term: 1, sizes: [20, 20] }).at(-1);
+    await left.addSnapshot('n1', left.raft.committed[2] ?? assert.fail('an entry'), OTHER_CLUSTER);
+    await left.addSnapshot('n2', ahead ?? assert.fail('an entry'), clusterIdOf(GENESIS));
+    const indexesOf = async (id: Id) => onlyHistory(await left.survey([id])).history.snapshots.map(({ index }) => index);
+    assert.deepEqual([await indexesOf('n1'), await indexesOf('n2')], [[3], [8]]);
+  });
+
+  test('a state proves nothing to be committed', async () => {
+    const left = await LeftDisks.of(committedRaft());
+    left.stateCluster = clusterIdOf(GENESIS);
+    assert.equal(onlyHistory(await left.survey(['n1'])).provenOffset, left.appliedBy('n1').offset);
+    left.stateCluster = OTHER_CLUSTER;
+    assert.equal(onlyHistory(await left.survey(['n1'])).provenOffset, 0);
+  });
 });
 
 describe('the majority', () => {

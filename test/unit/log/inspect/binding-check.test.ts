@@ -31,7 +31,7 @@ async function withKeys(binding: Binding): Promise<MemoryDisk> {
 
 async function problems(disk: MemoryDisk, state = OWN): Promise<string[]> {
   const found: string[] = [];
-  for await (const { severity, code, what } of verifyDirectory(disk, ROOT, { stateBindings: new Map([[1, state]]) }))
+  for await (const { severity, code, what } of verifyDirectory(disk, ROOT, { states: new Map([[1, { ...state, binding: state }]]) }))
     found.push(`${severity} ${code}: ${what}`);
   return found;
 }

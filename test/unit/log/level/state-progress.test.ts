@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { openLevelStateStore } from '../../../../log/level/level-state-store.ts';
-import { readStateBindings, readStateProgress } from '../../../../log/level/state-progress.ts';
+import { readStateProgress } from '../../../../log/level/state-progress.ts';
 import { until } from '../../../support/until.ts';
 
 async function contentsOf(directory: string): Promise<Map<string, string>> {
@@ -35,8 +35,8 @@ test('the progress of each partition is read from a store that was not closed, a
     assert.deepEqual(
       [...progress],
       [
-        [1, { index: 80, offset: 79 }],
-        [3, { index: 7, offset: 5 }],
+        [1, { index: 80, offset: 79, binding: undefined }],
+        [3, { index: 7, offset: 5, binding: undefined }],
       ],
     );
     assert.deepEqual(await contentsOf(killed), before);
@@ -57,6 +57,8 @@ test('a binding is stored with the progress, outside the pairs, until the partit
   assert.deepEqual(await view.range({ from: new Uint8Array(0), to: undefined, limit: 9, bytesMax: 999 }), []);
   await view.close();
   await store.clear(2);
+  assert.equal(await store.binding(2), undefined);
   await store.close();
-  assert.deepEqual([...(await readStateBindings(join(directory, 'state'), join(directory, 'scratch')))], [[1, binding]]);
+  const found = await readStateProgress(join(directory, 'state'), join(directory, 'scratch'));
+  assert.deepEqual([...found], [[1, { ...progress, binding }]]);
 });
