@@ -283,6 +283,7 @@ const LOST_THROUGH = 'expected an offset for each partition number, e.g. { 1: 50
 
 const history = z.strictObject({
   archives: z.array(earlierArchive, 'expected a list of archives, each with a url').default([]).meta({
+    title: 'list',
     description:
       'How to reach archives with older history, if their URL or settings have changed. An archive that the node does not know yet is taken to be a previous one of this cluster. List the newest first.',
     defaultText: 'the recorded settings',

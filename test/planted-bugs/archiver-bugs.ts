@@ -12,8 +12,8 @@ export const ARCHIVER_BUGS = {
   'thin-compaction-without-second-copy': {
     story: 'The log is compacted up to a thin snapshot although the archive cannot rebuild the named keys.',
     file: 'consensus/node/snapshots/compactor.js',
-    find: '!progress.isRestorable',
-    replace: 'false',
+    find: 'deletable === undefined || this.#isWaitingForRestorable',
+    replace: 'deletable === undefined',
     unit: `${THIN}: the log is not compacted up to a thin snapshot until the archive can rebuild the keys`,
   },
   'log-dropped-during-installation': {

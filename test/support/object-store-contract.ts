@@ -39,13 +39,20 @@ export async function openFor(t: TestContext, settings: StoreSettings, options: 
 type Open = (options?: { readonly isReadOnly: boolean }) => Promise<ObjectStore>;
 
 const CONTRACT: Record<string, (open: Open) => Promise<void>> = {
-  async 'an object is created once, and is never replaced'(open) {
+  async 'an object is created once, and a later creation does not replace it'(open) {
     const store = await open();
     assert.equal(await store.create('a/b/one', bytesOf('first')), 'created');
     assert.equal(await store.create('a/b/one', bytesOf('second')), 'exists');
     assert.equal(await (await open()).create('a/b/one', streamed(bytesOf('third'))), 'exists');
     assert.equal(await store.create('a/b/one', streamed(new Uint8Array(LARGE_BYTES))), 'exists');
     await assertHolds(store, 'a/b/one', bytesOf('first'));
+  },
+  async 'an object can be replaced, except through a read-only store'(open) {
+    const store = await open();
+    await store.create('a/one', bytesOf('corrupt'));
+    await store.replace('a/one', bytesOf('good'));
+    await assert.rejects((await open({ isReadOnly: true })).replace('a/one', bytesOf('other')), /read-only/);
+    await assertHolds(store, 'a/one', bytesOf('good'));
   },
   async 'at most one of several concurrent writers creates an object'(open) {
     const stores = await Promise.all([open(), open(), open()]);
