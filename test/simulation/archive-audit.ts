@@ -1,10 +1,12 @@
 // The final check of the archive's invariant: once the nodes have had time to audit it, the archive restores everything
 // that was committed, or a node reports a failure. No node may report more as restorable than the store holds.
+import type { Random } from '../../cmd/shared/random.ts';
 import type { ArchiveStatus } from '../../consensus/ports/archive.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import type { ArchiveChecker } from './archive-checker.ts';
 import type { ArchiveStore } from './archive-store.ts';
 import type { SimNode } from './sim-node.ts';
+import { damageStore, OBJECT_DAMAGE_KINDS } from './store-damage.ts';
 import type { SimPartition, World } from './world.ts';
 
 /** A follower audits once a minute. A first snapshot or a report of a gap can take as long again. */
@@ -45,6 +47,23 @@ export async function checkAudited(world: World, partition: SimPartition, member
   );
   const { isInOrder } = audit;
   if (archive.isDamaged) world.coverage.hit(isInOrder ? 'archive: in order after damage' : 'archive: needs an operator after damage');
+  return isInOrder;
+}
+
+/**
+ * Damages objects of an archive that is in order, while the cluster is idle and its logs are compacted. Only the audit
+ * can find that. Returns whether the archive is in order afterwards.
+ */
+export async function checkLateDamage(world: World, members: readonly SimNode[], random: Random): Promise<boolean> {
+  const { plan, cluster, scheduler, trace } = world;
+  const kinds = OBJECT_DAMAGE_KINDS.filter((kind) => plan.archive?.damage.includes(kind));
+  if (kinds.length === 0) return true;
+  const kind = random.pick(kinds);
+  const store = defined(cluster.archive, 'the store');
+  const what = damageStore(kind, { store, node: random.pick(members).id, scheduler, random, recentShare: 0 });
+  trace.add(scheduler.now, 'store-damage', kind, what);
+  let isInOrder = true;
+  for (const partition of world.partitions) isInOrder = (await checkAudited(world, partition, members)) && isInOrder;
   return isInOrder;
 }
 

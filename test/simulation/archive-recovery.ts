@@ -4,7 +4,7 @@
 import type { Random } from '../../cmd/shared/random.ts';
 import type { PartitionService } from '../../consensus/ports/service.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
-import { checkAbsenceIsReported, checkAudited } from './archive-audit.ts';
+import { checkAbsenceIsReported, checkAudited, checkLateDamage } from './archive-audit.ts';
 import { type CommittedTransaction, printable } from './committed-log.ts';
 import { agrees } from './comparison.ts';
 import type { SimNode } from './sim-node.ts';
@@ -40,7 +40,7 @@ export async function checkArchive(world: World, members: readonly SimNode[], ra
     for (const partition of world.partitions) isWhole = (await checkCatchUp(world, partition, members)) && isWhole;
   }
   for (const partition of world.partitions) await checkKeys(world, partition, members);
-  return isWhole;
+  return isWhole && (await checkLateDamage(world, members, random));
 }
 
 function wait(world: World, condition: () => boolean, report: (suffix: string) => void): Promise<void> {

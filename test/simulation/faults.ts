@@ -198,7 +198,7 @@ export class Faults {
     const { cluster, plan, scheduler, trace, coverage } = this.#options;
     if (cluster.archive?.isConfigured !== true || plan.archive === undefined) return;
     const kind = random.pick(plan.archive.damage);
-    const what = damageStore(kind, { store: cluster.archive, node: node.id, scheduler, random });
+    const what = damageStore(kind, { store: cluster.archive, node: node.id, scheduler, random, recentShare: 0.7 });
     if (what === undefined) return;
     coverage.hit(`store: ${kind}`);
     trace.add(scheduler.now, 'store-damage', kind, what);

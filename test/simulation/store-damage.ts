@@ -6,14 +6,8 @@ import { ABSENCE_KINDS, type ArchiveStore, MALFUNCTION_KINDS, type StoreFault } 
 import type { ArchivedObjects } from './archived-objects.ts';
 import type { Scheduler } from './scheduler.ts';
 
-export const DAMAGE_KINDS = [
-  ...ABSENCE_KINDS,
-  ...MALFUNCTION_KINDS,
-  'lost-chunks',
-  'corrupt-chunks',
-  'lost-snapshot',
-  'corrupt-snapshot',
-] as const;
+export const OBJECT_DAMAGE_KINDS = ['lost-chunks', 'corrupt-chunks', 'lost-snapshot', 'corrupt-snapshot'] as const;
+export const DAMAGE_KINDS = [...ABSENCE_KINDS, ...MALFUNCTION_KINDS, ...OBJECT_DAMAGE_KINDS] as const;
 
 export type DamageKind = (typeof DAMAGE_KINDS)[number];
 
@@ -32,15 +26,18 @@ export interface DamageOptions {
   readonly node: NodeId;
   readonly scheduler: Scheduler;
   readonly random: Random;
+  /** The fraction of chunk faults that target the newest chunks. The nodes have their entries, and soon delete them. */
+  readonly recentShare: number;
 }
 
 /** Returns a description of the damage, or `undefined` if there was no object to damage. */
-export function damageStore(kind: DamageKind, { store, node, scheduler, random }: DamageOptions): string | undefined {
+export function damageStore(kind: DamageKind, options: DamageOptions): string | undefined {
+  const { store, node, scheduler, random } = options;
   const checkers = [...store.checkers.values()];
   if (kind === 'lost-chunks' || kind === 'corrupt-chunks' || kind === 'lost-snapshot' || kind === 'corrupt-snapshot') {
     const checker = random.pick(checkers);
     const damage = kind === 'lost-chunks' || kind === 'corrupt-chunks' ? damageChunks : damageSnapshot;
-    const what = damage(checker.objects, kind === 'lost-chunks' || kind === 'lost-snapshot' ? 'lose' : 'corrupt', random);
+    const what = damage(checker.objects, kind === 'lost-chunks' || kind === 'lost-snapshot' ? 'lose' : 'corrupt', options);
     if (what !== undefined) checker.isDamaged = true;
     return what;
   }
@@ -53,12 +50,11 @@ export function damageStore(kind: DamageKind, { store, node, scheduler, random }
   return `for ${fault.node ?? 'all'}, ${isLasting ? 'lasting' : `${ms} ms`}`;
 }
 
-function damageChunks(objects: ArchivedObjects, how: 'lose' | 'corrupt', random: Random): string | undefined {
+function damageChunks(objects: ArchivedObjects, how: 'lose' | 'corrupt', { random, recentShare }: DamageOptions): string | undefined {
   const newest = objects.lastNumber();
   if (newest === 0) return undefined;
   const isAll = random.chance(ALL_CHUNKS_SHARE);
-  // The nodes still have the entries of recent chunks, and are about to delete them.
-  const to = isAll ? newest : random.integer(random.chance(0.7) ? Math.max(1, newest - 1) : 1, newest);
+  const to = isAll ? newest : random.integer(random.chance(recentShare) ? Math.max(1, newest - 1) : 1, newest);
   const from = isAll ? 1 : Math.max(1, to + 1 - random.integer(1, NEIGHBOURS_MAX));
   for (let number = from; number <= to; number++) {
     const stored = objects.chunks.get(number);
@@ -68,7 +64,7 @@ function damageChunks(objects: ArchivedObjects, how: 'lose' | 'corrupt', random:
   return `${from}..${to} of ${newest}`;
 }
 
-function damageSnapshot({ snapshots }: ArchivedObjects, how: 'lose' | 'corrupt', random: Random): string | undefined {
+function damageSnapshot({ snapshots }: ArchivedObjects, how: 'lose' | 'corrupt', { random }: DamageOptions): string | undefined {
   const stored = snapshots.get(Math.max(...snapshots.keys()));
   if (stored === undefined) return undefined;
   if (how === 'lose') snapshots.delete(stored.info.index);
