@@ -3,6 +3,7 @@
 
 import { FIRST_ACCOUNTS_SEED, FIRST_ARCHIVE_SEED } from '../simulation/plan.ts';
 import { ACCOUNT_BUGS } from './account-bugs.ts';
+import { ARCHIVE_LOSS_BUGS } from './archive-loss-bugs.ts';
 import { ARCHIVER_BUGS } from './archiver-bugs.ts';
 import type { Bug } from './bug.ts';
 import { CLUSTER_BUGS } from './cluster-bugs.ts';
@@ -31,6 +32,7 @@ export const BANK: readonly PlantedBug[] = [
   ARCHIVER_BUGS,
   SITE_LOSS_BUGS,
   COMPACTION_BUGS,
+  ARCHIVE_LOSS_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 
 /** Whether each suite plants all of its bugs, instead of the sample of `make test-all`. */
@@ -38,7 +40,7 @@ export const isWholeBank = process.env.BANK === 'all';
 
 /** The seed from which the simulator searches for this bug. */
 export function firstSeedOf({ name }: PlantedBug): number {
-  if (name in COMPACTION_BUGS) return FIRST_ARCHIVE_SEED;
+  if (name in COMPACTION_BUGS || name in ARCHIVE_LOSS_BUGS) return FIRST_ARCHIVE_SEED;
   return name in ACCOUNT_BUGS ? FIRST_ACCOUNTS_SEED : 1;
 }
 
