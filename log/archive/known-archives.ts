@@ -61,7 +61,9 @@ export class KnownArchives {
 
   /** The other archives that hold any chunk, newest first. */
   get previous(): RecordedArchive[] {
-    return this.#archives.filter(({ settings, starts }) => settings.url !== this.#url && starts.some((start) => start !== null));
+    // The start is unknown if the first chunks were lost before this node saw them.
+    const hasChunks = ({ starts, holes = {} }: RecordedArchive) => starts.some((start) => start !== null) || Object.keys(holes).length > 0;
+    return this.#archives.filter((archive) => archive.settings.url !== this.#url && hasChunks(archive));
   }
 
   partition(partition: number): PartitionRecord {

@@ -1,6 +1,7 @@
 // Opens the archives of a node on first use: the configured one, and those with earlier history. A failed attempt is
 // not remembered, so the node recovers when the store or a key file does.
 import type { Timers } from '../../../consensus/ports/timers.ts';
+import { defined } from '../../../consensus/vocabulary/assert.ts';
 import type { Genesis, LogBase } from '../../../consensus/vocabulary/types.ts';
 import { checkOwner, createArchive, openArchive, readKeyFile } from '../../../log/archive/archive.ts';
 import { fromStore } from '../../../log/archive/archive-errors.ts';
@@ -19,6 +20,8 @@ import type { ArchiveConfig, HistoryConfig } from './archive-config.ts';
  * because every restored node may have been replaced under its old id.
  */
 const JOINED_WAIT_MS = 600_000;
+/** How long a new archive waits for the links of a previous one, whose failure may be the reason for the change. */
+const PREVIOUS_WAIT_MS = 5_000;
 
 export interface ConnectionOptions {
   readonly config: ArchiveConfig | undefined;
@@ -31,7 +34,7 @@ export interface ConnectionOptions {
   readonly mayPeerKnowEarlier: () => boolean;
   /** Called once if `archive.json` does not name the archive from which this node was restored. */
   readonly onEarlierMissing: (earlier: EarlierArchive) => void;
-  readonly timers: Pick<Timers, 'monotonic'>;
+  readonly timers: Pick<Timers, 'monotonic' | 'after'>;
   readonly env: NodeJS.ProcessEnv;
 }
 
@@ -98,7 +101,8 @@ export class ArchiveConnections {
         },
         create: async (others) => {
           if (this.#options.mayPeerKnowEarlier()) this.#checkMayCreate();
-          return createArchive(await store(), { cluster, partitions, limits, earlier: this.#links(context, others) }, { key });
+          const earlier = await this.#links(context, others);
+          return createArchive(await store(), { cluster, partitions, limits, earlier }, { key });
         },
       });
       const [earlier] = source?.earlier ?? [];
@@ -143,13 +147,33 @@ export class ArchiveConnections {
   }
 
   /** The links of a new archive. A restore from it is complete only once it has everything that is applied now. */
-  #links(context: WriterContext, others: readonly string[]): EarlierArchive[] {
+  async #links(context: WriterContext, others: readonly string[]): Promise<EarlierArchive[]> {
     const cluster = this.#options.genesis.clusterId;
     const { earlier } = this;
     const positions = context.positions();
     const bounds = { through: positions.map(({ base }) => base), restoredOffsets: positions.map(({ appliedOffset }) => appliedOffset) };
-    const own = new Set([...others, ...earlier.filter((archive) => archive.cluster === cluster).map(({ url }) => url)]);
-    return [...[...own].map((url) => ({ url, cluster, ...bounds })), ...earlier.filter((archive) => archive.cluster !== cluster)];
+    const isOwn = (archive: EarlierArchive): boolean => archive.cluster === cluster;
+    const linkTo = (url: string): EarlierArchive => ({ url, cluster, ...bounds });
+    const known = [...others, ...earlier.filter(isOwn).map(({ url }) => url)];
+    // A node that joined later has recorded neither the older archives nor the source of a restore.
+    const named = await Promise.all(known.map((url) => this.#maybeLinksOf(linkTo(url))));
+    const sources = [earlier, ...named].find((links) => !links.every(isOwn))?.filter((link) => !isOwn(link)) ?? [];
+    const own = new Set([...known, ...named.flatMap((links) => links.filter(isOwn).map(({ url }) => url))]);
+    for (const { url } of [...sources, defined(this.#options.config, 'the configured archive').settings]) own.delete(url);
+    return [...[...own].map(linkTo), ...sources];
+  }
+
+  /** The links of a previous archive, or none if it cannot be read in time. */
+  #maybeLinksOf(previous: EarlierArchive): Promise<readonly EarlierArchive[]> {
+    return new Promise((resolve) => {
+      const cancel = this.#options.timers.after(PREVIOUS_WAIT_MS, () => resolve([]));
+      this.openEarlier(previous)
+        .finally(cancel)
+        .then(
+          (archive) => resolve(archive?.identity.cluster === previous.cluster ? archive.identity.earlier : []),
+          () => resolve([]),
+        );
+    });
   }
 
   /** Only a restored node knows the earlier archives, which `archive.json` must name from its creation. */

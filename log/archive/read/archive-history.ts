@@ -267,7 +267,7 @@ export class ArchiveHistory implements ArchivedHistory {
       });
     }
     const reader = this.#readerOf(span, archive, earlier.cluster);
-    if (span.through !== undefined) await reader.checkHolds(span.through);
+    if (span.through !== undefined) await reader.checkHolds(span.through, { mayStartLater: this.#hasReplica(span) });
     return reader;
   }
 

@@ -39,9 +39,9 @@ export class PartitionReader {
   }
 
   /** Rejects if the archive has another entry at this position. Missing and corrupt objects prove nothing. */
-  async checkHolds(position: LogBase): Promise<void> {
+  async checkHolds(position: LogBase, { mayStartLater }: { readonly mayStartLater: boolean }): Promise<void> {
     const unlessDamaged = (error: unknown): undefined => {
-      if (hasCode(error, 'DAMAGED')) return undefined;
+      if (hasCode(error, 'DAMAGED') || (mayStartLater && hasCode(error, 'GAP'))) return undefined;
       throw error;
     };
     const { index } = position;

@@ -4,10 +4,11 @@ import type { ChunkEnd } from '../../../consensus/ports/archive.ts';
 import type { Timers } from '../../../consensus/ports/timers.ts';
 import type { LogBase } from '../../../consensus/vocabulary/types.ts';
 import { ignoreDamage } from '../archive-errors.ts';
+import { ArchiveError } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
 import type { PartitionRecord } from '../known-archives.ts';
 import { directoryStartOf } from '../numbered-objects.ts';
-import type { ChunkRepair } from './chunk-repair.ts';
+import { acceptLoss, type ChunkRepair } from './chunk-repair.ts';
 import type { EarlierAudit } from './earlier-audit.ts';
 import type { WatchedPartition } from './hedged-requests.ts';
 import type { PeerReports } from './peer-reports.ts';
@@ -31,6 +32,8 @@ export interface AuditorOptions {
   readonly peers: PeerReports;
   readonly timers: Timers;
   readonly record: PartitionRecord;
+  /** The last offset whose loss the operator has accepted. */
+  readonly lostThrough: number;
   readonly onEndChanged: () => void;
   readonly onAudited: () => void;
 }
@@ -100,8 +103,20 @@ export class ArchiveAuditor {
     let head = await archive.chunkHead(1).catch(ignoreDamage);
     if (head === undefined && repair.hole?.first !== 1 && (await repair.run(1, end)) === undefined) head = await archive.chunkHead(1);
     if (head === undefined) return;
+    this.#checkStart(head.base);
     await record.saveStart(head.base.index);
     this.start = head.base;
+  }
+
+  /** A node of version 0.2.0 creates an archive in an empty mount point, with the same `archive.json`. */
+  #checkStart({ index, nextOffset }: LogBase): void {
+    const { archive, record, lostThrough } = this.#options;
+    const recorded = record.start() ?? index;
+    if (index <= recorded || nextOffset - 1 <= lostThrough) return;
+    throw new ArchiveError('DAMAGED', {
+      what: `the archive of partition ${archive.partition} was replaced: it started at entry ${recorded + 1}, but now starts at entry ${index + 1}`,
+      next: `Check that the storage is mounted, or put the original archive back. ${acceptLoss(archive.partition, nextOffset - 1)}`,
+    });
   }
 
   #isAuditDue(end: ChunkEnd | undefined, { isThorough }: { readonly isThorough: boolean }): boolean {

@@ -16,18 +16,16 @@ export interface EarlierAuditOptions {
   readonly lostThrough: number;
 }
 
-/** The newer archives hold everything after `needed`. The chunks of `link` up to `to` are yet to be listed. */
+/** The archives checked so far hold everything after `needed`. */
 interface Cursor {
-  readonly link: number;
-  readonly needed: LogBase | undefined;
-  readonly to: number | undefined;
+  readonly needed?: LogBase;
+  /** The chunks up to `to` of the link at this position are yet to be listed. */
+  readonly listing?: { readonly at: number; readonly to: number };
 }
-
-const PASS_START: Cursor = { link: 0, needed: undefined, to: undefined };
 
 export class EarlierAudit {
   readonly #options: EarlierAuditOptions;
-  #cursor = PASS_START;
+  #cursor: Cursor = {};
 
   constructor(options: EarlierAuditOptions) {
     this.#options = options;
@@ -38,52 +36,58 @@ export class EarlierAudit {
     const { partition, history, recordedStart, lostThrough } = this.#options;
     const needed = this.#cursor.needed ?? start;
     const offset = needed.nextOffset - 1;
-    const link = (await history.earlierLinks())[this.#cursor.link];
+    const links = await history.earlierLinks();
     const lost = (why: string, cause?: unknown): ArchiveError =>
       new ArchiveError('UNRESTORABLE', {
         what: `the history of partition ${partition} up to offset ${offset} is not available: ${why}`,
         next: `Make its archive available again. If it has moved, add it to history.archives. ${acceptLoss(partition, offset)}`,
         cause,
       });
-    // A restored cluster that compacted its log before it had an archive cannot reach its source.
-    if (offset > lostThrough && link !== undefined && needed.index <= (link.through?.index ?? needed.index)) {
-      this.#cursor = await this.#check(link, needed).catch((error: unknown) => {
-        throw error instanceof ArchiveError ? lost(error.message, error) : error;
+    // Nodes that joined at different times list the archives of a cluster in different orders, so any may be next.
+    let failure: ArchiveError | undefined;
+    for (const [at, link] of offset > lostThrough ? links.entries() : []) {
+      if (at !== (this.#cursor.listing?.at ?? at) || needed.index <= link.floor) continue;
+      // A restored cluster that compacted its log before it had an archive cannot reach its source.
+      if (needed.index > (link.through?.index ?? needed.index)) break;
+      const cursor = await this.#check(link, { at, needed }).catch((error: unknown) => {
+        if (!(error instanceof ArchiveError)) throw error;
+        failure ??= error;
+        return undefined;
       });
+      if (cursor === undefined) continue;
+      this.#cursor = cursor;
       return false;
     }
+    if (failure !== undefined) throw lost(failure.message, failure);
     if (offset > lostThrough && needed.index > (recordedStart() ?? needed.index))
       throw lost(`it was archived from entry ${(recordedStart() ?? 0) + 1} on, but the archives now start at entry ${needed.index + 1}`);
-    this.#cursor = PASS_START;
+    this.#cursor = {};
     return true;
   }
 
-  async #check(link: EarlierLink, needed: LogBase): Promise<Cursor> {
+  /** Returns `undefined` if the archive has nothing up to `needed`. */
+  async #check(link: EarlierLink, { at, needed }: { readonly at: number; readonly needed: LogBase }): Promise<Cursor | undefined> {
     const { partition, now } = this.#options;
-    const next = { link: this.#cursor.link + 1, needed, to: undefined };
-    if (needed.index <= link.floor) return next;
     const archive = await link.open();
     await archive.checkIdentity();
     const chunks = archive.partition(partition);
     const lacks = (what: string) => new ArchiveError('DAMAGED', { what: `${archive.url} lacks ${what}`, next: 'Put it back.' });
-    let { to } = this.#cursor;
+    let to = this.#cursor.listing?.to;
     if (to === undefined) {
       const head = await new ChunkFinder(chunks, now).find({ index: needed.index });
       // An archive may start after the entry, or may have been replaced before its first chunk.
-      if (head === undefined && (await chunks.chunkHead(1)) !== undefined) return next;
-      if (head === undefined && link.through === undefined && (await chunks.lastChunkNumber()) === 0) return next;
+      if (head === undefined && (await chunks.chunkHead(1)) !== undefined) return undefined;
+      if (head === undefined && link.through === undefined && (await chunks.lastChunkNumber()) === 0) return undefined;
       const chunk = head && (await chunks.chunk(head.number));
       if (chunk === undefined || chunk.last.index < needed.index) throw lacks(`the chunk with entry ${needed.index}`);
       to = chunk.number;
     }
     const from = directoryStartOf(to);
     const missing = (await chunks.missingChunks(from, to)).at(-1);
-    if (missing === undefined && from > 1) return { ...this.#cursor, needed, to: from - 1 };
+    if (missing === undefined && from > 1) return { needed, listing: { at, to: from - 1 } };
     const start = (await chunks.chunkHead((missing ?? 0) + 1))?.base;
     if (start === undefined) throw lacks(`chunk ${(missing ?? 0) + 1}`);
-    if (missing === undefined || start.nextOffset - 1 <= this.#options.lostThrough) return { ...next, needed: start };
-    // The error then names the last offset that is lost.
-    this.#cursor = { ...this.#cursor, needed: start, to: undefined };
-    return this.#cursor;
+    // After a missing chunk, the next step fails, and names the last offset that is lost.
+    return { needed: start };
   }
 }

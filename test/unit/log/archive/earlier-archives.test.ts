@@ -62,6 +62,18 @@ test('a joined node creates the archive in the end, and a restored node reports 
   assert.deepEqual(missing, [EARLIER.url]);
 });
 
+test('a joined node passes the links of the previous archive on to a new one', async (t) => {
+  const [first, second, third] = await Promise.all([site(t), site(t), site(t)]);
+  const previous = ({ config }: typeof first) => [{ ...config, starts: [0] }];
+  await first.connect({ source: SOURCE }).openWritable(first.config, writerOf(first.config));
+  await second.connect({ previous: previous(first) }).openWritable(second.config, writerOf(second.config));
+  const { identity } = await third.connect({ previous: previous(second) }).openWritable(third.config, writerOf(third.config));
+  assert.deepEqual(
+    identity.earlier.map(({ url }) => url),
+    [second.config.settings.url, first.config.settings.url, EARLIER.url],
+  );
+});
+
 test('an earlier S3 archive is never requested from a default endpoint', async (t) => {
   const { connect } = await site(t);
   const open = (env: NodeJS.ProcessEnv) => connect({ source: SOURCE, env }).openEarlier({ ...EARLIER, url: 's3://bucket/first' });

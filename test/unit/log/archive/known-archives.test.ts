@@ -74,3 +74,8 @@ test('a recorded archive opens on a full disk, and an unrecorded one does not', 
     });
   assert.deepEqual([await open([recordOf(URL, [0, 0])]), await open([])], ['opened', 'ENOSPC']);
 });
+
+test('a previous archive whose first chunks are lost stays linked, and an empty one does not', () => {
+  const [expired, empty] = [{ ...recordOf('file:///expired', [null, null]), holes: { 1: 7 } }, recordOf('file:///empty', [null, null])];
+  assert.deepEqual(knownWith([expired, empty]).known.previous, [expired]);
+});

@@ -4,8 +4,10 @@ import { cp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { defined } from '../../../../../consensus/vocabulary/assert.ts';
+import { createArchive } from '../../../../../log/archive/archive.ts';
 import { CHUNKS, objectName } from '../../../../../log/archive/numbered-objects.ts';
 import { emptyBase } from '../../../../../log/format/log-end.ts';
+import { baseAt } from '../../../../support/log-fixture.ts';
 import { IDENTITY, temporaryStore, World } from './archiver-world.ts';
 
 /** Empties a directory. Returns a function that puts its content back. */
@@ -107,5 +109,68 @@ for (const [kind, cluster] of Object.entries({ 'a previous archive': IDENTITY.cl
     await world.restart(node);
     await world.pass(8_000);
     assert.equal(node.failure, undefined);
+  });
+}
+
+test('an archive that was started again in the place of the recorded one holds retention', async (t) => {
+  const world = await World.open(t);
+  const [node] = world.nodes;
+  world.start(node);
+  await world.writeChunks(2);
+  await world.crash(node);
+  const putBack = await takeAway(t, world.path);
+  // This is what a node of version 0.2.0 writes to an empty mount point.
+  await (await createArchive(world.store, IDENTITY)).partition(1).createChunk(1, [world.commit()]);
+  await world.snapshot();
+  node.firstIndex = 3;
+  world.start(node);
+  await world.pass(8_000);
+  assert.equal(node.archiver?.isRestorable, false);
+  assert.match(node.failure ?? '', /^DAMAGED: .* started at entry 1, but now starts at entry 3.*lostThrough to \{ 1: 6 \}/);
+  await takeAway(t, world.path);
+  await putBack();
+  await world.load(20_000);
+  await world.pass(4_000);
+  assert.deepEqual([node.status.restorableOffset, node.failure], [129, undefined]);
+});
+
+for (const { name, cluster, ranges } of [
+  {
+    name: 'previous archives are audited in any order',
+    cluster: IDENTITY.cluster,
+    ranges: [
+      [2, 3],
+      [4, 6],
+    ],
+  },
+  {
+    name: 'a source may start after the backup that links to it',
+    cluster: 'd2'.repeat(32),
+    ranges: [
+      [8, 8],
+      [2, 7],
+    ],
+  },
+]) {
+  test(name, async (t) => {
+    const world = await World.open(t);
+    const [node] = world.nodes;
+    await world.load(4_000);
+    const through = [baseAt(defined(world.log[5], 'entry 6'))];
+    for (const [first = 0, last] of ranges) {
+      const { store } = await temporaryStore(t);
+      await (await createArchive(store, { ...IDENTITY, cluster })).partition(1).createChunk(1, world.log.slice(first - 1, last));
+      world.earlier = [...world.earlier, { url: store.url, cluster, through, restoredOffsets: [0] }];
+      world.earlierStores.set(store.url, store);
+    }
+    for (const one of world.nodes) Object.assign(one, { firstIndex: 7, isUp: true });
+    await world.snapshot();
+    world.start(node);
+    await world.pass(10_000);
+    assert.equal(node.failure, undefined);
+    const start = () => node.history?.startBefore(defined(through[0], 'the base'))?.index;
+    start();
+    await world.pass(2_000);
+    assert.equal(start(), 1);
   });
 }
