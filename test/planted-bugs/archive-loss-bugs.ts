@@ -8,8 +8,8 @@ export const ARCHIVE_LOSS_BUGS = {
   'known-archive-created-again': {
     story: 'A node that starts while its archive is absent creates a second one, although it has recorded the first.',
     file: 'log/archive/known-archives.js',
-    find: 'evidence === undefined ? await location.create(',
-    replace: 'true ? await location.create(',
+    find: "return 'this node has used an archive there';",
+    replace: 'return undefined;',
     simulator: ['second-archive'],
   },
   'upload-taken-as-copy': {
