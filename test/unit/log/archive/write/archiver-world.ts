@@ -333,7 +333,7 @@ export class World {
         send({ node, kind: 'create', name, bytes: content instanceof Uint8Array ? content.length : 0 }, () => create(name, content)),
       replace: (name, content) => send({ node, kind: 'replace', name }, () => store.replace(name, content)),
       get: (name, bytesMax) => send({ node, kind: bytesMax < 10_000 ? 'head' : 'get', name }, () => store.get(name, bytesMax)),
-      stream: (name) => send({ node, kind: 'get', name }, () => store.stream(name)),
+      stream: (name) => send({ node, kind: 'get', name }, () => buffered(store, name)),
       list: (name) => send({ node, kind: 'list', name }, () => store.list(name)),
       close: () => undefined,
     };
@@ -348,6 +348,18 @@ export async function temporaryStore(t: TestContext): Promise<{ readonly path: s
     await rm(path, { recursive: true, force: true });
   });
   return { path, store };
+}
+
+/** Reads the whole object at once, because real I/O between two steps would make a run depend on real time. */
+async function buffered(store: ObjectStore, name: string): Promise<AsyncIterable<Uint8Array> | undefined> {
+  const bytes = await store.get(name, Number.MAX_SAFE_INTEGER);
+  return (
+    bytes && {
+      async *[Symbol.asyncIterator]() {
+        yield bytes;
+      },
+    }
+  );
 }
 
 async function snapshotsInMemory() {
