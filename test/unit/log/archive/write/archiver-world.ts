@@ -352,14 +352,15 @@ export async function temporaryStore(t: TestContext): Promise<{ readonly path: s
 
 /** Reads the whole object at once, because real I/O between two steps would make a run depend on real time. */
 async function buffered(store: ObjectStore, name: string): Promise<AsyncIterable<Uint8Array> | undefined> {
-  const bytes = await store.get(name, Number.MAX_SAFE_INTEGER);
-  return (
-    bytes && {
-      async *[Symbol.asyncIterator]() {
-        yield bytes;
-      },
-    }
-  );
+  const stream = await store.stream(name);
+  if (stream === undefined) return undefined;
+  const pieces: Uint8Array[] = [];
+  for await (const piece of stream) pieces.push(piece);
+  return {
+    async *[Symbol.asyncIterator]() {
+      yield* pieces;
+    },
+  };
 }
 
 async function snapshotsInMemory() {
