@@ -258,7 +258,8 @@ describe('submit', () => {
   test('an unanswered attempt stays unknown, even if a full leader rejects a later one', async () => {
     const answers: (WireResult | 'lost')[] = [refused('LEADERSHIP_LOST', 'unknown')];
     cluster.node('n1').submitScript = () => answers.shift() ?? refused('NO_SPACE', 'none');
-    const error = await failureOf(ledger.submit(PAYMENT, { deadlineMs: 800 }));
+    // The deadline precedes the earliest retry after NO_SPACE, which could otherwise be in flight when it expires.
+    const error = await failureOf(ledger.submit(PAYMENT, { deadlineMs: 490 }));
     assert.deepEqual([error.code, error.outcome], ['NO_SPACE', 'unknown']);
     assert.match(error.hint, /resolve/);
   });
