@@ -74,6 +74,12 @@ export class ChunkFinder {
     this.#remember({ number, base, timestamp, last });
   }
 
+  /** Whether a chunk starts or ends at another entry than is cached, as it may after a repair. */
+  hasMoved({ number, base, last }: Chunk): boolean {
+    const start = this.#known.get(number - 1)?.last ?? this.#known.get(number)?.base ?? base;
+    return start.index !== base.index || (this.#known.get(number + 1)?.base ?? last).index !== last.index;
+  }
+
   /** The number of the chunk that holds this entry, if that is known without a search. */
   knownNumberOf(index: number): number | undefined {
     const { before } = this.#bounds({ index });

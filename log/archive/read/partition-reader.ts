@@ -54,8 +54,9 @@ export class PartitionReader {
   /** Reads from one chunk. */
   async read({ from, to, bytesMax }: { readonly from: number; readonly to: number; readonly bytesMax: number }): Promise<Entry[]> {
     const target = { index: from };
-    const number = this.#finder.knownNumberOf(from) ?? (await this.#find(target));
-    const chunk = await this.#scan(number, target, ({ last }) => last.index >= from);
+    const chunk = await this.#retrying(async () =>
+      this.#scan(this.#finder.knownNumberOf(from) ?? (await this.#find(target)), target, ({ last }) => last.index >= from),
+    );
     if (chunk.base.index >= from) throw this.#notArchived(target);
     const entries: Entry[] = [];
     let bytes = 0;
@@ -72,7 +73,7 @@ export class PartitionReader {
 
   async indexOfOffset(offset: number): Promise<number> {
     const target = { offset };
-    const chunk = await this.#scan(await this.#find(target), target, ({ last }) => last.nextOffset > offset);
+    const chunk = await this.#retrying(async () => this.#scan(await this.#find(target), target, ({ last }) => last.nextOffset > offset));
     const entry = chunk.entries.find(({ firstOffset, count }) => firstOffset <= offset && offset < firstOffset + count);
     if (entry === undefined) throw this.#notArchived(target);
     return entry.index;
@@ -81,12 +82,20 @@ export class PartitionReader {
   /** The first entry of this archive, up to the index `to`, whose timestamp is `time` or later. */
   async firstEntryAt({ time, to }: { readonly time: number; readonly to: number }): Promise<Entry | undefined> {
     const target = { time };
-    const head = await this.#finder.find(target);
-    if (head !== undefined && head.base.index >= to) return undefined;
     const isLate = ({ timestamp }: Entry): boolean => timestamp >= time;
-    const chunk = await this.#scan(head?.number ?? 1, target, ({ last, entries }) => last.index >= to || entries.some(isLate));
-    const entry = chunk.entries.find(isLate);
+    const chunk = await this.#retrying(async () => {
+      const head = await this.#finder.find(target);
+      if (head !== undefined && head.base.index >= to) return undefined;
+      return this.#scan(head?.number ?? 1, target, ({ last, entries }) => last.index >= to || entries.some(isLate));
+    });
+    const entry = chunk?.entries.find(isLate);
     return entry === undefined || entry.index > to ? undefined : detached(entry);
+  }
+
+  /** Repeats a search once if it failed because of outdated cached chunks, which `#add` has then discarded. */
+  #retrying<T>(search: () => Promise<T>): Promise<T> {
+    const finder = this.#finder;
+    return search().catch((error: unknown) => (this.#finder === finder ? Promise.reject(error) : search()));
   }
 
   /** If no readable chunk precedes the target, loading chunk 1 reveals the reason. */
@@ -106,15 +115,14 @@ export class PartitionReader {
     }
   }
 
-  /** A repair may divide entries differently among chunks, so a mismatch discards what is cached before the retry. */
+  /** Throws on a mismatch. Only one that a repair can cause discards what is cached, and another digest never does. */
   #add(chunk: Chunk): void {
-    try {
-      this.#finder.add(chunk);
-    } catch (error) {
+    const finder = this.#finder;
+    if (finder.hasMoved(chunk)) {
       this.#source = this.archive.partition(this.#source.partition);
       this.#finder = new ChunkFinder(this.#source, this.#cache.now);
-      throw error;
     }
+    finder.add(chunk);
   }
 
   #checkAnchors({ base, entries }: Chunk): void {

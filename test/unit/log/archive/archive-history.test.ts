@@ -197,7 +197,7 @@ test('a valid chunk of a divergent history is refused next to a known neighbour 
   await source.createChunk(2, chain(uniform(4, { afterMs: 11 })).slice(2));
   await source.createChunk(3, entries.slice(4));
   await one(backwards, 5);
-  await unavailable(one(forwards, 3), /chunk 2 of partition 1 does not continue/);
+  for (let read = 0; read < 2; read++) await unavailable(one(forwards, 3), /chunk 2 of partition 1 does not continue/);
   await unavailable(one(backwards, 3), /chunk 3 of partition 1 does not continue/);
   const { history } = historyOf(site);
   history.startBefore(baseAt(at(entries, 3)));

@@ -61,7 +61,7 @@ test('nodes that refill a range at once agree, and a reader that cached the old 
   world.start(...others);
   await world.pass(8_000);
   assert.deepEqual([await world.checkChunks(), ...world.nodes.map(({ verifiedIndex }) => verifiedIndex)], [5, 10, 10, 10]);
-  assert.equal((await read(5)) ?? (await read(5)), 5);
+  assert.equal(await read(5), 5);
 });
 
 test('a chunk that does not meet its successor is replaced', async (t) => {
