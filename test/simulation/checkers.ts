@@ -136,6 +136,12 @@ export class PartitionChecker {
     return this.#record(node).baseIndex;
   }
 
+  /** The base with which the log of a stopped node may recover, because a reset may have become durable. */
+  highestBaseIndex(node: NodeId): number {
+    const { baseIndex, resetTo } = this.#record(node);
+    return Math.max(baseIndex, resetTo?.index ?? 0);
+  }
+
   hardStateSaved(node: NodeId, hardState: HardState): void {
     this.#record(node).hardState = hardState;
   }

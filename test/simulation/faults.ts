@@ -220,7 +220,8 @@ export class Faults {
     const full = random.chance(0.3) ? cluster.nodes : [node];
     for (const each of full) each.freeBytes = random.integer(0, 2 * plan.storage.spaceReserveBytes);
     scheduler.after(this.#duration(random), () => {
-      for (const each of full) each.freeBytes = Number.MAX_SAFE_INTEGER;
+      // After the faults have stopped, a disk without any space has been filled by the full-disk phase.
+      for (const each of full) if (this.#active || each.freeBytes > 0) each.freeBytes = Number.MAX_SAFE_INTEGER;
     });
   }
 

@@ -244,7 +244,7 @@ export class Rot {
     const partition = this.#partition();
     const directory = node.partitionDirectory(partition);
     if (directory === undefined) return false;
-    const base = checkers.get(partition)?.baseIndex(node.id) ?? 0;
+    const base = checkers.get(partition)?.highestBaseIndex(node.id) ?? 0;
     const valid = filesOf(directory)
       .filter(([name, file]) => name.endsWith('snapshot') && Number.parseInt(name, 10) >= base && !this.#damagedSnapshots.has(file))
       // Skip a snapshot that is being removed, because it may be gone after a kill.
