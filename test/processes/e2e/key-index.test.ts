@@ -37,7 +37,8 @@ test('named keys survive the migration, a kill, and the rebuilding of a damaged 
   await enableMetrics(cluster, 'n1');
   await start();
   await submit(250);
-  assert.deepEqual(await readdir(join(index, 'runs')), []);
+  // No key is stored where the release would miss it. The release ignores the binding.
+  assert.deepEqual(await readdir(join(index, 'runs')), ['0001.binding']);
 
   assert.equal((await commandInProcess(['upgrade', 'finalize'], { url: cluster.url })).code, 0);
   await submit(300);
