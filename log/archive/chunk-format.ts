@@ -7,7 +7,7 @@ import type { Entry, LogBase } from '../../consensus/vocabulary/types.ts';
 import { checksum, equalBytes, fromHex, toHex, viewOf } from '../format/bytes.ts';
 import { chainDigest, entryOf } from '../format/chain-digest.ts';
 import { decodeFrameHeader, FRAME_HEADER_BYTES, frameBytes } from '../format/frame.ts';
-import { baseOf, endOf, type LogEnd, logEndAfter, mismatch } from '../format/log-end.ts';
+import { baseOf, endOf, isSameEnd, type LogEnd, logEndAfter, mismatch } from '../format/log-end.ts';
 import {
   decodeSegmentHeader,
   encodeSegmentHeader,
@@ -198,5 +198,5 @@ function fileOf(bytes: Uint8Array): DiskFile {
 
 /** Whether two positions in the chunks are the same. Terms are ignored, because a head does not record one. */
 export function isSamePosition(left: LogBase, right: LogBase): boolean {
-  return left.index === right.index && left.nextOffset === right.nextOffset && equalBytes(left.digest, right.digest);
+  return isSameEnd(endOf(left), endOf(right));
 }
