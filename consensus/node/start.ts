@@ -14,7 +14,7 @@ import { MissingKeysError, MissingSnapshotError } from './background/events.ts';
 import { isSnapshotInLog, type StartingLog } from './log/starting-log.ts';
 import type { StartingPoint } from './log/starting-point.ts';
 import { membershipsInLog } from './membership/stored-memberships.ts';
-import { loadSnapshot, progressOf, UnusableSnapshotError } from './snapshots/snapshot-loading.ts';
+import { clearKeyIndex, loadSnapshot, progressOf, UnusableSnapshotError } from './snapshots/snapshot-loading.ts';
 import { type CheckedStores, checkSnapshots, checkStores } from './state/derived-data.ts';
 
 /**
@@ -50,23 +50,16 @@ export async function restoreAtStart(context: PartitionContext, log: StartingLog
 }
 
 /** Empties the stores that failed the check. They are then rebuilt as if they had been deleted. */
-async function clearStores(
-  { partition, keyIndex, stateStore, observe }: PartitionContext,
-  { keysWhy, stateWhy }: CheckedStores,
-): Promise<void> {
+async function clearStores(context: PartitionContext, { keysWhy, stateWhy }: CheckedStores): Promise<void> {
+  const { partition, stateStore, observe } = context;
   if (keysWhy !== undefined) {
     observe({ kind: 'store-rebuilding', partition, store: 'key-index', why: keysWhy });
-    await keyIndex.load(partition, noRows(), 0);
-    await keyIndex.bind(partition, undefined);
+    await clearKeyIndex(context);
   }
   if (stateWhy !== undefined) {
     observe({ kind: 'store-rebuilding', partition, store: 'state', why: stateWhy });
     await stateStore.clear(partition);
   }
-}
-
-async function* noRows(): AsyncGenerator<Uint8Array> {
-  yield* [];
 }
 
 /**

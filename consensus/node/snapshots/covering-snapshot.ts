@@ -34,14 +34,19 @@ export class CoveringSnapshot {
     return typeof found === 'string' ? found : 'covered';
   }
 
+  /** Like `find`, for any snapshot that `isWanted` accepts. */
+  findMatching(isWanted: IsWanted): Promise<SearchResult> {
+    return this.#search(isWanted, 'later');
+  }
+
   /** Like `find`, for a snapshot from which the log can be replayed, to replace the local ones. */
   findInLog(): Promise<SearchResult> {
-    return this.#search((info) => this.#matchesLog(info), 'later');
+    return this.findMatching((info) => this.#matchesLog(info));
   }
 
   /** Like `find`, for a snapshot beyond the end of the log. */
   findAhead(): Promise<SearchResult> {
-    return this.#search(async (info) => info.index > this.#context.storage.lastIndex, 'later');
+    return this.findMatching(async (info) => info.index > this.#context.storage.lastIndex);
   }
 
   /** `ifRefused` is the result if only thin snapshots are suitable, and no peer can complete one now. */

@@ -34,7 +34,7 @@ export interface LoadedSnapshot {
 export async function loadSnapshot(
   context: PartitionContext,
   info: SnapshotInfo,
-  wants: { readonly keys: boolean; readonly state: boolean },
+  wants: { readonly keys: boolean; readonly state: boolean; readonly keepsThin?: boolean },
 ): Promise<LoadedSnapshot> {
   const { snapshots, keyIndex, stateStore, genesis } = context;
   const { index, offset } = progressOf(info);
@@ -50,7 +50,7 @@ export async function loadSnapshot(
     if (tables.appliedOffset !== offset) throw new UnusableSnapshotError(`its tables are at offset ${tables.appliedOffset}, not ${offset}`);
     if (wants.keys) {
       // Thin snapshots rely on the keys that are about to be replaced.
-      await snapshots.thin.removeBelow(Number.POSITIVE_INFINITY);
+      if (wants.keepsThin !== true) await snapshots.thin.removeBelow(Number.POSITIVE_INFINITY);
       await keyIndex.load(info.partition, namedKeys(sections.take('named-keys')), offset);
       await keyIndex.bind(info.partition, binding);
     }
@@ -68,6 +68,16 @@ export async function loadSnapshot(
   } finally {
     await sections.close();
   }
+}
+
+/** Empties the key index, so that it can be rebuilt from entry 1. */
+export async function clearKeyIndex({ partition, keyIndex }: PartitionContext): Promise<void> {
+  await keyIndex.load(partition, noRows(), 0);
+  await keyIndex.bind(partition, undefined);
+}
+
+async function* noRows(): AsyncGenerator<Uint8Array> {
+  yield* [];
 }
 
 /** Reads the records of a snapshot section by section, in file order. */

@@ -5,9 +5,13 @@
 import { REPAIR_RETRY_MS } from '../../vocabulary/limits.ts';
 import type { SnapshotInfo } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
-import type { MissingSnapshotError } from '../background/events.ts';
+import { MissingKeysError, type MissingSnapshotError } from '../background/events.ts';
 import { ArchiveFetches } from '../log/archive-fetches.ts';
 import type { CoveringSnapshot } from './covering-snapshot.ts';
+import { KeyRecovery } from './key-recovery.ts';
+
+/** How long a node that lacks only its keys waits for a snapshot, which is faster, before it replays the archive. */
+const KEY_RECOVERY_DELAY_MS = 15_000;
 
 export class SnapshotRecovery {
   readonly #context: PartitionContext;
@@ -26,7 +30,10 @@ export class SnapshotRecovery {
    * none has one, and with `ClosedError` if the partition closes.
    */
   async get(error: MissingSnapshotError): Promise<void> {
-    const { partition, closableTimers, peers, observe } = this.#context;
+    const { partition, archive, timers, closableTimers, peers, observe } = this.#context;
+    const canReplay = error instanceof MissingKeysError && archive !== undefined;
+    const keys = canReplay ? new KeyRecovery(this.#context, archive.history, this.#cover, this.#fetches) : undefined;
+    const replayAt = timers.monotonic() + KEY_RECOVERY_DELAY_MS;
     if (!this.#hasReported) observe({ kind: 'waiting-for-snapshot', partition, why: error.message });
     this.#hasReported = true;
     for (;;) {
@@ -44,6 +51,7 @@ export class SnapshotRecovery {
       if (ahead === 'unavailable' && !(await peers.discover())) throw error;
       // An unresponsive peer may have been removed. Discovery runs in the background and never rejects.
       if (ahead === 'later') void peers.discover();
+      if (timers.monotonic() >= replayAt && (await keys?.step()) === true) return;
       await closableTimers.wait(REPAIR_RETRY_MS);
     }
   }

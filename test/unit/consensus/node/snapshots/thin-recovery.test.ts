@@ -4,7 +4,10 @@ import { type TestContext, test } from 'node:test';
 import { MissingSnapshotError } from '../../../../../consensus/node/background/events.ts';
 import type { NodeId } from '../../../../../consensus/vocabulary/types.ts';
 import type { Host } from '../../../../support/node-cluster.ts';
-import { type ArchivingCluster, LOG_ENTRIES_MAX, started } from './archiving-cluster.ts';
+import { AFTER_GRACE_MS, type ArchivingCluster, LOG_ENTRIES_MAX, started } from './archiving-cluster.ts';
+
+/** Long enough for a node to stop waiting for its peers, and to replay the archive. */
+const REPLAY_MS = 20_000;
 
 /** A cluster that has grown from one node to three, so that its genesis does not name the current members. */
 async function grown(t: TestContext): Promise<ArchivingCluster> {
@@ -125,4 +128,65 @@ test('a node without its key index recovers while another peer is down', async (
   host.keyIndex.clear();
   await cluster.start(host);
   await site.assertKnowsKeys(host);
+});
+
+/** A follower loses its key index. The leader is down, and the other node has taken no snapshot within the log of the first. */
+async function withoutRecentSnapshots(site: ArchivingCluster): Promise<{ readonly host: Host; readonly peer: Host }> {
+  const { cluster } = site;
+  await site.commitUntilOnlyThin();
+  const [leader, host] = [await cluster.leading(), await cluster.follower()];
+  const peer = cluster.hosts.find((other) => other !== leader && other !== host) ?? assert.fail();
+  await cluster.stop(peer);
+  await site.commit(3 * LOG_ENTRIES_MAX);
+  await cluster.time.pass(AFTER_GRACE_MS);
+  await site.commitUntilOnlyThin();
+  await cluster.stop(leader);
+  await cluster.stop(host);
+  host.keyIndex.clear();
+  await cluster.start(peer);
+  return { host, peer };
+}
+
+function rebuildsOf({ cluster }: ArchivingCluster, host: Host): number[] {
+  return cluster.logged(host, 'store-rebuilding').map(({ why }) => Number(/from entry (\d+)/.exec(why)?.[1]));
+}
+
+test('a node replays the archive from an older snapshot of a peer if the quorum needs it', async (t) => {
+  const site = await started(t, 3);
+  const { host, peer } = await withoutRecentSnapshots(site);
+  const older = peer.snapshots.thin.list()[0]?.index ?? assert.fail();
+  assert.ok(older < host.log.base.index);
+  // The archive was enabled late, and cannot be replayed without a snapshot.
+  const [first] = await site.archive.read({ from: 1, to: 1 });
+  site.archive.start = first && { ...first, nextOffset: first.firstOffset + first.count };
+  await site.cluster.start(host);
+  await site.cluster.time.pass(REPLAY_MS);
+  await site.assertKnowsKeys(host);
+  assert.deepEqual(rebuildsOf(site, host), [older + 1]);
+  await site.commit(1);
+});
+
+test('a node replays the whole archive if no peer has a snapshot, and survives an outage and a restart meanwhile', async (t) => {
+  const site = await started(t, 3);
+  const { cluster, archive } = site;
+  const { host, peer } = await withoutRecentSnapshots(site);
+  await cluster.stop(peer);
+  archive.cachedChunksMax = 0;
+  archive.delayMs = 100;
+  await cluster.start(host);
+  await cluster.time.pass(REPLAY_MS);
+  await cluster.stop(host);
+  const reached = host.keyIndex.appliedOffset;
+  assert.ok(reached > 0 && reached < host.log.base.nextOffset - 1, 'the rebuild was interrupted');
+  await cluster.start(host);
+  await cluster.time.pass(REPLAY_MS);
+  archive.store = 'down';
+  await cluster.time.pass(REPLAY_MS);
+  archive.delayMs = 0;
+  archive.recover();
+  await cluster.time.pass(REPLAY_MS);
+  await cluster.start(peer);
+  await site.assertKnowsKeys(host);
+  assert.equal(rebuildsOf(site, host).at(-1), 1);
+  await site.commit(1);
 });

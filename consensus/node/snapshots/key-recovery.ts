@@ -1,0 +1,121 @@
+// Rebuilds a lost key index up to the newest thin snapshot, while no peer can supply a snapshot for the local log. It
+// replays the archive and then the log, from an older snapshot of a peer or from entry 1. The thin snapshots are kept,
+// and become usable when the index has reached them. An interrupted rebuild starts over.
+
+import { Ledger } from '../../ledger/ledger.ts';
+import { type ArchivedHistory, ArchiveUnavailableError } from '../../ports/archive.ts';
+import { isSameDigest } from '../../ports/binding.ts';
+import { DamagedEntriesError } from '../../ports/errors.ts';
+import { batchRows } from '../../vocabulary/batch.ts';
+import { READ_BYTES_MAX } from '../../vocabulary/limits.ts';
+import type { Entry, SnapshotInfo } from '../../vocabulary/types.ts';
+import type { PartitionContext } from '../background/context.ts';
+import type { ArchiveFetches } from '../log/archive-fetches.ts';
+import { isSnapshotInLog } from '../log/starting-log.ts';
+import type { CoveringSnapshot } from './covering-snapshot.ts';
+import { clearKeyIndex, loadSnapshot, UnusableSnapshotError } from './snapshot-loading.ts';
+
+/** The duration of a step, and of a read of the archive. Between steps, the caller asks the peers again. */
+const STEP_MS = 10_000;
+
+/** The key index is complete up to the entry `index`, which is the last one that `ledger` has applied. */
+interface Replay {
+  readonly ledger: Ledger;
+  index: number;
+}
+
+export class KeyRecovery {
+  readonly #context: PartitionContext;
+  readonly #history: ArchivedHistory;
+  readonly #cover: CoveringSnapshot;
+  readonly #fetches: ArchiveFetches;
+  #replay: Replay | undefined;
+
+  constructor(context: PartitionContext, history: ArchivedHistory, cover: CoveringSnapshot, fetches: ArchiveFetches) {
+    this.#context = context;
+    this.#history = history;
+    this.#cover = cover;
+    this.#fetches = fetches;
+  }
+
+  /** Continues the rebuild for a limited time. Returns whether it is finished. */
+  async step(): Promise<boolean> {
+    const { snapshots, storage, timers, closableTimers } = this.#context;
+    const [thin] = snapshots.thin.list();
+    if (thin === undefined || !isSnapshotInLog(storage, thin)) return false;
+    try {
+      const replay = await this.#advanceStart();
+      if (replay === undefined) return false;
+      for (const endsAt = timers.monotonic() + STEP_MS; replay.index < thin.index && timers.monotonic() < endsAt; ) {
+        const entries = await this.#read(replay.index + 1, thin.index);
+        closableTimers.check();
+        if (!(await this.#apply(replay, entries))) return false;
+      }
+      return replay.index >= thin.index;
+    } catch (error) {
+      // The next step tries again.
+      if ([ArchiveUnavailableError, DamagedEntriesError, UnusableSnapshotError].some((kind) => error instanceof kind)) return false;
+      throw error;
+    }
+  }
+
+  /** Skips to a peer's snapshot if that is ahead of the replay. Returns `undefined` if no replay can start yet. */
+  async #advanceStart(): Promise<Replay | undefined> {
+    const { partition, storage, genesis, seed, closableTimers, observe } = this.#context;
+    const found = await this.#cover.findMatching(async (info) => info.index > (this.#replay?.index ?? 0) && (await this.#isArchived(info)));
+    closableTimers.check();
+    const snapshot = typeof found === 'string' ? undefined : found;
+    if (snapshot === undefined && (this.#replay !== undefined || this.#history.startBefore(storage.base)?.index !== 0)) return this.#replay;
+
+    const index = snapshot?.index ?? 0;
+    const why = `no peer supplies a snapshot for this log, so the archive is replayed from entry ${index + 1}`;
+    observe({ kind: 'store-rebuilding', partition, store: 'key-index', why });
+    this.#replay = undefined;
+    const options = { limits: genesis.limits, seed };
+    if (snapshot === undefined) {
+      await clearKeyIndex(this.#context);
+      this.#replay = { index, ledger: new Ledger({ ...options, namedKeysIndexedThrough: 0 }) };
+    } else {
+      const { tables } = await loadSnapshot(this.#context, snapshot, { keys: true, state: false, keepsThin: true });
+      this.#replay = { index, ledger: Ledger.restored({ ...options, tables, namedKeysIndexedThrough: tables.appliedOffset }) };
+    }
+    return this.#replay;
+  }
+
+  /** Whether the snapshot precedes the log, and the archive continues it up to there. */
+  async #isArchived({ index, digest }: SnapshotInfo): Promise<boolean> {
+    const { base } = this.#context.storage;
+    const start = this.#history.startBefore(base);
+    if (index >= base.index || index < (start?.index ?? 0)) return false;
+    const [entry] = index === start?.index ? [start] : await this.#read(index, index);
+    return entry !== undefined && isSameDigest(entry.digest, digest);
+  }
+
+  async #read(from: number, to: number): Promise<readonly Entry[]> {
+    const { storage } = this.#context;
+    const { base } = storage;
+    if (from > base.index) return storage.read({ from, to, bytesMax: READ_BYTES_MAX });
+    const range = { from, to: Math.min(to, base.index), bytesMax: READ_BYTES_MAX };
+    const entries = await this.#fetches.run(`read ${from} ${range.to}`, () => this.#history.read(range), { ms: STEP_MS });
+    const last = entries.at(-1);
+    if (last?.index === base.index && !isSameDigest(last.digest, base.digest))
+      throw new ArchiveUnavailableError('the archive belongs to another history');
+    return entries;
+  }
+
+  /** Writes the keys of the entries to the index. Returns false if there are no entries. */
+  async #apply(replay: Replay, entries: readonly Entry[]): Promise<boolean> {
+    const { partition, genesis, keyIndex } = this.#context;
+    const last = entries.at(-1);
+    if (last === undefined) return false;
+    for (const { type, firstOffset, payload, count } of entries) {
+      if (type === 'batch') replay.ledger.apply({ firstOffset, rows: batchRows(payload, count) });
+    }
+    const { rows, appliedOffset } = replay.ledger.namedKeysToIndex(Number.POSITIVE_INFINITY);
+    await keyIndex.put(partition, rows, appliedOffset);
+    await keyIndex.bind(partition, { cluster: genesis.clusterId, index: last.index, digest: last.digest, offset: appliedOffset });
+    replay.ledger.namedKeysIndexed(appliedOffset);
+    replay.index = last.index;
+    return true;
+  }
+}
