@@ -98,26 +98,37 @@ async function checkRetention(world: World, { number }: SimPartition, members: r
 /**
  * Deletes the key index of one node. The cluster is idle when the node restarts, so no periodic snapshot replaces one
  * that a peer must complete on request. Often the leader, which has the most complete snapshots, is down meanwhile. In
- * half of these histories, the node has also missed so much that all snapshots are beyond its log.
+ * some of these histories, the node has missed so much that all snapshots are beyond its log. In others, a peer has
+ * missed so much that all of its snapshots precede that log, and the node must replay the archive.
  */
 async function checkRebuild(world: World, members: readonly SimNode[], random: Random): Promise<void> {
   const [victim, ...others] = random.shuffle(members);
   if (victim === undefined || others.length === 0 || world.violation !== undefined) return;
   const areVoters = world.partitions.every(({ checker }) => checker.committed.memberships.newest.voters.length === members.length);
   const hasAbsent = random.chance(0.7) && areVoters && others.length > 1;
-  victim.kill();
+  const isVictimBehind = hasAbsent && random.chance(0.5);
+  const lagging = hasAbsent && !isVictimBehind && members.length === 3 && random.chance(0.5) ? others[1] : undefined;
+  if (lagging !== undefined) await killUntilBehind(world, lagging, members);
+  const bases = world.partitions.map(({ number }) => (victim.door(number)?.service.storageStatus().firstIndex ?? 1) - 1);
+  if (isVictimBehind) await killUntilBehind(world, victim, members);
+  else victim.kill();
   victim.wipe('key-index');
-  for (let round = hasAbsent && random.chance(0.5) ? MISSED_SNAPSHOTS : 0; round > 0; round--) {
-    for (const partition of world.partitions) await writeUntilSnapshot(world, partition, others);
-  }
-  const absent = hasAbsent ? (others.find((node) => node.leads(1)) ?? others[0]) : undefined;
+  const leader = others.find((node) => node.leads(1));
+  const absent = hasAbsent ? (lagging === undefined ? (leader ?? others[0]) : others[0]) : undefined;
   absent?.kill();
+  const supplied = world.partitions.filter(({ number }, at) =>
+    others.some((node) => (node.door(number)?.service.storageStatus().snapshotIndex ?? -1) >= (bases[at] ?? 0)),
+  );
+  lagging?.start();
+  victim.replayedPartitions.clear();
   victim.start();
   await wait(
     world,
     () => !victim.lacksKeys,
     (suffix) => world.report('liveness', `${victim.id} has not rebuilt its key index ${suffix}`),
   );
+  if (supplied.some(({ number }) => victim.replayedPartitions.has(number)))
+    world.report('liveness', `${victim.id} had to replay the archive, although a running peer has a snapshot for its log`);
   absent?.start();
   await wait(
     world,
@@ -125,6 +136,14 @@ async function checkRebuild(world: World, members: readonly SimNode[], random: R
     (suffix) => world.report('liveness', `the nodes do not agree although ${victim.id} has rebuilt its key index, ${suffix}`),
   );
   world.coverage.hit(absent === undefined ? 'archive: keys rebuilt' : 'archive: keys rebuilt while a peer is down');
+}
+
+async function killUntilBehind(world: World, node: SimNode, members: readonly SimNode[]): Promise<void> {
+  node.kill();
+  const others = members.filter((other) => other !== node);
+  for (let round = MISSED_SNAPSHOTS; round > 0; round--) {
+    for (const partition of world.partitions) await writeUntilSnapshot(world, partition, others);
+  }
 }
 
 async function checkKeys(world: World, partition: SimPartition, members: readonly SimNode[]): Promise<void> {

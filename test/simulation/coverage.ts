@@ -268,6 +268,7 @@ export const MUST_HAPPEN_TO_ARCHIVES: readonly string[] = [
   'archive: needs an operator after damage',
   'archive: keys rebuilt',
   'archive: keys rebuilt while a peer is down',
+  'archive: replayed into a key index',
   'archive: starts after entry 1',
   'archiver: chunk-refilled',
   'archiver: failed, DAMAGED',

@@ -59,6 +59,8 @@ export class SimNode {
   freeBytes = Number.MAX_SAFE_INTEGER;
   /** The node's reports of corruption that it cannot repair. Used only in runs beyond the fault model. */
   readonly complaints: string[] = [];
+  /** The partitions whose key index it has rebuilt from the archive. */
+  readonly replayedPartitions = new Set<number>();
   /** Called when the node exits because an fsync failed, which is the required behaviour. */
   onExpectedFailure: () => void = () => undefined;
 
@@ -393,6 +395,10 @@ export class SimNode {
   #countArchiveEvent(event: NodeEvent): void {
     const { coverage, other } = this.#options;
     if (event.kind === 'waiting-for-snapshot' && this.lacksKeys) coverage.hit('archive: a node needs the keys of a peer');
+    if (event.kind === 'store-rebuilding' && event.why.includes('archive is replayed')) {
+      coverage.hit('archive: replayed into a key index');
+      this.replayedPartitions.add(event.partition);
+    }
     if (event.kind === 'snapshot-completed' && this.#requested.delete(`${event.partition} ${event.index}`))
       coverage.hit('archive: completed on request of a peer');
     if (event.kind !== 'installed') return;
