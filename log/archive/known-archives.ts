@@ -32,7 +32,7 @@ export interface PartitionRecord {
 export interface Location {
   /** Returns `undefined` if the location has no archive. It creates nothing. */
   open(): Promise<Archive | undefined>;
-  /** `others` are archives that only peers have recorded, and that may hold the history before the local log. */
+  /** `others` are archives that peers have recorded, and that are not among the `previous` ones of this node. */
   create(others: readonly string[]): Promise<Archive>;
   /** The operator has confirmed that the location is new, even if the log has relied on an unrecorded archive. */
   readonly isConfirmedNew?: boolean;
@@ -97,11 +97,12 @@ export class KnownArchives {
     if (archive === undefined) {
       const answers = isRecorded ? [] : await location.askPeers();
       const urls = new Set(answers.flatMap((answer) => answer?.archive?.knownUrls ?? []));
-      const others = [...urls].filter((url) => !this.#archives.some(({ settings }) => settings.url === url));
+      // This node may lag, so neither its own record nor its uncompacted log shows that these are not needed.
+      const others = [...urls].filter((url) => !this.previous.some(({ settings }) => settings.url === url));
       const evidence = this.#evidenceOfArchive(location, urls);
       if (evidence === undefined) checkMajority(location, answers);
       // A peer may have created the archive since it was found to be missing.
-      archive = evidence === undefined ? await location.create(location.compaction() === 'none' ? [] : others) : await location.open();
+      archive = evidence === undefined ? await location.create(others) : await location.open();
       if (archive === undefined) {
         throw new ArchiveError('DAMAGED', {
           what: `the archive is missing: ${this.#url} has no archive.json, although ${evidence}`,

@@ -57,6 +57,25 @@ test('a new archive links those that only peers have recorded', async () => {
   assert.deepEqual(linked, [['file:///old']]);
 });
 
+test('a node that lags behind its peers links their archive too', async () => {
+  const cases: [string, RecordedArchive[], ReturnType<Location['compaction']>][] = [
+    ['it saw the archive only before its first chunk', [recordOf('file:///old', [null, null])], 'within-snapshots'],
+    ['it has yet to receive a snapshot', [], 'none'],
+  ];
+  const linked: Record<string, readonly string[]> = {};
+  for (const [name, recorded, compaction] of cases) {
+    await openEmpty(knownWith(recorded).known, {
+      askPeers: async () => [{ archive: { knownUrls: ['file:///old'] } }],
+      compaction: () => compaction,
+      create: async (others) => {
+        linked[name] = others;
+        return {} as Archive;
+      },
+    });
+  }
+  assert.deepEqual(linked, Object.fromEntries(cases.map(([name]) => [name, ['file:///old']])));
+});
+
 test('a return to an older archive forgets none, and makes it the newest only once the log continues it', async () => {
   const [newer, older] = [recordOf('file:///newer', [9, 9]), recordOf(URL, [0, 0])];
   const { known, saved } = knownWith([newer, older]);
