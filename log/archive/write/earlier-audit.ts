@@ -65,7 +65,7 @@ export class EarlierAudit {
     return true;
   }
 
-  /** Returns `undefined` if the archive has nothing up to `needed`. */
+  /** Returns `undefined` if the archive starts after `needed`. */
   async #check(link: EarlierLink, { at, needed }: { readonly at: number; readonly needed: LogBase }): Promise<Cursor | undefined> {
     const { partition, now } = this.#options;
     const archive = await link.open();
@@ -75,9 +75,8 @@ export class EarlierAudit {
     let to = this.#cursor.listing?.to;
     if (to === undefined) {
       const head = await new ChunkFinder(chunks, now).find({ index: needed.index });
-      // An archive may start after the entry, or may have been replaced before its first chunk.
+      // An archive may start after the entry. One without any chunk may have lost them all, so it counts as a failure.
       if (head === undefined && (await chunks.chunkHead(1)) !== undefined) return undefined;
-      if (head === undefined && link.through === undefined && (await chunks.lastChunkNumber()) === 0) return undefined;
       const chunk = head && (await chunks.chunk(head.number));
       if (chunk === undefined || chunk.last.index < needed.index) throw lacks(`the chunk with entry ${needed.index}`);
       to = chunk.number;

@@ -112,6 +112,19 @@ for (const [kind, cluster] of Object.entries({ 'a previous archive': IDENTITY.cl
   });
 }
 
+test('a previous archive that has lost all chunks is reported by a node that never recorded it', async (t) => {
+  const world = await World.open(t);
+  const [node] = world.nodes;
+  await world.load(3_000);
+  const path = await world.addEarlier(t, { cluster: IDENTITY.cluster, through: 4 });
+  await takeAway(t, join(path, 'partition-0001'));
+  for (const one of world.nodes) Object.assign(one, { firstIndex: 5, isUp: true });
+  await world.snapshot();
+  world.start(node);
+  await world.pass(8_000);
+  assert.match(node.failure ?? '', /^UNRESTORABLE: .*up to offset 12 is not available.*lacks the chunk with entry 4/);
+});
+
 test('an archive that was started again in the place of the recorded one holds retention', async (t) => {
   const world = await World.open(t);
   const [node] = world.nodes;
