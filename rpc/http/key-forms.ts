@@ -4,7 +4,7 @@ import { isUtf8 } from 'node:buffer';
 import type { KeyInput, Ledgerline, LookupAnswer, ResolveAnswer } from '@ledgerline/client';
 import { headerForm, KEY_BYTES_MAX } from './idempotency-key.ts';
 
-const [SPACE, TAB] = [0x20, 0x09];
+const [SPACE, TAB, DELETE] = [0x20, 0x09, 0x7f];
 
 type Key = string | KeyInput;
 
@@ -24,7 +24,7 @@ function formsOf(key: Key): readonly [Key] | readonly [Key, Key] {
 
 /** A header cannot carry binary data, so the outer bytes of a binary key are never dropped. */
 function fitsInHeader(key: Buffer): boolean {
-  return key.length > 0 && isUtf8(key) && key.every((byte) => byte >= SPACE || byte === TAB);
+  return key.length > 0 && isUtf8(key) && key.every((byte) => (byte >= SPACE && byte !== DELETE) || byte === TAB);
 }
 
 /** A payment under either form takes precedence, and then a decline. */

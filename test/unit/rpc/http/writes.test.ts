@@ -167,7 +167,7 @@ test('a key that the header alters is also found as the SDK sent it, and is void
 });
 
 test('a key that no header can carry is not confused with the key without its outer bytes', async () => {
-  for (const paid of [Buffer.of(1), Buffer.of(0xff)]) {
+  for (const paid of [Buffer.of(1), Buffer.of(0x7f), Buffer.of(0xff)]) {
     await memory.ledger.accounts().transfer({ ...PAYMENT, key: paid });
     const query = `keyBase64=${encodeURIComponent(Buffer.of(...paid, 0x20).toString('base64'))}`;
     assert.deepEqual((await api.get(`/v1/keys/-?${query}`)).json, { kind: 'not-yet' });
