@@ -84,7 +84,7 @@ export class NodeArchive {
       openSnapshot: (info) => openSnapshotFile(disk, `${path}/${partitionName(partition)}`, info),
       history,
       record: this.#known.partition(partition),
-      lostThrough: 0,
+      lostThrough: undefined,
       peers: {
         self: id,
         others: () => this.#others(),

@@ -83,7 +83,7 @@ export class NodeArchive {
       openOwn: own && (() => this.#connections.openOwn(own)),
       earlier: this.#connections.earlier,
       recordedStart: (url) => this.#known?.partition(partition).start(url),
-      lostThrough: this.#lostThrough(partition),
+      lostThrough: config.history?.lostThrough[partition],
       openEarlier: (earlier) => this.#connections.openEarlier(earlier),
     });
     return { history, progress: own && this.#createArchiver(partition, own, history) };
@@ -112,7 +112,7 @@ export class NodeArchive {
       timers,
       history,
       record: known.partition(partition),
-      lostThrough: this.#lostThrough(partition),
+      lostThrough: config.history?.lostThrough[partition],
       segmentBytes: config.segmentBytes ?? SEGMENT_BYTES,
       open: () => this.#connections.openWritable(own, this.#writerContext(known)),
       openSnapshot: (info) => openSnapshotFile(nodeDisk(), directory, info),
@@ -139,10 +139,6 @@ export class NodeArchive {
       compaction: () => compactionOf(partitions()),
       positions: () => partitions().map((service) => ({ base: service.logBase(), appliedOffset: service.status().appliedOffset })),
     };
-  }
-
-  #lostThrough(partition: number): number {
-    return this.#options.config.history?.lostThrough[partition] ?? 0;
   }
 
   #otherIds(): NodeId[] {

@@ -6,6 +6,7 @@ import { AssertionError, defined } from '../../../consensus/vocabulary/assert.ts
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
 import { hasCode } from '../../format/errors.ts';
+import { isLossAccepted, type LostThrough, needsEarlierHistory } from '../accepted-loss.ts';
 import { type Archive, ArchiveError, type EarlierArchive } from '../archive-types.ts';
 import type { ChunkCache } from './chunk-cache.ts';
 import { PartitionReader } from './partition-reader.ts';
@@ -23,8 +24,8 @@ export interface ArchiveHistoryOptions {
   readonly openOwn: (() => Promise<Archive | undefined>) | undefined;
   /** The earlier archives that the node knows without a request, newest first. The own archive may name others. */
   readonly earlier: readonly EarlierArchive[];
-  /** The last offset whose loss the operator has accepted. Earlier archives are not used for it. Default: 0. */
-  readonly lostThrough?: number;
+  /** Earlier archives are not used for history whose loss is accepted. */
+  readonly lostThrough?: LostThrough;
   /** The index before the first chunk of an earlier archive, if the node has recorded it. */
   readonly recordedStart?: (url: string) => number | undefined;
   /** Opens an earlier archive, and is called until it succeeds. */
@@ -124,7 +125,8 @@ export class ArchiveHistory implements ArchivedHistory {
           found = entry;
           failure = undefined;
           searched = Math.max(after, start);
-          if (entry.index > searched + 1 || (span.after === undefined && entry.firstOffset - 1 <= this.#lostThrough)) break;
+          if (entry.index > searched + 1) break;
+          if (span.after === undefined && !needsEarlierHistory({ nextOffset: entry.firstOffset }, this.#options.lostThrough)) break;
         } catch (error) {
           if (error instanceof AssertionError) throw error;
           failure = error;
@@ -142,10 +144,6 @@ export class ArchiveHistory implements ArchivedHistory {
     return spans.map((span) => ({ floor: this.#floorOf(span), through: span.through, open: async () => (await this.#open(span)).archive }));
   }
 
-  get #lostThrough(): number {
-    return this.#options.lostThrough ?? 0;
-  }
-
   /** The recorded start spares a request to an archive that adds nothing, such as the old location of a moved one. */
   #floorOf({ earlier, after }: Span): number {
     return Math.max(after?.index ?? 0, (earlier && this.#options.recordedStart?.(earlier.url)) ?? 0);
@@ -154,9 +152,7 @@ export class ArchiveHistory implements ArchivedHistory {
   /** Whether the history before a position is accepted as lost, or is separated from a restore's source by a gap. */
   #isOutOfReach(span: Span, position: LogBase): boolean {
     if (span === this.#own) return false;
-    return (
-      position.index > (span.through?.index ?? position.index) || (this.#lostThrough > 0 && position.nextOffset - 1 <= this.#lostThrough)
-    );
+    return position.index > (span.through?.index ?? position.index) || isLossAccepted(position, this.#options.lostThrough);
   }
 
   /** Whether an older archive of the same cluster follows. */

@@ -3,12 +3,13 @@
 import type { ChunkEnd } from '../../../consensus/ports/archive.ts';
 import type { Timers } from '../../../consensus/ports/timers.ts';
 import type { LogBase } from '../../../consensus/vocabulary/types.ts';
+import { acceptLoss, isLossAccepted, type LostThrough } from '../accepted-loss.ts';
 import { ignoreDamage } from '../archive-errors.ts';
 import { ArchiveError } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
 import type { PartitionRecord } from '../known-archives.ts';
 import { directoryStartOf } from '../numbered-objects.ts';
-import { acceptLoss, type ChunkRepair } from './chunk-repair.ts';
+import type { ChunkRepair } from './chunk-repair.ts';
 import type { EarlierAudit } from './earlier-audit.ts';
 import type { WatchedPartition } from './hedged-requests.ts';
 import type { PeerReports } from './peer-reports.ts';
@@ -32,8 +33,7 @@ export interface AuditorOptions {
   readonly peers: PeerReports;
   readonly timers: Timers;
   readonly record: PartitionRecord;
-  /** The last offset whose loss the operator has accepted. */
-  readonly lostThrough: number;
+  readonly lostThrough: LostThrough;
   readonly onEndChanged: () => void;
   readonly onAudited: () => void;
 }
@@ -109,13 +109,13 @@ export class ArchiveAuditor {
   }
 
   /** A node of version 0.2.0 creates an archive in an empty mount point, with the same `archive.json`. */
-  #checkStart({ index, nextOffset }: LogBase): void {
+  #checkStart(start: LogBase): void {
     const { archive, record, lostThrough } = this.#options;
-    const recorded = record.start() ?? index;
-    if (index <= recorded || nextOffset - 1 <= lostThrough) return;
+    const recorded = record.start() ?? start.index;
+    if (start.index <= recorded || isLossAccepted(start, lostThrough)) return;
     throw new ArchiveError('DAMAGED', {
-      what: `the archive of partition ${archive.partition} was replaced: it started at entry ${recorded + 1}, but now starts at entry ${index + 1}`,
-      next: `Check that the storage is mounted, or put the original archive back. ${acceptLoss(archive.partition, nextOffset - 1)}`,
+      what: `the archive of partition ${archive.partition} was replaced: it started at entry ${recorded + 1}, but now starts at entry ${start.index + 1}`,
+      next: `Check that the storage is mounted, or put the original archive back. ${acceptLoss(archive.partition, start)}`,
     });
   }
 

@@ -4,6 +4,7 @@ import type { ChunkEnd } from '../../../consensus/ports/archive.ts';
 import type { PartitionService, PartitionStatus, StorageStatus } from '../../../consensus/ports/service.ts';
 import type { Timers } from '../../../consensus/ports/timers.ts';
 import type { SnapshotInfo } from '../../../consensus/vocabulary/types.ts';
+import type { LostThrough } from '../accepted-loss.ts';
 import type { Archive, ArchiveError } from '../archive-types.ts';
 import type { PartitionRecord } from '../known-archives.ts';
 import type { ArchiveHistory } from '../read/archive-history.ts';
@@ -39,8 +40,7 @@ export interface ArchiverOptions {
   readonly open: () => Promise<Archive>;
   readonly record: PartitionRecord;
   readonly history: Pick<ArchiveHistory, 'read' | 'earlierLinks'>;
-  /** The last offset whose loss the operator has accepted, or 0. */
-  readonly lostThrough: number;
+  readonly lostThrough: LostThrough;
   /** The unit in which retention deletes the log. The leader uploads at least once for each. */
   readonly segmentBytes: number;
   readonly openSnapshot: (info: SnapshotInfo) => Promise<OpenSnapshot | undefined>;

@@ -3,6 +3,7 @@
 import type { ChunkEnd } from '../../../consensus/ports/archive.ts';
 import { assert } from '../../../consensus/vocabulary/assert.ts';
 import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
+import { acceptLoss, isLossAccepted, type LostThrough } from '../accepted-loss.ts';
 import { ignoreDamage } from '../archive-errors.ts';
 import { ArchiveError, type Chunk } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
@@ -25,8 +26,7 @@ export interface RepairOptions {
   readonly firstIndex: () => number;
   /** The index before chunk 1, if this node has recorded it. */
   readonly recordedStart: () => number | undefined;
-  /** The last offset whose loss the operator has accepted. */
-  readonly lostThrough: number;
+  readonly lostThrough: LostThrough;
   readonly onRefilled: (chunk: { readonly number: number; readonly bytes: number }) => void;
   /** The end of the archive is not the one that the caller gave, and must be read again. */
   readonly onEndChanged: () => void;
@@ -69,15 +69,15 @@ export class ChunkRepair {
   /** The failure to report for a hole, unless the operator has accepted the loss. */
   failureOf({ first, last, after, through }: Hole): ArchiveError | undefined {
     const { archive, firstIndex, lostThrough } = this.#options;
+    if (isLossAccepted(through, lostThrough)) return undefined;
     const offset = through.nextOffset - 1;
-    if (lostThrough > 0 && offset <= lostThrough) return undefined;
     const chunks =
       first === last
         ? `chunk ${first} of partition ${archive.partition} is`
         : `chunks ${first} to ${last} of partition ${archive.partition} are`;
     const offsets = after === undefined ? `up to ${offset}` : `${after.nextOffset} to ${offset}`;
     const isLocal = through.index >= firstIndex();
-    const otherwise = isLocal ? `To archive the part that this node has: ${NEW_URL}` : acceptLoss(archive.partition, offset);
+    const otherwise = isLocal ? `To archive the part that this node has: ${NEW_URL}` : acceptLoss(archive.partition, through);
     return new ArchiveError(isLocal ? 'DAMAGED' : 'UNRESTORABLE', {
       what: `${chunks} missing or corrupt, and this node cannot upload the offsets ${offsets} again`,
       next: `Put the objects back from a copy of the archive, or start a node that has those offsets. ${otherwise}`,
@@ -186,8 +186,4 @@ interface Refill {
   readonly through: LogBase;
   readonly isLast: boolean;
   fits(chunk: Chunk): boolean;
-}
-
-export function acceptLoss(partition: number, offset: number): string {
-  return `To accept the loss, set history.lostThrough to { ${partition}: ${Math.max(offset, 1)} } on all nodes.`;
 }

@@ -4,11 +4,12 @@ import type { ArchivedHistory, ChunkEnd, VerifiedRange } from '../../../consensu
 import type { Timers } from '../../../consensus/ports/timers.ts';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import type { LogBase } from '../../../consensus/vocabulary/types.ts';
+import { acceptLoss, type LostThrough, needsEarlierHistory } from '../accepted-loss.ts';
 import { ignoreDamage } from '../archive-errors.ts';
 import { ArchiveError } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
 import { ChunkFinder } from '../read/find-chunk.ts';
-import { acceptLoss, type ChunkRepair } from './chunk-repair.ts';
+import type { ChunkRepair } from './chunk-repair.ts';
 import { CHUNK_TARGET_BYTES, type ChunkWriter } from './chunk-writer.ts';
 import type { WatchedPartition } from './hedged-requests.ts';
 import type { PeerReports } from './peer-reports.ts';
@@ -33,7 +34,7 @@ export interface VerifierOptions {
   readonly firstIndex: () => number;
   /** The first entry after the unrepairable ranges of the local log. */
   readonly startIndex: () => number;
-  readonly lostThrough: number;
+  readonly lostThrough: LostThrough;
 }
 
 export class ChunkVerifier {
@@ -150,7 +151,7 @@ export class ChunkVerifier {
   async #checkPrecedingEntries(start: LogBase): Promise<void> {
     const { archive, writer, history, startIndex, lostThrough } = this.#options;
     const first = startIndex();
-    if (first > start.index || start.nextOffset - 1 <= lostThrough) return;
+    if (first > start.index || !needsEarlierHistory(start, lostThrough)) return;
     try {
       for (let from = first; from <= start.index; ) {
         const last = (await history.read({ from, to: start.index, bytesMax: CHUNK_TARGET_BYTES })).at(-1);
@@ -161,7 +162,7 @@ export class ChunkVerifier {
     } catch (cause) {
       throw new ArchiveError('GAP', {
         what: `the archive of partition ${archive.partition} was started without entries ${first} to ${start.index}, so this node keeps its whole log (${messageOf(cause)})`,
-        next: `To archive them, set archive.url to a new, empty location on all nodes, starting with this one. ${acceptLoss(archive.partition, start.nextOffset - 1)}`,
+        next: `To archive them, set archive.url to a new, empty location on all nodes, starting with this one. ${acceptLoss(archive.partition, start)}`,
         cause,
       });
     }

@@ -1,10 +1,10 @@
 // Checks, one listing at a time, that the earlier archives still hold the history before the start of this one.
 import type { LogBase } from '../../../consensus/vocabulary/types.ts';
+import { acceptLoss, type LostThrough, needsEarlierHistory } from '../accepted-loss.ts';
 import { ArchiveError } from '../archive-types.ts';
 import { directoryStartOf } from '../numbered-objects.ts';
 import type { ArchiveHistory, EarlierLink } from '../read/archive-history.ts';
 import { ChunkFinder } from '../read/find-chunk.ts';
-import { acceptLoss } from './chunk-repair.ts';
 
 export interface EarlierAuditOptions {
   readonly partition: number;
@@ -12,8 +12,7 @@ export interface EarlierAuditOptions {
   readonly now: () => number;
   /** The lowest index at which an archive of this cluster is recorded to start. */
   readonly recordedStart: () => number | undefined;
-  /** The last offset whose loss the operator has accepted. */
-  readonly lostThrough: number;
+  readonly lostThrough: LostThrough;
 }
 
 /** The archives checked so far hold everything after `needed`. */
@@ -35,17 +34,17 @@ export class EarlierAudit {
   async step(start: LogBase): Promise<boolean> {
     const { partition, history, recordedStart, lostThrough } = this.#options;
     const needed = this.#cursor.needed ?? start;
-    const offset = needed.nextOffset - 1;
+    const isRequired = needsEarlierHistory(needed, lostThrough);
     const links = await history.earlierLinks();
     const lost = (why: string, cause?: unknown): ArchiveError =>
       new ArchiveError('UNRESTORABLE', {
-        what: `the history of partition ${partition} up to offset ${offset} is not available: ${why}`,
-        next: `Make its archive available again. If it has moved, add it to history.archives. ${acceptLoss(partition, offset)}`,
+        what: `the history of partition ${partition} up to offset ${needed.nextOffset - 1} is not available: ${why}`,
+        next: `Make its archive available again. If it has moved, add it to history.archives. ${acceptLoss(partition, needed)}`,
         cause,
       });
     // Nodes that joined at different times list the archives of a cluster in different orders, so any may be next.
     let failure: ArchiveError | undefined;
-    for (const [at, link] of offset > lostThrough ? links.entries() : []) {
+    for (const [at, link] of isRequired ? links.entries() : []) {
       if (at !== (this.#cursor.listing?.at ?? at) || needed.index <= link.floor) continue;
       // A restored cluster that compacted its log before it had an archive cannot reach its source.
       if (needed.index > (link.through?.index ?? needed.index)) break;
@@ -59,7 +58,7 @@ export class EarlierAudit {
       return false;
     }
     if (failure !== undefined) throw lost(failure.message, failure);
-    if (offset > lostThrough && needed.index > (recordedStart() ?? needed.index))
+    if (isRequired && needed.index > (recordedStart() ?? needed.index))
       throw lost(`it was archived from entry ${(recordedStart() ?? 0) + 1} on, but the archives now start at entry ${needed.index + 1}`);
     this.#cursor = {};
     return true;

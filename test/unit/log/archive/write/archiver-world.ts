@@ -56,7 +56,7 @@ export class WorldNode {
   verifiedIndex = 0;
   /** The node is of a release that sends no report to its peers. */
   isOld = false;
-  lostThrough = 0;
+  lostThrough: number | undefined;
   lost: readonly { readonly from: number; readonly to: number }[] = [];
   recorded: readonly RecordedArchive[] = [];
   /** The store behind the URL, if it is not that of the other nodes. */

@@ -107,6 +107,23 @@ test('a hole before the local log is reported until it is put back, or the loss 
   assert.deepEqual([node.status.restorableOffset, node.verifiedIndex, node.failure], [30, 10, undefined]);
 });
 
+test('the loss of a chunk without transactions is accepted without that of offset 1', async (t) => {
+  const world = await World.open(t);
+  const [node] = world.nodes;
+  world.start(node);
+  await world.snapshot();
+  await world.pass(4_000);
+  await world.writeChunks(1);
+  node.firstIndex = 2;
+  await remove(world, 1);
+  await world.pass(14_000);
+  assert.match(node.failure ?? '', /^UNRESTORABLE: chunk 1 .*lostThrough to \{ 1: 0 \}/);
+  node.lostThrough = 0;
+  await world.restart(node);
+  await world.pass(6_000);
+  assert.deepEqual([node.status.restorableOffset, node.failure], [3, undefined]);
+});
+
 test('a repair with an outdated end does not shorten a newest chunk that was uploaded again', async (t) => {
   const world = await archivedWorld(t);
   await remove(world, 5);
