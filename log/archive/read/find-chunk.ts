@@ -3,8 +3,8 @@
 
 import type { LogBase } from '../../../consensus/vocabulary/types.ts';
 import { hasCode } from '../../format/errors.ts';
-import { endOf, isSameEnd } from '../../format/log-end.ts';
 import { type ArchivedPartition, ArchiveError, type Chunk, type ChunkHead } from '../archive-types.ts';
+import { isSamePosition } from '../chunk-format.ts';
 import { SharedRequests } from './shared-requests.ts';
 
 /** About 250 KiB for each partition of an archive. */
@@ -69,8 +69,8 @@ export class ChunkFinder {
   add({ number, base, timestamp, last }: Chunk): void {
     const previous = this.#known.get(number - 1)?.last ?? this.#known.get(number)?.base;
     const next = this.#known.get(number + 1)?.base;
-    if (previous !== undefined && !isSameEnd(endOf(previous), endOf(base))) throw this.#disjoint(number);
-    if (next !== undefined && !isSameEnd(endOf(last), endOf(next))) throw this.#disjoint(number + 1);
+    if (previous !== undefined && !isSamePosition(previous, base)) throw this.#disjoint(number);
+    if (next !== undefined && !isSamePosition(last, next)) throw this.#disjoint(number + 1);
     this.#remember({ number, base, timestamp, last });
   }
 

@@ -2,10 +2,11 @@
 // snapshots in cold storage.
 import type { LogBase, SnapshotInfo } from '../../../consensus/vocabulary/types.ts';
 import type { HistoryGap } from '../../backup/generations.ts';
-import { baseOf, endOf, isSameEnd, logEndAfter } from '../../format/log-end.ts';
+import { baseOf, logEndAfter } from '../../format/log-end.ts';
 import type { Archive, Chunk } from '../archive-types.ts';
+import { isSamePosition } from '../chunk-format.ts';
 import { objectName, SNAPSHOTS } from '../numbered-objects.ts';
-import { ChunkWalk, continues, isUnusableSnapshot, readAhead, UnusableChunkError } from './chunk-walk.ts';
+import { ChunkWalk, isUnusableSnapshot, readAhead, UnusableChunkError } from './chunk-walk.ts';
 
 export interface ArchiveFinding {
   /** The URL of the object. */
@@ -42,7 +43,7 @@ export async function checkPartition(archive: Archive, partition: number, onProg
   const [earlier] = archive.identity.earlier;
   const through = earlier?.through[partition - 1];
   const { findings, positions, tailBytes, start } = await checkChunks(walk, { indexes, onBytes });
-  if (start !== undefined && start.index === through?.index && !isSameEnd(endOf(start), endOf(through))) {
+  if (start !== undefined && start.index === through?.index && !isSamePosition(start, through)) {
     const { object, message } = walk.unusable(1, `does not continue the earlier archive ${earlier?.url}`);
     findings.push({ object, what: message });
   }
@@ -57,7 +58,7 @@ export async function checkPartition(archive: Archive, partition: number, onProg
       newestBytes = info?.bytes ?? 0;
       const position = positions.get(index);
       if (info === undefined) findings.push({ object, what: `${object} is missing` });
-      else if (position !== undefined && !isSameEnd(endOf(position), endOf(info)))
+      else if (position !== undefined && !isSamePosition(position, info))
         findings.push({ object, what: `${object} does not match the chain digest of the log` });
     } catch (error) {
       if (!isUnusableSnapshot(error)) throw error;
@@ -97,7 +98,7 @@ async function checkChunks(
       previous = undefined;
       continue;
     }
-    if (previous !== undefined && !continues(chunk, previous.last))
+    if (previous !== undefined && !isSamePosition(chunk.base, previous.last))
       errors.push(walk.unusable(chunk.number, `does not continue chunk ${previous.number}`));
     if (chunk.number === 1) start = chunk.base;
     if (indexes.has(chunk.base.index)) positions.set(chunk.base.index, chunk.base);

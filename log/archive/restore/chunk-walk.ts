@@ -1,9 +1,9 @@
 // Searches and reads the chunks of one partition for a restore. A search passes over missing and damaged chunks, so
 // that they affect only the restores that need their entries.
 import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
-import { endOf, isSameEnd } from '../../format/log-end.ts';
 import { isCold } from '../archive-errors.ts';
 import { type Archive, type ArchivedPartition, ArchiveError, type Chunk, type ChunkHead } from '../archive-types.ts';
+import { isSamePosition } from '../chunk-format.ts';
 import { CHUNKS, objectName } from '../numbered-objects.ts';
 
 /** Chunks that are downloaded concurrently. Most are small, so the latency of a request limits a restore. */
@@ -83,7 +83,7 @@ export class ChunkWalk {
   async *chunks(range: { readonly from: number; readonly to: number }): AsyncGenerator<Chunk, void, undefined> {
     let previous: Chunk | undefined;
     for await (const chunk of readAhead(range, (number) => this.chunk(number))) {
-      if (previous !== undefined && !continues(chunk, previous.last))
+      if (previous !== undefined && !isSamePosition(chunk.base, previous.last))
         throw this.unusable(chunk.number, `does not continue chunk ${previous.number}`);
       yield chunk;
       previous = chunk;
@@ -171,10 +171,6 @@ export class ChunkWalk {
 /** The chunk in which the position of a search lies, or else the unusable chunk that precedes the readable ones. */
 export function firstToRead({ before, after }: Neighbours): number {
   return before?.number ?? Math.max(1, (after?.number ?? 1) - 1);
-}
-
-export function continues(chunk: ChunkHead, previous: LogBase): boolean {
-  return isSameEnd(endOf(chunk.base), endOf(previous));
 }
 
 /** Yields `read` of each number in order, with several reads in flight. */

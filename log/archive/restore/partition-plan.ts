@@ -8,8 +8,9 @@ import type { PartitionSource, SnapshotSource } from '../../backup/history-sourc
 import { entryUpTo } from '../../backup/reading.ts';
 import { baseOf, emptyBase, endOf, isSameEnd, logEndAfter } from '../../format/log-end.ts';
 import { type Archive, type ArchivedPartition, ArchiveError, type Chunk } from '../archive-types.ts';
+import { isSamePosition } from '../chunk-format.ts';
 import { objectName, SNAPSHOTS } from '../numbered-objects.ts';
-import { ChunkWalk, continues, firstToRead, isUnusableSnapshot, UnusableChunkError, unlessUnusable } from './chunk-walk.ts';
+import { ChunkWalk, firstToRead, isUnusableSnapshot, UnusableChunkError, unlessUnusable } from './chunk-walk.ts';
 
 export interface PartitionTarget {
   /** `undefined` for the end of the archive. */
@@ -228,7 +229,7 @@ class Planner {
   async #matchesLog(info: SnapshotInfo): Promise<boolean> {
     const { before } = await this.#walk.search((head) => head.base.index <= info.index);
     if (before === undefined) return true;
-    if (before.base.index === info.index) return continues(before, info);
+    if (before.base.index === info.index) return isSamePosition(before.base, info);
     const entry = (await unlessUnusable(this.#walk.chunk(before.number)))?.entries[info.index - before.base.index - 1];
     return entry === undefined || isSameEnd(logEndAfter(entry), endOf(info));
   }
