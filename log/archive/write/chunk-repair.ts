@@ -96,7 +96,7 @@ export class ChunkRepair {
     }
     if (newest !== end.number) return undefined;
     // A newest chunk that was lost may have been uploaded again with more entries, which must not be cut off.
-    const chunk = await archive.chunk(newest).catch((error: unknown) => ignoreDamage(error) ?? ('corrupt' as const));
+    const chunk = await this.#read(newest);
     return chunk === 'corrupt' || (chunk !== undefined && isSamePosition(chunk.last, end.last)) ? end : undefined;
   }
 
@@ -146,7 +146,7 @@ export class ChunkRepair {
   /** Uploads a chunk unless a fitting one exists, and reads it back. `undefined` if the local log lacks its entries. */
   async #ensure(number: number, { from, to, through, isLast, fits }: Refill): Promise<Chunk | undefined> {
     const { archive, writer, onRefilled } = this.#options;
-    const found = await archive.chunk(number).catch((error: unknown) => ignoreDamage(error) ?? ('corrupt' as const));
+    const found = await this.#read(number);
     if (typeof found === 'object' && fits(found)) return found;
     // These reject if the archive has another history, which must not be overwritten.
     if (typeof found === 'object') await writer.compare(found.last);
@@ -164,6 +164,11 @@ export class ChunkRepair {
       what: `chunk ${number} of partition ${archive.partition} was uploaded again, but the store does not return it`,
       next: `Check the store, and any cache in front of it. Otherwise: ${NEW_URL}`,
     });
+  }
+
+  /** Returns `undefined` if the chunk is missing. */
+  #read(number: number): Promise<Chunk | 'corrupt' | undefined> {
+    return this.#options.archive.chunk(number).catch((error: unknown) => ignoreDamage(error) ?? ('corrupt' as const));
   }
 
   async #replace(number: number, entries: readonly Entry[]): Promise<{ readonly isCreated: true; readonly bytes: number }> {
