@@ -3,7 +3,7 @@
 // every node reads one back.
 import type { Timers } from '../../../consensus/ports/timers.ts';
 import type { SnapshotInfo } from '../../../consensus/vocabulary/types.ts';
-import { ignoreDamage, isCold } from '../archive-errors.ts';
+import { isCold } from '../archive-errors.ts';
 import { ArchiveError } from '../archive-types.ts';
 import type { StreamedContent } from '../stores/object-store.ts';
 import type { WatchedPartition } from './hedged-requests.ts';
@@ -202,23 +202,27 @@ export class SnapshotUploader {
       return;
     }
     if (info === undefined) return;
-    const readWhole = async (): Promise<void> => {
-      for await (const _ of archive.snapshotBytes(info)) if (this.#isClosed) return;
-    };
-    // A snapshot is skipped for good, so a volume that is absent for a moment must not be taken for a corrupt object.
-    const isRead = await readWhole().then(
-      () => true,
-      (error: unknown) => (isCold(error) ? undefined : ignoreDamage(error)),
-    );
-    if (isRead === undefined) await archive.checkIdentity();
-    try {
-      if (isRead === undefined) await readWhole();
-      if (this.archived === info) this.#readBack = { index: info.index, at: timers.monotonic(), isPresent: true };
-    } catch (error) {
-      this.#skip(info.index, error);
+    let defect = await this.#findDefect(info);
+    if (defect !== undefined) {
+      // A snapshot is skipped for good, so a volume that is absent for a moment must not be taken for a corrupt object.
+      await archive.checkIdentity();
+      defect = await this.#findDefect(info);
+    }
+    if (defect !== undefined) {
+      this.#skip(info.index, defect);
       this.#readBack = undefined;
       this.archived = undefined;
       this.#listedFor = undefined;
+    } else if (this.archived === info) this.#readBack = { index: info.index, at: timers.monotonic(), isPresent: true };
+  }
+
+  /** Reads every byte of a snapshot. Rejects with an error that does not concern the object itself. */
+  async #findDefect(info: SnapshotInfo): Promise<ArchiveError | undefined> {
+    try {
+      for await (const _ of this.#options.archive.snapshotBytes(info)) if (this.#isClosed) break;
+      return undefined;
+    } catch (error) {
+      return asDefect(error);
     }
   }
 
@@ -230,14 +234,12 @@ export class SnapshotUploader {
       if (info === undefined || isCold(this.#skipped.get(index))) this.#skipped.delete(index);
       return this.#skipped.has(index) ? undefined : info;
     } catch (error) {
-      this.#skip(index, error);
+      this.#skip(index, asDefect(error));
       return undefined;
     }
   }
 
-  /** Rethrows an error that does not concern the object itself. */
-  #skip(index: number, error: unknown): void {
-    if (!(error instanceof ArchiveError) || (error.code !== 'DAMAGED' && !isCold(error))) throw error;
+  #skip(index: number, error: ArchiveError): void {
     if (!this.#skipped.has(index)) this.#options.onSkipped(index, error);
     this.#skipped.set(index, error);
   }
@@ -262,4 +264,10 @@ export class SnapshotUploader {
     }
     return undefined;
   }
+}
+
+/** Returns an error that shows an object to be corrupt or in cold storage, and rethrows any other. */
+function asDefect(error: unknown): ArchiveError {
+  if (error instanceof ArchiveError && (error.code === 'DAMAGED' || isCold(error))) return error;
+  throw error;
 }
