@@ -113,21 +113,35 @@ async function sendUntilPause(
   const { partition } = start;
   const release = await stream.reserveReadAhead();
   const overload = new TailOverload();
+  let giveUp: NodeJS.Timeout | undefined;
+  // Heartbeats would hide from the reader that the nodes keep rejecting the read, as they do without their archive.
+  const watchRejections = (): void => {
+    if (overload.error !== undefined) giveUp ??= setTimeout(() => tail.close(), deadlineMs);
+    else {
+      clearTimeout(giveUp);
+      giveUp = undefined;
+    }
+  };
   const onState = (state: TailState): void => {
     overload.onState(state);
+    watchRejections();
     if (state.kind === 'live') release();
   };
   const tail = ledger.tail({ ...start, ...filter, signal: stream.signal, onState });
   try {
     for (const pages = tail.pages(); ; ) {
       const page = stream.hasBegun ? (await pages.next()).value : await nextPage(tail, pages, { deadlineMs, overload });
+      if (page === undefined && overload.error !== undefined) throw overload.error;
       if (page === undefined) return undefined;
+      overload.onProgress();
+      watchRejections();
       if (!stream.hasBegun) await beginEvents(stream);
       const last = await sendPage(stream, page);
       if (last !== undefined) return last.place === undefined ? { partition, from: last.offset + 1 } : { partition, after: last.place };
     }
   } finally {
     tail.close();
+    clearTimeout(giveUp);
     release();
   }
 }

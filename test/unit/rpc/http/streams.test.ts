@@ -9,6 +9,7 @@ import type { ApiContext } from '../../../../rpc/http/api-context.ts';
 import { Problem } from '../../../../rpc/http/problem.ts';
 import { Transaction } from '../../../../rpc/http/response-schemas.ts';
 import type { StreamTiming } from '../../../../rpc/http/response-stream.ts';
+import { FakeCluster } from '../../../support/fake-server.ts';
 import { until } from '../../../support/processes.ts';
 import { assertProblem, checkSchema, type ServedApi, serveApi } from './served-api.ts';
 
@@ -168,6 +169,18 @@ test('a stream holds no tail while its reader is paused, and then resumes withou
     offsetsOf(await blocksUntil(response, `"offset":${LINES + 1},`)),
     Array.from({ length: LINES }, (_, at) => at + 2),
   );
+});
+
+test('a stream that has begun ends with a problem event if the nodes keep rejecting its reads', async (t) => {
+  const cluster = await FakeCluster.start(1);
+  const client = await Ledgerline.connect(cluster.url);
+  t.after(() => client.close().finally(() => cluster.stop()));
+  await client.submit({ type: 't', data: 'x' });
+  const response = await (await serve(t, { ledgerFor: () => client, deadlineMs: 1_000 })).open('GET', '/v1/log/events');
+  assert.equal(response.statusCode, 200);
+  cluster.node('n1').tailStatus = { code: 'OVERLOADED' };
+  cluster.node('n1').breakStreams();
+  assert.match(await text(response), /^retry: 1000\n\n.*"offset":1,.*\n\nevent: problem\ndata: [^\n]*"code":"OVERLOADED"[^\n]*\n\n$/s);
 });
 
 test('an EventSource gets a retryable problem as a stream that ends, so that it reconnects', async (t) => {
