@@ -18,6 +18,7 @@ import type { CommandHost } from './common/flags.ts';
 import { takeLiterals, withLiterals, withoutMarks } from './common/literals.ts';
 import { completeCommands } from './common/printed-commands.ts';
 import { Renderer } from './common/render.ts';
+import { SentWrites } from './common/sent-writes.ts';
 import { addDoctorCommands } from './doctor/doctor-commands.ts';
 import { addGatewayCommands } from './gateway/gateway-commands.ts';
 import { addLogCommands } from './log/log-commands.ts';
@@ -31,7 +32,8 @@ const WITH_NODE_CONFIG: readonly unknown[] = ['serve', 'restore', 'doctor', 'deb
 export async function runCommandLine(args: readonly string[], outer: Context): Promise<ExitCode> {
   let exit: ExitCode = EXIT.ok;
   let flags: ClientFlags = {};
-  const context: Context = { ...outer, streams: { ...outer.streams, completeCommands: (text) => completeCommands(text, flags) } };
+  const writes = outer.writes ?? new SentWrites();
+  const context: Context = { ...outer, writes, streams: { ...outer.streams, completeCommands: (text) => completeCommands(text, flags) } };
   const done = (code: ExitCode): void => {
     exit = code;
   };
@@ -48,11 +50,16 @@ export async function runCommandLine(args: readonly string[], outer: Context): P
     if (help !== '') context.streams.out(`${checkedHelp(args, help)}\n`);
     return exit;
   } catch (error) {
-    if (context.signal.aborted && !(error instanceof CommandError)) return EXIT.interrupted;
-    const report = describeError(error);
-    new Renderer(outputFormat(flagValue(args, ['-o', '--output']), context.env), context.streams).error(report);
-    return report.exit;
+    return reportFailure(writes.failure(error), args, context);
   }
+}
+
+/** Prints the error that has stopped a command line, and returns the exit code. */
+export function reportFailure(error: unknown, args: readonly string[], context: Context): ExitCode {
+  if (context.signal.aborted && !(error instanceof CommandError)) return EXIT.interrupted;
+  const report = describeError(error);
+  new Renderer(outputFormat(flagValue(args, ['-o', '--output']), context.env), context.streams).error(report);
+  return report.exit;
 }
 
 /**

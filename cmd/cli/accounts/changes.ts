@@ -35,14 +35,12 @@ export async function runOpen(args: OpenArguments, host: CommandHost): Promise<E
   const min = limitIn(asset, parseLimit(args.min, { flag: '--min' }));
   const max = limitIn(asset, parseLimit(args.max, { flag: '--max' }));
   const metadata = parseMetadata(args.metadata);
-  return withAccounts(args, host, async ({ accounts, render, signal }) => {
+  const opened = ids.map((id) => ({ id, asset, min, max, metadata }));
+  return withAccounts(args, host, async ({ accounts, render, signal, send }) => {
     for (const id of ids.filter(hasStrayCharacters)) render.note(`warning: the id '${id}' ${STRAY}`);
     if (!hasKnownDecimals(asset))
       render.note(`warning: the suffix of '${asset}' is not a number of decimals, as in EUR/2: amounts must be given with --units`);
-    const receipt = await accounts.open(
-      ids.map((id) => ({ id, asset, min, max, metadata })),
-      { signal },
-    );
+    const receipt = await send(() => accounts.open(opened, { signal }));
     const created = new Set(receipt.created);
     const line = (id: string): string => (created.has(id) ? `opened ${id} (${asset})` : `${id} already exists and was not changed`);
     render.jsonDocument(receiptJson(receipt), () => ids.map((id) => escapedLine(line(id))).join('\n'));

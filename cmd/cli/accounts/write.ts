@@ -1,10 +1,10 @@
 // Shared code of the account write commands: the connection, the printed receipt, and the command that retries a write
 // whose outcome is unknown.
-import { type AccountHoldChange, type AccountReceipt, type Accounts, LedgerlineError } from '@ledgerline/client';
+import type { AccountHoldChange, AccountReceipt, Accounts } from '@ledgerline/client';
 import { decimalText } from '../../../rpc/formats/amounts.ts';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
 import { jsonText, keyJson } from '../../../rpc/formats/transaction-json.ts';
-import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
+import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { receiptText } from '../client/submit.ts';
 import { type ClientContext, withClient } from '../common/context.ts';
 import { type CommandHost, parsePartition } from '../common/flags.ts';
@@ -22,9 +22,11 @@ export interface WriteFlags extends AccountFlags {
 export interface WriteContext extends ClientContext {
   readonly accounts: Accounts;
   readonly assets: Assets;
+  /** Runs a write. An unknown outcome is reported with the command that retries it. */
+  readonly send: (write: () => Promise<AccountReceipt>) => Promise<AccountReceipt>;
 }
 
-/** Connects and runs `body`. An unknown outcome is reported with the command that retries the write. */
+/** Connects and runs `body`. */
 export async function withAccounts(
   flags: AccountFlags,
   host: CommandHost,
@@ -33,17 +35,9 @@ export async function withAccounts(
   const partition = parsePartition(flags.partition);
   await withClient(host.context, flags, async (client) => {
     const accounts = client.ledger.accounts({ partition });
-    try {
-      await body({ ...client, accounts, assets: new Assets(accounts, client.signal) });
-    } catch (error) {
-      if (!LedgerlineError.is(error) || error.outcome !== 'unknown') throw error;
-      throw new CommandError(error.message, {
-        exit: EXIT.outcomeUnknown,
-        code: error.code,
-        hint: `it may have committed, or may still commit; a retry applies it at most once: ${repeatedCommand(host.args, flags, client.env)}`,
-        cause: error,
-      });
-    }
+    const retry = (): string =>
+      `it may have committed, or may still commit; a retry applies it at most once: ${repeatedCommand(host.args, flags, client.env)}`;
+    await body({ ...client, accounts, assets: new Assets(accounts, client.signal), send: (write) => client.writes.send(retry, write) });
   });
   return EXIT.ok;
 }
@@ -58,7 +52,7 @@ export function runWrite(
   write: (client: WriteContext, common: Common) => Promise<AccountReceipt>,
 ): Promise<ExitCode> {
   return withAccounts(flags, host, async (client) => {
-    const receipt = await write(client, { key: flags.key, type: flags.type, data: flags.data, signal: client.signal });
+    const receipt = await client.send(() => write(client, { key: flags.key, type: flags.type, data: flags.data, signal: client.signal }));
     const { render, assets } = client;
     // The write has committed, so a failed read must not fail the command. Amounts then appear in the smallest unit.
     if (render.format === 'table') await assets.load(Object.keys(receipt.balances ?? {})).catch(() => undefined);

@@ -7,7 +7,7 @@ import type { ClientFlags } from '../common/client-settings.ts';
 import { type Context, withClient } from '../common/context.ts';
 import { parsePartition } from '../common/flags.ts';
 import { parseKey } from './key-arguments.ts';
-import { withResolveHint } from './submit.ts';
+import { resolveHint } from './submit.ts';
 
 export interface KeyArguments extends ClientFlags {
   readonly key: string;
@@ -40,10 +40,11 @@ export async function runLookup(args: KeyArguments, context: Context): Promise<E
 export async function runResolve(args: KeyArguments, context: Context): Promise<ExitCode> {
   const key = parseKey(args.key, args);
   const requested = args.partition === undefined ? undefined : parsePartition(args.partition);
-  return withClient(context, args, async ({ ledger, render, signal }) => {
-    const answer = await ledger.resolve(key, { partition: requested, signal }).catch((error: unknown) => {
-      throw withResolveHint(error, args, context.env);
-    });
+  return withClient(context, args, async ({ ledger, render, signal, writes }) => {
+    const answer = await writes.send(
+      (sent) => resolveHint(sent ?? { ...key, partition: requested }, args, context.env),
+      () => ledger.resolve(key, { partition: requested, signal }),
+    );
     const offset = answer.kind === 'committed' ? answer.offset : null;
     const partition = requested ?? ('partition' in answer ? answer.partition : 1);
     render.document({ key: keyJson(key), partition, state: answer.kind, offset }, () =>

@@ -22,7 +22,10 @@ export interface SnapshotArguments extends ClientFlags {
 export async function runNow(args: SnapshotArguments, context: Context): Promise<ExitCode> {
   const partition = parsePartition(args.partition);
   return withClient(context, args, async (client) => {
-    const index = await client.ledger.snapshots({ partition }).take({ signal: client.signal });
+    const index = await client.writes.send(
+      () => 'the nodes may still take the snapshot: check with `ledgerline snapshot list`',
+      () => client.ledger.snapshots({ partition }).take({ signal: client.signal }),
+    );
     const nodes = await waitFor(client, { partition, index });
     const document = { partition, index, nodes: nodes.map(({ node, snapshot }) => ({ node, snapshot: snapshotJson(snapshot) })) };
     client.render.document(document, () => snapshotTable(nodes.flatMap(({ node, snapshot }) => rowsOf(node, snapshot && [snapshot]))));

@@ -1,11 +1,11 @@
 // `ledgerline submit`: submits one transaction and prints its receipt.
 
-import type { DeltaInput, KeyInput, LedgerlineError, SubmitReceipt, TransactionInput } from '@ledgerline/client';
+import type { DeltaInput, KeyInput, SubmitReceipt, TransactionInput } from '@ledgerline/client';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { maybeText } from '../../../rpc/formats/bytes-text.ts';
 import { parseDeltas } from '../../../rpc/formats/delta-json.ts';
 import { keyJson, keyText } from '../../../rpc/formats/transaction-json.ts';
-import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
+import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { isPasteable, shellLine } from '../../shared/shell.ts';
 import { type ClientFlags, parseInteger } from '../common/client-settings.ts';
 import { type Context, withClient } from '../common/context.ts';
@@ -33,10 +33,12 @@ export interface SubmitArguments extends ClientFlags {
 export async function runSubmit(args: SubmitArguments, context: Context): Promise<ExitCode> {
   const checked = parseSubmit(args);
   const input = { ...checked, ...(await contentOf(args, context.signal)) };
-  return withClient(context, args, async ({ ledger, render, signal }) => {
-    const receipt = await ledger.submit(input, { signal }).catch((error: unknown) => {
-      throw withResolveHint(error, args, context.env);
-    });
+  return withClient(context, args, async ({ ledger, render, signal, writes }) => {
+    const given = args.key === undefined ? undefined : { named: args.key, partition: input.partition };
+    const receipt = await writes.send(
+      (key) => resolveHint(key ?? given, args, context.env),
+      () => ledger.submit(input, { signal }),
+    );
     if (args.data === '') render.note('the data is empty: if it came from a shell variable, check that the variable is set');
     const { partition, offset, place, duplicate, durable } = receipt;
     render.jsonDocument(JSON.stringify({ partition, offset, place, duplicate, durable, key: keyJson(receipt.key) }), () =>
@@ -67,27 +69,15 @@ export function receiptText({ partition, offset, duplicate, durable, key }: Subm
   return `${prefix} offset ${offset} of partition ${partition}, ${where} (key ${keyText(key)})`;
 }
 
-/**
- * If the outcome is unknown, adds the `resolve` command to the error, because only this process knows a generated key.
- * Returns other errors unchanged.
- */
-export function withResolveHint(error: unknown, flags: ClientFlags, env: NodeJS.ProcessEnv): unknown {
-  if (!isInDoubt(error)) return error;
-  const [key, ...form] = keyArguments(error.key);
+/** The next step after an unknown outcome: the `resolve` command, because only this process knows a generated key. */
+export function resolveHint(key: KeyInput | undefined, flags: ClientFlags, env: NodeJS.ProcessEnv): string {
+  const doubt = 'the transaction may be in the log, now or later';
+  if (key === undefined) return `${doubt}; look for it there before you submit it again, and use --key to make retries safe`;
+  const [word, ...form] = keyArguments(key);
   // Against another cluster or partition, `resolve` would report a committed payment as void.
-  const where = [
-    ...form,
-    ...(error.key.partition === undefined ? [] : ['--partition', String(error.key.partition)]),
-    ...connectionFlags(flags),
-  ];
-  const words = key.startsWith('-') || key === 'help' ? [...where, '--', key] : [key, ...where];
-  const command = [...connectionVariables(env), shellLine(['ledgerline', 'resolve', ...words])].join(' ');
-  return new CommandError(error.message, {
-    exit: EXIT.outcomeUnknown,
-    code: error.code,
-    hint: `the transaction may be in the log, now or later; resolve it with: ${command}`,
-    cause: error,
-  });
+  const where = [...form, ...(key.partition === undefined ? [] : ['--partition', String(key.partition)]), ...connectionFlags(flags)];
+  const words = word.startsWith('-') || word === 'help' ? [...where, '--', word] : [word, ...where];
+  return `${doubt}; resolve it with: ${[...connectionVariables(env), shellLine(['ledgerline', 'resolve', ...words])].join(' ')}`;
 }
 
 /** Formats a key as an argument of `resolve`, followed by the flag for its encoding. */
@@ -96,10 +86,6 @@ function keyArguments(key: KeyInput): [string, ...string[]] {
   const bytes = Buffer.from(key.named);
   const text = maybeText(bytes);
   return text !== undefined && isPasteable(text) ? [text] : [bytes.toString('base64'), '--base64'];
-}
-
-function isInDoubt(error: unknown): error is LedgerlineError & { readonly key: KeyInput } {
-  return error instanceof Error && 'outcome' in error && error.outcome === 'unknown' && 'key' in error && error.key !== undefined;
 }
 
 /** Checks all arguments except the data before a connection is opened. */

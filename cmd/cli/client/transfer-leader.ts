@@ -13,8 +13,11 @@ export interface TransferLeaderArguments extends ClientFlags {
 /** Exits with 1 if the target did not become leader. */
 export async function runTransferLeader(args: TransferLeaderArguments, context: Context): Promise<ExitCode> {
   const partition = parsePartition(args.partition);
-  return withClient(context, args, async ({ ledger, render, signal }) => {
-    const { leader, isTaken, changed } = await ledger.transferLeadership({ partition, to: args.to, signal });
+  return withClient(context, args, async ({ ledger, render, signal, writes }) => {
+    const { leader, isTaken, changed } = await writes.send(
+      () => 'the leader may have changed: check with `ledgerline status`',
+      () => ledger.transferLeadership({ partition, to: args.to, signal }),
+    );
     if (!isTaken) {
       const failure = args.to === undefined ? 'no other node took over' : `${args.to} did not take over`;
       throw new CommandError(`${failure} partition ${partition}: the leader is unchanged`, {

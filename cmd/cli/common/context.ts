@@ -2,6 +2,7 @@
 import type { Ledgerline } from '@ledgerline/client';
 import { type ClientFlags, type ClientSettings, clientSettings } from './client-settings.ts';
 import { Renderer, type Streams } from './render.ts';
+import { SentWrites } from './sent-writes.ts';
 
 /** What a command uses from its process: environment variables, output streams and signals. */
 export interface Context {
@@ -17,6 +18,8 @@ export interface Context {
   readonly ask?: ((question: string) => Promise<string>) | undefined;
   /** Writes binary data to stdout, with backpressure. Absent if stdout takes only text. */
   readonly writeBytes?: (bytes: Uint8Array) => Promise<void>;
+  /** Set by a caller that reports failures of its own, such as a closed stdout. */
+  readonly writes?: SentWrites;
 }
 
 /** The context of a command that is connected to a cluster. */
@@ -24,6 +27,8 @@ export interface ClientContext extends Context {
   readonly settings: ClientSettings;
   readonly render: Renderer;
   readonly ledger: Ledgerline;
+  /** Every write to the cluster must be recorded here. */
+  readonly writes: SentWrites;
 }
 
 /** Reads the settings, connects, runs `body`, and always closes the connection. */
@@ -38,7 +43,7 @@ export async function withClient<T>(context: Context, flags: ClientFlags, body: 
     tls: settings.tls,
   });
   try {
-    return await body({ ...context, settings, render, ledger });
+    return await body({ ...context, settings, render, ledger, writes: context.writes ?? new SentWrites() });
   } finally {
     await ledger.close();
   }

@@ -16,7 +16,7 @@ import type { RowCounts } from './import-survey.ts';
 const SEND_ALONE_FRACTION = 1 / 16;
 /** With `--skip-bad`, the maximum number of bad lines to report individually. */
 const REPORTED_BAD_LINES_MAX = 20;
-const RERUN = 'run the same command again: committed records are recognized by their keys and are not duplicated';
+export const RERUN = 'run the same command again: committed records are recognized by their keys and are not duplicated';
 
 export interface ImportTotals {
   submitted: number;
@@ -130,7 +130,8 @@ export class Importer {
 
   /** Never rejects. A failure is stored for `run` to throw. */
   async #send(line: number, input: TransactionInput): Promise<void> {
-    const { totals } = this.#context;
+    const { totals, client } = this.#context;
+    client.writes.record(() => RERUN);
     totals.submitted++;
     try {
       const receipt = await this.#submit(input);
@@ -203,17 +204,6 @@ export class Importer {
     const isFirst = before === undefined || (isUnknown === (before.error.exit === EXIT.outcomeUnknown) ? line < before.line : isUnknown);
     if (isFirst) this.#failure = { line, error };
   }
-}
-
-/**
- * The error to report for an import that stopped. A failure that concerns no row, such as that of a read, has the
- * outcome `none`, which is wrong once rows were sent.
- */
-export function importFailure(error: unknown, { submitted }: Pick<ImportTotals, 'submitted'>, signal: AbortSignal): unknown {
-  const isOfRow = error instanceof CommandError && error.code !== 'USAGE';
-  if (isOfRow || submitted === 0 || signal.aborted) return error;
-  const { code, message } = describeError(error);
-  return new CommandError(message, { exit: EXIT.outcomeUnknown, code, hint: RERUN, cause: error });
 }
 
 function differsOnlyInPadding({ type, header, data }: TransactionInput, first: CommittedTransaction): boolean {

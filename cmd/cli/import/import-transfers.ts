@@ -11,7 +11,6 @@ import { checkImport, withProgress } from './import.ts';
 import type { FileFormat } from './import-format.ts';
 import { columnField, type ImportArguments, oneOf, parseFormatOptions, parseImport } from './import-plan.ts';
 import { importRecords } from './import-records.ts';
-import { importFailure } from './import-sending.ts';
 import { type ImportSource, openImport } from './import-source.ts';
 import { checkTransfers, type FileCheck, type TransferFile } from './transfer-file.ts';
 import { type SenderOptions, TransferSender, type TransferTotals } from './transfer-sending.ts';
@@ -95,8 +94,6 @@ async function send(
   const progress = await maybeProgress(client, { label: 'import', total: source.bytes, unit: 'bytes' });
   try {
     await new TransferSender({ ...file, records: () => importRecords(withProgress(source, progress).read(), fileFormat) }, options).run();
-  } catch (error) {
-    throw importFailure(error, totals, client.signal);
   } finally {
     progress.stop();
     totals.declined.sort((left, right) => left.line - right.line);

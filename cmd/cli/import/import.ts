@@ -10,7 +10,7 @@ import { Renderer } from '../common/render.ts';
 import { detectFormat, type FileFormat, type FormatOptions, formatDescription } from './import-format.ts';
 import { type ImportArguments, type ImportPlan, parseFormatOptions, parseImport, planFor } from './import-plan.ts';
 import { importRecords } from './import-records.ts';
-import { Importer, type ImportTotals, importFailure } from './import-sending.ts';
+import { Importer, type ImportTotals } from './import-sending.ts';
 import { type ImportSource, openImport } from './import-source.ts';
 import { type RowCounts, surveyImport } from './import-survey.ts';
 import { confirmPlainImport } from './plain-transfers.ts';
@@ -89,7 +89,7 @@ async function send(
       const records = importRecords(withProgress(source, progress).read(), fileFormat);
       await new Importer(plan, { client, totals, file: source.name, counts, committedBefore }).run(records);
     } catch (error) {
-      failure = importFailure(error, totals, client.signal);
+      failure = error;
     } finally {
       progress.stop();
     }

@@ -5,6 +5,7 @@ import type { AccountDeclineReason, Accounts, AccountTransferResult, LedgerlineE
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { CommandError, describeError, EXIT } from '../../shared/exit.ts';
 import type { ClientContext } from '../common/context.ts';
+import { RERUN } from './import-sending.ts';
 import { type FileTransfer, type TransferFile, transfersOf } from './transfer-file.ts';
 
 /** The error codes for a row whose id was already used by another transaction, or was voided by `resolve`. */
@@ -97,6 +98,7 @@ export class TransferSender {
 
   async #send(chunk: readonly FileTransfer[]): Promise<void> {
     const { client, accounts, totals, type } = this.#options;
+    client.writes.record(() => RERUN);
     totals.submitted += chunk.length;
     const list = chunk.map(({ key, from, to, amount }) => ({ key, from, to, amount, type }));
     const results = await accounts.transferMany(list, { signal: client.signal });

@@ -83,7 +83,10 @@ async function runChange(args: ChangeArguments, context: Context, change: Member
     // The leader waits for a new or moved node for a part of the deadline, so an explicit --timeout extends that wait.
     const isExtended = args.timeout !== undefined && change.kind !== 'promote' && change.kind !== 'remove';
     const deadlineMs = isExtended ? parseDuration(waiting.timeout, '--timeout') : undefined;
-    const result = await client.ledger.changeMembers(change, { signal: client.signal, deadlineMs });
+    const result = await client.writes.send(
+      () => 'the change may have been accepted: check with `ledgerline members list`, or run the same command again',
+      () => client.ledger.changeMembers(change, { signal: client.signal, deadlineMs }),
+    );
     return finish(waiting, result, { wait: args.wait, gone });
   });
 }
@@ -154,8 +157,11 @@ function notConverged({ timeout }: ChangeContext, { members }: ConvergenceResult
  * with 1 and `UPGRADE_BLOCKED` if a member runs an earlier version or is unreachable.
  */
 export function runFinalize(args: ClientFlags, context: Context): Promise<ExitCode> {
-  return withClient(context, args, async ({ ledger, render, signal }) => {
-    const finalized = await ledger.finalizeUpgrade({ signal });
+  return withClient(context, args, async ({ ledger, render, signal, writes }) => {
+    const finalized = await writes.send(
+      () => 'the upgrade may have been finalized: run the same command again',
+      () => ledger.finalizeUpgrade({ signal }),
+    );
     render.document(finalized, () => finalizedText(finalized));
     return EXIT.ok;
   });

@@ -262,6 +262,17 @@ test('a pipe that closes early is not an error', async () => {
   assert.deepEqual(await ended, [0, null]);
 });
 
+test('a write whose receipt cannot be printed has an unknown outcome, and the error names its key', async () => {
+  const child = startCommand(['submit', 'x', '--key', 'unprinted'], { url: cluster.url });
+  child.stdout?.destroy();
+  let err = '';
+  child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+    err += text;
+  });
+  assert.deepEqual(await exitOf(child), [7, null]);
+  assert.match(err, /^ledgerline: EPIPE: .* \(outcome unknown\)\n.* ledgerline resolve unprinted --partition 1\n$/);
+});
+
 test('a failed write to standard output is reported with exit code 1', {
   skip: needs('/dev/full'),
 }, async () => {

@@ -4,9 +4,8 @@ import { execFile } from 'node:child_process';
 import { dirname } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { Ledgerline, LedgerlineError } from '@ledgerline/client';
-import { withResolveHint } from '../../../cmd/cli/client/submit.ts';
-import { describeError } from '../../../cmd/shared/exit.ts';
+import { Ledgerline } from '@ledgerline/client';
+import { resolveHint } from '../../../cmd/cli/client/submit.ts';
 import { shellLine } from '../../../cmd/shared/shell.ts';
 import { escapedText } from '../../../rpc/formats/printable.ts';
 import { needs } from '../../support/prerequisites.ts';
@@ -59,8 +58,7 @@ test('printed commands reach the same key, partition and cluster', { timeout: 12
     const keys = [...ODD, '-', '--', '--help', 'help', '-7', '007', 'nul\0', Uint8Array.of(0xff, 0xfe), undefined];
     for (const [at, named] of keys.entries()) {
       const { key, offset } = await ledger.submit({ type: 't', partition: 2, key: named, data: 'x' });
-      const lost = new LedgerlineError('DEADLINE', 'no answer', { outcome: 'unknown', key });
-      const { hint } = describeError(at % 2 === 0 ? withResolveHint(lost, flags, {}) : withResolveHint(lost, {}, variables));
+      const hint = at % 2 === 0 ? resolveHint(key, flags, {}) : resolveHint(key, {}, variables);
       assert.match(await paste(escapedText(hint), /resolve it with: (.*)$/), new RegExp(`^committed at offset ${offset}\\b`), hint);
     }
   });
