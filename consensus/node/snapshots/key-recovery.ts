@@ -1,6 +1,9 @@
 // Rebuilds a lost key index up to the newest thin snapshot, while no peer can supply a snapshot for the local log. It
 // replays the archive and then the log, from an older snapshot of a peer or from entry 1. The thin snapshots are kept,
 // and become usable when the index has reached them. An interrupted rebuild starts over.
+//
+// Archived entries are known to be of this history only once their chain of digests has reached the base of the log.
+// Until then, the index stays behind the offset of that base, so that no startup can use it.
 
 import { Ledger } from '../../ledger/ledger.ts';
 import { type ArchivedHistory, ArchiveUnavailableError } from '../../ports/archive.ts';
@@ -8,7 +11,7 @@ import { isSameDigest } from '../../ports/binding.ts';
 import { DamagedEntriesError } from '../../ports/errors.ts';
 import { batchRows } from '../../vocabulary/batch.ts';
 import { READ_BYTES_MAX } from '../../vocabulary/limits.ts';
-import type { Entry, SnapshotInfo } from '../../vocabulary/types.ts';
+import { type Entry, type SnapshotInfo, ZERO_DIGEST } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
 import type { ArchiveFetches } from '../log/archive-fetches.ts';
 import { isSnapshotInLog } from '../log/starting-log.ts';
@@ -18,10 +21,11 @@ import { clearKeyIndex, loadSnapshot, UnusableSnapshotError } from './snapshot-l
 /** The duration of a step, and of a read of the archive. Between steps, the caller asks the peers again. */
 const STEP_MS = 10_000;
 
-/** The key index is complete up to the entry `index`, which is the last one that `ledger` has applied. */
+/** `ledger` has applied the entries up to `index`, which has the chain `digest`. It holds the keys not yet written. */
 interface Replay {
   readonly ledger: Ledger;
   index: number;
+  digest: Uint8Array;
 }
 
 export class KeyRecovery {
@@ -49,7 +53,8 @@ export class KeyRecovery {
       for (const endsAt = timers.monotonic() + STEP_MS; replay.index < thin.index && timers.monotonic() < endsAt; ) {
         const entries = await this.#read(replay.index + 1, thin.index);
         closableTimers.check();
-        if (!(await this.#apply(replay, entries))) return false;
+        if (!this.#maybeApply(replay, entries)) return false;
+        if (replay.index >= thin.index || this.#isFlushDue(replay)) await this.#flush(replay);
       }
       return replay.index >= thin.index;
     } catch (error) {
@@ -74,10 +79,11 @@ export class KeyRecovery {
     const options = { limits: genesis.limits, seed };
     if (snapshot === undefined) {
       await clearKeyIndex(this.#context);
-      this.#replay = { index, ledger: new Ledger({ ...options, namedKeysIndexedThrough: 0 }) };
+      this.#replay = { index, digest: ZERO_DIGEST, ledger: new Ledger({ ...options, namedKeysIndexedThrough: 0 }) };
     } else {
       const { tables } = await loadSnapshot(this.#context, snapshot, { keys: true, state: false, keepsThin: true });
-      this.#replay = { index, ledger: Ledger.restored({ ...options, tables, namedKeysIndexedThrough: tables.appliedOffset }) };
+      const ledger = Ledger.restored({ ...options, tables, namedKeysIndexedThrough: tables.appliedOffset });
+      this.#replay = { index, digest: snapshot.digest, ledger };
     }
     return this.#replay;
   }
@@ -96,26 +102,40 @@ export class KeyRecovery {
     const { base } = storage;
     if (from > base.index) return storage.read({ from, to, bytesMax: READ_BYTES_MAX });
     const range = { from, to: Math.min(to, base.index), bytesMax: READ_BYTES_MAX };
-    const entries = await this.#fetches.run(`read ${from} ${range.to}`, () => this.#history.read(range), { ms: STEP_MS });
-    const last = entries.at(-1);
-    if (last?.index === base.index && !isSameDigest(last.digest, base.digest))
-      throw new ArchiveUnavailableError('the archive belongs to another history');
-    return entries;
+    return this.#fetches.run(`read ${from} ${range.to}`, () => this.#history.read(range), { ms: STEP_MS });
   }
 
-  /** Writes the keys of the entries to the index. Returns false if there are no entries. */
-  async #apply(replay: Replay, entries: readonly Entry[]): Promise<boolean> {
-    const { partition, genesis, keyIndex } = this.#context;
-    const last = entries.at(-1);
-    if (last === undefined) return false;
+  /** Applies the entries unless they contradict the log. Discards the replay if they do not continue it. */
+  #maybeApply(replay: Replay, entries: readonly Entry[]): boolean {
+    const { base } = this.#context.storage;
+    const [first, last] = [entries[0], entries.at(-1)];
+    if (first === undefined || last === undefined) return false;
+    if (!isSameDigest(first.previousDigest, replay.digest)) {
+      this.#replay = undefined;
+      return false;
+    }
+    if (last.index < base.index && last.firstOffset + last.count > base.nextOffset) return false;
+    if (last.index === base.index && !isSameDigest(last.digest, base.digest)) return false;
     for (const { type, firstOffset, payload, count } of entries) {
       if (type === 'batch') replay.ledger.apply({ firstOffset, rows: batchRows(payload, count) });
     }
-    const { rows, appliedOffset } = replay.ledger.namedKeysToIndex(Number.POSITIVE_INFINITY);
-    await keyIndex.put(partition, rows, appliedOffset);
-    await keyIndex.bind(partition, { cluster: genesis.clusterId, index: last.index, digest: last.digest, offset: appliedOffset });
-    replay.ledger.namedKeysIndexed(appliedOffset);
     replay.index = last.index;
+    replay.digest = last.digest;
     return true;
+  }
+
+  /** A flush costs several fsyncs, and a chunk may hold a single key, so keys are batched as the applier does. */
+  #isFlushDue({ ledger, index }: Replay): boolean {
+    const { storage, keyIndex, budget } = this.#context;
+    if (index < storage.base.index && ledger.appliedOffset >= storage.base.nextOffset - 1) return false;
+    return ledger.namedKeysPending >= Math.min(keyIndex.batching.keysMax, budget.namedKeys.share / 2);
+  }
+
+  async #flush({ ledger, index, digest }: Replay): Promise<void> {
+    const { partition, genesis, keyIndex } = this.#context;
+    const { rows, appliedOffset } = ledger.namedKeysToIndex(Number.POSITIVE_INFINITY);
+    await keyIndex.put(partition, rows, appliedOffset);
+    await keyIndex.bind(partition, { cluster: genesis.clusterId, index, digest, offset: appliedOffset });
+    ledger.namedKeysIndexed(appliedOffset);
   }
 }

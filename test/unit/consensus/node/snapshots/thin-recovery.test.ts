@@ -2,7 +2,9 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { MissingSnapshotError } from '../../../../../consensus/node/background/events.ts';
-import type { NodeId } from '../../../../../consensus/vocabulary/types.ts';
+import type { AccountOperation, HoldId } from '../../../../../consensus/vocabulary/accounts.ts';
+import { batchRows } from '../../../../../consensus/vocabulary/batch.ts';
+import type { Entry, NodeId, Submission, SubmitResult } from '../../../../../consensus/vocabulary/types.ts';
 import type { Host } from '../../../../support/node-cluster.ts';
 import { AFTER_GRACE_MS, type ArchivingCluster, LOG_ENTRIES_MAX, started } from './archiving-cluster.ts';
 
@@ -130,13 +132,20 @@ test('a node without its key index recovers while another peer is down', async (
   await site.assertKnowsKeys(host);
 });
 
-/** A follower loses its key index. The leader is down, and the other node has taken no snapshot within the log of the first. */
-async function withoutRecentSnapshots(site: ArchivingCluster): Promise<{ readonly host: Host; readonly peer: Host }> {
+/**
+ * A follower loses its key index. The leader is down, and the other node has taken no snapshot within the log of the
+ * first. `missed` commits the first transactions that the other node misses.
+ */
+async function withoutRecentSnapshots(
+  site: ArchivingCluster,
+  missed?: () => Promise<void>,
+): Promise<{ readonly leader: Host; readonly host: Host; readonly peer: Host }> {
   const { cluster } = site;
   await site.commitUntilOnlyThin();
   const [leader, host] = [await cluster.leading(), await cluster.follower()];
   const peer = cluster.hosts.find((other) => other !== leader && other !== host) ?? assert.fail();
   await cluster.stop(peer);
+  await missed?.();
   await site.commit(3 * LOG_ENTRIES_MAX);
   await cluster.time.pass(AFTER_GRACE_MS);
   await site.commitUntilOnlyThin();
@@ -144,7 +153,11 @@ async function withoutRecentSnapshots(site: ArchivingCluster): Promise<{ readonl
   await cluster.stop(host);
   host.keyIndex.clear();
   await cluster.start(peer);
-  return { host, peer };
+  return { leader, host, peer };
+}
+
+function flushAt({ ports: { keyIndex } }: Host, keysMax: number): void {
+  Object.assign(keyIndex, { batching: { ...keyIndex.batching, keysMax } });
 }
 
 function rebuildsOf({ cluster }: ArchivingCluster, host: Host): number[] {
@@ -173,6 +186,7 @@ test('a node replays the whole archive if no peer has a snapshot, and survives a
   await cluster.stop(peer);
   archive.cachedChunksMax = 0;
   archive.delayMs = 100;
+  flushAt(host, 8);
   await cluster.start(host);
   await cluster.time.pass(REPLAY_MS);
   await cluster.stop(host);
@@ -190,3 +204,110 @@ test('a node replays the whole archive if no peer has a snapshot, and survives a
   assert.equal(rebuildsOf(site, host).at(-1), 1);
   await site.commit(1);
 });
+
+test('a replay writes the keys of many small chunks at once', async (t) => {
+  const site = await started(t, 3);
+  const { cluster } = site;
+  const { host, peer } = await withoutRecentSnapshots(site);
+  await cluster.stop(peer);
+  const put = t.mock.method(host.ports.keyIndex, 'put');
+  await cluster.start(host);
+  await cluster.time.pass(REPLAY_MS);
+  const thin = host.snapshots.thin.list()[0] ?? assert.fail();
+  assert.equal(put.mock.calls[0]?.arguments[2], thin.nextOffset - 1);
+});
+
+/** Makes the archive serve a history with the same offsets, but other keys and digests, until the result is called. */
+function serveOtherHistory({ archive }: ArchivingCluster): () => void {
+  const read = archive.read.bind(archive);
+  const inverted = (digest: Uint8Array) => digest.map((byte) => ~byte);
+  const foreign = (entry: Entry): Entry => {
+    const payload = entry.payload.slice();
+    if (entry.type === 'batch') for (const { keyAt } of batchRows(payload, entry.count)) payload[keyAt] = 0xff;
+    const previousDigest = entry.index === 1 ? entry.previousDigest : inverted(entry.previousDigest);
+    return { ...entry, payload, previousDigest, digest: inverted(entry.digest) };
+  };
+  archive.read = async (range) => (await read(range)).map(foreign);
+  return () => {
+    archive.read = read;
+  };
+}
+
+test('a replay starts over if the archive held another history and is then corrected', async (t) => {
+  const site = await started(t, 3);
+  const { cluster } = site;
+  const { host, peer } = await withoutRecentSnapshots(site);
+  await cluster.stop(peer);
+  const correct = serveOtherHistory(site);
+  await cluster.start(host);
+  await cluster.time.pass(REPLAY_MS);
+  correct();
+  await cluster.time.pass(REPLAY_MS);
+  await cluster.start(peer);
+  await site.assertKnowsKeys(host);
+});
+
+// Startup compares the index only with the local log, so it would accept the earlier keys of another history.
+test('the keys of another history never reach the start of the log, even if its entries are larger', async (t) => {
+  const site = await started(t, 3);
+  const { cluster, archive } = site;
+  const { host, peer } = await withoutRecentSnapshots(site);
+  await cluster.stop(peer);
+  const { base } = host.log;
+  const entries: Entry[] = [];
+  while (entries.length < base.index + 2) entries.push(...(await archive.read({ from: entries.length + 1, to: base.index + 2 })));
+  // Without the snapshot-points, the same offsets are reached at earlier entries.
+  const dense = entries
+    .filter(({ type }) => type === 'batch')
+    .map((entry, at) => ({ ...entry, index: at + 1, previousDigest: digestOf(at), digest: digestOf(at + 1) }));
+  archive.read = async ({ from }) => dense.slice(from - 1, from);
+  flushAt(host, 1);
+  await cluster.start(host);
+  await cluster.time.pass(REPLAY_MS);
+  assert.equal(host.keyIndex.appliedOffset, base.nextOffset - 2);
+});
+
+function digestOf(index: number): Uint8Array {
+  return new Uint8Array(Uint32Array.of(index, 0, 0, 0, 0, 0, 0, 0).buffer);
+}
+
+for (const start of ['entry 1', 'an older snapshot']) {
+  test(`a replay from ${start} rebuilds the derived records of holds, reversals and declines`, async (t) => {
+    const site = await started(t, 3);
+    const { cluster } = site;
+    const submit = async (...operations: AccountOperation[]): Promise<{ readonly key: Submission['key']; readonly code: string }> => {
+      const submission = cluster.submission();
+      let result: SubmitResult | undefined;
+      const stream = cluster.partition(await cluster.leading()).openSubmitStream();
+      stream.submit([{ ...submission, accounts: { operations, keyBytes: submission.key.id } }], (_, answer) => {
+        result = answer;
+      });
+      await cluster.time.until(() => result !== undefined);
+      await site.commit(1);
+      return { key: submission.key, code: result?.kind === 'refused' ? result.code : 'committed' };
+    };
+    const hold: HoldId = { id: 'order', digest: new Uint8Array(16).fill(1) };
+    const leg = { from: 'bank', to: 'shop', amount: 5n };
+    await submit(...['bank', 'shop'].map((id) => ({ kind: 'open', id, asset: 'EUR/2', min: null, max: null, metadata: '' }) as const));
+    await submit({ kind: 'hold', hold, ...leg });
+    const { key: payment } = await submit({ kind: 'leg', ...leg });
+    const { leader, host, peer } = await withoutRecentSnapshots(site, async () => {
+      assert.equal((await submit({ kind: 'capture', hold })).code, 'committed');
+      assert.equal((await submit({ kind: 'reverse', of: payment })).code, 'committed');
+      assert.equal((await submit({ kind: 'capture', hold })).code, 'DECLINED');
+    });
+    const older = peer.snapshots.thin.list()[0]?.index ?? assert.fail();
+    if (start === 'entry 1') await cluster.stop(peer);
+    else site.archive.start = undefined;
+    await cluster.start(host);
+    await cluster.time.pass(REPLAY_MS);
+    assert.deepEqual(rebuildsOf(site, host), [start === 'entry 1' ? 1 : older + 1]);
+    if (start === 'entry 1') await cluster.start(peer);
+    assert.equal(await cluster.leading(), host);
+    await cluster.stop(host);
+    assert.deepEqual(host.keyIndex.rows, leader.keyIndex.rows);
+    await cluster.start(host);
+    assert.equal((await submit({ kind: 'reverse', of: payment })).code, 'DECLINED');
+    assert.equal((await submit({ kind: 'hold', hold, ...leg })).code, 'DECLINED');
+  });
+}
