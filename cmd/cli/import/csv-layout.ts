@@ -169,7 +169,8 @@ function withoutHeader(candidates: readonly Candidate[], options: LayoutOptions)
 }
 
 function noHeader(guess: Candidate | undefined, { file, keyFields }: LayoutOptions): CommandError {
-  const names = keyFields.map((name) => `'${name}'`).join(', ');
+  const missing = keyFields.filter((name) => positionsOf(guess?.cells ?? [], name).length === 0);
+  const names = (missing.length > 0 ? missing : keyFields).map((name) => `'${name}'`).join(', ');
   if (guess === undefined) return usageError(`${file}: no line has the column ${names}`, 'name the line of the header with --header-line');
   const some = guess.cells.filter((cell) => cell.trim() !== '').slice(0, 3);
   const flags = shellLine(some.flatMap((cell) => ['--key-field', cell.trim()]));

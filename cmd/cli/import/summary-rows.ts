@@ -67,6 +67,8 @@ const ALSO_A_MEMO = /^(?:(?:(?:new|final) )?balance|saldo|solde|übertrag)(?: \d
 const PURPOSE = new RegExp(`^(?:(?:final )?balance for|saldo (?:al|per)) (?!.*${DATE})`, 'iu');
 const IS_DATE = new RegExp(`^${DATE}(?:[ T]\\d.*)?$`, 'iu');
 const IS_FIGURE = /^[-+(]?\p{Sc}?\s?\d[\d.,' ]*\s?\p{Sc}?[-)]?$/u;
+/** A cell of the row that some exports put below the header, such as `EUR`, `($)` or `-`. */
+const IS_UNIT = /^[^\p{L}\p{N}]*(?:[A-Z]{3}[^\p{L}\p{N}]*)?$/u;
 /** Maximum label length, which also bounds the running time of the patterns. */
 const LABEL_CHARACTERS_MAX = 80;
 
@@ -90,6 +92,7 @@ export function summaryOf(row: readonly string[], context: RowContext): string |
   if (keyCells.length === 1 && id !== '' && !isLabel(id) && !IS_DATE.test(id)) return undefined;
 
   const filled = cells.filter((cell) => cell !== '');
+  if (keyCells.includes('') && filled.every((cell) => IS_UNIT.test(cell))) return 'units only';
   const isSparse = filled.length * 2 <= cells.length;
   const label = filled.find((cell) => isLabel(cell) && !(isDated && isMemo(cell, cells, context)));
   if (label === undefined)

@@ -119,8 +119,12 @@ function ignoredFields(names: readonly string[], { keyFields }: TransferFile): s
 }
 
 function mismatchOf({ from, to, unknownAccount }: FileTransfer, assets: Assets): string | undefined {
-  if (unknownAccount !== undefined)
-    return `the account '${unknownAccount}' does not exist, so the row is not sent; open it, and import the row under the same id`;
+  if (unknownAccount !== undefined) {
+    // Opening the account would create a second one whose id looks the same.
+    const isDecomposed = unknownAccount !== unknownAccount.normalize('NFC');
+    const fix = isDecomposed ? 'its id is not in Unicode NFC, and ids are compared byte for byte: convert the file' : 'open it';
+    return `the account '${unknownAccount}' does not exist, so the row is not sent; ${fix}, and import the row under the same id`;
+  }
   const [debited, credited] = [assets.of(from), assets.of(to)];
   if (debited === credited) return undefined;
   return `'${from}' holds ${debited}, and '${to}' holds ${credited}`;

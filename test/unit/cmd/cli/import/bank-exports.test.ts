@@ -167,6 +167,10 @@ test('the error for a missing key column lists the columns and suggests flags', 
     message: "export: no line has the column 'id'; line 3 has Buchungstag, Betrag",
     hint: /--key-field Buchungstag --key-field Betrag$/,
   });
+  await assert.rejects(
+    imported('Date,Amount\n1.3.,5\n', { keyField: ['Date', 'Amount', 'Text'] }),
+    /no line has the column 'Text'; line 1/,
+  );
   await assert.rejects(imported('id,n\n1,2\n', { lockField: ['account'] }), /line 1 has no column 'account'; it has id, n/);
   await assert.rejects(imported('No.,no\n1,2\n', { keyField: ['NO'] }), /'NO' may mean 'No\.' and 'no'/);
 });

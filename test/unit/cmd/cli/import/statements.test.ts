@@ -45,6 +45,8 @@ test('totals, balances and counts are summary rows', async () => {
     'Number of transactions: 3;;;',
     'Subtotal;20,00',
     ';;20,00;80,00',
+    ';;$;-',
+    ';;EUR;(EUR)',
   ];
   for (const row of rows) assert.ok(await isSummary(`${HEADER}${row}\n`, BY_COLUMNS), row);
   for (const row of ['Total,20.50', 'Closing balance,20.50', ',20.50']) assert.ok(await isSummary(`id,amount\n${row}\n`), row);
@@ -59,6 +61,7 @@ test('payments that resemble summary rows are payments', async () => {
     '02.03.2024;Balance transfer;-300,00;',
     '02.03.2024;Sum Up *Cafe;-3,20;',
     '02.03.2024;;-3,20;',
+    ';ATM;-20,00;',
   ];
   for (const row of rows) assert.ok(!(await isSummary(`${HEADER}${row}\n`, BY_COLUMNS)), row);
   assert.ok(!(await isSummary('id,text,amount\n17,Opening balance,100\n')), 'a row with an id of its own');

@@ -101,6 +101,12 @@ test('--dry-run reports unknown accounts and sends nothing', async (context) => 
   assert.deepEqual([code, /line 2: the account 'alcie' does not exist/.test(err), await offset()], [1, true, before]);
 });
 
+test('the warning for an unknown account points out decomposed accents, which look like composed ones', async (context) => {
+  const { file, run } = await openBank(context);
+  const { err } = await run('import --transfers --dry-run', await file(`${HEADER}a,bank,mu\u0308ller,1.00\nb,bank,m\u00fcller,1.00\n`));
+  assert.match(err, /line 2: .* not in Unicode NFC.*\n.*line 3: .*; open it/);
+});
+
 test('an identical row commits once, and --skip-bad skips a row of totals', async (context) => {
   const { file, json, balance } = await openBank(context);
   const path = await file(`${HEADER}a,bank,alice,1.00\nb,bank,alice,2.00\nb,bank,alice,2.00\nTotal,,,3.00\n`);
