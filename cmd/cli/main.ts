@@ -35,10 +35,14 @@ function exitIfWritten(error: unknown): void {
 
 process.on('uncaughtExceptionMonitor', exitIfWritten);
 process.stdout.on('error', ({ code = 'IO', message }: NodeJS.ErrnoException) => {
+  if (code === 'EPIPE') {
+    // `tail | head` closes the pipe early, which is not a failure. A command that writes continues, so that its exit
+    // code reports the outcome.
+    if (writes.isAnySent) return;
+    process.exit(EXIT.ok);
+  }
   const failure = Object.assign(new Error(`the output cannot be written: ${message}`), { code });
   exitIfWritten(failure);
-  // `tail | head` closes the pipe early, which is not a failure.
-  if (code === 'EPIPE') process.exit(EXIT.ok);
   process.stderr.write(`ledgerline: ${code}: ${failure.message}\n`);
   process.exit(EXIT.failed);
 });

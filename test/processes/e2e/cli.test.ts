@@ -262,32 +262,40 @@ test('a pipe that closes early is not an error', async () => {
   assert.deepEqual(await ended, [0, null]);
 });
 
-test('a write whose receipt cannot be printed has an unknown outcome, and the error names its key', async () => {
-  const child = startCommand(['submit', 'x', '--key', 'unprinted'], { url: cluster.url });
-  child.stdout?.destroy();
-  let err = '';
-  child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-    err += text;
-  });
-  assert.deepEqual(await exitOf(child), [7, null]);
-  assert.match(err, /^ledgerline: EPIPE: .* \(outcome unknown\)\n.* ledgerline resolve unprinted --partition 1\n$/);
+test('a write exits with its own outcome if the pipe is closed', async () => {
+  const exitFor = (data: string) => {
+    const child = startCommand(['submit', data, '--key', 'unread'], { url: cluster.url });
+    child.stdout?.destroy();
+    return exitOf(child);
+  };
+  assert.deepEqual(await exitFor('x'), [0, null]);
+  assert.notEqual((await exitFor('other data'))[0], 0);
 });
 
-test('a failed write to standard output is reported with exit code 1', {
-  skip: needs('/dev/full'),
-}, async () => {
+async function runWithFullOutput(...args: string[]): Promise<{ readonly code: number | null; readonly err: string }> {
   const full = await open('/dev/full', 'w');
   try {
-    const child = spawn(process.execPath, [MAIN, '--help'], { stdio: ['ignore', full.fd, 'pipe'] });
+    const child = spawn(process.execPath, [MAIN, ...args], { stdio: ['ignore', full.fd, 'pipe'] });
     let err = '';
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       err += text;
     });
     const [code] = await exitOf(child);
-    assert.deepEqual([code, /^ledgerline: ENOSPC: the output cannot be written/.test(err)], [1, true], err);
+    return { code, err };
   } finally {
     await full.close();
   }
+}
+
+test('a failed write to standard output is reported with exit code 1', { skip: needs('/dev/full') }, async () => {
+  const { code, err } = await runWithFullOutput('--help');
+  assert.deepEqual([code, /^ledgerline: ENOSPC: the output cannot be written/.test(err)], [1, true], err);
+});
+
+test('a write whose receipt cannot be saved has an unknown outcome, and names its key', { skip: needs('/dev/full') }, async () => {
+  const { code, err } = await runWithFullOutput('submit', 'x', '--key', 'unprinted', '--url', cluster.url);
+  assert.equal(code, 7, err);
+  assert.match(err, /^ledgerline: ENOSPC: .* \(outcome unknown\)\n.* ledgerline resolve unprinted --partition 1 --url \S+\n$/);
 });
 
 test('import commits every line once, however often it runs', async () => {
