@@ -23,7 +23,10 @@ const { metafile } = await build({
   platform: 'node',
   target: 'node20',
   // These load files from their own packages: LevelDB its native addon, and reflection its .proto files.
-  external: ['level', '@grpc/reflection'],
+  // grpc-js requires proto-loader only for its channelz and ORCA services, which are not used.
+  external: ['level', '@grpc/reflection', '@grpc/proto-loader'],
+  // yargs uses the version that cli-table3 does. Its own versions load Unicode tables at every start.
+  alias: { 'string-width': 'string-width' },
   // Bundled CommonJS packages call `require` for built-in modules.
   banner: { js: "import { createRequire as requireFrom } from 'node:module';\nconst require = requireFrom(import.meta.url);" },
   legalComments: 'none',

@@ -1,7 +1,6 @@
 // Detects the text encoding of imports and configuration files. A byte-order mark takes precedence. Otherwise the text
 // is UTF-8 if all of it is valid UTF-8, or Windows-1252 if that decoding is plausible. If neither applies, the caller
-// rejects the file.
-import iconv from 'iconv-lite';
+// rejects the file. The decoders are loaded on demand, because every start reads a file that is usually UTF-8.
 import { accentedWords, isWestern } from './western-text.ts';
 
 export interface TextEncoding {
@@ -19,7 +18,7 @@ export interface UndetectedEncoding {
 }
 
 export const UTF_8: TextEncoding = { name: 'utf-8', label: 'UTF-8' };
-const WINDOWS_1252: TextEncoding = { name: 'windows-1252', label: 'Windows-1252' };
+export const WINDOWS_1252: TextEncoding = { name: 'windows-1252', label: 'Windows-1252' };
 
 const BYTE_ORDER_MARKS: readonly (readonly [TextEncoding, readonly number[]])[] = [
   [{ name: 'utf-32le', label: 'UTF-32' }, [0xff, 0xfe, 0, 0]],
@@ -32,18 +31,6 @@ const WORDS_PER_IMPLAUSIBLE_WORD = 100;
 
 /** Longer text without a space is split arbitrarily, to bound memory use. */
 const WORD_CHARACTERS_MAX = 65_536;
-
-/** The library's binary-to-text codecs, which are not character encodings. */
-const BINARY_CODECS = /^(?:base64|hex|binary|internal)/;
-
-/** Looks up an encoding by name. Returns `undefined` if it is unknown. */
-export function encodingNamed(text: string): TextEncoding | undefined {
-  const name = text.trim().toLowerCase();
-  // Files labelled Latin-1 nearly always use the euro sign or quotes of its superset, Windows-1252.
-  if (/^(?:ansi|latin-?1|iso-?8859-?1|windows-?1252|cp-?1252|1252)$/.test(name)) return WINDOWS_1252;
-  if (/^utf-?8$/.test(name)) return UTF_8;
-  return BINARY_CODECS.test(name) || !iconv.encodingExists(name) ? undefined : { name, label: text.trim() };
-}
 
 /** Detects the encoding of the whole input, in up to three passes. */
 export async function detectEncoding(read: () => AsyncIterable<Uint8Array>): Promise<TextEncoding | UndetectedEncoding> {
@@ -121,6 +108,7 @@ export function lineEnds(text: string): number {
 
 /** Decodes the chunks, drops a leading byte-order mark, and never splits a CR LF. Undecodable bytes become U+FFFD. */
 export async function* decoded(chunks: AsyncIterable<Uint8Array>, encoding: TextEncoding): AsyncGenerator<string> {
+  const { default: iconv } = await import('iconv-lite');
   const decoder = iconv.getDecoder(encoding.name);
   let held = '';
   for await (const chunk of chunks) {
@@ -140,5 +128,7 @@ export async function decodeText(bytes: Uint8Array): Promise<string> {
     throw new RangeError(
       `line ${encoding.line} is not UTF-8, and '${encoding.word}' is implausible in Windows-1252: save the file as UTF-8`,
     );
+  if (encoding === UTF_8) return new TextDecoder().decode(bytes);
+  const { default: iconv } = await import('iconv-lite');
   return iconv.decode(bytes, encoding.name);
 }

@@ -3,8 +3,9 @@
 
 import { isJson } from '../../../rpc/formats/transaction-json.ts';
 import { usageError } from '../../shared/exit.ts';
-import { decoded, detectEncoding, encodingNamed, type TextEncoding, UTF_8 } from '../../shared/text-encoding.ts';
+import { decoded, detectEncoding, type TextEncoding, UTF_8 } from '../../shared/text-encoding.ts';
 import { type CsvLayout, findLayout } from './csv-layout.ts';
+import { encodingNamed } from './encoding-names.ts';
 import { findRecordsPath, TOP_LEVEL } from './records-path.ts';
 
 export const IMPORT_FORMATS = ['ndjson', 'json', 'csv'] as const;

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import iconv from 'iconv-lite';
-import { decoded, decodeText, detectEncoding, encodingNamed } from '../../../../cmd/shared/text-encoding.ts';
+import { encodingNamed } from '../../../../cmd/cli/import/encoding-names.ts';
+import { decoded, decodeText, detectEncoding } from '../../../../cmd/shared/text-encoding.ts';
 
 async function settled(bytes: Buffer): Promise<string> {
   const results = new Set<string>();
