@@ -1,10 +1,10 @@
 // The Prometheus alerts match the metrics of a node. If promtool is installed, each alert is checked to fire exactly
 // when it should.
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse, stringify } from 'yaml';
 import { needs } from '../../support/prerequisites.ts';
@@ -128,8 +128,9 @@ test('each alert fires when it should, and only then', { skip: needs('promtool')
   const directory = mkdtempSync(join(tmpdir(), 'alerts-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const cases = [...Object.entries(CASES), ['LedgerlineUnrestorable', MISSING_ARCHIVE] as const];
-  const tests = cases.flatMap(([alert, [metric, well, ill, ...steady]]) =>
-    [well, ill].map((values) => ({
+  // promtool evaluates all loaded rules at every step, so each case loads only its own.
+  const files = cases.map(([alert, [metric, well, ill, ...steady]], at) => {
+    const tests = [well, ill].map((values) => ({
       interval: '1m',
       // Adds the series of all fsyncs next to the bucket under test.
       input_series: [
@@ -144,10 +145,14 @@ test('each alert fires when it should, and only then', { skip: needs('promtool')
           exp_samples: values === ill ? [{ labels: '{}', value: 1 }] : [],
         },
       ],
-    })),
-  );
-  const file = join(directory, 'tests.yaml');
-  writeFileSync(file, stringify({ rule_files: [resolve(FILE)], evaluation_interval: '1m', tests }));
-  const result = spawnSync('promtool', ['test', 'rules', file], { encoding: 'utf8' });
+    }));
+    const [ruleFile, testFile] = [join(directory, `rules-${at}.yaml`), join(directory, `tests-${at}.yaml`)];
+    const own = groups.map((group) => ({ ...group, rules: group.rules.filter((rule) => rule.alert === alert) }));
+    writeFileSync(ruleFile, stringify({ groups: own }));
+    writeFileSync(testFile, stringify({ rule_files: [ruleFile], evaluation_interval: '1m', tests }));
+    return testFile;
+  });
+  execFileSync('promtool', ['check', 'rules', FILE]);
+  const result = spawnSync('promtool', ['test', 'rules', ...files], { encoding: 'utf8' });
   assert.equal(result.status, 0, `${result.stdout}${result.stderr}`);
 });
