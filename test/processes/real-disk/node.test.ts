@@ -45,7 +45,9 @@ interface Ended {
 /** Runs the node until it exits, under strace, which fails the process's Nth call of this kind. */
 async function runInjected(cluster: DevCluster, node: string, inject: string): Promise<Ended> {
   const { command } = cluster.nodes().find(({ id }) => id === node) ?? assert.fail(node);
-  const tracer = ['strace', '-f', '-qq', '--seccomp-bpf', '-o', '/dev/null', '-e', `inject=${inject}`];
+  // Without the filter, strace stops the node at every system call.
+  const filter = ['--seccomp-bpf', '-e', `trace=${inject.split(':')[0]}`];
+  const tracer = ['strace', '-f', '-qq', ...filter, '-o', '/dev/null', '-e', `inject=${inject}`];
   const child: ChildProcess = spawn('sh', ['-c', `exec ${tracer.join(' ')} ${command}`], { stdio: ['ignore', 'ignore', 'pipe'] });
   let err = '';
   child.stderr?.setEncoding('utf8').on('data', (text: string) => {
