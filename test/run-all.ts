@@ -11,10 +11,11 @@ import { existsSync, readFileSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { EXPECTED_SKIPS } from './runner/expected-skips.ts';
+import { runPool } from './runner/pool.ts';
 import { BACKGROUND, EXCLUSIVE, FOREGROUND, jobsOf, type Phase, takesBranches, testSources } from './runner/suites.ts';
 import { hasFailed, progressLine, summarize } from './runner/summary.ts';
 import { compiledOf, type Folders, type Job, type JobOutcome, runJob } from './runner/test-process.ts';
-import { isAt, TIER_PATHS, TIERS, tierOf } from './runner/tiers.ts';
+import { isAt, TIER_PATHS, TIERS, type Tier, tierOf } from './runner/tiers.ts';
 
 const FOLDERS: Folders = { compiled: resolve('build', 'test'), logs: resolve('build', 'test-logs') };
 const SUITES = [...FOREGROUND, BACKGROUND].flatMap(({ folders }) => folders);
@@ -63,42 +64,36 @@ function selectedSources(): string[] {
 
 const sources = selectedSources();
 const coverage = options.coverage === undefined ? undefined : resolve(options.coverage);
-const plans = TIERS.map((tier) => {
+const plan = (tier: Tier, phase: Phase) => {
   const ofTier = sources.filter((source) => tierOf(source) === tier);
-  const plan = (phase: Phase) => ({ concurrency: phase.concurrency, jobs: jobsOf(phase, ofTier, coverage) });
-  // In the slow tier only the last phase leaves CPU time idle, so the background suites start with it.
-  const start = tier === 'slow' ? -1 : 0;
-  const [before, foreground] = [FOREGROUND.slice(0, start).map(plan), FOREGROUND.slice(start).map(plan)];
-  return { before, foreground, exclusive: plan(EXCLUSIVE), background: plan(BACKGROUND) };
-});
-const total = plans
-  .flatMap(({ before, foreground, exclusive, background }) => [...before, ...foreground, exclusive, background])
-  .flatMap(({ jobs }) => jobs).length;
+  return { concurrency: phase.concurrency, jobs: jobsOf(phase, ofTier, coverage) };
+};
+const quick = FOREGROUND.map((phase) => plan('quick', phase));
+const slow = FOREGROUND.map((phase) => plan('slow', phase));
+const exclusive = plan('slow', EXCLUSIVE);
+const background = { concurrency: BACKGROUND.concurrency, jobs: TIERS.flatMap((tier) => plan(tier, BACKGROUND).jobs) };
+const total = [...quick, ...slow, exclusive, background].flatMap(({ jobs }) => jobs).length;
 const outcomes: JobOutcome[] = [];
 
-async function runPhases(phases: readonly { readonly concurrency: number; readonly jobs: readonly Job[] }[]): Promise<void> {
+async function runPhases(phases: readonly ReturnType<typeof plan>[], turn?: Promise<void>): Promise<void> {
   for (const { concurrency, jobs } of phases) {
-    const queue = jobs.values();
-    await Promise.all(Array.from({ length: concurrency }, () => runQueue(queue)));
+    const tasks = jobs.map((job) => () => runAndReport(job, turn));
+    await runPool(tasks, concurrency);
   }
 }
 
-async function runQueue(queue: Iterable<Job>, turn?: Promise<void>): Promise<void> {
-  for (const job of queue) {
-    const outcome = await runJob(job, FOLDERS, turn);
-    outcomes.push(outcome);
-    console.log(progressLine(job, outcome, { done: outcomes.length, total }));
-    if (sources.length === 1) console.log(readFileSync(outcome.log, 'utf8'));
-    else if (hasFailed(outcome)) console.log(readFileSync(outcome.log, 'utf8').replace(PASSED_LINES, ''));
-  }
+async function runAndReport(job: Job, turn: Promise<void> | undefined): Promise<void> {
+  const outcome = await runJob(job, FOLDERS, turn);
+  outcomes.push(outcome);
+  console.log(progressLine(job, outcome, { done: outcomes.length, total }));
+  if (sources.length === 1) console.log(readFileSync(outcome.log, 'utf8'));
+  else if (hasFailed(outcome)) console.log(readFileSync(outcome.log, 'utf8').replace(PASSED_LINES, ''));
 }
 
 console.log(`Test files: ${sources.length}. Their output is kept in ${relative('.', FOLDERS.logs)}.`);
-for (const { before, foreground, exclusive, background } of plans) {
-  const beforeDone = runPhases(before);
-  const foregroundDone = beforeDone.then(() => runPhases(foreground));
-  await Promise.all([foregroundDone, runQueue(exclusive.jobs, foregroundDone), beforeDone.then(() => runPhases([background]))]);
-}
+const quickDone = runPhases(quick);
+const slowDone = quickDone.then(() => runPhases(slow));
+await Promise.all([slowDone, quickDone.then(() => runPhases([exclusive], slowDone)), runPhases([background])]);
 const { text, hasPassed } = summarize(outcomes, performance.now(), options.strict === true ? EXPECTED_SKIPS : undefined);
 console.log(text);
 process.exitCode = hasPassed ? 0 : 1;

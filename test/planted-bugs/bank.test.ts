@@ -16,8 +16,8 @@ const SHARE = 4;
 /** Each bug needs a copy of the built code and several processes. */
 const UNIT_SHARE = isWholeBank ? 1 : SHARE;
 
-/** Far more time and output than any unit test needs, even on a loaded machine. */
-const TEST_MS_MAX = 300_000;
+/** Far more time and output than any unit test needs, even at a low priority on a loaded machine. */
+const TEST_MS_MAX = 1_200_000;
 const OUTPUT_BYTES_MAX = 16 * 1024 * 1024;
 
 describe('the bug bank', { concurrency: 2 }, () => {

@@ -1,17 +1,20 @@
 // Lists the test files, and defines their order and which may run concurrently. The list comes from the sources, so
 // that the stale build output of a deleted file never runs.
 import { readdirSync } from 'node:fs';
+import type { Concurrency } from './pool.ts';
 import type { Job } from './test-process.ts';
 import { isAt } from './tiers.ts';
 
 export interface Phase {
   readonly folders: readonly string[];
   /** The number of concurrent processes. */
-  readonly concurrency: number;
+  readonly concurrency: Concurrency;
   /** The timeout of a process. Even on a slow machine, only a hung one reaches it. */
   readonly timeoutMs: number;
   /** The number of files of a folder that share a process. */
   readonly together?: number;
+  /** Set for tests of processes, whose helpers register cleanup hooks with the current test. */
+  readonly tracksPromises?: true;
 }
 
 const MINUTE_MS = 60_000;
@@ -19,24 +22,29 @@ const MINUTE_MS = 60_000;
 /** These phases run one after another, the fastest first. They are tuned for two cores. */
 export const FOREGROUND: readonly Phase[] = [
   // Most of these files take less time to run than to load their imports.
-  { folders: ['unit', 'conformance'], concurrency: 3, together: 12, timeoutMs: 10 * MINUTE_MS },
+  { folders: ['unit', 'conformance'], concurrency: { min: 3, max: 4 }, together: 12, timeoutMs: 10 * MINUTE_MS },
   // Process tests wait more than they compute.
-  { folders: ['processes'], concurrency: 3, timeoutMs: 20 * MINUTE_MS },
+  { folders: ['processes'], concurrency: { min: 3, max: 4 }, tracksPromises: true, timeoutMs: 20 * MINUTE_MS },
   // A chaos run can keep a core busy, and an overloaded cluster holds elections without any fault.
-  { folders: ['chaos'], concurrency: 2, timeoutMs: 30 * MINUTE_MS },
+  { folders: ['chaos'], concurrency: { min: 2, max: 2 }, tracksPromises: true, timeoutMs: 30 * MINUTE_MS },
 ];
 /**
  * The nodes in containers share one scheduler group, and get too little CPU beside another cluster. This file therefore
  * runs after the foreground phases. Its process starts before them, and builds the image while it waits for its turn.
  */
-export const EXCLUSIVE: Phase = { folders: ['chaos/containers.test.ts'], concurrency: 1, timeoutMs: 30 * MINUTE_MS };
+export const EXCLUSIVE: Phase = {
+  folders: ['chaos/containers.test.ts'],
+  concurrency: { min: 1, max: 1 },
+  tracksPromises: true,
+  timeoutMs: 30 * MINUTE_MS,
+};
 /**
- * These suites are CPU-bound and independent of real time. They run beside the others with a lower priority, on the
- * CPU time that is left, which may be very little on a loaded machine.
+ * These suites are CPU-bound and independent of real time. They run beside all phases of both tiers with a lower
+ * priority, on the CPU time that is left, which may be very little on a loaded machine.
  */
 export const BACKGROUND: Phase = {
   folders: ['golden', 'rules', 'simulation', 'checking', 'planted-bugs'],
-  concurrency: 2,
+  concurrency: { min: 2, max: 2 },
   timeoutMs: 40 * MINUTE_MS,
 };
 
@@ -47,15 +55,19 @@ const LONG = [
   'planted-bugs/bank.test.ts',
   'processes/e2e/package.test.ts',
   'processes/archive/site-loss.test.ts',
-  'processes/console/console.test.ts',
-  'processes/e2e/rolling-replacement.test.ts',
-  'processes/e2e/upgrade.test.ts',
   'processes/e2e/operating.test.ts',
+  'processes/e2e/upgrade.test.ts',
+  'processes/console/console.test.ts',
+  'processes/real-disk/node.test.ts',
+  'processes/e2e/standby.test.ts',
   'processes/e2e/cli.test.ts',
-  'processes/real-disk/injected-errors.test.ts',
-  'processes/e2e/damage.test.ts',
-  'processes/kill/kill-points.test.ts',
+  'processes/e2e/tls.test.ts',
   'processes/object-stores/s3-store.test.ts',
+  'processes/real-disk/power-cut.test.ts',
+  'processes/kubernetes/update.test.ts',
+  'processes/kill/kill-points.test.ts',
+  'processes/stores/consumer.test.ts',
+  'processes/real-disk/injected-errors.test.ts',
   // The files `run` and `staging` are the most sensitive to load, so each starts beside a light one.
   'chaos/run.test.ts',
   'chaos/service.test.ts',
@@ -82,7 +94,7 @@ export function testSources(testFolder: string): string[] {
 
 /** The processes that run the phase's share of these files, in the order in which they start. */
 export function jobsOf(phase: Phase, sources: readonly string[], coverage: string | undefined): Job[] {
-  const { folders, timeoutMs, together = 1 } = phase;
+  const { folders, timeoutMs, together = 1, tracksPromises = false } = phase;
   const candidates = phase === EXCLUSIVE ? sources : sources.filter((source) => !EXCLUSIVE.folders.includes(source));
   const ofPhase = folders.flatMap((folder) => candidates.filter((source) => isAt(source, folder)));
   const ordered = new Set([...LONG.filter((source) => ofPhase.includes(source)), ...ofPhase]);
@@ -99,7 +111,14 @@ export function jobsOf(phase: Phase, sources: readonly string[], coverage: strin
     }
     const first: [string, ...string[]] = [source];
     open.set(key, first);
-    jobs.push({ sources: first, isSeeded: together > 1, isBackground: phase === BACKGROUND, timeoutMs, coverage: measured });
+    jobs.push({
+      sources: first,
+      isSeeded: together > 1,
+      tracksPromises,
+      isBackground: phase === BACKGROUND,
+      timeoutMs,
+      coverage: measured,
+    });
   }
   return jobs;
 }

@@ -11,6 +11,7 @@ import { TURN_VARIABLE } from './turn.ts';
 
 const REPORTER = new URL('./reporter.js', import.meta.url).href;
 const PROPERTY_SEED = new URL('../support/property-seed.js', import.meta.url).href;
+const PROMISE_TRACKING = new URL('./promise-tracking.js', import.meta.url).href;
 /** The only test that connects to a server outside this machine, whose certificate may be from a private CA. */
 const USES_REGISTRY = 'processes/e2e/package.test.ts';
 
@@ -19,6 +20,8 @@ export interface Job {
   readonly sources: readonly [string, ...string[]];
   /** Whether to fix the seed of the property tests, which loads fast-check. */
   readonly isSeeded: boolean;
+  /** Whether node:test tracks promises while the tests run: see promise-tracking.ts. */
+  readonly tracksPromises: boolean;
   readonly isBackground: boolean;
   readonly timeoutMs: number;
   /** The folder to which the process writes V8's coverage data. */
@@ -54,7 +57,9 @@ export async function runJob(job: Job, folders: Folders, turn?: Promise<void>): 
   mkdirSync(folders.logs, { recursive: true });
   rmSync(files.report, { force: true });
   const imports = [...(job.isSeeded ? [PROPERTY_SEED] : []), ...job.sources.map((one) => pathToFileURL(compiledOf(one, folders)).href)];
-  writeFileSync(files.entry, imports.map((url) => `import ${JSON.stringify(url)};\n`).join(''));
+  const entry = imports.map((url) => `import ${JSON.stringify(url)};\n`).join('');
+  const untracked = `import { stopTracking } from ${JSON.stringify(PROMISE_TRACKING)};\n${entry}stopTracking();\n`;
+  writeFileSync(files.entry, job.tracksPromises ? entry : untracked);
 
   let startMs = performance.now();
   void turn?.then(() => {

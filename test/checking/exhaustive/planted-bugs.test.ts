@@ -7,7 +7,7 @@ import { caughtBy, oneOfEach } from '../../planted-bugs/bank.ts';
 import { withBug } from '../../planted-bugs/plant.ts';
 import type { SearchResult } from './search.ts';
 
-const RUN_MS_MAX = 300_000;
+const RUN_MS_MAX = 1_200_000;
 const STATES_MAX = 100_000;
 const COPIED = ['test/checking/exhaustive', 'test/golden'];
 

@@ -11,6 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Ledgerline, verifyReceipt } from '@ledgerline/client';
 import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { KEY_ROW_BYTES } from '../../../consensus/vocabulary/key-rows.ts';
+import { stopTracking } from '../../runner/promise-tracking.ts';
 import { ArchiveLag } from '../../support/archive-lag.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, SETTLE_MS, temporaryDirectory } from '../../support/processes.ts';
@@ -210,3 +211,6 @@ describe('a cluster with an archive', { skip: needs('SeaweedFS') }, () => {
     await assert.rejects(checkRestored(early), /the balances of partition 1/);
   });
 });
+
+// The payments and the views create millions of promises.
+stopTracking();

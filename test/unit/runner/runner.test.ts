@@ -16,7 +16,7 @@ async function outcomeOf(bodies: readonly string[], timeoutMs = 120_000, turnOf?
     for (const [at, body] of bodies.entries())
       writeFileSync(join(folder, `${'ab'[at]}.test.js`), `const { describe, test } = require('node:test');\n${body}\n`);
     const sources = bodies.length === 1 ? (['a.test.ts'] as const) : (['a.test.ts', 'b.test.ts'] as const);
-    const job = { sources, isSeeded: false, isBackground: false, timeoutMs, coverage: undefined };
+    const job = { sources, isSeeded: false, tracksPromises: false, isBackground: false, timeoutMs, coverage: undefined };
     return await runJob(job, { compiled: folder, logs: folder }, turnOf?.(folder));
   } finally {
     rmSync(folder, { recursive: true, force: true });
@@ -45,6 +45,10 @@ describe('the test runner', { concurrency: true }, () => {
     'is killed': "test('a', () => process.kill(process.pid, 'SIGKILL'));",
     'has a test that times out': "test('a', { timeout: 1 }, () => new Promise((resolve) => setTimeout(resolve, 50)));",
     'throws after its last test': "test('a', () => { setTimeout(() => { throw new Error('late'); }, 20); });",
+    'has an uncaught error during a test':
+      "test('a', () => new Promise((resolve) => setTimeout(() => { resolve(); throw new Error('no'); })));",
+    'has an unhandled rejection during a test':
+      "test('a', () => new Promise((resolve) => { Promise.reject(new Error('no')); setTimeout(resolve); }));",
     'has a failing hook': "describe('suite', () => { test.after(() => { throw new Error('no'); }); test('a', () => {}); });",
     'fails and then skips': "test('a', (t) => { t.skip('needs x'); throw new Error('no'); });",
   };
@@ -54,6 +58,14 @@ describe('the test runner', { concurrency: true }, () => {
       assert.equal(hasPassed, false, text);
     });
   }
+
+  test('does not track the promises of a unit test', async () => {
+    const { results } = await outcomeOf([
+      `const { executionAsyncId } = require('node:async_hooks');
+      test('a', async () => require('node:assert').equal(await Promise.resolve().then(executionAsyncId), 0));`,
+    ]);
+    assert.deepEqual(results, [{ kind: 'passed', source: 'a.test.ts', name: 'a', detail: '' }]);
+  });
 
   test('kills and fails a file that hangs', async () => {
     const { results } = await outcomeOf(['setInterval(() => {}, 1000);'], 100);
