@@ -4,6 +4,7 @@
 import type { PartitionStorage } from '../../consensus/ports/partition-storage.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import type { DamagedRange, Entry, LogBase, LogPosition } from '../../consensus/vocabulary/types.ts';
+import { equalBytes } from '../format/bytes.ts';
 
 type Readable = Pick<PartitionStorage, 'read' | 'damage' | 'termRuns' | 'memberships' | 'lastIndex' | 'lastDigest'>;
 
@@ -88,6 +89,11 @@ export class SalvagedLog {
     const range = this.damageAt(index);
     if (range !== undefined) return range.digest;
     return storage.damage.find(({ from }) => from === index + 1)?.digestBefore ?? (await this.entryAt(index)).digest;
+  }
+
+  /** Whether the chain digest at this index is the given one, or `undefined` if it is not known. */
+  async hasDigest({ index, digest }: Pick<LogBase, 'index' | 'digest'>): Promise<boolean | undefined> {
+    return this.knownUpTo(index) === index ? equalBytes(await this.digestAt(index), digest) : undefined;
   }
 
   async entryAt(index: number): Promise<Entry> {

@@ -16,7 +16,6 @@ import { batchRows, isBatch } from '../../consensus/vocabulary/batch.ts';
 import { compareIds, KEY_ROW_BYTES, type KeyRows, keyOffsetAt } from '../../consensus/vocabulary/key-rows.ts';
 import { SEGMENT_READ_BYTES } from '../../consensus/vocabulary/limits.ts';
 import type { LogBase, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
-import { equalBytes } from '../format/bytes.ts';
 import { corrupt, hasCode, LogError } from '../format/errors.ts';
 import { SnapshotEncoder } from '../snapshots/snapshot-encoder.ts';
 import { infoOf } from '../snapshots/snapshot-format.ts';
@@ -44,7 +43,7 @@ interface SampleKey {
 
 export class SalvagedSnapshots {
   /** The snapshots of both kinds, newest first. Each proves that its entry is committed, even if it is unusable. */
-  readonly all: readonly SnapshotInfo[];
+  all: readonly SnapshotInfo[];
   readonly #stores: SnapshotStores;
   readonly #log: SalvagedLog;
   readonly #keys: Omit<WantedKeys, 'throughOffset'>;
@@ -63,6 +62,16 @@ export class SalvagedSnapshots {
     this.#keys = keys;
     for (const { index, why } of stores.thin.damaged())
       this.#unusable.set(index, why === FOREIGN ? why : 'its header or trailer is damaged');
+  }
+
+  /** Discards the snapshots that contradict a log of committed entries. Most snapshots do not name their cluster. */
+  async discardContradicting(committed: SalvagedLog): Promise<void> {
+    for (const info of this.all) {
+      if (!(await contradicts(info, committed))) continue;
+      storeOf(this.#stores, info).quarantine(info.index, FOREIGN);
+      this.all = this.all.filter((other) => other !== info);
+      if (info.isThin) this.#unusable.set(info.index, FOREIGN);
+    }
   }
 
   /** The snapshots from which a backup may start: the complete ones, and the thin ones not known to be unusable. */
@@ -156,21 +165,31 @@ export class SalvagedSnapshots {
 
 /**
  * A snapshot competes with the logs for the history, so one from the time before a restore could replace it. A restored
- * cluster begins with a snapshot of another cluster, which is kept unless the log contradicts it or does not reach it.
+ * cluster begins with a snapshot of another cluster, which is kept only if the log has its chain digest.
  */
 export async function quarantineForeignSnapshots(
   stores: SnapshotStores,
   { cluster, log }: { readonly cluster: string; readonly log: SalvagedLog },
 ): Promise<void> {
   for (const info of allSnapshots(stores)) {
-    const { index, digest } = info;
-    const isInRange = log.base.index <= index && index <= log.lastIndex;
-    if (isInRange && (log.knownUpTo(index) !== index || equalBytes(await log.digestAt(index), digest))) continue;
+    const { index } = info;
+    if (await log.hasDigest(info)) continue;
     const store = storeOf(stores, info);
     // The store quarantines a snapshot that it cannot read.
     const record = await membershipRecordIn(store, index).catch(() => undefined);
     if (record !== undefined && readMembership(record).cluster !== cluster) store.quarantine(index, FOREIGN);
   }
+}
+
+/** Without a digest to compare, it uses the fact that terms, offsets and timestamps never decrease within a history. */
+async function contradicts(info: SnapshotInfo, log: SalvagedLog): Promise<boolean> {
+  if (log.knownUpTo(info.index) === info.index) return !(await log.hasDigest(info));
+  for (const index of [info.index, log.lastIndex].flatMap((upTo) => log.readableUpTo(upTo) ?? [])) {
+    const { term, firstOffset, count, timestamp } = await log.entryAt(index);
+    const differences = [info.term - term, info.nextOffset - (firstOffset + count), info.timestamp - timestamp];
+    if (differences.some((difference) => difference * (info.index - index) < 0)) return true;
+  }
+  return false;
 }
 
 async function membershipRecordIn(store: SnapshotStore, index: number): Promise<Uint8Array | undefined> {
@@ -222,8 +241,7 @@ function reasonOf(error: unknown): string {
 
 /** The last named key that a snapshot covers, if the log matches the snapshot and has one shortly before it. */
 async function sampleKeyOf(log: SalvagedLog, snapshot: LogBase): Promise<SampleKey | undefined> {
-  if (log.knownUpTo(snapshot.index) !== snapshot.index || !equalBytes(await log.digestAt(snapshot.index), snapshot.digest))
-    return undefined;
+  if (!(await log.hasDigest(snapshot))) return undefined;
   const indexMin = snapshot.index - SEARCHED_ENTRIES_MAX + 1;
   for (let index = log.readableUpTo(snapshot.index); index !== undefined && index >= indexMin; index = log.readableUpTo(index - 1)) {
     const { type, payload, count, firstOffset } = await log.entryAt(index);

@@ -74,8 +74,8 @@ export async function surveyDirectories(directories: readonly SalvagedDirectory[
   for (const directory of directories) applied.set(directory, await options.applied(directory));
   const found: PartitionSurvey[] = [];
   for (let partition = 1; partition <= first.partitions; partition++) {
-    const progress = directories.map((directory) => committedIn(directory, partition, applied.get(directory)?.get(partition)));
-    found.push(await survey(partition, { ...options, directories, progress }));
+    const states = directories.map((directory) => applied.get(directory)?.get(partition));
+    found.push(await survey(partition, { ...options, directories, states }));
   }
   return {
     source: { ...sourceOf(first, found, options), format: async () => (directories.some(({ format }) => format === 2) ? 2 : 1) },
@@ -100,7 +100,7 @@ async function survey(
   partition: number,
   options: SurveyOptions & {
     readonly directories: readonly SalvagedDirectory[];
-    readonly progress: readonly number[];
+    readonly states: readonly (BoundProgress | undefined)[];
   },
 ): Promise<PartitionSurvey> {
   const copies: PartitionCopy[] = [];
@@ -113,10 +113,21 @@ async function survey(
       unusable.push({ path: directory.path, why: error.what });
     }
   }
+  const progress: number[] = [];
+  for (const [at, directory] of options.directories.entries()) {
+    const state = options.states[at];
+    const log = copies.find((copy) => copy.directory === directory)?.log;
+    const matches = state?.binding && (await log?.hasDigest(state.binding));
+    const index = matches === false ? 0 : committedIn(directory, partition, state);
+    progress.push(index);
+    // Without a matching digest, the log may have uncommitted entries that an installed snapshot has replaced.
+    const committedLog = matches === true && index > 0 ? log?.cutTo(state?.binding?.index ?? 0) : undefined;
+    if (committedLog !== undefined) for (const { snapshots } of copies) await snapshots.discardContradicting(committedLog);
+  }
   const history = await chooseWithSnapshot({ partition, copies, unusable }, options);
   const membership = await membershipAtEnd(partition, history, copies);
   const whole = membership === undefined ? [] : coveredVoters(membership, history, { directories: options.directories, copies });
-  const committed = committedIndexes(options, copies);
+  const committed = committedIndexes({ ...options, progress }, copies);
   const isLost =
     committed.some((entry) => isMissing(entry, history)) || copies.some((copy) => copy.indexedOffset >= history.end.nextOffset);
   const provenIndex = Math.max(...committed.map(({ owner, index }) => Math.min(index, history.sharedWith(owner))));

@@ -119,6 +119,8 @@ export class LeftDisks {
   isApplied = true;
   /** The cluster that the bindings of the states name. They have none by default, as in earlier versions. */
   stateCluster: string | undefined;
+  /** The chain digest in those bindings, by default that of the last applied entry. */
+  stateDigest: Uint8Array | undefined;
 
   private constructor(raft: SmallRaft) {
     this.raft = raft;
@@ -153,14 +155,15 @@ export class LeftDisks {
     await storage.compact(snapshotIndex);
   }
 
-  /** Adds a complete snapshot that a node of `cluster` took at `entry`. */
-  async addSnapshot(id: Id, entry: Entry, cluster: string): Promise<void> {
+  /** Adds a complete snapshot that a node of `cluster` took at `entry`. Without `cluster`, it has no membership. */
+  async addSnapshot(id: Id, entry: Entry, cluster?: string): Promise<void> {
     const newIncarnation = (): string => incarnationOf(id);
     const directory = await openDataDirectory({ disk: this.disk.mount(), path: `/${id}`, nodeId: id as NodeId, newIncarnation, ...SIZES });
     await directory.openPartition(1);
     const snapshots = await directory.openSnapshots(1);
     const writer = await snapshots.create({ ...baseAt(entry), partition: 1, timestamp: entry.timestamp });
-    await writer.write('membership', encodeMembership(genesisMembership(parseGenesis(GENESIS, clusterIdOf), 1), cluster));
+    if (cluster !== undefined)
+      await writer.write('membership', encodeMembership(genesisMembership(parseGenesis(GENESIS, clusterIdOf), 1), cluster));
     await writer.write('tables', Buffer.from('tables'));
     await writer.finish();
     await directory.close();
@@ -189,7 +192,8 @@ export class LeftDisks {
   #stateOf(id: Id): BoundProgress {
     const progress = this.appliedBy(id);
     const cluster = this.stateCluster;
-    return { ...progress, binding: cluster === undefined ? undefined : { ...progress, cluster, digest: new Uint8Array(32) } };
+    const digest = this.stateDigest ?? this.raft.committed[progress.index - 1]?.digest ?? new Uint8Array(32);
+    return { ...progress, binding: cluster === undefined ? undefined : { ...progress, cluster, digest } };
   }
 
   /** `others`: directories on other disks. */

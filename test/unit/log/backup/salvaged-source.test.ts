@@ -128,6 +128,57 @@ describe('files of another cluster', () => {
     assert.deepEqual([await indexesOf('n1'), await indexesOf('n2')], [[3], [8]]);
   });
 
+  for (const [what, entry] of Object.entries({
+    'has another digest than a committed entry': otherEntry({ index: 3, term: 7 }),
+    'is ahead of the log, but older than a committed entry': { ...otherEntry({ index: 9, term: 1 }), timestamp: 1 },
+  })) {
+    test(`a snapshot without a membership is ignored if it ${what}`, async () => {
+      const left = await LeftDisks.of(committedRaft());
+      left.stateCluster = clusterIdOf(GENESIS);
+      await left.addSnapshot('n1', entry);
+      const survey = await left.survey(NODES);
+      assertSameEntries((await saved(survey)).entries, left.raft.committed);
+      assert.equal(onlyHistory(survey).missing, 'nothing');
+    });
+  }
+
+  test('an installed snapshot without a membership replaces uncommitted entries', async () => {
+    const raft = committedRaft();
+    const installed = entriesAfter(raft.committed.at(-1), { term: 2, sizes: [0, 20] }).at(-1) ?? assert.fail('an entry');
+    raft.append(4);
+    const left = await LeftDisks.of(raft);
+    left.stateCluster = clusterIdOf(GENESIS);
+    await left.addSnapshot('n1', installed);
+    assert.deepEqual(onlyHistory(await left.survey(['n1'])).history.end.digest, installed.digest);
+  });
+
+  for (const cluster of [OTHER_CLUSTER, undefined]) {
+    test(`a snapshot ${cluster === undefined ? 'without' : 'with'} a membership is ignored within a damaged range`, async () => {
+      const raft = new SmallRaft();
+      raft.append(30, 300);
+      for (const id of NODES) raft.replicate(id);
+      const left = await LeftDisks.of(raft);
+      left.stateCluster = cluster === undefined ? clusterIdOf(GENESIS) : undefined;
+      await left.addSnapshot('n1', otherEntry({ index: 5, term: 7 }), cluster);
+      const payload = Buffer.from(raft.committed[3]?.payload ?? []);
+      const [first] = (await left.disk.list('/n1/partition-0001')).filter((name) => name.endsWith('.segment')).sort();
+      damage(left.disk, `/n1/partition-0001/${first}`, (bytes) => {
+        const from = Buffer.from(bytes).indexOf(payload);
+        return bytes.fill(0xff, from, from + 1000);
+      });
+      const { log } = await (await SalvagedDirectory.open(left.disk.mount(), '/n1')).read(1, () => undefined);
+      assert.notEqual(log.knownUpTo(5), 5);
+      const survey = await left.survey(['n1', 'n2']);
+      assertSameEntries((await saved(survey)).entries, raft.committed);
+    });
+  }
+
+  test('a state with another chain digest proves nothing to be committed', async () => {
+    const left = await LeftDisks.of(committedRaft());
+    Object.assign(left, { stateCluster: clusterIdOf(GENESIS), stateDigest: new Uint8Array(32) });
+    assert.equal(onlyHistory(await left.survey(['n1'])).provenOffset, 0);
+  });
+
   test('a state proves nothing to be committed', async () => {
     const left = await LeftDisks.of(committedRaft());
     left.stateCluster = clusterIdOf(GENESIS);
