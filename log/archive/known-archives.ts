@@ -2,7 +2,7 @@
 // is known to exist is never created again. See docs/internals/archive.md ("Known archives").
 import type { ArchiveReport } from '../../consensus/ports/archive.ts';
 import type { PartitionService } from '../../consensus/ports/service.ts';
-import type { ArchiveAccess, RecordedArchive } from '../identity/archive-source-file.ts';
+import type { ArchiveAccess, LostChunk, RecordedArchive } from '../identity/archive-source-file.ts';
 import { type Archive, ArchiveError } from './archive-types.ts';
 
 export interface KnownArchivesOptions {
@@ -19,13 +19,15 @@ export interface PartitionRecord {
   urls(): readonly string[];
   /** The index before the first chunk of an archive, by default the configured one, if this node has seen it. */
   start(url?: string): number | undefined;
+  /** The start of the configured archive, or else the end of its hole. The archive does not start after this index. */
+  startMax(): number | undefined;
   /** The lowest such index of all recorded archives. */
   earliestStart(): number | undefined;
   /** Call it only once the local log is known to continue the archive, which thereby becomes the newest. */
   saveStart(index: number): Promise<void>;
   /** The last chunk of the newest range that could not be repaired. */
   hole(): number | undefined;
-  saveHole(number: number | undefined): Promise<void>;
+  saveHole(hole: LostChunk | undefined): Promise<void>;
 }
 
 /** The configured location, and the evidence that an archive belongs there. */
@@ -68,11 +70,13 @@ export class KnownArchives {
 
   partition(partition: number): PartitionRecord {
     const startIn = (archive: RecordedArchive | undefined) => archive?.starts[partition - 1] ?? undefined;
+    const startMaxIn = (archive: RecordedArchive | undefined) => startIn(archive) ?? archive?.holes?.[partition]?.index;
     return {
       urls: () => this.#archives.map(({ settings }) => settings.url),
       start: (url = this.#url) => startIn(this.#archives.find(({ settings }) => settings.url === url)),
+      startMax: () => startMaxIn(this.#current),
       earliestStart: () => {
-        const starts = this.#archives.flatMap((archive) => startIn(archive) ?? []);
+        const starts = this.#archives.flatMap((archive) => startMaxIn(archive) ?? []);
         return starts.length === 0 ? undefined : Math.min(...starts);
       },
       saveStart: async (index) => {
@@ -80,11 +84,11 @@ export class KnownArchives {
         if (index >= recorded && this.#archives[0] === this.#current) return;
         await this.#save(({ starts }) => ({ starts: starts.with(partition - 1, Math.min(index, recorded)) }), { isNewest: true });
       },
-      hole: () => this.#current?.holes?.[partition],
-      saveHole: async (number) => {
-        if (number === this.#current?.holes?.[partition]) return;
+      hole: () => this.#current?.holes?.[partition]?.chunk,
+      saveHole: async (hole) => {
+        if (hole?.chunk === this.#current?.holes?.[partition]?.chunk) return;
         await this.#save(({ holes: { [partition]: _, ...holes } = {} }) => ({
-          holes: number === undefined ? holes : { ...holes, [partition]: number },
+          holes: hole === undefined ? holes : { ...holes, [partition]: hole },
         }));
       },
     };

@@ -38,8 +38,11 @@ export interface RecordedArchive extends ArchiveAccess {
   /** For each partition in order, the index that precedes its first chunk, or `null` if the node has seen none. */
   readonly starts: readonly (number | null)[];
   /** By partition number, the newest chunk that is known to be lost. */
-  readonly holes?: Readonly<Record<number, number>>;
+  readonly holes?: Readonly<Record<number, LostChunk>>;
 }
+
+/** The number of a chunk, and the index of its last entry. */
+export type LostChunk = Readonly<Record<'chunk' | 'index', number>>;
 
 /** The archive from which a node was restored. */
 export interface ArchiveSource extends ArchiveAccess {
@@ -142,7 +145,8 @@ function accessOf(body: Record<string, unknown>): ArchiveAccess {
 function recordedArchiveOf(body: Record<string, unknown>): RecordedArchive {
   const starts = listOf(body.starts).map((start) => (start === null ? null : integerAt({ start }, 'start')));
   const holes = recordOf(body.holes ?? {});
-  const entries = Object.keys(holes).map((partition) => [partition, integerAt(holes, partition)]);
+  const lostChunkOf = (hole: Record<string, unknown>): LostChunk => ({ chunk: integerAt(hole, 'chunk'), index: integerAt(hole, 'index') });
+  const entries = Object.entries(holes).map(([partition, hole]) => [partition, lostChunkOf(recordOf(hole))]);
   return { ...accessOf(body), starts, ...(entries.length > 0 && { holes: Object.fromEntries(entries) }) };
 }
 

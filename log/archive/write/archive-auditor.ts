@@ -79,7 +79,8 @@ export class ArchiveAuditor {
     if (hasFailed || this.#isAuditDue(end, { isThorough })) await this.#audit(end, { isThorough });
     if (end !== undefined && isThorough && (hasFailed || this.#isFirstPass || this.#now - this.#history.at >= HISTORY_MS))
       await this.#continuePass(end);
-    if (this.continuousFrom !== undefined) await record.saveHole(repair.hole?.last);
+    if (this.continuousFrom !== undefined)
+      await record.saveHole(repair.hole && { chunk: repair.hole.last, index: repair.hole.through.index });
     const failure = repair.hole && repair.failureOf(repair.hole);
     if (failure !== undefined) throw failure;
     this.#hasFailed = false;
@@ -111,10 +112,10 @@ export class ArchiveAuditor {
   /** A node of version 0.2.0 creates an archive in an empty mount point, with the same `archive.json`. */
   #checkStart(start: LogBase): void {
     const { archive, record, lostThrough } = this.#options;
-    const recorded = record.start() ?? start.index;
+    const recorded = record.startMax() ?? start.index;
     if (start.index <= recorded || isLossAccepted(start, lostThrough)) return;
     throw new ArchiveError('DAMAGED', {
-      what: `the archive of partition ${archive.partition} was replaced: it started at entry ${recorded + 1}, but now starts at entry ${start.index + 1}`,
+      what: `the archive of partition ${archive.partition} was replaced: it started at entry ${recorded + 1}${record.start() === undefined ? ' or earlier' : ''}, but now starts at entry ${start.index + 1}`,
       next: `Check that the storage is mounted, or put the original archive back. ${acceptLoss(archive.partition, start)}`,
     });
   }

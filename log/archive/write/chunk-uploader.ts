@@ -32,7 +32,7 @@ export interface ChunkUploaderOptions {
   readonly peers: PeerReports;
   /** The first entry after the unrepairable ranges of the local log. */
   readonly startIndex: () => number;
-  /** The index before chunk 1, if this node has ever seen that chunk. */
+  /** See `PartitionRecord.startMax`. */
   readonly recordedStart: () => number | undefined;
   /** Whether this node should upload now, given what has been verified so far. */
   readonly isUploadDue: () => boolean;

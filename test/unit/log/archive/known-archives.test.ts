@@ -95,6 +95,9 @@ test('a recorded archive opens on a full disk, and an unrecorded one does not', 
 });
 
 test('a previous archive whose first chunks are lost stays linked, and an empty one does not', () => {
-  const [expired, empty] = [{ ...recordOf('file:///expired', [null, null]), holes: { 1: 7 } }, recordOf('file:///empty', [null, null])];
+  const [expired, empty] = [
+    { ...recordOf('file:///expired', [null, null]), holes: { 1: { chunk: 7, index: 20 } } },
+    recordOf('file:///empty', [null, null]),
+  ];
   assert.deepEqual(knownWith([expired, empty]).known.previous, [expired]);
 });

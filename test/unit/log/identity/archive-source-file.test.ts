@@ -44,7 +44,12 @@ test('a data directory reports its archive source, with or without the optional 
 
 test('the archives of the cluster are recorded where the releases of its format tolerate them', async () => {
   const own = [
-    { settings: { url: 's3://ledger/third', region: 'eu-west-1' }, keyFile: '/etc/key', starts: [9, null], holes: { 1: 40 } },
+    {
+      settings: { url: 's3://ledger/third', region: 'eu-west-1' },
+      keyFile: '/etc/key',
+      starts: [9, null],
+      holes: { 1: { chunk: 40, index: 90 } },
+    },
     { settings: { url: 'file:///archive/own' }, starts: [0, 0] },
   ];
   for (const [format, source, isAtTop] of [

@@ -147,6 +147,30 @@ test('an archive that was started again in the place of the recorded one holds r
   assert.deepEqual([node.status.restorableOffset, node.failure], [129, undefined]);
 });
 
+test('a node that has never seen the first chunk detects that the archive was replaced, or has lost all chunks', async (t) => {
+  const world = await World.open(t);
+  const [node] = world.nodes;
+  world.start(node);
+  await world.writeChunks(3);
+  await world.crash(node);
+  await rm(world.chunkPath(1));
+  Object.assign(node, { recorded: [], firstIndex: 4, lostThrough: 3 });
+  world.start(node);
+  await world.pass(4_000);
+  await world.crash(node);
+  await takeAway(t, join(world.path, 'partition-0001'));
+  world.start(node);
+  await world.pass(2_000);
+  assert.match(node.failure ?? '', /^DAMAGED: all chunks of partition 1 are missing/);
+  await world.crash(node);
+  await (await world.archived()).createChunk(1, [world.commit()]);
+  await world.snapshot();
+  world.start(node);
+  await world.pass(8_000);
+  assert.match(node.failure ?? '', /^DAMAGED: .* started at entry 2 or earlier, but now starts at entry 4/);
+  assert.equal(node.archiver?.isRestorable, false);
+});
+
 for (const { name, cluster, ranges } of [
   {
     name: 'previous archives are audited in any order',
