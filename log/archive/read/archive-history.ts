@@ -7,7 +7,7 @@ import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
 import { hasCode } from '../../format/errors.ts';
 import { isLossAccepted, type LostThrough, needsEarlierHistory } from '../accepted-loss.ts';
-import { type Archive, ArchiveError, type EarlierArchive } from '../archive-types.ts';
+import { type Archive, ArchiveError, type ArchiveIdentity, type EarlierArchive } from '../archive-types.ts';
 import type { ChunkCache } from './chunk-cache.ts';
 import { PartitionReader } from './partition-reader.ts';
 import { SharedRequests } from './shared-requests.ts';
@@ -22,7 +22,7 @@ export interface ArchiveHistoryOptions {
   readonly cache: ChunkCache;
   /** Opens the configured archive, and is called until it succeeds. `undefined` if the node has none. */
   readonly openOwn: (() => Promise<Archive | undefined>) | undefined;
-  /** The earlier archives that the node knows without a request, newest first. The own archive may name others. */
+  /** The earlier archives that the node knows without a request, newest first. Each archive may name others. */
   readonly earlier: readonly EarlierArchive[];
   /** Earlier archives are not used for history whose loss is accepted. */
   readonly lostThrough?: LostThrough;
@@ -33,7 +33,7 @@ export interface ArchiveHistoryOptions {
 }
 
 /** An earlier archive, and its span. */
-export interface EarlierLink extends Pick<Span, 'through'> {
+export interface EarlierLink extends Pick<Span, 'earlier' | 'through'> {
   /** It holds no entry of the history up to this index. */
   readonly floor: number;
   open(): Promise<Archive>;
@@ -47,7 +47,7 @@ interface Span {
   /** `undefined` for the own archive. */
   readonly earlier: EarlierArchive | undefined;
   /** `undefined` for the archives of this cluster. */
-  readonly through: LogBase | undefined;
+  through: LogBase | undefined;
   after: LogBase | undefined;
   reader: PartitionReader | undefined;
 }
@@ -58,6 +58,7 @@ export class ArchiveHistory implements ArchivedHistory {
   readonly #opening: SharedRequests<Span, PartitionReader>;
   /** Newest first, starting with `#own`. `undefined` until the list of earlier archives is known. */
   #spans: readonly Span[] | undefined;
+  #earlier: readonly EarlierArchive[] = [];
   #foreignUntil = Number.NEGATIVE_INFINITY;
   #localBase: LogBase | undefined;
 
@@ -109,7 +110,7 @@ export class ArchiveHistory implements ArchivedHistory {
       let failure: unknown;
       /** The newer archives have been searched after this index. */
       let searched = to;
-      // The spans grow when the own archive is opened.
+      // The spans grow when an archive is opened.
       for (let at = 0, spans = await this.#allSpans(); at < spans.length; at++, spans = await this.#allSpans()) {
         const span = defined(spans[at], 'a span');
         const after = span.after?.index ?? 0;
@@ -141,7 +142,7 @@ export class ArchiveHistory implements ArchivedHistory {
   async earlierLinks(): Promise<EarlierLink[]> {
     await this.#open(this.#own);
     const spans = (await this.#allSpans()).slice(1);
-    return spans.map((span) => ({ floor: this.#floorOf(span), through: span.through, open: async () => (await this.#open(span)).archive }));
+    return spans.map((span) => ({ ...span, floor: this.#floorOf(span), open: async () => (await this.#open(span)).archive }));
   }
 
   /** The recorded start spares a request to an archive that adds nothing, such as the old location of a moved one. */
@@ -196,19 +197,23 @@ export class ArchiveHistory implements ArchivedHistory {
         for (const span of spans) if (span.through === newer) span.after = through;
         cluster = earlier.cluster;
       }
-      spans.push({ earlier, through, after: undefined, reader: undefined });
+      // A read in progress finds the next span by the identity of its current one.
+      const span = this.#spans?.find((known) => known.earlier === earlier) ?? { earlier, reader: undefined };
+      spans.push(Object.assign(span, { through, after: undefined }));
     }
+    this.#earlier = archives;
     this.#spans = spans;
   }
 
-  /** Adds the archives that the own one names, because a node that joined later or was down has not recorded them. */
-  #addEarlier(named: readonly EarlierArchive[]): void {
-    const { cluster, earlier: known } = this.#options;
-    const isOwn = (archive: EarlierArchive): boolean => archive.cluster === cluster;
-    const unknown = named.filter((archive) => isOwn(archive) && !known.some(({ url }) => url === archive.url));
-    const sources = known.every(isOwn) ? named : known;
-    if (this.#spans !== undefined && unknown.length === 0 && sources.every((archive) => isOwn(archive) || known.includes(archive))) return;
-    this.#setEarlier([...unknown, ...known.filter(isOwn), ...sources.filter((archive) => !isOwn(archive))]);
+  /** Adds the archives that an open one names. Neither the record nor a newer archive may have all of them. */
+  #addEarlier(span: Span, { cluster, earlier: named }: ArchiveIdentity): void {
+    const known = this.#earlier;
+    const isSame = (archive: EarlierArchive): boolean => archive.cluster === cluster;
+    const previous = named.filter((archive) => isSame(archive) && !known.some(({ url }) => url === archive.url));
+    const isOldest = (known.at(-1)?.cluster ?? cluster) === cluster;
+    const sources = isOldest ? named.filter((archive) => !isSame(archive)) : [];
+    const at = span.earlier === undefined ? 0 : known.indexOf(span.earlier) + 1;
+    this.#setEarlier([...known.toSpliced(at, 0, ...previous), ...sources]);
   }
 
   async #allSpans(): Promise<readonly Span[]> {
@@ -233,7 +238,7 @@ export class ArchiveHistory implements ArchivedHistory {
     if (span.reader !== undefined) return span.reader;
     return await this.#opening.run(span, async () => {
       span.reader = span.earlier === undefined ? await this.#openOwn() : await this.#openEarlier(span, span.earlier);
-      if (span === this.#own) this.#addEarlier(span.reader.archive.identity.earlier);
+      if (span === this.#own) this.#addEarlier(span, span.reader.archive.identity);
       return span.reader;
     });
   }
@@ -263,6 +268,7 @@ export class ArchiveHistory implements ArchivedHistory {
       });
     }
     const reader = this.#readerOf(span, archive, earlier.cluster);
+    this.#addEarlier(span, archive.identity);
     if (span.through !== undefined) await reader.checkHolds(span.through, { mayStartLater: this.#hasReplica(span) });
     return reader;
   }

@@ -18,8 +18,8 @@ export interface EarlierAuditOptions {
 /** The archives checked so far hold everything after `needed`. */
 interface Cursor {
   readonly needed?: LogBase;
-  /** The chunks up to `to` of the link at this position are yet to be listed. */
-  readonly listing?: { readonly at: number; readonly to: number };
+  /** The chunks up to `to` of this archive are yet to be listed. */
+  readonly listing?: { readonly of: EarlierLink['earlier']; readonly to: number };
 }
 
 export class EarlierAudit {
@@ -44,11 +44,11 @@ export class EarlierAudit {
       });
     // Nodes that joined at different times list the archives of a cluster in different orders, so any may be next.
     let failure: ArchiveError | undefined;
-    for (const [at, link] of isRequired ? links.entries() : []) {
-      if (at !== (this.#cursor.listing?.at ?? at) || needed.index <= link.floor) continue;
+    for (const link of isRequired ? links : []) {
+      if (link.earlier !== (this.#cursor.listing?.of ?? link.earlier) || needed.index <= link.floor) continue;
       // A restored cluster that compacted its log before it had an archive cannot reach its source.
       if (needed.index > (link.through?.index ?? needed.index)) break;
-      const cursor = await this.#check(link, { at, needed }).catch((error: unknown) => {
+      const cursor = await this.#check(link, needed).catch((error: unknown) => {
         if (!(error instanceof ArchiveError)) throw error;
         failure ??= error;
         return undefined;
@@ -65,7 +65,7 @@ export class EarlierAudit {
   }
 
   /** Returns `undefined` if the archive starts after `needed`. */
-  async #check(link: EarlierLink, { at, needed }: { readonly at: number; readonly needed: LogBase }): Promise<Cursor | undefined> {
+  async #check(link: EarlierLink, needed: LogBase): Promise<Cursor | undefined> {
     const { partition, now } = this.#options;
     const archive = await link.open();
     await archive.checkIdentity();
@@ -82,7 +82,7 @@ export class EarlierAudit {
     }
     const from = directoryStartOf(to);
     const missing = (await chunks.missingChunks(from, to)).at(-1);
-    if (missing === undefined && from > 1) return { needed, listing: { at, to: from - 1 } };
+    if (missing === undefined && from > 1) return { needed, listing: { of: link.earlier, to: from - 1 } };
     const start = (await chunks.chunkHead((missing ?? 0) + 1))?.base;
     if (start === undefined) throw lacks(`chunk ${(missing ?? 0) + 1}`);
     // After a missing chunk, the next step fails, and names the last offset that is lost.

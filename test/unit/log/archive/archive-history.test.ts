@@ -278,3 +278,17 @@ test('an earlier archive is refused unless it has the recorded cluster and diges
   await old.remove('archive.json');
   await unavailable(read({}), /no longer an archive/);
 });
+
+for (const [kind, cluster] of Object.entries({ 'an older archive': CLUSTER, 'the source of a restore': OLD })) {
+  test(`${kind} is found even if only the previous archive names it`, async (t) => {
+    const [first, second, own] = [await Site.open(t), await Site.open(t), await Site.open(t)];
+    const entries = chain(uniform(9));
+    const link = ({ store }: Site, index: number) => ({ url: store.url, through: [baseAt(at(entries, index))], restoredOffsets: [0] });
+    await first.fill(entries.slice(0, 3), { size: 3, identity: { cluster, partitions: 1 } });
+    await second.fill(entries.slice(3, 6), { size: 3, identity: { partitions: 1, earlier: [{ ...link(first, 3), cluster }] } });
+    await own.fill(entries.slice(6), { size: 3, identity: { partitions: 1, earlier: [{ ...link(second, 6), cluster: CLUSTER }] } });
+    const { history } = historyOf(own, { openEarlier: ({ url }) => openArchive((url === first.store.url ? first : second).store) });
+    assert.equal(await startIndex(history, baseAt(at(entries, 9))), 0);
+    assert.deepEqual(await readRange(history, { from: 1, to: 9 }), entries);
+  });
+}
