@@ -280,6 +280,7 @@ export class ClientRequests implements PartitionService {
     const { base, bytes, damage, claim } = this.#context.storage;
     const { space, archive } = this.#context;
     const scrubber = this.#partition.running?.scrubber;
+    const archiveStatus = archive?.progress?.status() ?? archive?.sourceStatus?.();
     return {
       firstIndex: base.index + 1,
       logBytes: bytes,
@@ -294,7 +295,7 @@ export class ClientRequests implements PartitionService {
       diverged: this.#partition.comparison.diverged,
       freeBytes: space.freeBytes,
       isFull: space.isFull,
-      ...(archive?.progress && { archive: archive.progress.status() }),
+      ...(archiveStatus && { archive: archiveStatus }),
     };
   }
 

@@ -28,6 +28,8 @@ import {
   withIsoTime,
 } from './restore-plan.ts';
 
+type Options = PlanOptions & { readonly previous?: readonly EarlierArchive[] };
+
 /** The target of each partition, in order. A value of `--to` may end with `@INDEX`. Throws a usage error. */
 export function archiveTargetsOf({ to = [], until }: CutArguments, partitions: number): PartitionTarget[] {
   const values = to.map((text) => {
@@ -40,8 +42,8 @@ export function archiveTargetsOf({ to = [], until }: CutArguments, partitions: n
   return Array.from({ length: partitions }, (_, at) => ({ point: points?.(at + 1), baseIndex: bases.get(at + 1) }));
 }
 
-/** Throws `NOT_IN_BACKUP` if the archive does not reach a target, and `ArchiveError`. */
-export async function archivePlan(archive: Archive, targets: readonly PartitionTarget[], options: PlanOptions): Promise<RestorePlan> {
+/** Throws `NOT_IN_BACKUP` if the archive does not reach a target or a `previous` one, and `ArchiveError`. */
+export async function archivePlan(archive: Archive, targets: readonly PartitionTarget[], options: Options): Promise<RestorePlan> {
   const partitions: PlannedPartition[] = [];
   for (const [at, target] of targets.entries()) {
     const plan = await planPartition(archive, at + 1, { ...target, ...options });
@@ -53,7 +55,7 @@ export async function archivePlan(archive: Archive, targets: readonly PartitionT
   const ends = hasTarget ? partitions.map((partition) => cutEndOf(partition, partition.leftOut)) : [];
   if (targets.some(({ point }) => point?.kind === 'time')) checkKeepsTransactions(ends, archive.url);
   checkCoversTime(history);
-  for (const earlier of linksToReach(archive.identity)) checkCoversEarlier(history, { earlier, targets });
+  for (const earlier of [...linksToReach(archive.identity), ...(options.previous ?? [])]) checkCoversEarlier(history, { earlier, targets });
   return {
     history,
     marks: partitions.map(({ info }) => info),
@@ -73,7 +75,8 @@ function checkCoversEarlier(
     return targets[at]?.point === undefined && end < restored ? [`partition ${partition} ends with offset ${end} of ${restored}`] : [];
   });
   if (short.length === 0) return;
-  const which = earlier.cluster === history.cluster ? 'were committed before it was created' : 'its cluster was restored with';
+  const which =
+    earlier.cluster === history.cluster ? 'were committed before it was created or fully in use' : 'its cluster was restored with';
   throw notInBackup(
     `${history.location} lacks transactions that ${which}: ${short.join(', ')}`,
     `if the cluster still runs, retry when more is archived; or ${restoreEarlierHint(earlier, history)}; or accept what is archived with ${toFlags(toValues(history))}`,

@@ -3,7 +3,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { createArchive } from '../../../log/archive/archive.ts';
+import { createArchive, openArchive } from '../../../log/archive/archive.ts';
 import { saveArchive } from '../../../log/archive/restore/archive-save.ts';
 import { fallbackNote } from '../../../log/archive/restore/partition-plan.ts';
 import { gapsBetween } from '../../../log/backup/generations.ts';
@@ -23,7 +23,7 @@ import { tableText } from '../common/table.ts';
 import { type ArchiveAccess, type ArchiveFlags, accessOf, locationToSave, withStore } from './archive-access.ts';
 import { generationsOf, historyGap } from './backup-generations.ts';
 import { lockDirectory, manifestJson, manifestText, RESUME_NOTE } from './backup-open.ts';
-import { clusterSource } from './backup-source.ts';
+import { awaitsArchive, clusterSource } from './backup-source.ts';
 
 /** Delay before a retry when the responding node has not applied enough entries yet. */
 const PAUSE_MS = 100;
@@ -60,6 +60,11 @@ function saveToArchive(access: ArchiveAccess, cluster: ClusterSource, client: Cl
   const { render, signal } = client;
   return withStore(access, { ...client, isReadOnly: false }, async (store, key) => {
     const source = await withGoals(cluster);
+    if ((await openArchive(store, { key })) === undefined && awaitsArchive(await client.ledger.status({ signal }), store.url)) {
+      const message = `${store.url} is the cluster's archive.url, and only a node can create that archive with its links to earlier history`;
+      const hint = 'nothing was saved; ledgerline status shows why the nodes cannot archive. Correct that, or save to another location';
+      throw new CommandError(message, { exit: EXIT.failed, code: 'STORE', hint });
+    }
     const identity = { cluster: source.cluster, partitions: source.partitions, limits: source.limits, earlier: [] };
     const archive = await createArchive(store, identity, { key });
     const { result: saved, added } = await withReporter(source, client, (onEvent) =>

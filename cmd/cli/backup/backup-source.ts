@@ -61,6 +61,8 @@ export function archiveLinkOf(
     nodesOf(status, partition)
       .flatMap(({ storage }) => storage?.archive ?? [])
       .filter(({ failure }) => failure?.code !== 'OTHER_HISTORY')
+      // Such a report names the source of a restore, on a node without an archive.
+      .filter(({ failure, offset }) => failure?.code !== 'UNRESTORABLE' || offset !== undefined)
       .sort((left, right) => (right.offset ?? -1) - (left.offset ?? -1));
   const url = partitions.flatMap(({ partition }) => reports(partition))[0]?.url;
   if (url === undefined) return undefined;
@@ -70,6 +72,12 @@ export function archiveLinkOf(
       onNote(`partition ${partition}: ${url} is not known to reach the start of the backup yet. ledgerline restore checks it again`);
   }
   return { settings: { url }, earlier: [] };
+}
+
+/** Whether nodes with a compacted log are configured to archive to this URL, and none of them has found it yet. */
+export function awaitsArchive({ partitions }: Statuses<Pick<NodeStatus, 'storage'>>, url: string): boolean {
+  const storages = partitions.flatMap(({ nodes }) => nodes.flatMap(({ storage }) => (storage?.archive?.url === url ? [storage] : [])));
+  return storages.some(({ firstIndex }) => firstIndex > 1) && storages.every(({ archive }) => archive?.offset === undefined);
 }
 
 interface Statuses<Node> {

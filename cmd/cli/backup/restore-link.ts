@@ -1,12 +1,14 @@
 // Resolves the link from a backup to its cluster's archive for a restored node: selects the settings and the key, and
 // checks that the archive reaches the backup. A backup must be restorable while the store is down, so problems are
-// only warnings. The audit of the restored node reports them until they are resolved.
+// only warnings. The audit of the restored node reports them until they are resolved. For a restore from an archive, it
+// reads the ends of the previous archives.
 import { existsSync } from 'node:fs';
-import type { Archive } from '../../../log/archive/archive-types.ts';
+import { checkOwner } from '../../../log/archive/archive.ts';
+import { type Archive, ArchiveError, type EarlierArchive } from '../../../log/archive/archive-types.ts';
+import { locateLink } from '../../../log/archive/locate-link.ts';
 import { ChunkWalk, unlessUnusable } from '../../../log/archive/restore/chunk-walk.ts';
 import { StoreError } from '../../../log/archive/stores/object-store.ts';
 import { type ArchiveUrl, parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
-import { hasAmbientLocation } from '../../../log/archive/stores/s3-settings.ts';
 import { isInherited, mergedLinks } from '../../../log/backup/archive-link.ts';
 import type { BackupManifest, PartitionRange } from '../../../log/backup/manifest.ts';
 import type { BackupSource } from '../../../log/backup/reading.ts';
@@ -14,7 +16,6 @@ import type { ArchiveSource } from '../../../log/identity/archive-source-file.ts
 import type { ServerConfig } from '../../server/server-config.ts';
 import { CommandError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
-import type { Context } from '../common/context.ts';
 import { type ArchiveAccess, type ArchiveFlags, accessOf, effectiveSettings, isConfigured, withArchive } from './archive-access.ts';
 import type { OutputContext } from './backup-open.ts';
 
@@ -40,12 +41,12 @@ export async function resolveLink(
     );
     return undefined;
   }
-  const { url, access } = accessFor(manifest.archive, target);
+  const { url, access, isListed } = accessFor(manifest.archive, target);
   // An inherited link follows its archive to a new URL.
   const earlier = manifest.archive.earlier.map((link) => (link.url === manifest.archive?.settings.url ? { ...link, url: url.url } : link));
   let link: ArchiveSource = { settings: access.settings, keyFile: access.keyFile, earlier };
   try {
-    await checkLocated(access, target, context);
+    if (!isListed) await locateLink(url.url, { source: access.settings, configured: target.config.archive?.settings, env: context.env });
     link = { ...link, settings: await effectiveSettings(access.settings, context.env) };
     await withArchive(access, context, async (archive) => {
       checkCluster(archive, link, manifest);
@@ -60,7 +61,7 @@ export async function resolveLink(
     });
   } catch (error) {
     context.signal.throwIfAborted();
-    if (!(error instanceof CommandError || error instanceof StoreError)) throw error;
+    if (!(error instanceof CommandError || error instanceof StoreError || error instanceof ArchiveError)) throw error;
     const problem = `${rangesText(needed)} without ${url.url}, which is not available: ${error.message.replace(/\.$/, '')}`;
     const isGone = url.kind === 'file' && !existsSync(url.path);
     // A node never writes to an archive that it links to, so a link would prevent the reuse of an empty location.
@@ -79,8 +80,42 @@ export async function resolveLink(
   return link;
 }
 
+/** The previous archives of a cluster that can be read, with their last offsets as `restoredOffsets`. */
+export async function previousArchives(
+  { identity }: Archive,
+  { source, config }: { readonly source: ArchiveAccess; readonly config: ServerConfig },
+  { context, render }: OutputContext,
+): Promise<EarlierArchive[]> {
+  const known = { source: source.settings, configured: config.archive?.settings, env: context.env };
+  const found: EarlierArchive[] = [];
+  for (const link of identity.earlier.filter(({ cluster }) => cluster === identity.cluster)) {
+    const listed = config.history?.archives.find(({ knownAs }) => knownAs === link.url);
+    try {
+      const settings = listed?.settings ?? (await locateLink(link.url, known));
+      const access = { settings, keyFile: listed?.keyFile ?? source.keyFile, isKeyOptional: true };
+      const restoredOffsets = await withArchive(access, context, (previous) => lastOffsets(previous, identity));
+      found.push({ ...link, url: settings.url, restoredOffsets });
+    } catch (error) {
+      if (!(error instanceof CommandError || error instanceof ArchiveError)) throw error;
+      const next = 'To compare it, make it available or name it in history.archives, and restore again into an empty directory';
+      render.note(`WARNING: the previous archive ${link.url} may hold later transactions: ${error.message.replace(/\.$/, '')}. ${next}`);
+    }
+  }
+  return found;
+}
+
+async function lastOffsets(archive: Archive, owner: Archive['identity']): Promise<number[]> {
+  checkOwner(archive, owner);
+  const offsets: number[] = [];
+  for (let partition = 1; partition <= owner.partitions; partition++) {
+    const walk = await ChunkWalk.open(archive, partition);
+    offsets.push(walk.lastNumber === 0 ? 0 : (await walk.chunk(walk.lastNumber)).last.nextOffset - 1);
+  }
+  return offsets;
+}
+
 /** Flags take precedence, followed by `history.archives`, the backup, and the `archive` section. */
-function accessFor(recorded: ArchiveSource, { flags, config }: Target): { readonly url: ArchiveUrl; readonly access: ArchiveAccess } {
+function accessFor(recorded: ArchiveSource, { flags, config }: Target): { url: ArchiveUrl; access: ArchiveAccess; isListed: boolean } {
   const listed = config.history?.archives.find(({ knownAs }) => knownAs === recorded.settings.url);
   const known = listed ?? recorded;
   const url = parseArchiveUrl(known.settings.url);
@@ -88,14 +123,8 @@ function accessFor(recorded: ArchiveSource, { flags, config }: Target): { readon
   const settings = isLocated ? known.settings : { ...known.settings, ...config.archive?.settings };
   // The backup has the path that the key had on another machine.
   const keyFile = known.keyFile !== undefined && existsSync(known.keyFile) ? known.keyFile : (config.archive?.keyFile ?? known.keyFile);
-  return { url, access: { ...accessOf(url, flags, { settings, keyFile }), isKeyOptional: flags.keyFile === undefined } };
-}
-
-/** A URL alone does not name the store, and credentials must not be sent to AWS on a guess. */
-async function checkLocated({ settings }: ArchiveAccess, { config }: Target, { env }: Context): Promise<void> {
-  const isS3 = (url: string | undefined): boolean => url?.startsWith('s3:') === true;
-  if (!isS3(settings.url) || isS3(config.archive?.settings.url) || (settings.endpoint ?? settings.region) !== undefined) return;
-  if (!(await hasAmbientLocation(env))) throw new StoreError('its S3 endpoint or region is not known');
+  const access = { ...accessOf(url, flags, { settings, keyFile }), isKeyOptional: flags.keyFile === undefined };
+  return { url, access, isListed: listed !== undefined };
 }
 
 function checkCluster({ identity }: Archive, link: ArchiveSource, manifest: BackupManifest): void {

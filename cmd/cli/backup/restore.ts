@@ -26,7 +26,7 @@ import { archivePlan, archiveTargetsOf } from './archive-plan.ts';
 import { backupPlan, cutBackup } from './backup-cut.ts';
 import { unevenPartitionsWarning } from './backup-generations.ts';
 import { bytesOf, type OutputContext, openBackup, RESUME_NOTE, withProgress } from './backup-open.ts';
-import { resolveLink } from './restore-link.ts';
+import { previousArchives, resolveLink } from './restore-link.ts';
 import { type CutArguments, type RestorePlan, toFlags } from './restore-plan.ts';
 import { checkTarget, nextStepsText, restoreInto, rootWarning } from './restore-target.ts';
 
@@ -95,8 +95,11 @@ async function restoreFromArchive(url: ArchiveUrl, args: RestoreArguments, outpu
       settings: await effectiveSettings(access.settings, context.env),
       keyFile: archive.isEncrypted ? access.keyFile : undefined,
     };
+    const isToEnd = targets.some(({ point }) => point === undefined);
+    const previous = isToEnd ? await previousArchives(archive, { source: { ...access, settings: source.settings }, config }, output) : [];
     for (;;) {
-      const restore = { config, others, plan: await archivePlan(archive, targets, { damaged, onNote }), archive: source, bytes: undefined };
+      const plan = await archivePlan(archive, targets, { damaged, onNote, previous });
+      const restore = { config, others, plan, archive: source, bytes: undefined };
       try {
         await execute(restore, output);
         return restore;

@@ -3,6 +3,7 @@
 import { stat } from 'node:fs/promises';
 import { openArchive, readKeyFile } from '../../../log/archive/archive.ts';
 import { type Archive, ArchiveError } from '../../../log/archive/archive-types.ts';
+import { locateLink } from '../../../log/archive/locate-link.ts';
 import { AccessDeniedError, StoreError } from '../../../log/archive/stores/object-store.ts';
 import { checkStoreWrites, openStore, parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
 import { readDataDirectory } from '../../../log/data-directory.ts';
@@ -97,8 +98,10 @@ async function ownFinding(
 }
 
 async function earlierFinding(earlier: Earlier, source: Location | undefined, { config, env }: Subject): Promise<Finding> {
-  const { location, cluster, description } = earlier;
-  const { url } = location.settings;
+  const { cluster, description } = earlier;
+  const { url } = earlier.location.settings;
+  const known = { source: source?.settings, configured: config.archive?.settings, env };
+  const location = earlier.location === source ? { ...source, settings: await locateLink(url, known) } : earlier.location;
   const archive = await inspectWithAnyKey(location, [location.keyFile, source?.keyFile, config.archive?.keyFile, undefined], env);
   if (archive !== undefined && archive.identity.cluster === (cluster ?? archive.identity.cluster))
     return ok(`${url} is ${description}${encryptionText(archive)}`);

@@ -7,9 +7,9 @@ import { checkOwner, createArchive, openArchive, readKeyFile } from '../../../lo
 import { fromStore } from '../../../log/archive/archive-errors.ts';
 import { type Archive, ArchiveError, type EarlierArchive } from '../../../log/archive/archive-types.ts';
 import type { KnownArchives, Location } from '../../../log/archive/known-archives.ts';
+import { locateLink } from '../../../log/archive/locate-link.ts';
 import type { ObjectStore, StoreSettings } from '../../../log/archive/stores/object-store.ts';
 import { openStore } from '../../../log/archive/stores/open-store.ts';
-import { hasAmbientLocation } from '../../../log/archive/stores/s3-settings.ts';
 import { NEW_URL } from '../../../log/archive/write/chunk-writer.ts';
 import { hasCode } from '../../../log/format/errors.ts';
 import type { ArchiveAccess, ArchiveSource, RecordedArchive } from '../../../log/identity/archive-source-file.ts';
@@ -124,20 +124,19 @@ export class ArchiveConnections {
 
   /** Only the URL comes from `earlier`, which may have been read from an object. The endpoint never does. */
   openEarlier({ url }: EarlierArchive): Promise<Archive | undefined> {
-    const { source, config, history, previous, env } = this.#options;
-    const access: ArchiveAccess | undefined =
-      history?.archives.find(({ knownAs }) => knownAs === url) ?? previous.find(({ settings }) => settings.url === url);
-    const settings = [source?.settings, config?.settings].find((known) => known?.url.startsWith('s3:'));
-    const keyFiles = [...new Set([...(access === undefined ? [] : [access.keyFile]), source?.keyFile, config?.keyFile, undefined])];
+    const { source, config } = this.#options;
     return shared(this.#archives, url, async () => {
-      if (access !== undefined) return this.#openReadOnly(access.settings, keyFiles);
-      if (!url.startsWith('s3:')) return this.#openReadOnly({ url }, keyFiles);
-      if (settings !== undefined || (await fromStore(hasAmbientLocation(env)))) return this.#openReadOnly({ ...settings, url }, keyFiles);
-      throw new ArchiveError('STORE', {
-        what: `${url} holds earlier history of this cluster, but this node has no S3 endpoint or region for it`,
-        next: 'Add it to history.archives, or set AWS_ENDPOINT_URL_S3 or AWS_REGION in the environment of this node, and restart it.',
-      });
+      const { settings, keyFile } = await this.locate(url);
+      return this.#openReadOnly(settings, [...new Set([keyFile, source?.keyFile, config?.keyFile, undefined])]);
     });
+  }
+
+  /** How an earlier archive is reached. Rejects like `locateLink`. */
+  async locate(url: string): Promise<ArchiveAccess> {
+    const { source, config, history, previous, env } = this.#options;
+    const known = history?.archives.find(({ knownAs }) => knownAs === url) ?? previous.find(({ settings }) => settings.url === url);
+    const fallbacks = { source: source?.settings, configured: config?.settings, env };
+    return known ?? { settings: await locateLink(url, fallbacks), keyFile: source?.keyFile };
   }
 
   /** Aborts the requests in progress. */

@@ -1,12 +1,14 @@
 // Connects the partitions of a node to the archive: an archiver and a history for each, over one cache. serve.ts loads
 // this module only if the node has an archive, or earlier history in one.
-import type { PartitionArchive } from '../../../consensus/ports/archive.ts';
+import type { ArchiveStatus, PartitionArchive } from '../../../consensus/ports/archive.ts';
 import type { PeerRequests } from '../../../consensus/ports/peer-requests.ts';
 import type { NodeService, PartitionService } from '../../../consensus/ports/service.ts';
 import type { Timers } from '../../../consensus/ports/timers.ts';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { SEGMENT_BYTES } from '../../../consensus/vocabulary/limits.ts';
 import type { Genesis, NodeId } from '../../../consensus/vocabulary/types.ts';
+import { acceptLoss, needsEarlierHistory } from '../../../log/archive/accepted-loss.ts';
+import type { ArchiveError } from '../../../log/archive/archive-types.ts';
 import { compactionOf, KnownArchives } from '../../../log/archive/known-archives.ts';
 import { ArchiveHistory } from '../../../log/archive/read/archive-history.ts';
 import { ChunkCache } from '../../../log/archive/read/chunk-cache.ts';
@@ -45,6 +47,8 @@ export class NodeArchive {
   readonly #known: KnownArchives | undefined;
   readonly #archivers = new Map<number, PartitionArchiver>();
   #node: NodeService | undefined;
+  /** Why the source of the restore cannot be located. */
+  #sourceFailure: ArchiveError | undefined;
 
   constructor(options: NodeArchiveOptions) {
     const { config, directory, genesis, timers, env } = options;
@@ -86,11 +90,13 @@ export class NodeArchive {
       lostThrough: config.history?.lostThrough[partition],
       openEarlier: (earlier) => this.#connections.openEarlier(earlier),
     });
-    return { history, progress: own && this.#createArchiver(partition, own, history) };
+    return { history, progress: own && this.#createArchiver(partition, own, history), sourceStatus: () => this.#sourceStatus(partition) };
   };
 
   start(node: NodeService): void {
     this.#node = node;
+    const source = this.#options.directory.archiveSource;
+    if (source !== undefined) this.#connections.locate(source.settings.url).catch((error: ArchiveError) => (this.#sourceFailure = error));
     for (const [partition, archiver] of this.#archivers) archiver.start(defined(node.partition(partition), 'a partition of the node'));
   }
 
@@ -100,6 +106,16 @@ export class NodeArchive {
     await Promise.all(archivers.map((archiver) => archiver.flush(FLUSH_MS)));
     await Promise.all(archivers.map((archiver) => archiver.close()));
     await this.#connections.close();
+  }
+
+  #sourceStatus(partition: number): ArchiveStatus | undefined {
+    const { config, directory } = this.#options;
+    const [error, link] = [this.#sourceFailure, directory.archiveSource?.earlier[0]];
+    const through = link?.through[partition - 1];
+    if (!error || !link || !through || !needsEarlierHistory(through, config.history?.lostThrough[partition])) return undefined;
+    const failure = { code: 'UNRESTORABLE', message: `${error.message}. ${error.next} ${acceptLoss(partition, through)}` } as const;
+    const unknown = { offset: undefined, restorableOffset: undefined, snapshotOffset: undefined };
+    return { url: link.url, ...unknown, lagMs: 0, failure, failures: 0, uploadedBytes: 0 };
   }
 
   #createArchiver(partition: number, own: ArchiveConfig, history: ArchiveHistory): PartitionArchiver {

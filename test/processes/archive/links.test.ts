@@ -1,11 +1,14 @@
 // A cluster changes its archive from A to B, and is then recovered in every way. Each result must read and reverse a
 // payment that only A has. The archives are encrypted directories.
 import assert from 'node:assert/strict';
-import { readFile, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { appendFile, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { DevCluster, type DevClusterOptions } from '../../../cmd/testkit/dev-cluster.ts';
+import { nodeDisk } from '../../../log/disk/node-disk.ts';
+import { ARCHIVE_SOURCE_FILE, readArchiveSource, writeArchiveSource } from '../../../log/identity/archive-source-file.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { type CleanupScope, Cleanups, command, commandInProcess, MAIN, temporaryDirectory } from '../../support/processes.ts';
 import { releasedVersion } from '../../support/released.ts';
@@ -15,6 +18,12 @@ import { startNodes } from './site.ts';
 
 const LIMIT_BYTES = 2 * MiB;
 const storage = { retention: { bytes: '2MiB' } };
+
+const WITHOUT_AWS = {
+  ...Object.fromEntries(Object.keys(process.env).flatMap((name) => (name.startsWith('AWS_') ? [[name, '']] : []))),
+  AWS_CONFIG_FILE: '/dev/null',
+  AWS_SHARED_CREDENTIALS_FILE: '/dev/null',
+};
 
 const cleanups = new Cleanups();
 let directory: string;
@@ -94,6 +103,37 @@ describe('a cluster whose archive.url has changed', () => {
     await cluster.stop();
     await succeeds(['backup', 'save', pathOf('left-again'), '--from-data', cluster.dataDirectory('n1')]);
     await recover(context, 'from-data-again', { words: [pathOf('left-again')], kept });
+  });
+
+  test('leaves the creation of its archive, which must have the links, to the nodes', async (context) => {
+    await rename(pathOf('B'), pathOf('B-unmounted'));
+    context.after(async () => {
+      await original.stop();
+      await rm(pathOf('B'), { recursive: true, force: true });
+      await rename(pathOf('B-unmounted'), pathOf('B'));
+    });
+    await startNodes(context, original);
+    const { code, err } = await commandInProcess(['backup', 'save', urlOf('B'), '--key-file', pathOf('key')], { url: original.url });
+    assert.deepEqual([code, /only a node can create/.test(err), existsSync(pathOf('B/archive.json'))], [1, true, false], err);
+  });
+
+  test('is restored without the location of its archive, and fails status --check until the loss is accepted', async (context) => {
+    const cluster = await prepare(context, 'not-located', { env: WITHOUT_AWS });
+    await succeeds(['restore', pathOf('online'), '--key-file', pathOf('key'), '--config', cluster.configFile('n1')]);
+    // An online backup has only the URL. The node has no S3 credentials, so it cannot send a request.
+    const data = cluster.dataDirectory('n1');
+    const { earlier = [] } = (await readArchiveSource(nodeDisk(), data, new Set([ARCHIVE_SOURCE_FILE]))) ?? {};
+    const url = 's3://bucket/old';
+    await writeArchiveSource(nodeDisk(), data, { settings: { url }, earlier: earlier.slice(0, 1).map((link) => ({ ...link, url })) });
+    const check = async () => {
+      await startNodes(context, cluster);
+      const result = await commandInProcess(['status', '--check'], { url: cluster.url });
+      await cluster.stop();
+      return [result.code, /no S3 endpoint or region.*history\.archives/.test(result.out + result.err)];
+    };
+    assert.deepEqual(await check(), [1, true]);
+    await appendFile(cluster.configFile('n1'), '\nhistory: { lostThrough: { 1: 1000000 } }\n');
+    assert.deepEqual(await check(), [0, false]);
   });
 
   test('is rolled back to 0.2.0, which reads both archives and verifies the backup', {

@@ -80,3 +80,10 @@ test('an earlier S3 archive is never requested from a default endpoint', async (
   await assert.rejects(open({}), { code: 'STORE', message: /no S3 endpoint or region/, next: /AWS_ENDPOINT_URL_S3/ });
   await assert.rejects(open({ AWS_ENDPOINT_URL_S3: 'http://127.0.0.1:1' }), { code: 'STORE', message: /no S3 credentials/ });
 });
+
+test('a source that a backup names only by its URL is not requested from a default endpoint', async (t) => {
+  const { connect } = await site(t);
+  const earlier = { ...EARLIER, url: 's3://bucket/first' };
+  const connections = connect({ source: { settings: { url: earlier.url }, earlier: [earlier] } });
+  await assert.rejects(connections.openEarlier(earlier), { message: /no S3 endpoint or region/, next: /history\.archives/ });
+});

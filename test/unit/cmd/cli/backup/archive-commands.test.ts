@@ -233,3 +233,28 @@ test('verify reports a partition that has lost all its chunks', async (context) 
     assert.deepEqual([code, out.includes(`${chunkName(1)} is missing`)], [6, true], out);
   }
 });
+
+test('a restore does not end before a previous archive, whatever its link records', async (context) => {
+  const previous = await regularArchive(context, { entries: 2 });
+  const earlier = [{ url: previous.archive.url, cluster: CLUSTER, through: [emptyBase()], restoredOffsets: [0] }];
+  const saved = await regularArchive(context, { entries: 1, earlier });
+  assert.match((await restore(saved)).err, /NOT_IN_BACKUP.*offset 2 of 4.*restore from the previous archive.*--to 1:2@0/s);
+  assert.deepEqual((await restore(saved, ['--to', '1:2@0'])).json?.to, ['1:2@0']);
+  commit(saved.cluster, { count: 2, second: 2 });
+  await saved.save();
+  const { json, err } = await restore(saved);
+  assert.deepEqual([json?.to, /WARNING/.test(err)], [['1:4@0'], false]);
+});
+
+test('a restore warns about a previous archive that it cannot compare, unless it has a target', async (context) => {
+  for (const [url, why] of [
+    ['file:///nonexistent/previous', /does not exist/],
+    ['s3://bucket/previous', /no S3 endpoint or region/],
+  ] as const) {
+    const earlier = [{ url, cluster: CLUSTER, through: [emptyBase()], restoredOffsets: [0] }];
+    const saved = await regularArchive(context, { entries: 1, earlier });
+    const { code, err } = await restore(saved);
+    assert.deepEqual([code, /WARNING: .* may hold later transactions/.test(err), why.test(err)], [0, true, true], err);
+    assert.doesNotMatch((await restore(saved, ['--to', '2'])).err, /WARNING/);
+  }
+});

@@ -185,3 +185,11 @@ test('a debug bundle contains neither credentials nor the key, even if the key w
     for (const secret of [key, 'planted']) assert.ok(!text.includes(secret), `${secret} is not in the bundle`);
   }
 });
+
+test('a source without a known S3 endpoint or region is reported as not located', async (context) => {
+  const { data, check, bootstrap } = await nodeIn(context);
+  const url = 's3://bucket/first';
+  await bootstrap();
+  await writeArchiveSource(nodeDisk(), data, { settings: { url }, earlier: [{ url, cluster: OTHER, through: [], restoredOffsets: [] }] });
+  assert.match(await check(undefined), /^FAIL .*no S3 endpoint or region/);
+});
