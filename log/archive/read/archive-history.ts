@@ -209,7 +209,8 @@ export class ArchiveHistory implements ArchivedHistory {
   #addEarlier(span: Span, { cluster, earlier: named }: ArchiveIdentity): void {
     const known = this.#earlier;
     const isSame = (archive: EarlierArchive): boolean => archive.cluster === cluster;
-    const previous = named.filter((archive) => isSame(archive) && !known.some(({ url }) => url === archive.url));
+    // The cluster is compared too, because an entry of `history.archives` is assumed to be of the local one.
+    const previous = named.filter((archive) => isSame(archive) && !known.some((one) => isSame(one) && one.url === archive.url));
     const isOldest = (known.at(-1)?.cluster ?? cluster) === cluster;
     const sources = isOldest ? named.filter((archive) => !isSame(archive)) : [];
     const at = span.earlier === undefined ? 0 : known.indexOf(span.earlier) + 1;

@@ -292,3 +292,22 @@ for (const [kind, cluster] of Object.entries({ 'an older archive': CLUSTER, 'the
     assert.deepEqual(await readRange(history, { from: 1, to: 9 }), entries);
   });
 }
+
+test("the previous archive of a restore's source is read even if history.archives lists it", async (t) => {
+  const [first, source, own] = [await Site.open(t), await Site.open(t), await Site.open(t)];
+  const entries = chain(uniform(9));
+  const link = ({ store }: Site, index: number) => ({
+    url: store.url,
+    cluster: OLD,
+    through: [baseAt(at(entries, index))],
+    restoredOffsets: [0],
+  });
+  await first.fill(entries.slice(0, 3), { size: 3, identity: { cluster: OLD, partitions: 1 } });
+  await source.fill(entries.slice(3, 6), { size: 3, identity: { cluster: OLD, partitions: 1, earlier: [link(first, 3)] } });
+  await own.fill(entries.slice(6), { size: 3, identity: { partitions: 1 } });
+  // A listed archive that the record does not name is taken for one of this cluster.
+  const earlier = [{ url: first.store.url, cluster: CLUSTER, through: [], restoredOffsets: [] }, link(source, 6)];
+  const { history } = historyOf(own, { earlier, openEarlier: ({ url }) => openArchive((url === first.store.url ? first : source).store) });
+  assert.equal(await startIndex(history, baseAt(at(entries, 9))), 0);
+  assert.deepEqual(await readRange(history, { from: 1, to: 9 }), entries);
+});
