@@ -74,10 +74,11 @@ export function archiveLinkOf(
   return { settings: { url }, earlier: [] };
 }
 
-/** Whether nodes with a compacted log are configured to archive to this URL, and none of them has found it yet. */
-export function awaitsArchive({ partitions }: Statuses<Pick<NodeStatus, 'storage'>>, url: string): boolean {
-  const storages = partitions.flatMap(({ nodes }) => nodes.flatMap(({ storage }) => (storage?.archive?.url === url ? [storage] : [])));
-  return storages.some(({ firstIndex }) => firstIndex > 1) && storages.every(({ archive }) => archive?.offset === undefined);
+/** Whether nodes are configured to archive to this URL, none has found it yet, and none has the whole of some log. */
+export function awaitsArchive({ partitions }: Statuses<Pick<NodeStatus, 'id' | 'role' | 'last' | 'storage'>>, url: string): boolean {
+  const reports = partitions.flatMap(({ nodes }) => nodes.flatMap(({ storage }) => (storage?.archive?.url === url ? storage.archive : [])));
+  const isCompacted = partitions.some(({ nodes }) => localLogsOf(nodes).firstIndex > 1);
+  return isCompacted && reports.length > 0 && reports.every(({ offset }) => offset === undefined);
 }
 
 interface Statuses<Node> {

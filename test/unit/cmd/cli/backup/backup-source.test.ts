@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ArchiveStatus, NodeStatus, StorageStatus } from '@ledgerline/client';
-import { archiveLinkOf, localLogsOf } from '../../../../../cmd/cli/backup/backup-source.ts';
+import { archiveLinkOf, awaitsArchive, localLogsOf } from '../../../../../cmd/cli/backup/backup-source.ts';
 import { emptyBase } from '../../../../../log/format/log-end.ts';
 import { HEALTHY_STORAGE } from '../../../../support/storage-status.ts';
 
@@ -42,4 +42,13 @@ test('a backup links to the archive that is furthest ahead, and notes if it does
   assert.deepEqual(linkOf({ url: 's3://new', offset: 9 }), ['s3://new', 1]);
   assert.deepEqual(linkOf({ url: 's3://foreign', failure: { code: 'OTHER_HISTORY', message: '' } }), [undefined, 0]);
   assert.deepEqual(linkOf(), [undefined, 0]);
+});
+
+test('a save may create the configured archive while a node has the whole log', () => {
+  const archive = { url: 's3://new' } as ArchiveStatus;
+  const awaitsWith = (firstIndex: number) => {
+    const nodes = [node('n1', 'leader', 200, { archive, firstIndex }), node('n2', 'follower', 200, { archive, firstIndex: 101 })];
+    return awaitsArchive({ partitions: [{ partition: 1, nodes }] }, archive.url);
+  };
+  assert.deepEqual([1, 2].map(awaitsWith), [false, true]);
 });
