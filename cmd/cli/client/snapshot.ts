@@ -26,6 +26,7 @@ export async function runNow(args: SnapshotArguments, context: Context): Promise
       () => 'the nodes may still take the snapshot: check with `ledgerline snapshot list`',
       () => client.ledger.snapshots({ partition }).take({ signal: client.signal }),
     );
+    client.writes.clear();
     const nodes = await waitFor(client, { partition, index });
     const document = { partition, index, nodes: nodes.map(({ node, snapshot }) => ({ node, snapshot: snapshotJson(snapshot) })) };
     client.render.document(document, () => snapshotTable(nodes.flatMap(({ node, snapshot }) => rowsOf(node, snapshot && [snapshot]))));

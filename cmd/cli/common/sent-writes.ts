@@ -35,6 +35,11 @@ export class SentWrites {
     }
   }
 
+  /** Call this when the cluster has accepted an administrative change, and the command only waits for its effect. */
+  clear(): void {
+    this.#nextStep = undefined;
+  }
+
   /** The error to report for a command that `error` has stopped. */
   failure(error: unknown): unknown {
     if (this.#nextStep === undefined || isResult(error)) return error;

@@ -87,6 +87,7 @@ async function runChange(args: ChangeArguments, context: Context, change: Member
       () => 'the change may have been accepted: check with `ledgerline members list`, or run the same command again',
       () => client.ledger.changeMembers(change, { signal: client.signal, deadlineMs }),
     );
+    client.writes.clear();
     return finish(waiting, result, { wait: args.wait, gone });
   });
 }

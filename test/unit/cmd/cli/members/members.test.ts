@@ -2,8 +2,9 @@
 // combined.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ClusterMembers, PartitionMembers } from '@ledgerline/client';
+import { type ClusterMembers, Ledgerline, type PartitionMembers } from '@ledgerline/client';
 import { runStatus, statusText } from '../../../../../cmd/cli/client/status.ts';
+import { runCommandLine } from '../../../../../cmd/cli/command-line.ts';
 import { runAdd, runList, runPromote, runRemove, runReplace } from '../../../../../cmd/cli/members/members.ts';
 import { memberLines, membersText, slowestText, stragglerText } from '../../../../../cmd/cli/members/members-text.ts';
 import { describeError } from '../../../../../cmd/shared/exit.ts';
@@ -64,6 +65,20 @@ test('a change waits for lagging partitions, and lists them on timeout', async (
   const running = host.run(runAdd, N4);
   setTimeout(() => node.converge(), 300);
   assert.deepEqual([(await running).code, (await running).out.split('\n')[0]], [0, 'nothing to change: voters n1; learners n4']);
+});
+
+test('an interrupted wait for an accepted change exits with 130', async (t) => {
+  const host = await hostOf(t);
+  host.world.node.convergesAtOnce = false;
+  const interrupt = new AbortController();
+  const { changeMembers } = Ledgerline.prototype;
+  t.mock.method(Ledgerline.prototype, 'changeMembers', function (this: Ledgerline, ...args: Parameters<typeof changeMembers>) {
+    return changeMembers.apply(this, args).finally(() => interrupt.abort());
+  });
+  const streams = { out: () => undefined, err: () => undefined };
+  const env = { LEDGERLINE_URL: `ledgerline://127.0.0.1:${host.world.server.port}`, XDG_CONFIG_HOME: '/nonexistent' };
+  const args = ['members', 'add', 'n4', '--peer', 'n4:1', '--client', 'n4:2'];
+  assert.equal(await runCommandLine(args, { env, streams, signal: interrupt.signal, isTerminal: false }), 130);
 });
 
 test('--no-wait does not wait', async (t) => {
