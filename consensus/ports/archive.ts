@@ -92,6 +92,6 @@ export interface PartitionArchive {
   readonly history: ArchivedHistory;
   /** `undefined` if this node only reads the archive from which its cluster was restored. */
   readonly progress: ArchiveProgress | undefined;
-  /** The status of such a node, which has one only if no setting locates that archive. */
+  /** The status of such a node, which has one only while the audit of that archive fails. */
   sourceStatus?(): ArchiveStatus | undefined;
 }

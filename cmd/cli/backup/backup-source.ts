@@ -6,6 +6,7 @@ import { type ClusterSource, CompactedError, type SaveGoal } from '../../../log/
 import type { LocalLogs, NewestSnapshot } from '../../../log/backup/starting-snapshot.ts';
 import type { ArchiveSource } from '../../../log/identity/archive-source-file.ts';
 import { CommandError, EXIT } from '../../shared/exit.ts';
+import { isOfSource } from '../../shared/status/archive-status.ts';
 import type { ClientContext } from '../common/context.ts';
 
 /** The polling interval for a requested snapshot. */
@@ -61,8 +62,7 @@ export function archiveLinkOf(
     nodesOf(status, partition)
       .flatMap(({ storage }) => storage?.archive ?? [])
       .filter(({ failure }) => failure?.code !== 'OTHER_HISTORY')
-      // Such a report names the source of a restore, on a node without an archive.
-      .filter(({ failure, offset }) => failure?.code !== 'UNRESTORABLE' || offset !== undefined)
+      .filter((report) => !isOfSource(report))
       .sort((left, right) => (right.offset ?? -1) - (left.offset ?? -1));
   const url = partitions.flatMap(({ partition }) => reports(partition))[0]?.url;
   if (url === undefined) return undefined;

@@ -126,13 +126,13 @@ export class ArchiveConnections {
   openEarlier({ url }: EarlierArchive): Promise<Archive | undefined> {
     const { source, config } = this.#options;
     return shared(this.#archives, url, async () => {
-      const { settings, keyFile } = await this.locate(url);
+      const { settings, keyFile } = await this.#locate(url);
       return this.#openReadOnly(settings, [...new Set([keyFile, source?.keyFile, config?.keyFile, undefined])]);
     });
   }
 
   /** How an earlier archive is reached. Rejects like `locateLink`. */
-  async locate(url: string): Promise<ArchiveAccess> {
+  async #locate(url: string): Promise<ArchiveAccess> {
     const { source, config, history, previous, env } = this.#options;
     const known = history?.archives.find(({ knownAs }) => knownAs === url) ?? previous.find(({ settings }) => settings.url === url);
     const fallbacks = { source: source?.settings, configured: config?.settings, env };

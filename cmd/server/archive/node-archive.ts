@@ -1,20 +1,20 @@
 // Connects the partitions of a node to the archive: an archiver and a history for each, over one cache. serve.ts loads
 // this module only if the node has an archive, or earlier history in one.
-import type { ArchiveStatus, PartitionArchive } from '../../../consensus/ports/archive.ts';
+import type { PartitionArchive } from '../../../consensus/ports/archive.ts';
 import type { PeerRequests } from '../../../consensus/ports/peer-requests.ts';
 import type { NodeService, PartitionService } from '../../../consensus/ports/service.ts';
 import type { Timers } from '../../../consensus/ports/timers.ts';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { SEGMENT_BYTES } from '../../../consensus/vocabulary/limits.ts';
 import type { Genesis, NodeId } from '../../../consensus/vocabulary/types.ts';
-import { acceptLoss, needsEarlierHistory } from '../../../log/archive/accepted-loss.ts';
-import type { ArchiveError } from '../../../log/archive/archive-types.ts';
 import { compactionOf, KnownArchives } from '../../../log/archive/known-archives.ts';
 import { ArchiveHistory } from '../../../log/archive/read/archive-history.ts';
 import { ChunkCache } from '../../../log/archive/read/chunk-cache.ts';
 import type { ArchiverEvent } from '../../../log/archive/write/archiver-parts.ts';
+import { EarlierAudit } from '../../../log/archive/write/earlier-audit.ts';
 import { PartitionArchiver } from '../../../log/archive/write/partition-archiver.ts';
 import { openSnapshotFile } from '../../../log/archive/write/snapshot-file.ts';
+import { SourceAudit } from '../../../log/archive/write/source-audit.ts';
 import { type DataDirectory, partitionName } from '../../../log/data-directory.ts';
 import { nodeDisk } from '../../../log/disk/node-disk.ts';
 import { ARCHIVE_CACHE_BYTES, type ArchiveConfig, type HistoryConfig } from './archive-config.ts';
@@ -46,9 +46,9 @@ export class NodeArchive {
   /** `undefined` without an `archive` section. */
   readonly #known: KnownArchives | undefined;
   readonly #archivers = new Map<number, PartitionArchiver>();
+  /** Without an `archive` section, these take the place of the archivers. */
+  readonly #sourceAudits = new Map<number, SourceAudit>();
   #node: NodeService | undefined;
-  /** Why the source of the restore cannot be located. */
-  #sourceFailure: ArchiveError | undefined;
 
   constructor(options: NodeArchiveOptions) {
     const { config, directory, genesis, timers, env } = options;
@@ -90,32 +90,36 @@ export class NodeArchive {
       lostThrough: config.history?.lostThrough[partition],
       openEarlier: (earlier) => this.#connections.openEarlier(earlier),
     });
-    return { history, progress: own && this.#createArchiver(partition, own, history), sourceStatus: () => this.#sourceStatus(partition) };
+    if (own !== undefined) return { history, progress: this.#createArchiver(partition, own, history) };
+    const audit = this.#createSourceAudit(partition, history);
+    return { history, progress: undefined, sourceStatus: () => audit?.status() };
   };
 
   start(node: NodeService): void {
     this.#node = node;
-    const source = this.#options.directory.archiveSource;
-    if (source !== undefined) this.#connections.locate(source.settings.url).catch((error: ArchiveError) => (this.#sourceFailure = error));
-    for (const [partition, archiver] of this.#archivers) archiver.start(defined(node.partition(partition), 'a partition of the node'));
+    const serviceOf = (partition: number): PartitionService => defined(node.partition(partition), 'a partition of the node');
+    for (const [partition, archiver] of this.#archivers) archiver.start(serviceOf(partition));
+    for (const [partition, audit] of this.#sourceAudits) audit.start(() => serviceOf(partition).logBase());
   }
 
   /** Uploads what is not archived yet, for a bounded time, and then closes the stores. The node must still be open. */
   async close(): Promise<void> {
+    for (const audit of this.#sourceAudits.values()) audit.close();
     const archivers = [...this.#archivers.values()];
     await Promise.all(archivers.map((archiver) => archiver.flush(FLUSH_MS)));
     await Promise.all(archivers.map((archiver) => archiver.close()));
     await this.#connections.close();
   }
 
-  #sourceStatus(partition: number): ArchiveStatus | undefined {
-    const { config, directory } = this.#options;
-    const [error, link] = [this.#sourceFailure, directory.archiveSource?.earlier[0]];
-    const through = link?.through[partition - 1];
-    if (!error || !link || !through || !needsEarlierHistory(through, config.history?.lostThrough[partition])) return undefined;
-    const failure = { code: 'UNRESTORABLE', message: `${error.message}. ${error.next} ${acceptLoss(partition, through)}` } as const;
-    const unknown = { offset: undefined, restorableOffset: undefined, snapshotOffset: undefined };
-    return { url: link.url, ...unknown, lagMs: 0, failure, failures: 0, uploadedBytes: 0 };
+  #createSourceAudit(partition: number, history: ArchiveHistory): SourceAudit | undefined {
+    const { config, directory, timers } = this.#options;
+    const url = directory.archiveSource?.settings.url;
+    if (url === undefined) return undefined;
+    const lostThrough = config.history?.lostThrough[partition];
+    const earlier = new EarlierAudit({ partition, history, now: () => timers.monotonic(), recordedStart: () => undefined, lostThrough });
+    const audit = new SourceAudit({ url, earlier, timers, onFailed: (error) => this.#log({ kind: 'failed', error }, { partition, url }) });
+    this.#sourceAudits.set(partition, audit);
+    return audit;
   }
 
   #createArchiver(partition: number, own: ArchiveConfig, history: ArchiveHistory): PartitionArchiver {

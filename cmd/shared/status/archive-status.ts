@@ -92,9 +92,16 @@ function lags({ partitions }: ClusterStatus): string[] {
   return [`the archive lags by ${timeAmount(Math.max(...lagsMs))}${where}, and ${risk}: check the store and the bandwidth to it`];
 }
 
+/** Whether the report comes from a restored node without an archive, and names the source of the restore. */
+export function isOfSource({ failure, offset }: ArchiveStatus): boolean {
+  return failure?.code === 'UNRESTORABLE' && offset === undefined;
+}
+
 function omissions({ partitions }: ClusterStatus): string[] {
   const reachable = partitions.flatMap(({ nodes }) => nodes).filter(({ storage }) => storage !== undefined);
-  const archiving = new Set(reachable.filter(({ storage }) => storage?.archive !== undefined).map(({ id }) => id));
+  const archiving = new Set(
+    reachable.filter(({ storage }) => storage?.archive !== undefined && !isOfSource(storage.archive)).map(({ id }) => id),
+  );
   const others = [...new Set(reachable.map(({ id }) => id))].filter((id) => !archiving.has(id));
   if (archiving.size === 0 || others.length === 0) return [];
   const next = "copy the other nodes' `archive` section into the configuration, and restart";

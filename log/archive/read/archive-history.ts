@@ -140,7 +140,7 @@ export class ArchiveHistory implements ArchivedHistory {
 
   /** The archives before the own one, newest first. Rejects with `ArchiveError`. */
   async earlierLinks(): Promise<EarlierLink[]> {
-    await this.#open(this.#own);
+    if (this.#options.openOwn !== undefined) await this.#open(this.#own);
     const spans = (await this.#allSpans()).slice(1);
     return spans.map((span) => ({ ...span, floor: this.#floorOf(span), open: async () => (await this.#open(span)).archive }));
   }

@@ -10,7 +10,7 @@ import { DevCluster, type DevClusterOptions } from '../../../cmd/testkit/dev-clu
 import { nodeDisk } from '../../../log/disk/node-disk.ts';
 import { ARCHIVE_SOURCE_FILE, readArchiveSource, writeArchiveSource } from '../../../log/identity/archive-source-file.ts';
 import { needs } from '../../support/prerequisites.ts';
-import { type CleanupScope, Cleanups, command, commandInProcess, MAIN, temporaryDirectory } from '../../support/processes.ts';
+import { type CleanupScope, Cleanups, command, commandInProcess, MAIN, temporaryDirectory, until } from '../../support/processes.ts';
 import { releasedVersion } from '../../support/released.ts';
 import { Payments } from './payments.ts';
 import { displace, MiB, untilArchived, untilEveryNode } from './progress.ts';
@@ -125,15 +125,31 @@ describe('a cluster whose archive.url has changed', () => {
     const { earlier = [] } = (await readArchiveSource(nodeDisk(), data, new Set([ARCHIVE_SOURCE_FILE]))) ?? {};
     const url = 's3://bucket/old';
     await writeArchiveSource(nodeDisk(), data, { settings: { url }, earlier: earlier.slice(0, 1).map((link) => ({ ...link, url })) });
-    const check = async () => {
-      await startNodes(context, cluster);
-      const result = await commandInProcess(['status', '--check'], { url: cluster.url });
-      await cluster.stop();
-      return [result.code, /no S3 endpoint or region.*history\.archives/.test(result.out + result.err)];
-    };
-    assert.deepEqual(await check(), [1, true]);
+    const check = () => commandInProcess(['status', '--check'], { url: cluster.url });
+    const ledger = await startNodes(context, cluster);
+    await untilEveryNode(ledger, 'the audit fails', ({ archive }) => archive?.failure !== undefined);
+    const { code, out, err } = await check();
+    assert.deepEqual([code, /no S3 endpoint or region.*history\.archives/.test(out + err)], [1, true]);
+    await cluster.stop();
     await appendFile(cluster.configFile('n1'), '\nhistory: { lostThrough: { 1: 1000000 } }\n');
-    assert.deepEqual(await check(), [0, false]);
+    await startNodes(context, cluster);
+    assert.equal((await check()).code, 0);
+  });
+
+  test('is restored without an archive of its own, and fails status --check while an earlier archive is missing', async (context) => {
+    const cluster = await prepare(context, 'source-missing');
+    await succeeds(['restore', urlOf('B'), '--key-file', pathOf('key'), '--config', cluster.configFile('n1')]);
+    const check = () => commandInProcess(['status', '--check'], { url: cluster.url });
+    await rename(pathOf('A'), pathOf('A-unmounted'));
+    try {
+      await startNodes(context, cluster);
+      await until('the check fails', async () => (await check()).code === 1);
+      const { out, err } = await check();
+      assert.match(out + err, /the history of partition 1 up to offset \d+ is not available/);
+    } finally {
+      await rename(pathOf('A-unmounted'), pathOf('A'));
+    }
+    await until('the archive is found again', async () => (await check()).code === 0);
   });
 
   test('is rolled back to 0.2.0, which reads both archives and verifies the backup', {
