@@ -53,6 +53,9 @@ const LONG = [
   'checking/crash-states/crash-states.test.ts',
   'simulation/simulation.test.ts',
   'planted-bugs/bank.test.ts',
+  // These start the groups that mostly wait, which should run beside the busy ones.
+  'unit/rpc/tls/chains.test.ts',
+  'unit/cmd/cli/backup/from-data-archive.test.ts',
   'processes/e2e/package.test.ts',
   'processes/archive/site-loss.test.ts',
   'processes/e2e/operating.test.ts',
