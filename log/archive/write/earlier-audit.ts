@@ -25,6 +25,8 @@ interface Cursor {
 export class EarlierAudit {
   readonly #options: EarlierAuditOptions;
   #cursor: Cursor = {};
+  /** The index at which the current pass began. */
+  #startIndex = 0;
 
   constructor(options: EarlierAuditOptions) {
     this.#options = options;
@@ -33,6 +35,9 @@ export class EarlierAudit {
   /** Returns whether a pass is complete. Rejects with `UNRESTORABLE`, and then repeats the step at the next call. */
   async step(start: LogBase): Promise<boolean> {
     const { partition, history, recordedStart, lostThrough } = this.#options;
+    // Without an archive of its own, a node passes the base of its log, which a compaction moves.
+    if (start.index !== this.#startIndex) this.#cursor = {};
+    this.#startIndex = start.index;
     const needed = this.#cursor.needed ?? start;
     const isRequired = needsEarlierHistory(needed, lostThrough);
     const links = await history.earlierLinks();

@@ -8,6 +8,7 @@ import type { EarlierArchive } from '../../../../log/archive/archive-types.ts';
 import { ArchiveHistory, type ArchiveHistoryOptions } from '../../../../log/archive/read/archive-history.ts';
 import { ChunkCache } from '../../../../log/archive/read/chunk-cache.ts';
 import { findChunk } from '../../../../log/archive/read/find-chunk.ts';
+import { EarlierAudit } from '../../../../log/archive/write/earlier-audit.ts';
 import { emptyBase } from '../../../../log/format/log-end.ts';
 import { baseAt } from '../../../support/log-fixture.ts';
 import { runsOf } from '../../../support/property-runs.ts';
@@ -310,4 +311,21 @@ test("the previous archive of a restore's source is read even if history.archive
   const { history } = historyOf(own, { earlier, openEarlier: ({ url }) => openArchive((url === first.store.url ? first : source).store) });
   assert.equal(await startIndex(history, baseAt(at(entries, 9))), 0);
   assert.deepEqual(await readRange(history, { from: 1, to: 9 }), entries);
+});
+
+test('the audit of a source stops failing once the log is compacted beyond the restore', async (t) => {
+  const source = await Site.open(t);
+  const entries = chain(uniform(9));
+  const base = (index: number) => baseAt(at(entries, index));
+  const link = (url: string, index: number) => ({ url, cluster: OLD, through: [base(index)], restoredOffsets: [0] });
+  await source.fill(entries.slice(3, 6), { size: 3, identity: { cluster: OLD, partitions: 1, earlier: [link('file:///lost', 3)] } });
+  const { history } = historyOf(source, {
+    openOwn: undefined,
+    earlier: [link(source.store.url, 6)],
+    openEarlier: async ({ url }) => (url === source.store.url ? openArchive(source.store) : undefined),
+  });
+  const audit = new EarlierAudit({ partition: 1, history, now: () => 0, recordedStart: () => undefined, lostThrough: undefined });
+  assert.equal(await audit.step(base(6)), false);
+  await assert.rejects(audit.step(base(6)), { code: 'UNRESTORABLE' });
+  assert.equal(await audit.step(base(9)), true);
 });
