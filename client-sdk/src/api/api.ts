@@ -228,7 +228,10 @@ export interface StorageStatus {
   readonly freeBytes: number;
   /** True if free space is below the reserve. The node then accepts no transactions, and transfers its leaderships. */
   readonly isFull: boolean;
-  /** The progress of the continuous archive. Absent if the node has no archive configured. */
+  /**
+   * The progress of the continuous archive. Absent if the node has no archive configured, unless it reports that the
+   * archive from which it was restored is `UNRESTORABLE`.
+   */
   readonly archive?: ArchiveStatus | undefined;
 }
 

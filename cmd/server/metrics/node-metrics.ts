@@ -319,7 +319,7 @@ function archiveMetrics(registry: Registry): ArchiveMetrics {
   const lag = gauge(
     'ledgerline_archive_lag_seconds',
     'How long the oldest transaction that this node does not know to be archived has waited; 0 if there is none. ' +
-      'Like all archive metrics, it is absent without an archive.',
+      'Like all archive metrics, it is absent without an archive, unless the source of a restore is unavailable.',
     'partition',
   );
   const offset = gauge(
