@@ -22,6 +22,8 @@ export interface Payment {
   readonly dataBytes: number;
   readonly offset: number;
   readonly place: string;
+  /** The key of the payment that this one reverses. */
+  readonly reverses?: string;
 }
 
 export class Payments {
@@ -136,13 +138,15 @@ export class Payments {
   async reverse(ledger: Ledgerline, of: Payment): Promise<void> {
     const key = randomUUID();
     const { offset, place = '' } = await ledger.accounts({ partition: of.partition }).reverse({ key, of: of.key });
-    this.acknowledged.push({ ...of, key, from: of.to, to: of.from, offset, place });
+    this.acknowledged.push({ ...of, key, from: of.to, to: of.from, offset, place, reverses: of.key });
   }
 }
 
 /** Sends a payment, or repeats it. */
-export function transfer(ledger: Ledgerline, { partition, key, from, to, amount, dataBytes }: Omit<Payment, 'offset' | 'place'>) {
-  return ledger.accounts({ partition }).transfer({ key, from, to, amount, data: Buffer.alloc(dataBytes, SECRET), deadlineMs: SETTLE_MS });
+export function transfer(ledger: Ledgerline, { partition, key, from, to, amount, dataBytes, reverses }: Omit<Payment, 'offset' | 'place'>) {
+  const accounts = ledger.accounts({ partition });
+  if (reverses !== undefined) return accounts.reverse({ key, of: reverses, deadlineMs: SETTLE_MS });
+  return accounts.transfer({ key, from, to, amount, data: Buffer.alloc(dataBytes, SECRET), deadlineMs: SETTLE_MS });
 }
 
 export function partitionsOf(ledger: Ledgerline): number[] {
