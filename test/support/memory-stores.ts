@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import type { KeyIndex } from '../../consensus/ports/key-index.ts';
 import type { SnapshotRecord, SnapshotStore } from '../../consensus/ports/snapshot-store.ts';
 import type { StateProgress, StateStore } from '../../consensus/ports/state-store.ts';
-import { assert, defined } from '../../consensus/vocabulary/assert.ts';
+import { assert } from '../../consensus/vocabulary/assert.ts';
 import { KEY_ROW_BYTES } from '../../consensus/vocabulary/key-rows.ts';
 import type { SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import { fromHex, toHex } from '../../log/format/bytes.ts';
@@ -190,10 +190,9 @@ class MemorySnapshotStore implements SnapshotStore {
   }
 
   #find(index: number): Kept {
-    return defined(
-      this.kept.find(({ info }) => info.index === index),
-      `snapshot ${index}`,
-    );
+    const kept = this.kept.find(({ info }) => info.index === index);
+    if (kept === undefined) throw new Error(`the snapshot at entry ${index} does not exist`);
+    return kept;
   }
 
   #checkIntact(index: number): void {

@@ -1,5 +1,6 @@
 // Completes a thin snapshot: copies it and adds the named keys from the key index. The result has the same bytes as a
 // complete snapshot taken at that point. It runs concurrently with the snapshot taker, so periodic snapshots continue.
+import { hasSnapshot } from '../../ports/snapshot-store.ts';
 import { KEY_ROW_BYTES } from '../../vocabulary/key-rows.ts';
 import { ENTRY_OVERHEAD_BYTES, SNAPSHOT_COMPLETION_RETRY_MS, SNAPSHOT_TAKEOVER_MS } from '../../vocabulary/limits.ts';
 import type { InstallSnapshot } from '../../vocabulary/messages.ts';
@@ -162,9 +163,13 @@ export class SnapshotCompleter {
 
   async #write({ partition, index, term, nextOffset, digest, timestamp }: SnapshotInfo): Promise<SnapshotInfo> {
     const writer = await PacedWriter.create(this.#context, { partition, index, term, nextOffset, digest, timestamp }, () => this.#check());
-    const records = this.#context.snapshots.thin.read(index)[Symbol.asyncIterator]();
+    const { thin } = this.#context.snapshots;
+    const records = thin.read(index)[Symbol.asyncIterator]();
     try {
-      let next = await writing(() => records.next());
+      let next = await writing(() => records.next()).catch((error: unknown) => {
+        // The next trigger selects one of the newer snapshots. Once the file is open, it survives its deletion.
+        throw hasSnapshot(thin, index) ? error : new ClosedError('newer snapshots have replaced the thin one');
+      });
       for (; !next.done && next.value.section !== 'state'; next = await writing(() => records.next()))
         await writer.add(next.value.section, next.value.bytes);
       await writer.addNamedKeys();

@@ -231,6 +231,28 @@ test('a completion that fails is reported, keeps the log, and is retried', async
   await cluster.close();
 });
 
+test('a completion is not a failure if newer snapshots replace its source before it is opened', async (t) => {
+  const cluster = await started(1, DROPS_LOG);
+  const host = cluster.host(1);
+  await commitNamed(cluster, 30);
+  const create = host.snapshots.create.bind(host.snapshots);
+  let source: number | undefined;
+  const isThin = (wanted: number | undefined) => host.snapshots.thin.list().some(({ index }) => index === wanted);
+  t.mock.method(host.snapshots, 'create', async (header: Parameters<typeof create>[0]) => {
+    if (source === undefined && isThin(header.index)) source = header.index;
+    while (header.index === source && isThin(source)) await new Promise<void>((resume) => cluster.time.after(10, resume));
+    return create(header);
+  });
+  for (let round = 0; source === undefined || isThin(source); round++) {
+    assert.ok(round < 20, 'a completion starts, and its source is deleted');
+    await commitNamed(cluster, 5);
+  }
+  await commitNamed(cluster, 30);
+  assert.deepEqual(cluster.logged(host, 'snapshot-failed'), []);
+  assert.ok((host.snapshots.list()[0]?.index ?? 0) > (source ?? assert.fail()), 'a newer snapshot is completed without a delay');
+  await cluster.close();
+});
+
 test('nodes compare their thin snapshots', async () => {
   const cluster = await started(3);
   await commitNamed(cluster, 30);
