@@ -304,12 +304,15 @@ export class Repairer implements KnownDamage {
       why: [...reasons].map(([peer, what]) => `${peer} ${what}`).join('; ') || NO_PEERS,
       haveAllResponded: unreachable.size === 0,
     });
+    // Each removed peer would cost a request timeout, and discovery may find them during this attempt.
+    const isAsked = (source: Source): boolean =>
+      !unreachable.has(source) && (source === 'own' || this.#context.peers.all().includes(source));
     let bytes = 0;
     for (let at = 0; range.from + bodies.length <= range.to; ) {
       if (bytes > REPAIR_SMALL_BYTES) this.#releasePermit ??= await this.#context.budget.largeRepair.acquire();
       const peer = order[at++];
       if (peer === undefined) {
-        const asked = order.filter((one): one is NodeId => one !== 'own' && !unreachable.has(one));
+        const asked = order.filter((one): one is NodeId => one !== 'own' && isAsked(one));
         const found = await this.#copies.reconstruct(range, bodies, asked);
         for (const [silent, error] of found.unreachable) {
           unreachable.add(silent);
@@ -322,7 +325,7 @@ export class Repairer implements KnownDamage {
         at = 0;
         continue;
       }
-      if (unreachable.has(peer)) continue;
+      if (!isAsked(peer)) continue;
       const from = range.from + bodies.length;
       const answer = await this.#ask(peer, { from, to: range.to });
       if (this.#context.closableTimers.isClosed) return { why: 'the partition is closing', haveAllResponded: false, bodies: 'lacking' };

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { ClosableTimers } from '../../../../../consensus/node/background/closable-timers.ts';
 import type { PartitionContext, RunningReplica } from '../../../../../consensus/node/background/context.ts';
 import type { NodeEvent } from '../../../../../consensus/node/background/events.ts';
@@ -97,6 +98,29 @@ test('a repairer that first ran without damage still repairs later damage', asyn
   await repairer.repair();
   assert.deepEqual(damage, []);
   assert.deepEqual(heldBack, [true, false]);
+});
+
+test('an attempt does not wait for the peers that are found to be removed while it runs', async () => {
+  let peers = ['n2', 'n3', 'n4', 'n5'] as NodeId[];
+  const asked: NodeId[] = [];
+  const ask = async (peer: NodeId) => {
+    asked.push(peer);
+    if (peer === 'n5') return;
+    peers = ['n5'] as NodeId[];
+    throw new Error('timed out');
+  };
+  const peerRequests: Partial<PeerRequests> = {
+    entries: (peer) => ask(peer).then(() => []),
+    damagedCopy: (peer) => ask(peer).then(() => undefined),
+  };
+  const repairer = repairerOf({
+    storage: { ...EMPTY, damage: [RANGE] } as Partial<PartitionStorage> as PartitionStorage,
+    peers: { ...knownPeers(), all: () => peers },
+    peerRequests: peerRequests as PeerRequests,
+  });
+  void repairer.repair();
+  await setImmediate();
+  assert.deepEqual([repairer.attempts, new Set(asked)], [1, new Set(['n2', 'n5'])]);
 });
 
 test('requests for entries that no peer has back off, unless a caller is waiting or more damage is found', async () => {
