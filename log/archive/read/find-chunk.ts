@@ -67,17 +67,21 @@ export class ChunkFinder {
 
   /** Records a loaded chunk. Throws `DAMAGED` if it contradicts its own head or a neighbour. */
   add({ number, base, timestamp, last }: Chunk): void {
-    const previous = this.#known.get(number - 1)?.last ?? this.#known.get(number)?.base;
     const next = this.#known.get(number + 1)?.base;
-    if (previous !== undefined && !isSamePosition(previous, base)) throw this.#disjoint(number);
+    if (this.#startsOf(number).some((start) => !isSamePosition(start, base))) throw this.#disjoint(number);
     if (next !== undefined && !isSamePosition(last, next)) throw this.#disjoint(number + 1);
     this.#remember({ number, base, timestamp, last });
   }
 
   /** Whether a chunk starts or ends at another entry than is cached, as it may after a repair. */
   hasMoved({ number, base, last }: Chunk): boolean {
-    const start = this.#known.get(number - 1)?.last ?? this.#known.get(number)?.base ?? base;
-    return start.index !== base.index || (this.#known.get(number + 1)?.base ?? last).index !== last.index;
+    const next = this.#known.get(number + 1)?.base ?? last;
+    return this.#startsOf(number).some((start) => start.index !== base.index) || next.index !== last.index;
+  }
+
+  /** Where the chunk starts according to its predecessor and to its own head. A repair may have outdated either. */
+  #startsOf(number: number): LogBase[] {
+    return [this.#known.get(number - 1)?.last, this.#known.get(number)?.base].flatMap((start) => start ?? []);
   }
 
   /** The number of the chunk that holds this entry, if that is known without a search. */

@@ -7,7 +7,7 @@ import { openArchive } from '../../../../log/archive/archive.ts';
 import type { EarlierArchive } from '../../../../log/archive/archive-types.ts';
 import { ArchiveHistory, type ArchiveHistoryOptions } from '../../../../log/archive/read/archive-history.ts';
 import { ChunkCache } from '../../../../log/archive/read/chunk-cache.ts';
-import { findChunk } from '../../../../log/archive/read/find-chunk.ts';
+import { ChunkFinder, findChunk } from '../../../../log/archive/read/find-chunk.ts';
 import { EarlierAudit } from '../../../../log/archive/write/earlier-audit.ts';
 import { emptyBase } from '../../../../log/format/log-end.ts';
 import { baseAt } from '../../../support/log-fixture.ts';
@@ -203,6 +203,20 @@ test('a valid chunk of a divergent history is refused next to a known neighbour 
   const { history } = historyOf(site);
   history.startBefore(baseAt(at(entries, 3)));
   await unavailable(one(history, 3), /not part of this cluster's history/);
+});
+
+test('an outdated head is detected even if the chunk continues its cached predecessor', async (t) => {
+  const entries = chain(uniform(8));
+  const source = (await (await Site.open(t)).fill(entries, { size: 4 })).partition(1);
+  const finder = new ChunkFinder(source, () => 0);
+  // A repair replaces the chunks one after another.
+  await source.replaceChunk(1, entries.slice(0, 6));
+  finder.add((await source.chunk(1)) ?? assert.fail());
+  await finder.head(2);
+  await source.replaceChunk(2, entries.slice(6));
+  const chunk = (await source.chunk(2)) ?? assert.fail();
+  assert.equal(finder.hasMoved(chunk), true);
+  assert.throws(() => finder.add(chunk), /chunk 2 of partition 1 does not continue/);
 });
 
 test('a restored cluster reads the earlier archive up to its snapshot, and its own after it', async (t) => {
