@@ -108,11 +108,12 @@ async function checkRebuild(world: World, members: readonly SimNode[], random: R
   const hasAbsent = random.chance(0.7) && areVoters && others.length > 1;
   const isVictimBehind = hasAbsent && random.chance(0.5);
   const lagging = hasAbsent && !isVictimBehind && members.length === 3 && random.chance(0.5) ? others[1] : undefined;
-  if (lagging !== undefined) await killUntilBehind(world, lagging, members);
+  lagging?.kill();
+  if (lagging !== undefined) await leaveBehind(world, lagging, members);
   const bases = world.partitions.map(({ number }) => (victim.door(number)?.service.storageStatus().firstIndex ?? 1) - 1);
-  if (isVictimBehind) await killUntilBehind(world, victim, members);
-  else victim.kill();
+  victim.kill();
   victim.wipe('key-index');
+  if (isVictimBehind) await leaveBehind(world, victim, members);
   const leader = others.find((node) => node.leads(1));
   const absent = hasAbsent ? (lagging === undefined ? (leader ?? others[0]) : others[0]) : undefined;
   absent?.kill();
@@ -138,8 +139,8 @@ async function checkRebuild(world: World, members: readonly SimNode[], random: R
   world.coverage.hit(absent === undefined ? 'archive: keys rebuilt' : 'archive: keys rebuilt while a peer is down');
 }
 
-async function killUntilBehind(world: World, node: SimNode, members: readonly SimNode[]): Promise<void> {
-  node.kill();
+/** Lets the others take several snapshots without a stopped node. */
+async function leaveBehind(world: World, node: SimNode, members: readonly SimNode[]): Promise<void> {
   const others = members.filter((other) => other !== node);
   for (let round = MISSED_SNAPSHOTS; round > 0; round--) {
     for (const partition of world.partitions) await writeUntilSnapshot(world, partition, others);
