@@ -68,7 +68,9 @@ export class ChunkFinder {
   /** Records a loaded chunk. Throws `DAMAGED` if it contradicts its own head or a neighbour. */
   add({ number, base, timestamp, last }: Chunk): void {
     const next = this.#known.get(number + 1)?.base;
-    if (this.#startsOf(number).some((start) => !isSamePosition(start, base))) throw this.#disjoint(number);
+    // The predecessor's digest takes precedence: the head may be that of a wrong object that has since been replaced.
+    const [previous = base, own = base] = this.#startsOf(number);
+    if (!isSamePosition(previous, base) || own.index !== base.index) throw this.#disjoint(number);
     if (next !== undefined && !isSamePosition(last, next)) throw this.#disjoint(number + 1);
     this.#remember({ number, base, timestamp, last });
   }

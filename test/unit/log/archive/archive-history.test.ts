@@ -219,6 +219,19 @@ test('an outdated head is detected even if the chunk continues its cached predec
   assert.throws(() => finder.add(chunk), /chunk 2 of partition 1 does not continue/);
 });
 
+test('a chunk that is put back is read although the head of a divergent one is cached', async (t) => {
+  const site = await Site.open(t);
+  const entries = chain(uniform(4));
+  const source = (await site.fill(entries.slice(0, 2), { size: 2 })).partition(1);
+  const { history } = historyOf(site);
+  await one(history, 2);
+  await source.createChunk(2, chain(uniform(4, { afterMs: 11 })).slice(2));
+  await unavailable(history.firstEntryAt({ time: at(entries, 1).timestamp + 1, to: 2 }), /chunk 2 of partition 1 does not continue/);
+  await source.replaceChunk(2, entries.slice(2));
+  assert.deepEqual(await readRange(history, { from: 3, to: 4 }), entries.slice(2));
+  assert.deepEqual(await readRange(history, { from: 1, to: 4 }), entries);
+});
+
 test('a restored cluster reads the earlier archive up to its snapshot, and its own after it', async (t) => {
   const { own, entries, earlier, openEarlier } = await restored(t);
   for (const recorded of [earlier, []]) {
