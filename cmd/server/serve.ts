@@ -414,7 +414,7 @@ async function startNode(
   const started = await Node.open({
     id,
     genesis,
-    isFinalized: () => format.current === 2,
+    clusterFormat: () => format.current,
     // A failure is logged, and the next applied entry retries.
     onUnmarkedAccounts: () => void format.finalize('the log holds account data').catch(() => undefined),
     joined: directory.joined,

@@ -1,10 +1,12 @@
 // A real single-node cluster with in-memory storage. It serves clients on loopback.
+
 import { hash, randomBytes } from 'node:crypto';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { ServerCredentials } from '@grpc/grpc-js';
 import { deltasOf } from '#protocol';
 import { Node } from '../../consensus/node/node.ts';
 import type { Replica } from '../../consensus/node/replica.ts';
+import { NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import type { EntrySteps } from '../../consensus/ports/entry-steps.ts';
 import { GENESIS_FORMAT_VERSION, genesisTextOf } from '../../consensus/ports/genesis.ts';
 import type { PeerRequests } from '../../consensus/ports/peer-requests.ts';
@@ -75,6 +77,7 @@ export async function openMemoryNode({ partitions, seed, wrap, wallClock, tracin
   const node = await Node.open({
     id: ID,
     genesis: genesisOf({ partitions, address, incarnation }),
+    clusterFormat: () => NEWEST_CLUSTER_FORMAT,
     introduce: () => noPeers(),
     onMembersChanged: () => undefined,
     openPartition: (partition) => data.openPartition(partition),

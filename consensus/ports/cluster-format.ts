@@ -1,8 +1,14 @@
 // The cluster format of a node, and the irreversible upgrade to the next format. See docs/internals/cluster-format.md.
 import type { NodeId, Refusal } from '../vocabulary/types.ts';
 
-/** Format 1 is readable by versions up to 0.1.0. Format 2 adds account effects and thin snapshots. */
-export type ClusterFormat = 1 | 2;
+/**
+ * Format 1 is readable by every version. Format 2, of version 0.2.0, adds account effects and thin snapshots. Format 3,
+ * of version 0.3.0, adds tags, value dates and closed periods.
+ */
+export type ClusterFormat = 1 | 2 | 3;
+
+/** The format of a new cluster, and the result of `upgrade finalize`. */
+export const NEWEST_CLUSTER_FORMAT = 3;
 
 /** The format of this node's data directory. */
 export interface LocalFormat {

@@ -4,6 +4,7 @@
 import { deltasOf } from '@ledgerline/client/internal';
 import type { NodeEvent } from '../../consensus/node/background/events.ts';
 import { Node } from '../../consensus/node/node.ts';
+import { NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import type { StorageStatus } from '../../consensus/ports/service.ts';
 import type { PeerMessage } from '../../consensus/vocabulary/messages.ts';
 import type { DamagedRange, Genesis, NodeId } from '../../consensus/vocabulary/types.ts';
@@ -320,6 +321,7 @@ export class SimNode {
     const known = new Set<DamagedRange>();
     const node = await Node.open({
       id,
+      clusterFormat: () => NEWEST_CLUSTER_FORMAT,
       joined: directory.joined,
       introduce: (address) => this.belonging.joiner?.ask(address) ?? Promise.reject(new Error('no node is waiting to be added')),
       onMembersChanged: () => undefined,

@@ -6,6 +6,7 @@ import type { NodeEvent } from '../../consensus/node/background/events.ts';
 import type { ProbedIdentity } from '../../consensus/node/membership/members-changer.ts';
 import { Node } from '../../consensus/node/node.ts';
 import type { PartitionArchive } from '../../consensus/ports/archive.ts';
+import { type ClusterFormat, NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import type { KeyIndex } from '../../consensus/ports/key-index.ts';
 import type { MembershipAt, MembersView } from '../../consensus/ports/members-view.ts';
 import type { PeerRequestHandler, PeerRequests } from '../../consensus/ports/peer-requests.ts';
@@ -70,8 +71,8 @@ export class TestCluster {
   drops: (message: PeerMessage) => boolean = () => false;
   /** Called for every message that is sent. */
   onSend: (from: NodeId, message: PeerMessage) => void = () => undefined;
-  /** Whether a node has cluster format 2. */
-  isFinalized: (host: Host) => boolean = () => true;
+  /** The cluster format of a node. */
+  clusterFormat: (host: Host) => ClusterFormat = () => NEWEST_CLUSTER_FORMAT;
   /** The archive of a node's partitions. It applies to the nodes that start afterwards. */
   archiveOf: ((host: Host, partition: number) => PartitionArchive) | undefined;
   /** The timing with which a node starts. */
@@ -150,7 +151,7 @@ export class TestCluster {
         host.view = view;
       },
       genesis: this.#genesis,
-      isFinalized: () => this.isFinalized(host),
+      clusterFormat: () => this.clusterFormat(host),
       openPartition: async (partition) => storesOf(host, partition).log,
       openSnapshots: async (partition) => storesOf(host, partition).snapshots,
       ...host.ports,

@@ -1,5 +1,6 @@
 // A partition context for unit tests of a single component. Nothing runs spontaneously, and any fatal error fails the
 // test.
+
 import assert from 'node:assert/strict';
 import { ClosableTimers } from '../../consensus/node/background/closable-timers.ts';
 import { CoalescingScheduler } from '../../consensus/node/background/coalescing-scheduler.ts';
@@ -9,6 +10,7 @@ import type { FreeSpace } from '../../consensus/node/background/free-space.ts';
 import { FullDisks } from '../../consensus/node/background/full-disks.ts';
 import { MemoryBudget } from '../../consensus/node/background/memory-budget.ts';
 import { StorageLock } from '../../consensus/node/background/storage-lock.ts';
+import { NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import type { Genesis, NodeId } from '../../consensus/vocabulary/types.ts';
 import { chainDigest } from '../../log/format/chain-digest.ts';
 import { VirtualTime } from './virtual-time.ts';
@@ -25,6 +27,7 @@ export function partitionContext(named: Partial<PartitionContext>, node: Partial
     partition: 1,
     id: 'n1' as NodeId,
     genesis: { clusterId: CLUSTER } as Partial<Genesis> as Genesis,
+    clusterFormat: () => NEWEST_CLUSTER_FORMAT,
     timers,
     chainDigest,
     space: { isFull: false, wrote: () => undefined, poll: () => undefined } as Partial<FreeSpace> as FreeSpace,

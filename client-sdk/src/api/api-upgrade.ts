@@ -4,7 +4,7 @@
  * The format of a cluster. Format 1 has no accounts, and can be rolled back to version 0.1.0 or earlier. Format 2
  * supports accounts.
  */
-export type ClusterFormat = 1 | 2;
+export type ClusterFormat = 1 | 2 | 3;
 
 /** The result of `finalizeUpgrade()`. */
 export interface UpgradeFinalized {

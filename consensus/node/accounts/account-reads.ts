@@ -106,7 +106,7 @@ export class AccountReads {
       const offset = await linearizableOffset({ context: this.#context, replica: this.#replica, service: this.#service }, deadline);
       if (typeof offset !== 'number') return offset;
       if (!(await this.#waitUntilApplied(offset, deadline))) return this.#unavailability() ?? OVERLOADED;
-      return this.#context.isFinalized?.() === false ? NOT_FINALIZED : this.#unavailability();
+      return this.#context.clusterFormat() === 1 ? NOT_FINALIZED : this.#unavailability();
     } finally {
       deadline.cancel();
     }

@@ -4,6 +4,7 @@
 import type { FollowerProgress, Input, Ready, Status } from '../../core/interface.ts';
 import type { Trace } from '../../core/trace.ts';
 import type { PartitionArchive } from '../../ports/archive.ts';
+import type { ClusterFormat } from '../../ports/cluster-format.ts';
 import type { EntrySteps } from '../../ports/entry-steps.ts';
 import type { KeyIndex } from '../../ports/key-index.ts';
 import type { MembershipAt } from '../../ports/members-view.ts';
@@ -31,8 +32,8 @@ export interface NodeContext {
   /** The id of this node. */
   readonly id: NodeId;
   readonly genesis: Genesis;
-  /** Whether this node may write cluster format 2, which accounts need. Once true, always true. Default: true. */
-  readonly isFinalized?: (() => boolean) | undefined;
+  /** The highest cluster format that this node may write. It never decreases. */
+  readonly clusterFormat: () => ClusterFormat;
   /**
    * Called when the node has applied account data although its cluster format is 1, because `restore` of version 0.1.0
    * or earlier created its data directory. May be called often.

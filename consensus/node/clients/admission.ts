@@ -249,7 +249,7 @@ export class Admission {
   }
 
   get #isFinalized(): boolean {
-    return this.#context.isFinalized?.() ?? true;
+    return this.#context.clusterFormat() >= 2;
   }
 
   /** Expiries are admitted first, so that the released funds are available to the transactions that follow. */

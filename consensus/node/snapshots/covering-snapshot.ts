@@ -60,8 +60,8 @@ export class CoveringSnapshot {
 
   /** Asks the peers that have a suitable thin snapshot to complete it, until one of them does. */
   async #requestCompletion(isWanted: IsWanted): Promise<'later' | 'refused' | 'unavailable'> {
-    const { peerRequests, partition, closableTimers, space, isFinalized } = this.#context;
-    if (isFinalized?.() === false) return 'unavailable';
+    const { peerRequests, partition, closableTimers, space, clusterFormat } = this.#context;
+    if (clusterFormat() === 1) return 'unavailable';
     let result: 'later' | 'refused' | 'unavailable' = 'unavailable';
     for (const { peer, listing } of this.#listAll('thin')) {
       if (closableTimers.isClosed || space.isFull) return 'later';

@@ -51,10 +51,10 @@ export class PacedWriter {
 
   /** Appends the named keys up to the offset of the snapshot, from the key index. */
   async addNamedKeys(): Promise<void> {
-    const { keyIndex, partition, isFinalized } = this.#context;
+    const { keyIndex, partition, clusterFormat } = this.#context;
     const throughOffset = this.#header.nextOffset - 1;
     // In cluster format 1 the keys come from LevelDB, which costs more CPU per byte.
-    const rate = isFinalized?.() === false ? SNAPSHOT_PAIRS_BYTES_PER_SECOND : SNAPSHOT_BYTES_PER_SECOND;
+    const rate = clusterFormat() === 1 ? SNAPSHOT_PAIRS_BYTES_PER_SECOND : SNAPSHOT_BYTES_PER_SECOND;
     const keys = await keyIndex.all(partition);
     try {
       this.#check();

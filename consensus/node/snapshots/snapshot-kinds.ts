@@ -11,8 +11,8 @@ import type { PartitionContext } from '../background/context.ts';
  * Whether there are too many named keys to copy at every snapshot-point. Once true, it stays true, because keys are
  * never deleted.
  */
-export function takesThinSnapshots({ isFinalized, snapshots, storageOptions }: PartitionContext): boolean {
-  if (isFinalized?.() === false) return false;
+export function takesThinSnapshots({ clusterFormat, snapshots, storageOptions }: PartitionContext): boolean {
+  if (clusterFormat() === 1) return false;
   const keyBytes = (snapshots.list()[0]?.namedKeys ?? 0) * KEY_ROW_BYTES;
   return snapshots.thin.list().length > 0 || keyBytes > SNAPSHOT_KEYS_SHARE_MAX * storageOptions.snapshotIntervalBytes;
 }

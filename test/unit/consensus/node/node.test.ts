@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LostEntriesError } from '../../../../consensus/node/background/events.ts';
 import { Node, type NodeOptions } from '../../../../consensus/node/node.ts';
+import { NEWEST_CLUSTER_FORMAT } from '../../../../consensus/ports/cluster-format.ts';
 import type { PartitionStorage } from '../../../../consensus/ports/partition-storage.ts';
 import type { SnapshotStore } from '../../../../consensus/ports/snapshot-store.ts';
 import type { StateProgress } from '../../../../consensus/ports/state-store.ts';
@@ -129,6 +130,7 @@ function world(options: {
     transport: { send: () => undefined },
     isConnected: () => false,
     chainDigest: testDigest,
+    clusterFormat: () => NEWEST_CLUSTER_FORMAT,
     seed: 1,
     invariants: 'all',
     observe: () => undefined,

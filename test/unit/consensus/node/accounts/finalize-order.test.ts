@@ -10,7 +10,7 @@ import { TestCluster } from '../../../../support/node-cluster.ts';
 test('after NOT_FINALIZED, account transactions that were already waiting are refused too, and later ones are admitted', async (t) => {
   let isFinalized = false;
   const open = Node.open.bind(Node);
-  t.mock.method(Node, 'open', (options: Parameters<typeof open>[0]) => open({ ...options, isFinalized: () => isFinalized }));
+  t.mock.method(Node, 'open', (options: Parameters<typeof open>[0]) => open({ ...options, clusterFormat: () => (isFinalized ? 2 : 1) }));
   const cluster = await TestCluster.started(1, {}, { limits: DEFAULT_CLUSTER_LIMITS });
   t.after(() => cluster.close());
   const transfer = (): Submission => {

@@ -63,12 +63,12 @@ test('a periodic snapshot does not grow with the named keys, and does not read t
 test('every snapshot is complete until the upgrade is finalized', async () => {
   const cluster = await started(1);
   const host = cluster.host(1);
-  cluster.isFinalized = () => false;
+  cluster.clusterFormat = () => 1;
   await commitNamed(cluster, 40);
   await cluster.snapshot();
   assert.deepEqual(host.snapshots.thin.list(), []);
   assert.ok(host.log.entries.every(({ type, payload }) => type !== 'snapshot-point' || payload.length === 0));
-  cluster.isFinalized = () => true;
+  cluster.clusterFormat = () => 2;
   await commitNamed(cluster, 30);
   assert.equal(newestThin(host).namedKeys, 0);
   await cluster.close();
@@ -147,7 +147,7 @@ test('retention completes snapshots less often as the keys grow, and drops the l
 test('a completed snapshot equals the one that a node without thin snapshots takes at that point', async () => {
   const cluster = await started(3, DROPS_LOG);
   const [leader, unfinalized] = [await cluster.leading(), await cluster.follower()];
-  cluster.isFinalized = (host) => host !== unfinalized;
+  cluster.clusterFormat = (host) => (host === unfinalized ? 1 : 2);
   while (cluster.logged(leader, 'snapshot-completed').length === 0) await commitNamed(cluster, 2);
   assert.deepEqual(unfinalized.snapshots.thin.list(), []);
   assert.deepEqual(leader.snapshots.list()[0], unfinalized.snapshots.list()[0]);
