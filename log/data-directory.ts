@@ -106,8 +106,8 @@ export interface DataDirectory {
   readonly format: ClusterFormat;
   /** Durably records the archives of this cluster. Calls must not overlap. */
   saveOwnArchives(own: readonly RecordedArchive[]): Promise<void>;
-  /** Raises the format to 2. Durable before it resolves. Idempotent. */
-  raiseFormat(): Promise<void>;
+  /** Raises the format to at least `format`. Durable before it resolves. Calls must not overlap. */
+  raiseFormat(format: ClusterFormat): Promise<void>;
   /**
    * Durably saves the genesis. Saving the same text again has no effect, and a different text fails with
    * `WRONG_CLUSTER`.
@@ -250,14 +250,14 @@ class OpenDataDirectory implements DataDirectory {
     return this.#format;
   }
 
-  async raiseFormat(): Promise<void> {
-    if (this.#format === 2) return;
+  async raiseFormat(format: ClusterFormat): Promise<void> {
+    if (this.#format >= format) return;
     try {
-      await writeFormatFile(this.#disk, this.#path);
+      await writeFormatFile(this.#disk, this.#path, format);
     } catch (error) {
       throw asLogError('cannot save the cluster format', this.#path, error);
     }
-    this.#format = 2;
+    this.#format = format;
   }
 
   async saveOwnArchives(own: readonly RecordedArchive[]): Promise<void> {

@@ -5170,6 +5170,9 @@ export namespace ledgerline {
                 /** DescribeResponse clusterFormat. */
                 clusterFormat: number;
 
+                /** DescribeResponse clusterFormatMax. */
+                clusterFormatMax: number;
+
                 /** DescribeResponse dropsAccountHistory. */
                 dropsAccountHistory: boolean;
 
@@ -5243,6 +5246,9 @@ export namespace ledgerline {
 
                     /** DescribeResponse clusterFormat */
                     clusterFormat?: number;
+
+                    /** DescribeResponse clusterFormatMax */
+                    clusterFormatMax?: number;
 
                     /** DescribeResponse dropsAccountHistory */
                     dropsAccountHistory?: boolean;
@@ -9941,6 +9947,9 @@ export namespace ledgerline {
                 /** FinalizeUpgradeRequest hello. */
                 hello: ledgerline.client.v1.ClientHello;
 
+                /** FinalizeUpgradeRequest format. */
+                format: number;
+
                 /**
                  * Creates a new FinalizeUpgradeRequest instance using the specified properties.
                  * @param [properties] Properties to set
@@ -9975,6 +9984,9 @@ export namespace ledgerline {
 
                     /** FinalizeUpgradeRequest hello */
                     hello?: ledgerline.client.v1.ClientHello.$Properties;
+
+                    /** FinalizeUpgradeRequest format */
+                    format?: number;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -10105,6 +10117,9 @@ export namespace ledgerline {
                     /** Finalized pending. */
                     pending: string[];
 
+                    /** Finalized format. */
+                    format: number;
+
                     /**
                      * Creates a new Finalized instance using the specified properties.
                      * @param [properties] Properties to set
@@ -10142,6 +10157,9 @@ export namespace ledgerline {
 
                         /** Finalized pending */
                         pending?: string[];
+
+                        /** Finalized format */
+                        format?: number;
 
                         /** Unknown fields preserved while decoding when enabled */
                         $unknowns?: Uint8Array[];

@@ -12560,6 +12560,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {ledgerline.client.v1.Protection} [protection] DescribeResponse protection
                  * @property {Array.<ledgerline.client.v1.ExpiringClient.$Properties>} [expiringClients] DescribeResponse expiringClients
                  * @property {number} [clusterFormat] DescribeResponse clusterFormat
+                 * @property {number} [clusterFormatMax] DescribeResponse clusterFormatMax
                  * @property {boolean} [dropsAccountHistory] DescribeResponse dropsAccountHistory
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
@@ -12702,6 +12703,14 @@ export const ledgerline = $root.ledgerline = (() => {
                 DescribeResponse.prototype.clusterFormat = 0;
 
                 /**
+                 * DescribeResponse clusterFormatMax.
+                 * @member {number} clusterFormatMax
+                 * @memberof ledgerline.client.v1.DescribeResponse
+                 * @instance
+                 */
+                DescribeResponse.prototype.clusterFormatMax = 0;
+
+                /**
                  * DescribeResponse dropsAccountHistory.
                  * @member {boolean} dropsAccountHistory
                  * @memberof ledgerline.client.v1.DescribeResponse
@@ -12772,6 +12781,8 @@ export const ledgerline = $root.ledgerline = (() => {
                             $root.ledgerline.client.v1.ExpiringClient.encode(message.expiringClients[i], writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
                     if (message.clusterFormat != null && $Object.hasOwnProperty.call(message, "clusterFormat") && message.clusterFormat !== 0)
                         writer.uint32(/* id 30, wireType 0 =*/240).uint32(message.clusterFormat);
+                    if (message.clusterFormatMax != null && $Object.hasOwnProperty.call(message, "clusterFormatMax") && message.clusterFormatMax !== 0)
+                        writer.uint32(/* id 31, wireType 0 =*/248).uint32(message.clusterFormatMax);
                     if (message.dropsAccountHistory != null && $Object.hasOwnProperty.call(message, "dropsAccountHistory") && message.dropsAccountHistory !== false)
                         writer.uint32(/* id 40, wireType 0 =*/320).bool(message.dropsAccountHistory);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -12919,6 +12930,15 @@ export const ledgerline = $root.ledgerline = (() => {
                                     message.clusterFormat = value;
                                 else
                                     delete message.clusterFormat;
+                                continue;
+                            }
+                        case 31: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.clusterFormatMax = value;
+                                else
+                                    delete message.clusterFormatMax;
                                 continue;
                             }
                         case 40: {
@@ -24333,6 +24353,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  * Properties of a FinalizeUpgradeRequest.
                  * @typedef {Object} ledgerline.client.v1.FinalizeUpgradeRequest.$Properties
                  * @property {ledgerline.client.v1.ClientHello.$Properties} [hello] FinalizeUpgradeRequest hello
+                 * @property {number} [format] FinalizeUpgradeRequest format
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -24373,6 +24394,14 @@ export const ledgerline = $root.ledgerline = (() => {
                 FinalizeUpgradeRequest.prototype.hello = null;
 
                 /**
+                 * FinalizeUpgradeRequest format.
+                 * @member {number} format
+                 * @memberof ledgerline.client.v1.FinalizeUpgradeRequest
+                 * @instance
+                 */
+                FinalizeUpgradeRequest.prototype.format = 0;
+
+                /**
                  * Creates a new FinalizeUpgradeRequest instance using the specified properties.
                  * @function create
                  * @memberof ledgerline.client.v1.FinalizeUpgradeRequest
@@ -24406,6 +24435,8 @@ export const ledgerline = $root.ledgerline = (() => {
                         throw $Error("max depth exceeded");
                     if (message.hello != null && $Object.hasOwnProperty.call(message, "hello"))
                         $root.ledgerline.client.v1.ClientHello.encode(message.hello, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                    if (message.format != null && $Object.hasOwnProperty.call(message, "format") && message.format !== 0)
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.format);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -24454,6 +24485,15 @@ export const ledgerline = $root.ledgerline = (() => {
                                 if (wireType !== 2)
                                     break;
                                 message.hello = $root.ledgerline.client.v1.ClientHello.decode(reader, reader.size(), $undefined, _depth + 1, message.hello);
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.format = value;
+                                else
+                                    delete message.format;
                                 continue;
                             }
                         }
@@ -24706,6 +24746,7 @@ export const ledgerline = $root.ledgerline = (() => {
                      * @typedef {Object} ledgerline.client.v1.FinalizeUpgradeResponse.Finalized.$Properties
                      * @property {boolean} [changed] Finalized changed
                      * @property {Array.<string>} [pending] Finalized pending
+                     * @property {number} [format] Finalized format
                      * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                      */
 
@@ -24755,6 +24796,14 @@ export const ledgerline = $root.ledgerline = (() => {
                     Finalized.prototype.pending = $util.emptyArray;
 
                     /**
+                     * Finalized format.
+                     * @member {number} format
+                     * @memberof ledgerline.client.v1.FinalizeUpgradeResponse.Finalized
+                     * @instance
+                     */
+                    Finalized.prototype.format = 0;
+
+                    /**
                      * Creates a new Finalized instance using the specified properties.
                      * @function create
                      * @memberof ledgerline.client.v1.FinalizeUpgradeResponse.Finalized
@@ -24791,6 +24840,8 @@ export const ledgerline = $root.ledgerline = (() => {
                         if (message.pending != null && message.pending.length)
                             for (let i = 0; i < message.pending.length; ++i)
                                 writer.uint32(/* id 2, wireType 2 =*/18).string(message.pending[i]);
+                        if (message.format != null && $Object.hasOwnProperty.call(message, "format") && message.format !== 0)
+                            writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.format);
                         if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                             for (let i = 0; i < message.$unknowns.length; ++i)
                                 writer.raw(message.$unknowns[i]);
@@ -24850,6 +24901,15 @@ export const ledgerline = $root.ledgerline = (() => {
                                     if (!(message.pending && message.pending.length))
                                         message.pending = [];
                                     message.pending.push(reader.stringVerify());
+                                    continue;
+                                }
+                            case 3: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.uint32())
+                                        message.format = value;
+                                    else
+                                        delete message.format;
                                     continue;
                                 }
                             }

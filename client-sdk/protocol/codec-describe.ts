@@ -96,6 +96,7 @@ const description = response({
   clocks: optionalKey(omitted(clocks)),
   isProtected: omitted(named('protection', openEnumeration<boolean>([undefined, true, false]))),
   clusterFormat: omitted(nonDefault(uint32)),
+  clusterFormatMax: omitted(nonDefault(uint32)),
   dropsAccountHistory: omitted(nonDefault(bool)),
   expiringClients: omitted(nonDefault(repeated(message({ name: string, expiresAt: uint64 })))),
 });

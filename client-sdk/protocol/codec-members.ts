@@ -1,7 +1,20 @@
 // The messages that change the cluster: ChangeMembers, TransferLeadership and FinalizeUpgrade.
 
 import { answer, request, response } from './codec-parts.ts';
-import { codec, type Field, group, message, named, nonDefault, oneof, optional, repeated, required, type ValueOf } from './description.ts';
+import {
+  codec,
+  type Field,
+  group,
+  message,
+  named,
+  nonDefault,
+  omitted,
+  oneof,
+  optional,
+  repeated,
+  required,
+  type ValueOf,
+} from './description.ts';
 import { bool, enumeration, string, uint32 } from './fields.ts';
 import { v1 } from './generated.ts';
 import type { IntendedSet } from './types/members.ts';
@@ -80,7 +93,7 @@ export const { encode: encodeTransferLeadershipResponse, decode: decodeTransferL
 export type TransferLeadershipResponse = ValueOf<typeof transferLeadershipResponseCodec>;
 export type TransferLeadershipAnswer = TransferLeadershipResponse['answer'];
 
-export const finalizeUpgradeRequestCodec = codec(v1, 'FinalizeUpgradeRequest', request({}));
+export const finalizeUpgradeRequestCodec = codec(v1, 'FinalizeUpgradeRequest', request({ format: omitted(nonDefault(uint32)) }));
 export const { encode: encodeFinalizeUpgradeRequest, decode: decodeFinalizeUpgradeRequest } = finalizeUpgradeRequestCodec;
 
 export const finalizeUpgradeResponseCodec = codec(
@@ -89,7 +102,7 @@ export const finalizeUpgradeResponseCodec = codec(
   response({
     answer: answer({
       blocked: message({ outdated: repeated(string), unreachable: repeated(string) }),
-      finalized: message({ changed: bool, pending: repeated(string) }),
+      finalized: message({ changed: bool, pending: repeated(string), format: omitted(nonDefault(uint32)) }),
     }),
   }),
 );

@@ -307,15 +307,15 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     return changeMembers(this.#context, change, checkOptions(options));
   }
 
-  /** Returns 2 if the cluster supports accounts: it was finalized, or created by 0.2.0 or later. Otherwise 1. */
+  /** Returns the cluster format, which determines the available features. A new cluster has format 3. */
   async clusterFormat(options: CallOptions = {}): Promise<ClusterFormat> {
     this.#checkOpen();
     return clusterFormat(this.#context, checkOptions(options));
   }
 
   /**
-   * Enables accounts in an upgraded cluster, which then cannot be rolled back. Idempotent. Rejects with
-   * UPGRADE_BLOCKED, and changes nothing, if a member runs an earlier version or cannot be reached.
+   * Raises an upgraded cluster to the format of its newest node, after which it cannot be rolled back. Idempotent.
+   * Rejects with UPGRADE_BLOCKED, and changes nothing, if a member runs an earlier version or cannot be reached.
    */
   async finalizeUpgrade(options: CallOptions = {}): Promise<UpgradeFinalized> {
     this.#checkOpen();

@@ -1,8 +1,9 @@
 // The cluster format of a running node. Raises it on disk first, then in memory, and then notifies the peer
 // connections. See docs/internals/cluster-format.md.
-import type { ClusterFormat, LocalFormat } from '../../consensus/ports/cluster-format.ts';
+import { type ClusterFormat, highestFormat, type LocalFormat } from '../../consensus/ports/cluster-format.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { DataDirectory } from '../../log/data-directory.ts';
+import { Serial } from '../../log/keys/serial.ts';
 import type { VersionedKeyIndex } from '../../log/level/level-key-index.ts';
 import type { Log } from './log-lines.ts';
 
@@ -16,8 +17,8 @@ export class NodeFormat implements LocalFormat {
   readonly #stores: FormatStores;
   readonly #log: Log;
   readonly #listeners: (() => void)[] = [];
+  readonly #writes = new Serial();
   #current: ClusterFormat;
-  #finalizing: Promise<void> | undefined;
 
   private constructor(stores: FormatStores, log: Log) {
     this.#stores = stores;
@@ -25,9 +26,9 @@ export class NodeFormat implements LocalFormat {
     this.#current = stores.directory.format;
   }
 
-  /** Completes the upgrade if only one store has format 2, as happens after a crash or if the other was deleted. */
+  /** Completes the upgrade if one store has a lower format, as happens after a crash or if it was deleted. */
   static async open(stores: FormatStores, log: Log): Promise<NodeFormat> {
-    if (stores.directory.format !== stores.keyIndex.format) await raise(stores);
+    await raiseStores(stores, highestFormat(stores.directory.format, stores.keyIndex.format));
     return new NodeFormat(stores, log);
   }
 
@@ -35,32 +36,28 @@ export class NodeFormat implements LocalFormat {
     return this.#current;
   }
 
-  /** The listener runs synchronously when `current` changes, before anything in format 2 can be sent. */
-  onFinalized(listener: () => void): void {
+  /** The listener runs synchronously when `current` changes, before anything in the new format can be sent. */
+  onRaised(listener: () => void): void {
     this.#listeners.push(listener);
   }
 
-  async finalize(cause: string): Promise<void> {
-    if (this.#current === 2) return;
-    this.#finalizing ??= this.#finalize(cause);
-    await this.#finalizing;
-  }
-
-  async #finalize(cause: string): Promise<void> {
-    try {
-      await raise(this.#stores);
-    } catch (error) {
-      this.#finalizing = undefined;
-      this.#log('format-not-raised', { error: messageOf(error) });
-      throw error;
-    }
-    this.#current = 2;
-    this.#log('format-raised', { format: 2, cause });
-    for (const listener of this.#listeners) listener();
+  raise(format: ClusterFormat, cause: string): Promise<void> {
+    return this.#writes.run(async () => {
+      if (this.#current >= format) return;
+      try {
+        await raiseStores(this.#stores, format);
+      } catch (error) {
+        this.#log('format-not-raised', { format, error: messageOf(error) });
+        throw error;
+      }
+      this.#current = format;
+      this.#log('format-raised', { format, cause });
+      for (const listener of this.#listeners) listener();
+    });
   }
 }
 
-async function raise({ directory, keyIndex }: FormatStores): Promise<void> {
-  await directory.raiseFormat();
-  await keyIndex.raiseFormat();
+async function raiseStores({ directory, keyIndex }: FormatStores, format: ClusterFormat): Promise<void> {
+  await directory.raiseFormat(format);
+  await keyIndex.raiseFormat(format);
 }

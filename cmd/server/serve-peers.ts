@@ -72,8 +72,8 @@ export class Peers {
       removed: (by, detail) => removal.recordRejection(by, detail),
       rolledBack: onRolledBack,
     });
-    // Replaces the streams that announced format 1, and closes those of nodes that run an earlier release.
-    format.onFinalized(() => this.membersChanged());
+    // Replaces the streams that announced a lower format, and closes those of nodes that lack the new one.
+    format.onRaised(() => this.membersChanged());
   }
 
   /** Called once, when all logs are open. Starts dialing while this node is still applying its entries. */

@@ -416,7 +416,7 @@ async function startNode(
     genesis,
     clusterFormat: () => format.current,
     // A failure is logged, and the next applied entry retries.
-    onUnmarkedAccounts: () => void format.finalize('the log holds account data').catch(() => undefined),
+    onUnmarkedData: (needed) => void format.raise(needed, `the log holds data of format ${needed}`).catch(() => undefined),
     joined: directory.joined,
     introduce: (address, timeoutMs) => formingDriver.ask(address, timeoutMs),
     onMembersChanged: () => peers.membersChanged(),

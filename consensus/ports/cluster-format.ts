@@ -10,12 +10,22 @@ export type ClusterFormat = 1 | 2 | 3;
 /** The format of a new cluster, and the result of `upgrade finalize`. */
 export const NEWEST_CLUSTER_FORMAT = 3;
 
+/** Whether this version supports the format. */
+export function isClusterFormat(value: unknown): value is ClusterFormat {
+  return value === 1 || value === 2 || value === 3;
+}
+
+/** The highest of these formats that this version supports, or 1 if there is none. */
+export function highestFormat(...formats: readonly number[]): ClusterFormat {
+  return Math.max(1, ...formats.filter(isClusterFormat)) as ClusterFormat;
+}
+
 /** The format of this node's data directory. */
 export interface LocalFormat {
-  /** Becomes 2 only after that is durable, and never reverts. */
+  /** Increases only after the new format is durable, and never decreases. */
   readonly current: ClusterFormat;
-  /** Raises the format to 2. Idempotent. `cause` is logged. Rejects if the data directory cannot be written. */
-  finalize(cause: string): Promise<void>;
+  /** Raises the format to at least `format`. `cause` is logged. Rejects if the data directory cannot be written. */
+  raise(format: ClusterFormat, cause: string): Promise<void>;
 }
 
 /** A node runs a version that cannot use the format of this cluster. */
@@ -24,19 +34,19 @@ export class OutdatedNodeError extends Error {
 }
 
 /**
- * The upgrade state of another member. `outdated`: its version lacks format 2. `ready`: it uses format 1, and supports
- * format 2.
+ * The state of another member in the upgrade to a format. `outdated`: its version lacks that format. `ready`: it
+ * supports the format, but uses a lower one.
  */
 export type MemberUpgrade = 'unreachable' | 'outdated' | 'ready' | 'finalized';
 
 export type FinalizeResult =
-  /** `pending`: members that have not confirmed format 2. They do not form a quorum in any partition. */
+  /** `pending`: members that have not confirmed the requested format. They do not form a quorum in any partition. */
   | { readonly kind: 'finalized'; readonly changed: boolean; readonly pending: readonly NodeId[] }
-  /** Nothing was changed. `outdated`: members that run a version without format 2. */
+  /** Nothing was changed. `outdated`: members that run a version without the requested format. */
   | { readonly kind: 'blocked'; readonly outdated: readonly NodeId[]; readonly unreachable: readonly NodeId[] };
 
 /** What the client port needs for `Describe` and `FinalizeUpgrade`. */
 export interface UpgradeService {
   format(): ClusterFormat;
-  finalize(): Promise<FinalizeResult | Refusal>;
+  finalize(target: ClusterFormat): Promise<FinalizeResult | Refusal>;
 }

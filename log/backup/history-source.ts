@@ -1,4 +1,5 @@
 // What a restore reads from a backup or an archive, and the implementation for a backup.
+import type { ClusterFormat } from '../../consensus/ports/cluster-format.ts';
 import type { Disk } from '../../consensus/ports/disk.ts';
 import type { Entry, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import { withFile } from '../inspect/partition-inventory.ts';
@@ -29,19 +30,19 @@ export interface PartitionSource extends PartitionRange {
 export interface HistorySource extends History {
   /** The path or URL, for error messages. */
   readonly location: string;
-  /** The restored directory gets cluster format 2, whatever the content. */
-  readonly isFinalized: boolean;
+  /** The restored directory gets at least this cluster format, whatever the content. */
+  readonly clusterFormat: ClusterFormat;
   readonly partitions: readonly PartitionSource[];
 }
 
 /** The history that the manifest of a backup describes. Its methods throw `CORRUPT` and `VERSION`. */
 export function backupHistory(source: BackupSource): HistorySource {
-  const { cluster, limits, data, isFinalized, partitions } = source.manifest;
+  const { cluster, limits, data, clusterFormat, partitions } = source.manifest;
   return {
     cluster,
     limits,
     location: `${source.path}/${data}`,
-    isFinalized: isFinalized === true,
+    clusterFormat,
     partitions: partitions.map((partition) => ({
       ...partition,
       snapshot: () => snapshotOf(source, partition),

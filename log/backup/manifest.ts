@@ -2,6 +2,7 @@
 // digests. A save writes it last and atomically. Everything that it lists is complete, and stays valid during a later
 // save. See FORMAT.md ("Backups").
 
+import { type ClusterFormat, isClusterFormat, NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import type { Disk } from '../../consensus/ports/disk.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { ClusterLimits, LogBase } from '../../consensus/vocabulary/types.ts';
@@ -15,8 +16,6 @@ import { isInherited } from './archive-link.ts';
 
 export const MANIFEST_FILE = 'manifest.json';
 const FORMAT = 'ledgerline backup';
-/** The version of a manifest is the cluster format of its data. */
-const VERSION_MAX = 2;
 /** The version that is hashed into the history digest. It is fixed, so the digest is the same in every format. */
 const HISTORY_VERSION = 1;
 /** A terabyte in 64 MiB segments needs a manifest of about 4 MiB. */
@@ -86,8 +85,8 @@ export interface BackupManifest extends History {
   readonly savedAt: number;
   /** `savedAt` is the end of the save, which is what earlier versions recorded. The start time is unknown. */
   readonly isEndTime?: true;
-  /** The cluster had format 2. Versions before 0.2.0 refuse such a backup. */
-  readonly isFinalized?: true;
+  /** Stored as the version of the manifest, so that a release without this format refuses the backup. */
+  readonly clusterFormat: ClusterFormat;
   /** Name of the data directory inside the backup. */
   readonly data: string;
   readonly partitions: readonly BackedUpPartition[];
@@ -134,11 +133,13 @@ export async function readManifest(disk: Disk, directory: string, name = MANIFES
     throw damaged(file, error);
   }
   if (body.format === DATA_DIRECTORY_FORMAT) return undefined;
-  if (body.format !== FORMAT || (body.version !== 1 && body.version !== VERSION_MAX)) {
-    throw unknownVersion(`the manifest has format ${JSON.stringify(body.version)}, this version supports up to ${VERSION_MAX}`, { file });
+  if (body.format !== FORMAT || !isClusterFormat(body.version)) {
+    throw unknownVersion(`the manifest has format ${JSON.stringify(body.version)}, this version supports up to ${NEWEST_CLUSTER_FORMAT}`, {
+      file,
+    });
   }
   try {
-    return manifestOf(body);
+    return manifestOf(body, body.version);
   } catch (error) {
     throw damaged(file, error);
   }
@@ -157,7 +158,7 @@ function manifestJson(manifest: BackupManifest): Record<string, unknown> {
   const { savedAt, cluster, limits, data, partitions, archive } = manifest;
   return {
     format: FORMAT,
-    version: manifest.isFinalized ? VERSION_MAX : 1,
+    version: manifest.clusterFormat,
     digest: historyDigest(manifest),
     savedAt: new Date(savedAt).toISOString(),
     savedAtIs: BEGINNING,
@@ -178,12 +179,12 @@ function manifestJson(manifest: BackupManifest): Record<string, unknown> {
 }
 
 /** Throws `TypeError`. The checksum has been verified, so an invalid value must come from another program. */
-function manifestOf(body: Record<string, unknown>): BackupManifest {
+function manifestOf(body: Record<string, unknown>, clusterFormat: ClusterFormat): BackupManifest {
   const archive = body.archive ?? body.source;
   const manifest: BackupManifest = {
     savedAt: Date.parse(stringAt(body, 'savedAt', /^/)),
     ...(body.savedAtIs === BEGINNING ? {} : { isEndTime: true }),
-    ...(body.version === 1 ? {} : { isFinalized: true }),
+    clusterFormat,
     cluster: stringAt(body, 'cluster', HEX_64),
     limits: limitsOf(body.limits),
     data: stringAt(body, 'data', DATA_NAME),

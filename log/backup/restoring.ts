@@ -25,7 +25,7 @@ export interface RestoreTarget {
   /** As in `DataDirectoryOptions`. */
   readonly newIncarnation: () => string;
   /** The key index, whose cluster format is raised to match the directory's. */
-  readonly keyIndex?: { raiseFormat(): Promise<void> };
+  readonly keyIndex?: Pick<DataDirectory, 'raiseFormat'>;
   readonly segmentBytes?: number | undefined;
   readonly firstSegmentBytes?: number;
 }
@@ -48,9 +48,9 @@ export async function restoreBackup(source: HistorySource, target: RestoreTarget
   const digest = historyDigest(source);
   const directory = await openDataDirectory({ ...target, purpose: { kind: 'restore', digest } });
   try {
-    if (source.isFinalized) await directory.raiseFormat();
+    await directory.raiseFormat(source.clusterFormat);
     for (const partition of source.partitions) await restorePartition(source, { directory, partition, observer });
-    if (directory.format === 2) await target.keyIndex?.raiseFormat();
+    await target.keyIndex?.raiseFormat(directory.format);
   } finally {
     await directory.close();
   }
@@ -72,7 +72,7 @@ async function restorePartition(source: HistorySource, { directory, partition, o
   const storage = await directory.openPartition(partition.partition);
   if (base.index > 0) {
     const snapshots = await directory.openSnapshots(partition.partition);
-    if (directory.format === 1 && (await (await partition.snapshot()).hasAccounts?.())) await directory.raiseFormat();
+    if (directory.format === 1 && (await (await partition.snapshot()).hasAccounts?.())) await directory.raiseFormat(2);
     await restoreSnapshot({ partition, snapshots, observer });
     if (storage.base.index < base.index) await storage.reset(base);
     await observer.onSnapshot?.(partition, snapshots.read(base.index));
@@ -120,7 +120,7 @@ async function restoreEntries(source: HistorySource, target: PartitionTarget & {
   try {
     if (storage.lastIndex < partition.last.index) {
       for await (const entry of partition.entries(storage.lastIndex + 1)) {
-        if (directory.format === 1 && entryHasAccounts(entry)) await directory.raiseFormat();
+        if (directory.format === 1 && entryHasAccounts(entry)) await directory.raiseFormat(2);
         await appender.add(entry);
         await observer.onEntry?.(partition.partition, entry);
         observer.onProgress(entry.payload.length);

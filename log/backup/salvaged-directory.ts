@@ -55,7 +55,7 @@ export class SalvagedDirectory {
     this.#disk = disk;
     this.path = path;
     this.dataPath = origin.kind === 'backup' ? origin.dataPath : path;
-    this.format = origin.kind === 'backup' && origin.manifest.isFinalized ? 2 : directory.format;
+    this.format = origin.kind === 'backup' ? origin.manifest.clusterFormat : directory.format;
     this.origin = origin;
     this.#directory = directory;
     const { cluster, limits, partitions } =

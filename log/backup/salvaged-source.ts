@@ -3,6 +3,7 @@
 // only if it was given the directories of a majority of the voters.
 
 import { whyForeign } from '../../consensus/ports/binding.ts';
+import { highestFormat } from '../../consensus/ports/cluster-format.ts';
 import { decodeMembership, genesisMembership, type Membership } from '../../consensus/ports/membership.ts';
 import type { BoundProgress } from '../../consensus/ports/state-store.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
@@ -78,7 +79,7 @@ export async function surveyDirectories(directories: readonly SalvagedDirectory[
     found.push(await survey(partition, { ...options, directories, states }));
   }
   return {
-    source: { ...sourceOf(first, found, options), format: async () => (directories.some(({ format }) => format === 2) ? 2 : 1) },
+    source: { ...sourceOf(first, found, options), format: async () => highestFormat(...directories.map(({ format }) => format)) },
     histories: found.map(({ result }) => result),
     isAcknowledgedEarly: directories.some(isAcknowledgedEarly),
   };

@@ -2,7 +2,7 @@
 // belongs to no node, so a crash leaves a valid log and the next save resumes at its end. The manifest is written last;
 // until then the previous one stays valid. A save never deletes history. See RECOVERY.md ("Backups").
 
-import type { ClusterFormat } from '../../consensus/ports/cluster-format.ts';
+import { type ClusterFormat, highestFormat } from '../../consensus/ports/cluster-format.ts';
 import type { Disk } from '../../consensus/ports/disk.ts';
 import type { PartitionStorage } from '../../consensus/ports/partition-storage.ts';
 import type { SnapshotStore } from '../../consensus/ports/snapshot-store.ts';
@@ -202,10 +202,19 @@ async function fillGeneration(options: SaveOptions, { data, previous, goals }: G
     const { cluster, limits } = source;
     const time = before?.isEndTime === undefined ? {} : { isEndTime: true as const };
     const isComplete = endTimes.length === 0;
-    const format = previous?.isFinalized || (await source.format?.()) === 2 ? { isFinalized: true as const } : {};
+    const clusterFormat = highestFormat(previous?.clusterFormat ?? 1, (await source.format?.()) ?? 1);
     const savedAt = before?.savedAt ?? Math.min(...endTimes);
     const archive = (await source.archiveBefore?.(partitions)) ?? before?.archive;
-    const manifest = { savedAt, ...(isComplete ? {} : time), ...format, cluster, limits, data, partitions, ...(archive && { archive }) };
+    const manifest = {
+      savedAt,
+      ...(isComplete ? {} : time),
+      clusterFormat,
+      cluster,
+      limits,
+      data,
+      partitions,
+      ...(archive && { archive }),
+    };
     return { manifest, isComplete };
   } finally {
     await directory?.close();

@@ -1,8 +1,8 @@
-// The file that marks a data directory of cluster format 2. A directory without it has format 1. The file has the
+// The file that records the cluster format of a data directory. A directory without it has format 1. The file has the
 // same name and outer JSON fields as a backup manifest, because that is the only file for which tools before 0.2.0
 // report an unknown version instead of corruption. See docs/internals/cluster-format.md.
 import { createHash } from 'node:crypto';
-import type { ClusterFormat } from '../../consensus/ports/cluster-format.ts';
+import { type ClusterFormat, isClusterFormat, NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import type { Disk } from '../../consensus/ports/disk.ts';
 import { readSmallFile, removeIfExists, TEMPORARY_SUFFIX, writeSmallFile } from '../disk/small-file.ts';
 import { LogError, unknownVersion } from '../format/errors.ts';
@@ -12,12 +12,11 @@ export const FORMAT_FILE = 'manifest.json';
 export const DATA_DIRECTORY_FORMAT = 'ledgerline data directory';
 /** The next step if the file is damaged. */
 export const COPY_FORMAT_FILE = 'Replace it with a copy from another node of the cluster: the file is identical on every node.';
-const VERSION = 2;
 const BYTES_MAX = 4096;
 
-/** Marks the directory as format 2. Durable when it resolves. */
-export async function writeFormatFile(disk: Disk, directory: string): Promise<void> {
-  const body = { format: DATA_DIRECTORY_FORMAT, version: VERSION };
+/** Replaces the file atomically. Durable when it resolves. */
+export async function writeFormatFile(disk: Disk, directory: string, version: ClusterFormat): Promise<void> {
+  const body = { format: DATA_DIRECTORY_FORMAT, version };
   await removeIfExists(disk, `${directory}/${FORMAT_FILE}${TEMPORARY_SUFFIX}`);
   await writeSmallFile(disk, { directory, name: FORMAT_FILE }, Buffer.from(`${JSON.stringify({ ...body, checksum: checksumOf(body) })}\n`));
 }
@@ -30,10 +29,13 @@ export async function readFormat(disk: Disk, directory: string, names: ReadonlyS
   if (checksum !== checksumOf(body) || body.format !== DATA_DIRECTORY_FORMAT) {
     throw new LogError('CORRUPT', { what: 'the manifest of the data directory is damaged', next: COPY_FORMAT_FILE, location: { file } });
   }
-  if (body.version !== VERSION) {
-    throw unknownVersion(`the data directory has format ${JSON.stringify(body.version)}, this version supports up to ${VERSION}`, { file });
+  if (!isClusterFormat(body.version)) {
+    throw unknownVersion(
+      `the data directory has format ${JSON.stringify(body.version)}, this version supports up to ${NEWEST_CLUSTER_FORMAT}`,
+      { file },
+    );
   }
-  return VERSION;
+  return body.version;
 }
 
 /** Returns an empty object if the bytes are not a JSON object. */

@@ -1,6 +1,6 @@
-// The key index of a node's data directory: LevelDB in cluster format 1, sorted runs in format 2, and the online
-// migration between them (docs/internals/key-index.md). LevelDB always stays open, because it holds the directory lock
-// and the format version.
+// The key index of a node's data directory: LevelDB in cluster format 1, sorted runs from format 2 on, and the
+// online migration between them (docs/internals/key-index.md). LevelDB always stays open, because it holds the
+// directory lock and the format version.
 import type { Binding } from '../../consensus/ports/binding.ts';
 import type { ClusterFormat } from '../../consensus/ports/cluster-format.ts';
 import type { KeyBatching, KeyIndex, NamedKeysView } from '../../consensus/ports/key-index.ts';
@@ -67,12 +67,13 @@ export class NodeKeyIndex implements KeyIndex, VersionedKeyIndex {
   }
 
   get batching(): KeyBatching {
-    return this.format === 2 ? this.#runs.batching : this.#level.batching;
+    return this.format >= 2 ? this.#runs.batching : this.#level.batching;
   }
 
-  /** Starts the migration, which continues in the background. */
-  async raiseFormat(): Promise<void> {
-    await this.#level.raiseFormat();
+  /** Leaving format 1 starts the migration, which continues in the background. */
+  async raiseFormat(format: ClusterFormat): Promise<void> {
+    if (this.format >= format) return;
+    await this.#level.raiseFormat(format);
     this.#beginMigrations();
   }
 
@@ -120,7 +121,7 @@ export class NodeKeyIndex implements KeyIndex, VersionedKeyIndex {
     });
   }
 
-  /** It is stored next to the runs in both formats, because earlier versions reject unknown keys in LevelDB. */
+  /** It is stored next to the runs in every format, because earlier versions reject unknown keys in LevelDB. */
   binding(partition: number): Promise<Binding | undefined> {
     return this.#runs.binding(partition);
   }
@@ -152,7 +153,7 @@ export class NodeKeyIndex implements KeyIndex, VersionedKeyIndex {
     return !hasManifest || levelOffset > 0;
   }
 
-  /** The store that receives the partition's writes. In format 2, first switches the partition to the runs. */
+  /** The store that receives the partition's writes. Above format 1, first switches the partition to the runs. */
   async #target(partition: number): Promise<LevelKeys | RunKeyIndex> {
     const runs = this.#runs.partition(partition);
     if (runs.hasManifest) return this.#runs;

@@ -1,9 +1,9 @@
 // The key index of cluster format 1, in LevelDB: a record per id, and each partition's applied offset. A flipped bit
 // can make LevelDB lose keys silently, so every value has a CRC, the keys are counted, and opening verifies all of
-// them. In both formats, LevelDB's file lock on this directory protects the whole data directory. The lock is released
+// them. In every format, LevelDB's file lock on this directory protects the whole data directory. The lock is released
 // even by kill -9.
 
-import type { ClusterFormat } from '../../consensus/ports/cluster-format.ts';
+import { type ClusterFormat, highestFormat, NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import type { KeyStore, NamedKeysView } from '../../consensus/ports/key-index.ts';
 import { assert, checkInteger } from '../../consensus/vocabulary/assert.ts';
 import { ID_BYTES, uint32At } from '../../consensus/vocabulary/batch.ts';
@@ -23,7 +23,6 @@ import {
   VERSION_KEY_PARTITION,
 } from './level-store.ts';
 
-const VERSION = 2;
 const VERSION_BYTES = 8;
 const RECORD_BYTES = 8 + ID_BYTES + 1;
 /** Applied offset and number of keys. */
@@ -40,11 +39,11 @@ interface Progress {
 
 const NO_PROGRESS: Progress = { appliedOffset: 0, keys: 0 };
 
-/** The version of the index is the cluster format. Releases before 0.2.0 check it before they open anything else. */
+/** The version of the index is the cluster format. Every release checks it before it opens anything else. */
 export interface VersionedKeyIndex extends KeyStore {
   readonly format: ClusterFormat;
-  /** Raises the format to 2. Durable before it resolves. Idempotent. */
-  raiseFormat(): Promise<void>;
+  /** Raises the format to at least `format`. Durable before it resolves. Calls must not overlap. */
+  raiseFormat(format: ClusterFormat): Promise<void>;
 }
 
 /** The LevelDB operations that the migration to sorted runs needs. */
@@ -62,8 +61,8 @@ export interface LevelKeys extends VersionedKeyIndex {
 export async function openLevelKeyIndex(path: string): Promise<LevelKeys> {
   const store = await LevelStore.open({ what: 'key index', path });
   try {
-    const version = await store.checkVersion(VERSION, VERSION_BYTES);
-    const index = new LevelKeyIndex(store, await checkAll(store), version === 1 ? 1 : 2);
+    const version = await store.checkVersion(NEWEST_CLUSTER_FORMAT, VERSION_BYTES);
+    const index = new LevelKeyIndex(store, await checkAll(store), highestFormat(version));
     await index.clearUnfinished();
     return index;
   } catch (error) {
@@ -121,10 +120,10 @@ class LevelKeyIndex implements LevelKeys {
     this.#filter = filter;
   }
 
-  async raiseFormat(): Promise<void> {
-    if (this.format === 2) return;
-    await this.#store.writeVersion(VERSION, VERSION_BYTES);
-    this.format = 2;
+  async raiseFormat(format: ClusterFormat): Promise<void> {
+    if (this.format >= format) return;
+    await this.#store.writeVersion(format, VERSION_BYTES);
+    this.format = format;
   }
 
   mayContain(partition: number, id: Uint8Array): boolean {

@@ -3,7 +3,7 @@
 
 import type { Snapshot } from '@ledgerline/client';
 import * as client from '@ledgerline/client/internal';
-import type { ClusterFormat, UpgradeService } from '../../consensus/ports/cluster-format.ts';
+import { type ClusterFormat, isClusterFormat, NEWEST_CLUSTER_FORMAT, type UpgradeService } from '../../consensus/ports/cluster-format.ts';
 import {
   type MembersChange,
   type NodeService,
@@ -78,6 +78,7 @@ export function describe(
     acknowledge,
     clocks: node.clocks(),
     ...state,
+    clusterFormatMax: NEWEST_CLUSTER_FORMAT,
     ...(isProtected === undefined ? {} : { isProtected }),
     expiringClients: clientCertificates?.().filter(({ expiresSoon }) => expiresSoon) ?? [],
   });
@@ -106,7 +107,7 @@ export async function readState(node: NodeService, request: Buffer, schedule: Re
   const answer = await partitionOf(node, partition).readState(query, at, Math.min(timeoutMs, client.STATE_WAIT_MS_MAX), schedule);
   if (!isSendable(answer)) return client.encodeReadStateResponse({ hello: serverHello, answer: VALUES_TOO_LARGE });
   // Before format 2, a node of an earlier release could become leader and refuse a retry of a pipelined transaction.
-  const supportsPipelining = answer.kind === 'values' && format === 2;
+  const supportsPipelining = answer.kind === 'values' && format >= 2;
   return client.encodeReadStateResponse({ hello: serverHello, answer: supportsPipelining ? { ...answer, supportsPipelining } : answer });
 }
 
@@ -160,8 +161,17 @@ export async function changeMembers(node: NodeService, request: Buffer, deadline
 }
 
 export async function finalizeUpgrade(node: NodeService, request: Buffer, upgrade: UpgradeService): Promise<Buffer> {
-  const hello = negotiateProtocol(node, client.decodeFinalizeUpgradeRequest(request).hello);
-  return client.encodeFinalizeUpgradeResponse({ hello, answer: await upgrade.finalize() });
+  // A client of version 0.2.0 names no format. It must not rule out a rollback to its own version.
+  const { hello: offered, format = 2 } = client.decodeFinalizeUpgradeRequest(request);
+  const hello = negotiateProtocol(node, offered);
+  const detail = `this node supports cluster formats up to ${NEWEST_CLUSTER_FORMAT}, not ${format}`;
+  const answer = isClusterFormat(format)
+    ? await upgrade.finalize(format)
+    : ({ kind: 'refused', code: 'INVALID', outcome: 'none', detail } as const);
+  return client.encodeFinalizeUpgradeResponse({
+    hello,
+    answer: answer.kind === 'finalized' ? { ...answer, format: upgrade.format() } : answer,
+  });
 }
 
 /** Validates the ids and addresses of a membership change. Throws `CallFailure`. */

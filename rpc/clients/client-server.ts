@@ -5,7 +5,7 @@ import type { EventEmitter } from 'node:events';
 import type { Server, ServerCredentials, ServerDuplexStream, ServerUnaryCall, ServerWritableStream, sendUnaryData } from '@grpc/grpc-js';
 import * as client from '@ledgerline/client/internal';
 import { HEARTBEAT_MS } from '#protocol';
-import type { UpgradeService } from '../../consensus/ports/cluster-format.ts';
+import { NEWEST_CLUSTER_FORMAT, type UpgradeService } from '../../consensus/ports/cluster-format.ts';
 import type { NodeService, PartitionService, ReadScheduler } from '../../consensus/ports/service.ts';
 import { CLIENT_FIRST_WINDOW_BYTES, SERVER_CLOSE_MS, STATE_READ_VALUES_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import { Activity } from '../activity/activity.ts';
@@ -74,7 +74,7 @@ const IDLE_HEARTBEAT_MS = 2 * client.HEARTBEAT_MS;
 
 /** For a node that was never upgraded and keeps no files, such as the in-memory ledger. */
 const ALWAYS_FINALIZED: UpgradeService = {
-  format: () => 2,
+  format: () => NEWEST_CLUSTER_FORMAT,
   finalize: () => Promise.resolve({ kind: 'finalized', changed: false, pending: [] }),
 };
 

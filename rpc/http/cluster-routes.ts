@@ -95,6 +95,7 @@ const ClusterStatus = z
     partitions: z.array(PartitionStatus),
     clocks: ClockStatus.optional(),
     isUpgradePending: z.boolean().optional(),
+    clusterFormat: z.int().optional(),
   })
   .meta({ id: 'ClusterStatus', description: 'The status of the cluster.' });
 

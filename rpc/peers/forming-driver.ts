@@ -2,7 +2,13 @@
 // and replies to introductions at any time. The state machine makes all decisions
 // (consensus/ports/forming-protocol.ts); this file provides only timers, calls and persistence.
 import { type ChannelCredentials, Client } from '@grpc/grpc-js';
-import type { LocalFormat, MemberUpgrade } from '../../consensus/ports/cluster-format.ts';
+import {
+  type ClusterFormat,
+  highestFormat,
+  type LocalFormat,
+  type MemberUpgrade,
+  NEWEST_CLUSTER_FORMAT,
+} from '../../consensus/ports/cluster-format.ts';
 import type { FormingEvent, FormingFailure, FormingInput, FormingMachine, FormingSave } from '../../consensus/ports/forming-protocol.ts';
 import { genesisTextOf } from '../../consensus/ports/genesis.ts';
 import type { MembershipAt } from '../../consensus/ports/members-view.ts';
@@ -40,7 +46,7 @@ export interface FormingDriverOptions {
   /** Persists the serialized genesis in the data directory. */
   readonly saveGenesis: (text: string) => Promise<void>;
   readonly log: (event: FormingEvent) => void;
-  /** Upgraded before the genesis is saved, if the cluster uses format 2. If omitted, the node stays at format 1. */
+  /** Raised to the format of the cluster before the genesis is saved. If omitted, the node stays at format 1. */
   readonly format?: LocalFormat | undefined;
 }
 
@@ -94,9 +100,9 @@ export class FormingDriver {
     return introduceTo(address, this.#introducer(), timeoutMs);
   }
 
-  /** Asks a member which cluster formats it can use. Never rejects. */
-  probe(member: Member): Promise<MemberUpgrade> {
-    return probeMember(member, this.#introducer());
+  /** Asks a member whether it supports or has the `target` format. Never rejects. */
+  probe(member: Member, target: ClusterFormat): Promise<MemberUpgrade> {
+    return probeMember(member, this.#introducer(), target);
   }
 
   /** The nodes that bootstrap is waiting for, for errors and status: `n2 (reason), n3 (reason)`. Empty afterwards. */
@@ -161,8 +167,8 @@ export class FormingDriver {
     const { format } = this.#options;
     try {
       // Save the format first: once this node has a genesis, other nodes copy its genesis and its format.
-      if (source === undefined && beginsWithFormat2(genesis, this.#answersOf(genesis))) await format?.finalize('the cluster is new');
-      if (source !== undefined && source.protocolMin > 1) await format?.finalize(`${source.hello.node} has format 2`);
+      if (source === undefined) await format?.raise(initialFormat(genesis, this.#answersOf(genesis)), 'the cluster is new');
+      else await format?.raise(highestFormat(source.protocolMin), `${source.hello.node} has format ${source.protocolMin}`);
       // Save the membership next: without it, a genesis that does not list this node is useless.
       if (joined !== undefined) await this.#options.saveJoined(joined);
       await this.#options.saveGenesis(genesisTextOf(genesis));
@@ -198,10 +204,13 @@ export class FormingDriver {
   }
 }
 
-/** A restored cluster keeps the format of its backup, so that it can still be rolled back. */
-function beginsWithFormat2({ restoredFrom }: Genesis, others: readonly ProtocolRange[]): boolean {
-  if (others.some(({ protocolMax }) => protocolMax === 1)) return false;
-  return restoredFrom === undefined || others.some(({ protocolMin }) => protocolMin > 1);
+/**
+ * The highest format that all initial members support. A restored cluster keeps the format of its backup instead, so
+ * that it can still be rolled back.
+ */
+function initialFormat({ restoredFrom }: Genesis, others: readonly ProtocolRange[]): ClusterFormat {
+  const wanted = restoredFrom === undefined ? NEWEST_CLUSTER_FORMAT : highestFormat(...others.map(({ protocolMin }) => protocolMin));
+  return highestFormat(Math.min(wanted, ...others.map(({ protocolMax }) => protocolMax)));
 }
 
 function closeClient(peer: Peer): void {

@@ -2,12 +2,20 @@
 // check whether the members are ready for `upgrade finalize`.
 import { type ChannelCredentials, type ChannelOptions, Client, type ServiceError, status as Status } from '@grpc/grpc-js';
 import { handshakeFailure } from '@ledgerline/client/internal';
-import { type LocalFormat, type MemberUpgrade, OutdatedNodeError } from '../../consensus/ports/cluster-format.ts';
+import { type ClusterFormat, type LocalFormat, type MemberUpgrade, OutdatedNodeError } from '../../consensus/ports/cluster-format.ts';
 import type { FormingHello } from '../../consensus/ports/forming-protocol.ts';
 import { FORMING_INTRODUCE_MS, FORMING_TICK_MS, PEER_FRAME_BYTES_MAX, PEER_HELLO_TIMEOUT_MS } from '../../consensus/vocabulary/limits.ts';
 import type { Member, NodeId } from '../../consensus/vocabulary/types.ts';
 import { certificateMismatch } from '../tls/node-name.ts';
-import { decodeIntroduceReply, encodeIntroduction, type Introduction, peerService, protocolRefusal, protocolsOf } from './peer-service.ts';
+import {
+  decodeIntroduceReply,
+  encodeIntroduction,
+  firstReleaseOf,
+  type Introduction,
+  peerService,
+  protocolRefusal,
+  protocolsOf,
+} from './peer-service.ts';
 import { ProtocolError } from './wire-numbers.ts';
 
 /**
@@ -91,18 +99,22 @@ export async function introduceTo(address: string, own: Introducer, timeoutMs = 
   const result = await introduceOnce(address, own, Math.max(timeoutMs, PEER_HELLO_TIMEOUT_MS));
   if (result.kind === 'failed') throw result.isOutdated ? new OutdatedNodeError(result.reason) : new Error(result.reason);
   const { node, incarnation, state } = result.hello;
-  // A node that switched to format 2 while bootstrapping another cluster would finalize this cluster's upgrade.
+  // A node that raised its format while bootstrapping another cluster would finalize this cluster's upgrade.
   const hasHigherFormat = result.protocolMin > protocolsOf(own.format).protocolMin;
   return { id: node, incarnation, isFormed: state !== 'unformed' || hasHigherFormat };
 }
 
-/** Asks a member which cluster formats it can use. Never rejects. */
-export async function probeMember({ id, incarnation, peerAddress }: Member, own: Introducer): Promise<MemberUpgrade> {
+/** Asks a member whether it supports or has the `target` format. Never rejects. */
+export async function probeMember(
+  { id, incarnation, peerAddress }: Member,
+  own: Introducer,
+  target: ClusterFormat,
+): Promise<MemberUpgrade> {
   const result = await introduceOnce(peerAddress, own, PEER_HELLO_TIMEOUT_MS);
   if (result.kind === 'failed') return result.isOutdated ? 'outdated' : 'unreachable';
   if (result.hello.node !== id || result.hello.incarnation !== incarnation) return 'unreachable';
-  if (result.protocolMax === 1) return 'outdated';
-  return result.protocolMin === 1 ? 'ready' : 'finalized';
+  if (result.protocolMax < target) return 'outdated';
+  return result.protocolMin < target ? 'ready' : 'finalized';
 }
 
 async function introduceOnce(address: string, own: Introducer, timeoutMs: number): Promise<IntroduceResult> {
@@ -115,20 +127,19 @@ async function introduceOnce(address: string, own: Introducer, timeoutMs: number
   }
 }
 
-const OUTDATED: IntroduceResult = {
-  kind: 'failed',
-  reason: 'runs a version that cannot use cluster format 2: upgrade it to 0.2.0 or later',
-  isOutdated: true,
-};
+/** How a release refuses a node with a format that it lacks. The group is the highest format of that release. */
+const NO_COMMON_VERSION = /this node \d+ to (\d+):/;
 
 function readReply(address: string, value: Buffer | undefined, format: LocalFormat | undefined): IntroduceResult {
   try {
     const reply = decodeIntroduceReply(value ?? Buffer.alloc(0));
     if (reply.kind === 'refused') {
       const { code, detail } = reply.refusal;
-      // A version before 0.2.0 refuses a finalized node with this exact text.
-      const isOutdated = code === 'PROTOCOL' && detail.includes('this node 1 to 1:');
-      return isOutdated ? OUTDATED : { kind: 'failed', reason: `refuses this node: ${detail}` };
+      const { protocolMin } = protocolsOf(format);
+      const isOutdated = code === 'PROTOCOL' && Number(NO_COMMON_VERSION.exec(detail)?.[1]) < protocolMin;
+      if (!isOutdated) return { kind: 'failed', reason: `refuses this node: ${detail}` };
+      const reason = `runs a version that cannot use cluster format ${protocolMin}: upgrade it to ${firstReleaseOf(protocolMin)} or later`;
+      return { kind: 'failed', reason, isOutdated };
     }
     const refusal = protocolRefusal(reply.introduction, format);
     if (refusal !== undefined) return { kind: 'failed', reason: refusal.detail };

@@ -4,7 +4,7 @@
 
 import type { Socket } from 'node:net';
 import type { Server, ServerCredentials, sendUnaryData } from '@grpc/grpc-js';
-import type { LocalFormat } from '../../consensus/ports/cluster-format.ts';
+import { highestFormat, type LocalFormat } from '../../consensus/ports/cluster-format.ts';
 import type { PeerRequestHandler } from '../../consensus/ports/peer-requests.ts';
 import {
   PEER_FRAME_BYTES_MAX,
@@ -197,9 +197,13 @@ export class PeerServer {
     this.#pendingRequests++;
     try {
       const reply = await servePeerRequest(question, answers.handler);
-      // Checked last, because this node may have switched to format 2 while it was preparing the response.
-      if (hello.protocolMin >= protocolsOf(this.#options.format).protocolMin) return reply;
-      return { kind: 'refused', refusal: { code: 'FORMING', detail: `${hello.node} has not switched to cluster format 2 yet` } };
+      // Checked last, because this node may have raised its format while it was preparing the response.
+      const { protocolMin } = protocolsOf(this.#options.format);
+      if (hello.protocolMin >= protocolMin) return reply;
+      return {
+        kind: 'refused',
+        refusal: { code: 'FORMING', detail: `${hello.node} has not switched to cluster format ${protocolMin} yet` },
+      };
     } finally {
       this.#pendingRequests--;
     }
@@ -242,10 +246,10 @@ export class PeerServer {
     if (this.#served === undefined) return tryAgain(`the node is not part of a cluster yet: waiting for ${waitingFor()}`);
     const verdict = checkHello(hello, this.#served, format);
     if (verdict.kind === 'refused' || format === undefined || hello.protocolMin <= format.current) return verdict;
-    // Format 2 data is refused until the data directory is marked as format 2. If marking it fails, the error is
+    // Data of a higher format is refused until the data directory is marked with it. If that fails, the error is
     // logged, and the peer's next attempt triggers a retry.
-    format.finalize(`${hello.node} has format 2`).catch(() => undefined);
-    return tryAgain('the node is switching to cluster format 2');
+    format.raise(highestFormat(hello.protocolMin), `${hello.node} has format ${hello.protocolMin}`).catch(() => undefined);
+    return tryAgain(`the node is switching to cluster format ${hello.protocolMin}`);
   }
 
   #handleEnded(lane: LaneName, hello: PeerHello | undefined, stream: IncomingStream, refusal: PeerRefusal | undefined): void {

@@ -4,7 +4,7 @@
 import type { MethodDefinition } from '@grpc/grpc-js';
 import { ledgerline } from '#gen/peer.js';
 import { checkUint, versionField } from '#protocol';
-import type { LocalFormat } from '../../consensus/ports/cluster-format.ts';
+import { type LocalFormat, NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import type { FormingHello, FormingState } from '../../consensus/ports/forming-protocol.ts';
 import { isRun, type LogEnds } from '../../consensus/ports/log-ends.ts';
 import type { MembershipAt, Sender } from '../../consensus/ports/members-view.ts';
@@ -25,9 +25,9 @@ export interface ProtocolRange {
   readonly protocolMax: number;
 }
 
-/** Once its upgrade is finalized, a node no longer supports version 1. Without a `LocalFormat`, it supports only 1. */
+/** A node supports no version below its cluster format. Without a `LocalFormat`, it supports only 1. */
 export function protocolsOf(format: LocalFormat | undefined): ProtocolRange {
-  return { protocolMin: format?.current ?? 1, protocolMax: format === undefined ? 1 : 2 };
+  return { protocolMin: format?.current ?? 1, protocolMax: format === undefined ? 1 : NEWEST_CLUSTER_FORMAT };
 }
 
 /** Key of the initial metadata with which a node accepts a stream. */
@@ -99,14 +99,20 @@ export type IntroduceReply =
   | { readonly kind: 'introduction'; readonly introduction: Introduction }
   | { readonly kind: 'refused'; readonly refusal: PeerRefusal };
 
-/** The refusal message for a node older than 0.2.0, which logs it verbatim. */
-const OUTDATED = 'the cluster has format 2, which needs version 0.2.0 or later: upgrade the refused node, and start it again';
+/** The first release that supports a cluster format above 1. */
+export function firstReleaseOf(format: number): string {
+  return format === 2 ? '0.2.0' : '0.3.0';
+}
 
 /** Returns a refusal if the two nodes have no protocol version in common. */
 export function protocolRefusal(other: ProtocolRange, format?: LocalFormat): PeerRefusal | undefined {
   const own = protocolsOf(format);
   if (other.protocolMin <= own.protocolMax && other.protocolMax >= own.protocolMin) return undefined;
-  if (other.protocolMax === 1) return { code: 'PROTOCOL', detail: OUTDATED };
+  if (other.protocolMax >= 1 && other.protocolMax < own.protocolMin) {
+    // The outdated node logs this text verbatim.
+    const needs = `the cluster has format ${own.protocolMin}, which needs version ${firstReleaseOf(own.protocolMin)} or later`;
+    return { code: 'PROTOCOL', detail: `${needs}: upgrade the refused node, and start it again` };
+  }
   const detail =
     `it speaks versions ${other.protocolMin} to ${other.protocolMax} of the peer protocol, this node ${own.protocolMin} to ${own.protocolMax}: ` +
     'run releases that have a version in common';

@@ -36,7 +36,7 @@ suiteOnDisk('runs', (path) => RunKeyIndex.open(runOptions(nodeDisk(), { path }))
 for (const format of [1, 2]) {
   suiteOnDisk(`data directory of format ${format}`, async (path) => {
     const index = await NodeKeyIndex.open({ ...runOptions(nodeDisk(), { path }), onMigrated: () => undefined });
-    if (format === 2) await index.raiseFormat();
+    if (format === 2) await index.raiseFormat(2);
     return index;
   });
 }

@@ -312,7 +312,7 @@ export class SimNode {
     });
     const store = this.#options.archive?.isConfigured === true ? this.#options.archive : undefined;
     // In format 1, the record of archives is kept with the state, which is not on the simulated disk.
-    if (store !== undefined) await directory.raiseFormat();
+    if (store !== undefined) await directory.raiseFormat(NEWEST_CLUSTER_FORMAT);
     const data = { directory, incarnation: this.incarnation, path: DATA };
     const archive = store && new NodeArchive({ ...this.#options, ...runs, ...data, store, process, genesis, peerRequests });
     const indexedThrough = (partition: number) => (store && !plan.hasKeyRuns ? this.#keys.partition(partition).appliedOffset : undefined);

@@ -3,7 +3,7 @@ import type { ClusterFormat, LocalFormat } from '../../consensus/ports/cluster-f
 
 export class MemoryFormat implements LocalFormat {
   current: ClusterFormat;
-  /** The cause of each call of `finalize` at format 1. */
+  /** The cause of each call of `raise` for a higher format. */
   readonly causes: string[] = [];
   write: () => Promise<void> = () => Promise.resolve();
 
@@ -11,10 +11,10 @@ export class MemoryFormat implements LocalFormat {
     this.current = current;
   }
 
-  async finalize(cause: string): Promise<void> {
-    if (this.current === 2) return;
+  async raise(format: ClusterFormat, cause: string): Promise<void> {
+    if (this.current >= format) return;
     this.causes.push(cause);
     await this.write();
-    this.current = 2;
+    this.current = format;
   }
 }

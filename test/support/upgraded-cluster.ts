@@ -1,5 +1,5 @@
-// A cluster of format 1 that runs the current build. A release has to create it, because the current build creates
-// clusters of format 2.
+// A cluster of an earlier format that runs the current build. A release has to create it, because the current build
+// creates clusters of the newest format.
 import type { DevCluster } from '../../cmd/testkit/dev-cluster.ts';
 import { type CleanupScope, type ClusterOptions, MAIN, ready, startCluster } from './processes.ts';
 

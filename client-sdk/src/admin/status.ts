@@ -11,7 +11,7 @@ import { sleep } from '../cluster/backoff.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import { ATTEMPT_MS, type Cluster } from '../cluster/cluster.ts';
 import { cutOffNodes, isOutOfSpace, isStalled, leaderOf, type PartitionView, viewOf } from './partition-health.ts';
-import { isUpgradePending } from './upgrade.ts';
+import { pendingUpgradeOf } from './upgrade.ts';
 
 /** How long to keep polling a node that appears cut off. After an election, followers need time to reconnect. */
 const CUT_OFF_MS = 500;
@@ -47,7 +47,7 @@ export async function clusterStatus(options: StatusOptions): Promise<ClusterStat
     acknowledge: isRelaxed ? 'received' : 'durable',
     partitions,
     ...(clocks === undefined ? {} : { clocks }),
-    ...(isUpgradePending([...descriptions.values()]) ? { isUpgradePending: true } : {}),
+    ...pendingUpgradeOf([...descriptions.values()]),
   };
 }
 

@@ -8,7 +8,7 @@ import {
   type FinalizeUpgradeAnswer,
   type UpgradeBlocked,
 } from '../../protocol/codec-members.ts';
-import type { CallOptions } from '../api/api.ts';
+import type { CallOptions, ClusterStatus } from '../api/api.ts';
 import type { ClusterFormat, UpgradeFinalized } from '../api/api-upgrade.ts';
 import type { LedgerlineError } from '../api/errors.ts';
 import { type CallScope, type ClientContext, withScope } from '../cluster/call-scope.ts';
@@ -20,16 +20,28 @@ import { refusalError } from '../submit/submit-call.ts';
 const FIRST_PARTITION = 1;
 /** The timeout of one attempt. It is long because the node contacts every member and waits for its fsync. */
 const ATTEMPT_MS = 8_000;
+const NEWEST_FORMAT = 3;
 const UNKNOWN_HINT = 'some nodes may have the new format already: do not roll back; start all members, and finalize again';
 
-/** Whether some node runs this version with format 1, and none has format 2. */
-export function isUpgradePending(descriptions: readonly DescribeResponse[]): boolean {
-  return formatOf(descriptions) === 1 && descriptions.some(({ clusterFormat }) => clusterFormat !== undefined);
+/** The fields of a status if some node supports a higher format than the cluster has. */
+export function pendingUpgradeOf(descriptions: readonly DescribeResponse[]): Pick<ClusterStatus, 'isUpgradePending' | 'clusterFormat'> {
+  const format = formatOf(descriptions);
+  return highest(descriptions.map(supportedBy)) > format ? { isUpgradePending: true, clusterFormat: format } : {};
 }
 
-/** One node with format 2 is enough: the others adopt it. */
+/** One node with a format is enough: the others adopt it. */
 function formatOf(descriptions: readonly DescribeResponse[]): ClusterFormat {
-  return descriptions.some(({ clusterFormat = 1 }) => clusterFormat > 1) ? 2 : 1;
+  return highest(descriptions.map(({ clusterFormat = 1 }) => clusterFormat));
+}
+
+/** Nodes of version 0.2.0 send only their current format, and earlier ones send neither field. */
+function supportedBy({ clusterFormat, clusterFormatMax }: DescribeResponse): number {
+  return clusterFormatMax ?? (clusterFormat === undefined ? 1 : 2);
+}
+
+/** A format that this version does not know counts as its newest. */
+function highest(formats: readonly number[]): ClusterFormat {
+  return Math.min(NEWEST_FORMAT, Math.max(1, ...formats)) as ClusterFormat;
 }
 
 /** Queries all nodes. Rejects with UNREACHABLE if none responds. */
@@ -44,9 +56,11 @@ export function finalizeUpgrade(context: ClientContext, options: CallOptions): P
     scope.unknownHint = UNKNOWN_HINT;
     const described = await describe(cluster, scope);
     const before = formatOf(described);
-    const outdated = nodesOf(described.filter(({ clusterFormat }) => clusterFormat === undefined));
-    // The leader may run an earlier version, which lacks this call.
-    if (before === 1 && outdated.length > 0) {
+    // The format of the newest node, so that a partly upgraded cluster is blocked instead of being half finalized.
+    const format = highest([2, ...described.map(supportedBy)]);
+    const outdated = nodesOf(described.filter((description) => supportedBy(description) < format));
+    // The leader may run an earlier version, which lacks this call or this format.
+    if (before < format && outdated.length > 0) {
       const answered = nodesOf(described);
       throw blockedError(scope, { outdated, unreachable: cluster.members.filter((id) => !answered.includes(id)) });
     }
@@ -56,7 +70,7 @@ export function finalizeUpgrade(context: ClientContext, options: CallOptions): P
       (scope.attempts === 0 && first !== undefined ? cluster.connectionTo(first) : undefined) ?? cluster.findLeader(FIRST_PARTITION);
     const call = {
       method: 'finalizeUpgrade',
-      request: () => encodeFinalizeUpgradeRequest({ hello: cluster.hello() }),
+      request: () => encodeFinalizeUpgradeRequest({ hello: cluster.hello(), format }),
       decode: decodeFinalizeUpgradeResponse,
       writes: true,
       wroteNothing: ({ kind }: FinalizeUpgradeAnswer) => kind === 'blocked',
@@ -65,7 +79,8 @@ export function finalizeUpgrade(context: ClientContext, options: CallOptions): P
     const answer = await callNode<Exclude<FinalizeUpgradeAnswer, { kind: 'refused' }>>(cluster, scope, call, choose);
     if (answer.kind === 'refused') throw refusalError(scope, answer);
     if (answer.kind === 'blocked') throw blockedError(scope, answer);
-    return { format: 2, changed: answer.changed || before === 1, pending: answer.pending };
+    const after = highest([answer.format ?? 2]);
+    return { format: after, changed: answer.changed || before < after, pending: answer.pending };
   });
 }
 

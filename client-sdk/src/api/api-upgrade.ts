@@ -2,7 +2,8 @@
 
 /**
  * The format of a cluster. Format 1 has no accounts, and can be rolled back to version 0.1.0 or earlier. Format 2
- * supports accounts.
+ * supports accounts, and can be rolled back to 0.2.0. Format 3 adds the account features of 0.3.0, such as tags and
+ * value dates.
  */
 export type ClusterFormat = 1 | 2 | 3;
 

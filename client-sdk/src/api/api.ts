@@ -4,6 +4,7 @@
 import type { AccountDecline, AccountEffects } from '../../protocol/types/account-effects.ts';
 import type { ArchiveStatus } from '../../protocol/types/archive.ts';
 import type { ClockStatus } from '../../protocol/types/clocks.ts';
+import type { ClusterFormat } from './api-upgrade.ts';
 
 /**
  * A `read` lock is checked for conflicts with writes after `seen`. An `append` lock is not checked, but counts as a
@@ -305,10 +306,12 @@ export interface ClusterStatus {
   /** Present only if a clock is skewed, or if the last timestamp of a partition is in the future. */
   readonly clocks?: ClockStatus | undefined;
   /**
-   * Present if at least one node has been upgraded and `finalizeUpgrade()` has not run yet. Accounts are unavailable
-   * until then.
+   * Present if at least one node has been upgraded and `finalizeUpgrade()` has not run yet. The features of the new
+   * cluster format are unavailable until then.
    */
   readonly isUpgradePending?: true;
+  /** The format that the cluster keeps until `finalizeUpgrade()`. Present only with `isUpgradePending`. */
+  readonly clusterFormat?: ClusterFormat;
 }
 
 /** The options of a call that applies to one partition. */
@@ -376,7 +379,7 @@ export type ErrorCode =
    * @outcome always `none`
    */
   | 'DECLINED'
-  /** Accounts are disabled in an upgraded cluster until `ledgerline upgrade finalize` has run. */
+  /** The call needs a cluster format that an upgraded cluster gets only with `ledgerline upgrade finalize`. */
   | 'NOT_FINALIZED'
   /** The memory limit for accounts and open holds has been reached. */
   | 'ACCOUNTS_FULL'

@@ -1,9 +1,11 @@
 // `ledgerline status`: prints a table for each partition, followed by the problems that need an operator's attention.
+
 import type { ArchiveStatus, ClusterStatus, NodeStatus } from '@ledgerline/client';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { archiveProgressOf, archiveProgressText } from '../../shared/status/archive-status.ts';
 import { BLOCKED, lagOf, warningsOf } from '../../shared/status/concerns.ts';
 import { withoutQuorum } from '../../shared/status/lost-entries.ts';
+import { pendingFeatures } from '../../shared/status/pending-upgrade.ts';
 import { bytesAmount } from '../../shared/units.ts';
 import { type ClientFlags, parseInteger } from '../common/client-settings.ts';
 import { type Context, withClient } from '../common/context.ts';
@@ -13,8 +15,6 @@ import { tableText } from '../common/table.ts';
 const DIGEST_DIGITS = 16;
 /** Nodes before 0.1.0 do not report a version. */
 const UNREPORTED_VERSION = 'before 0.1.0';
-
-const UPGRADE_PENDING = 'upgrade not finalized: rollback is possible, and accounts need `ledgerline upgrade finalize`';
 
 export interface StatusArguments extends ClientFlags {
   readonly check?: boolean;
@@ -58,8 +58,8 @@ export function exceededThresholds(status: ClusterStatus, maxima: { readonly lag
 
 /**
  * `{cluster, acknowledge, partitions: [{partition, leader, term, committed, digestIndex, joint, nodes}], attention}`.
- * Unknown or absent values are `null`. `archive`, `clocks`, `blocked`, `isCutOff` and `isUpgradePending` are present
- * only when they apply.
+ * Unknown or absent values are `null`. `archive`, `clocks`, `blocked`, `isCutOff`, `isUpgradePending` and
+ * `clusterFormat` are present only when they apply.
  */
 export function statusJson(status: ClusterStatus): unknown {
   return {
@@ -77,7 +77,7 @@ export function statusJson(status: ClusterStatus): unknown {
       nodes: nodes.map((node) => nodeJson(node, nodes)),
     })),
     ...(status.clocks === undefined ? {} : { clocks: status.clocks }),
-    ...(status.isUpgradePending ? { isUpgradePending: true } : {}),
+    ...(status.isUpgradePending ? { isUpgradePending: true, clusterFormat: status.clusterFormat } : {}),
     attention: warningsOf(status),
   };
 }
@@ -106,7 +106,8 @@ function nodeJson(node: NodeStatus, nodes: readonly NodeStatus[]): unknown {
 export function statusText(status: ClusterStatus): string {
   const lines = [`cluster ${status.cluster}${versionText(status)}`, ...unprotectedText(status)];
   // Not part of `warningsOf`, because a rolling restart waits for `--check` to pass.
-  if (status.isUpgradePending) lines.push(UPGRADE_PENDING);
+  if (status.isUpgradePending)
+    lines.push(`upgrade not finalized: rollback is possible, and ${pendingFeatures(status)} need \`ledgerline upgrade finalize\``);
   for (const { partition, leader, term, committed, blocked, digestIndex, joint, nodes } of status.partitions) {
     const known = committed === undefined ? 'unknown, no quorum' : String(committed);
     lines.push('', `partition ${partition}   leader ${leader === '' ? 'none' : leader}   term ${term}   committed offset ${known}`);

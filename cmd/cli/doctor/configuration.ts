@@ -3,6 +3,7 @@
 
 import { VERSION } from '../../../rpc/version.ts';
 import type { CheckedConfig } from '../../server/check-config.ts';
+import { pendingFeatures } from '../../shared/status/pending-upgrade.ts';
 import { type Finding, ok, warn } from './finding.ts';
 import type { Cluster } from './subjects.ts';
 
@@ -39,7 +40,9 @@ const UNREPORTED_VERSION = 'a version before 0.1.0';
 export function clusterVersionFindings({ status }: Pick<Cluster, 'status'>): readonly Finding[] {
   const nodes = status.partitions[0]?.nodes.filter(({ storage }) => storage !== undefined) ?? [];
   const versions = new Set(nodes.map(({ version = UNREPORTED_VERSION }) => version));
-  const pending = status.isUpgradePending ? '; accounts need `ledgerline upgrade finalize`, which rules out a rollback' : '';
+  const pending = status.isUpgradePending
+    ? `; ${pendingFeatures(status)} need \`ledgerline upgrade finalize\`, which rules out a rollback`
+    : '';
   if (versions.size <= 1) return [ok(`all reachable nodes run ${[...versions].join()}${pending}`)];
   const each = nodes.map(({ id, version = UNREPORTED_VERSION }) => `${id} runs ${version}`).join(', ');
   return [warn(each, 'update the others, too: docs/operating/upgrade.md')];

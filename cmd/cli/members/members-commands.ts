@@ -95,7 +95,7 @@ function addUpgradeCommands(parser: Argv, { context, done }: CommandHost): Argv 
     upgrade
       .command(
         'finalize',
-        'Enable accounts once every member runs this version; after that the cluster cannot be rolled back',
+        'Enable new features once every member runs this version; after that the cluster cannot be rolled back',
         (command) => command.options(SHARED),
         handler(done, [], async (argv) => (await import('./members.ts')).runFinalize(argv, context)),
       )

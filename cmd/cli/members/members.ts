@@ -154,8 +154,8 @@ function notConverged({ timeout }: ChangeContext, { members }: ConvergenceResult
 }
 
 /**
- * `ledgerline upgrade finalize`: raises the cluster format to 2. It does not prompt, so that scripts can run it. Exits
- * with 1 and `UPGRADE_BLOCKED` if a member runs an earlier version or is unreachable.
+ * `ledgerline upgrade finalize`: raises the cluster format. It does not prompt, so that scripts can run it. Exits with
+ * 1 and `UPGRADE_BLOCKED` if a member runs an earlier version or is unreachable.
  */
 export function runFinalize(args: ClientFlags, context: Context): Promise<ExitCode> {
   return withClient(context, args, async ({ ledger, render, signal, writes }) => {

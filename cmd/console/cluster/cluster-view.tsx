@@ -1,7 +1,9 @@
 // The cluster view: health, key figures, the timeline of the last five minutes, nodes, partitions and clients.
+
 import type { ClusterActivity, ClusterStatus } from '@ledgerline/client';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { archiveProgressOf } from '../../shared/status/archive-status.ts';
+import { pendingFeatures } from '../../shared/status/pending-upgrade.ts';
 import { timeAmount } from '../../shared/units.ts';
 import { drawTimeline, type Timeline } from '../../timeline/timeline.ts';
 import { type TimelineData, wallClockText } from '../../timeline/timeline-data.ts';
@@ -111,7 +113,7 @@ function Overview({ cluster: { health, sample }, partition, data }: OverviewProp
         )}
         {partition !== undefined && sample?.status.isUpgradePending && (
           <p class="muted">
-            The upgrade is not finalized. Accounts need <code>ledgerline upgrade finalize</code>.
+            The upgrade is not finalized: {pendingFeatures(sample.status)} need <code>ledgerline upgrade finalize</code>.
           </p>
         )}
       </div>

@@ -35,10 +35,10 @@ export interface NodeContext {
   /** The highest cluster format that this node may write. It never decreases. */
   readonly clusterFormat: () => ClusterFormat;
   /**
-   * Called when the node has applied account data although its cluster format is 1, because `restore` of version 0.1.0
-   * or earlier created its data directory. May be called often.
+   * Called when the node has applied data of a higher cluster format than its own, because `backup save` or `restore`
+   * of an earlier version did not recognize that data. May be called often.
    */
-  readonly onUnmarkedAccounts?: (() => void) | undefined;
+  readonly onUnmarkedData?: ((needed: ClusterFormat) => void) | undefined;
   readonly keyIndex: KeyIndex;
   readonly stateStore: StateStore;
   readonly timers: Timers;

@@ -1,6 +1,6 @@
-// Implements `upgrade finalize`: checks that every member can use cluster format 2, raises the format of this node, and
-// waits until the other members have raised theirs. They learn of the change from this node's peer streams, so nothing
-// is written to the log. See docs/internals/cluster-format.md.
+// Implements `upgrade finalize`: checks that every member supports the target format, raises the format of this node,
+// and waits until the other members have raised theirs. They learn of the change from this node's peer streams, so
+// nothing is written to the log. See docs/internals/cluster-format.md.
 import { isQuorum } from '../../core/quorum.ts';
 import type { ClusterFormat, FinalizeResult, LocalFormat, MemberUpgrade, UpgradeService } from '../../ports/cluster-format.ts';
 import type { NodeService } from '../../ports/service.ts';
@@ -15,7 +15,7 @@ export interface UpgradeFinalizerOptions {
   readonly node: Pick<NodeService, 'id' | 'genesis' | 'members' | 'partition'>;
   readonly format: LocalFormat;
   /** Probes a member at its peer address. Never rejects. */
-  readonly probe: (member: Member) => Promise<MemberUpgrade>;
+  readonly probe: (member: Member, target: ClusterFormat) => Promise<MemberUpgrade>;
   /** Waits between two rounds of probes. */
   readonly pause: () => Promise<void>;
 }
@@ -34,25 +34,25 @@ export class UpgradeFinalizer implements UpgradeService {
   }
 
   /** Any node can report the members that block finalization. Only the leader of partition 1 starts it. */
-  async finalize(): Promise<FinalizeResult | Refusal> {
+  async finalize(target: ClusterFormat): Promise<FinalizeResult | Refusal> {
     const { format } = this.#options;
-    const before = await this.#survey();
-    const hasBegun = format.current === 2 || membersInState(before, 'finalized').length > 0;
+    const before = await this.#survey(target);
+    const hasBegun = format.current >= target || membersInState(before, 'finalized').length > 0;
     const blocker = hasBegun ? undefined : await this.#findBlocker(before);
     if (blocker !== undefined) return blocker;
-    const changed = format.current === 1 || membersInState(before, 'ready').length > 0;
+    const changed = format.current < target || membersInState(before, 'ready').length > 0;
     try {
-      await format.finalize('upgrade finalize');
+      await format.raise(target, 'upgrade finalize');
     } catch (error) {
       return unfinished(`${this.#options.node.id} cannot write its data directory: ${messageOf(error)}`);
     }
     let survey = before;
     for (let round = 0; round < CONFIRM_ROUNDS_MAX && membersInState(survey, 'ready').length > 0; round++) {
       await this.#options.pause();
-      survey = await this.#survey();
+      survey = await this.#survey(target);
     }
     const pending = [...survey].flatMap(([id, state]) => (state === 'finalized' ? [] : [id]));
-    if (this.#canFormQuorum(pending)) return unfinished(`${pending.join(', ')} did not confirm cluster format 2`);
+    if (this.#canFormQuorum(pending)) return unfinished(`${pending.join(', ')} did not confirm cluster format ${target}`);
     return { kind: 'finalized', changed, pending };
   }
 
@@ -67,8 +67,10 @@ export class UpgradeFinalizer implements UpgradeService {
     return { kind: 'refused', code: 'OVERLOADED', outcome: 'none', detail: 'the members are changing' };
   }
 
-  async #survey(): Promise<Survey> {
-    return new Map(await Promise.all(this.#others().map(async (member) => [member.id, await this.#options.probe(member)] as const)));
+  async #survey(target: ClusterFormat): Promise<Survey> {
+    return new Map(
+      await Promise.all(this.#others().map(async (member) => [member.id, await this.#options.probe(member, target)] as const)),
+    );
   }
 
   #others(): readonly Member[] {
@@ -76,7 +78,7 @@ export class UpgradeFinalizer implements UpgradeService {
     return node.members().members.filter(({ id }) => id !== node.id);
   }
 
-  /** Whether these members alone could elect a leader in some partition, which would then refuse account operations. */
+  /** Whether these members alone could elect a leader in some partition, which would then refuse the new features. */
   #canFormQuorum(members: readonly NodeId[]): boolean {
     const { node } = this.#options;
     return Array.from({ length: node.genesis.partitions }, (_, at) => defined(node.partition(at + 1), 'a partition')).some((partition) =>

@@ -182,7 +182,7 @@ export class Applier {
       state.take(entry, { hasDeltas });
       if (entry.type === 'snapshot-point') onSnapshotPoint(entry);
     }
-    if (this.#context.clusterFormat() === 1 && this.#hasAccountData(entries)) this.#context.onUnmarkedAccounts?.();
+    if (this.#context.clusterFormat() === 1 && this.#hasAccountData(entries)) this.#context.onUnmarkedData?.(2);
     this.#scheduleFlush();
     onApplied(entries);
   }

@@ -26,7 +26,7 @@ export interface PlannedHistory extends HistorySource {
 
 /** No release without cluster format 2 can read an archive, so the restored cluster always has that format. */
 export function plannedHistory({ url, identity }: Archive, partitions: readonly PlannedPartition[]): PlannedHistory {
-  return { cluster: identity.cluster, limits: identity.limits, location: url, isFinalized: true, partitions };
+  return { cluster: identity.cluster, limits: identity.limits, location: url, clusterFormat: 2, partitions };
 }
 
 /** `earlier` lists only the archives that precede the one at `settings.url`, unless `isInherited`. */

@@ -84,8 +84,8 @@ test('finalize needs every member, survives failover, and locks out a release', 
   });
 
   await context.test('it uses no offset, is audited, and can be repeated', async () => {
-    assert.deepEqual(await commands.json('upgrade', 'finalize'), { format: 2, changed: true, pending: [] });
-    assert.deepEqual(await ledger.finalizeUpgrade(), { format: 2, changed: false, pending: [] });
+    assert.deepEqual(await commands.json('upgrade', 'finalize'), { format: 3, changed: true, pending: [] });
+    assert.deepEqual(await ledger.finalizeUpgrade(), { format: 3, changed: false, pending: [] });
     assert.deepEqual([await ledger.committedOffset(), (await ledger.status()).isUpgradePending], [0, undefined]);
     const audits = () => Promise.all(cluster.ids().map((id) => readFile(join(scratch, `${id}.audit`), 'utf8')));
     await until('it is audited', async () => /"event":"finalize-upgrade".*"outcome":"done"/.test((await audits()).join()));
@@ -96,16 +96,16 @@ test('finalize needs every member, survives failover, and locks out a release', 
     const leader = await leaderOf(cluster);
     await cluster.kill(leader);
     for (const partition of [1, 2]) await ledger.accounts({ partition }).transfer({ key: 'k', from: 'bank', to: 'alice', amount: 5n });
-    assert.deepEqual(await ledger.finalizeUpgrade(), { format: 2, changed: false, pending: [leader] });
+    assert.deepEqual(await ledger.finalizeUpgrade(), { format: 3, changed: false, pending: [leader] });
     cluster.startNode(leader);
     await ready(cluster, { everyNode: true });
   });
 
   await context.test('an empty node of a release cannot be added, and one of this version gets the format', async () => {
     const { peer, client } = await cluster.startJoining('n5');
-    await untilLogged(cluster, 'n5', /the cluster has format 2, which needs version 0\.2\.0 or later/);
+    await untilLogged(cluster, 'n5', /the cluster has format 3, which needs version 0\.3\.0 or later/);
     const add = ['members', 'add', 'n5', '--peer', peer, '--client', client];
-    assert.match((await commands.run(...add)).err, /runs a version that cannot use cluster format 2: upgrade it/);
+    assert.match((await commands.run(...add)).err, /runs a version that cannot use cluster format 3: upgrade it/);
     assert.equal((await readdir(cluster.dataDirectory('n5'))).includes('genesis'), false);
     await restart('n5', MAIN);
     await until('n5 is added', async () => (await commands.run(...add)).code === 0, READY_MS);
@@ -118,7 +118,7 @@ test('finalize needs every member, survives failover, and locks out a release', 
     await cp(join(scratch, 'old-n3'), cluster.dataDirectory('n3'), { recursive: true });
     install('n3', released.main);
     cluster.startNode('n3');
-    await untilLogged(cluster, 'n3', /"peer-refused-us".*the cluster has format 2/);
+    await untilLogged(cluster, 'n3', /"peer-refused-us".*the cluster has format 3/);
     await ledger.accounts().transfer({ key: 'later', from: 'bank', to: 'alice', amount: 1n });
     await cluster.kill('n3', 'SIGTERM');
     const stats = JSON.parse((await commandInProcess(['log', 'stats', cluster.dataDirectory('n3'), '-o', 'json'])).out);
@@ -155,7 +155,7 @@ async function restored(context: TestContext, backup: string, restore?: (config:
   return connect(cluster);
 }
 
-test('released programs refuse data of format 2 by version, and never report damage', {
+test('released programs refuse data of a later format by version, and never report damage', {
   skip: needs('the release history'),
 }, async (context) => {
   const releases = await Promise.all(RELEASES.map((commit) => releasedVersion(commit)));
@@ -180,7 +180,7 @@ test('released programs refuse data of format 2 by version, and never report dam
   const digestsOfBackup = await digestsIn(backup);
   const refuses = async (main: string, ...args: string[]): Promise<void> => {
     const { code, text } = await runProgram(main, ...args);
-    assert.deepEqual([code, /VERSION: .* has format 2/.test(text), /corrupt|damage/i.test(text)], [1, true, false], `${args}: ${text}`);
+    assert.deepEqual([code, /VERSION: .* has format 3/.test(text), /corrupt|damage/i.test(text)], [1, true, false], `${args}: ${text}`);
   };
   for (const main of [first, second]) {
     await Promise.all([
@@ -205,7 +205,7 @@ test('released programs refuse data of format 2 by version, and never report dam
   assert.deepEqual(await digestsIn(data), digestsOfNode);
 
   assert.equal((await commandInProcess(['backup', 'save', fromData, '--from-data', data])).code, 0);
-  assert.deepEqual(await Promise.all([before, byRelease, backup, fromData].map(manifestVersion)), [1, 1, 2, 2]);
+  assert.deepEqual(await Promise.all([before, byRelease, backup, fromData].map(manifestVersion)), [1, 1, 3, 3]);
   await using old = await restored(context, before);
   await assert.rejects(old.accounts().open(ACCOUNTS), { code: 'NOT_FINALIZED' });
   for (const path of [backup, byRelease]) {

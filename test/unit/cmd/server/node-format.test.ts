@@ -1,4 +1,5 @@
-// The two marks of cluster format 2 in a real data directory.
+// The two marks of the cluster format in a real data directory.
+
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -9,6 +10,7 @@ import type { NodeId } from '../../../../consensus/vocabulary/types.ts';
 import { findBackup } from '../../../../log/backup/generations.ts';
 import { openDataDirectory } from '../../../../log/data-directory.ts';
 import { nodeDisk } from '../../../../log/disk/node-disk.ts';
+import { writeFormatFile } from '../../../../log/identity/format-file.ts';
 import { takeInventory } from '../../../../log/inspect/inventory.ts';
 import { openLevelKeyIndex } from '../../../../log/level/level-key-index.ts';
 import { INCARNATION } from '../../../support/log-fixture.ts';
@@ -31,44 +33,70 @@ async function emptyDirectory(t: TestContext): Promise<string> {
 async function finalizedDirectory(t: TestContext): Promise<string> {
   const path = await emptyDirectory(t);
   await using node = await open(path);
-  await node.format.finalize('a test');
+  await node.format.raise(3, 'a test');
   return path;
 }
 
 test('concurrent calls raise the format once, and listeners see both marks', async (t) => {
   await using node = await open(await emptyDirectory(t));
   const seen: number[][] = [];
-  node.format.onFinalized(() => seen.push(node.formats()));
-  const calls = [node.format.finalize('one'), node.format.finalize('two')];
+  node.format.onRaised(() => seen.push(node.formats()));
+  const calls = [node.format.raise(3, 'one'), node.format.raise(3, 'two')];
   assert.equal(node.format.current, 1);
   await Promise.all(calls);
-  await node.format.finalize('three');
-  assert.deepEqual([seen, node.events], [[[2, 2, 2]], ['format-raised']]);
+  await node.format.raise(3, 'three');
+  assert.deepEqual([seen, node.events], [[[3, 3, 3]], ['format-raised']]);
+});
+
+test('overlapping calls raise the format to the highest one, and a lower one never decreases it', async (t) => {
+  await using node = await open(await emptyDirectory(t));
+  const seen: number[][] = [];
+  node.format.onRaised(() => seen.push(node.formats()));
+  await Promise.all(([2, 3, 2] as const).map((format) => node.format.raise(format, 'a test')));
+  assert.deepEqual(
+    [seen.map(String), node.formats()],
+    [
+      ['2,2,2', '3,3,3'],
+      [3, 3, 3],
+    ],
+  );
+});
+
+test('a start keeps format 2, and completes a change to format 3 that a crash interrupted', async (t) => {
+  const path = await emptyDirectory(t);
+  for (const expected of [1, 2]) {
+    await using node = await open(path);
+    assert.deepEqual(node.formats(), [expected, expected, expected]);
+    await node.format.raise(2, 'a test');
+  }
+  await writeFormatFile(nodeDisk(), path, 3);
+  await using node = await open(path);
+  assert.deepEqual(node.formats(), [3, 3, 3]);
 });
 
 test('a failed write keeps format 1, is logged, and can be repeated', async (t) => {
   const path = await emptyDirectory(t);
   await using node = await open(path);
   await nodeDisk().makeDirectory(`${path}/manifest.json`);
-  await assert.rejects(node.format.finalize('one'), { code: 'IO' });
+  await assert.rejects(node.format.raise(3, 'one'), { code: 'IO' });
   assert.deepEqual(node.formats(), [1, 1, 1]);
   await rm(`${path}/manifest.json`, { recursive: true });
-  await node.format.finalize('two');
+  await node.format.raise(3, 'two');
   assert.deepEqual(
     [node.formats(), node.events],
     [
-      [2, 2, 2],
+      [3, 3, 3],
       ['format-not-raised', 'format-raised'],
     ],
   );
 });
 
 for (const mark of ['manifest.json', 'key-index']) {
-  test(`a start restores format 2 if ${mark} is missing`, async (t) => {
+  test(`a start restores the format if ${mark} is missing`, async (t) => {
     const path = await finalizedDirectory(t);
     await rm(`${path}/${mark}`, { recursive: true });
     await using node = await open(path);
-    assert.deepEqual(node.formats(), [2, 2, 2]);
+    assert.deepEqual(node.formats(), [3, 3, 3]);
   });
 }
 
@@ -79,7 +107,7 @@ test('the manifest of a data directory is not a finding, and does not make it a 
 
 test('a later format is refused by version, and a damaged manifest as damage', async (t) => {
   const path = await finalizedDirectory(t);
-  const body = { format: 'ledgerline data directory', version: 3 };
+  const body = { format: 'ledgerline data directory', version: 4 };
   const checksum = createHash('sha256').update(JSON.stringify(body)).digest('hex');
   await writeFile(`${path}/manifest.json`, JSON.stringify({ ...body, checksum }));
   await assert.rejects(open(path), { code: 'VERSION' });

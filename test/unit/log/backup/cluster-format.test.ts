@@ -12,12 +12,12 @@ import { entryAfter, INCARNATION } from '../../../support/log-fixture.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
 import { BACKUP, FakeCluster, NODE_DATA, restore, save } from './fake-cluster.ts';
 
-/** Reports format 2 once `finalizeAfterReads` reads of its log have begun. */
+/** Reports format 3 once `finalizeAfterReads` reads of its log have begun. */
 class FinalizedCluster extends FakeCluster {
   finalizeAfterReads = Number.POSITIVE_INFINITY;
 
   async format(): Promise<ClusterFormat> {
-    return this.readFrom.length >= this.finalizeAfterReads ? 2 : 1;
+    return this.readFrom.length >= this.finalizeAfterReads ? 3 : 1;
   }
 }
 
@@ -48,16 +48,23 @@ test('a backup of format 1 has version 1, and is restored with format 1', async 
   assert.deepEqual([await versionIn(disk), await restoredFormat(disk, manifest)], [1, 1]);
 });
 
-test('a backup gets version 2 if the upgrade is finalized during the save, and keeps it and its digest', async () => {
+test('a backup of format 2 has version 2, and is restored with format 2', async () => {
+  const [disk, cluster] = [new MemoryDisk(), Object.assign(new FakeCluster(), { format: async () => 2 as const })];
+  commitBatch(cluster);
+  const manifest = await save(disk, cluster);
+  assert.deepEqual([await versionIn(disk), await restoredFormat(disk, manifest)], [2, 2]);
+});
+
+test('a backup gets version 3 if the upgrade is finalized during the save, and keeps it and its digest', async () => {
   const [disk, cluster] = [new MemoryDisk(), new FinalizedCluster()];
   cluster.commit([10, 20]);
   const first = await save(disk, cluster);
   cluster.finalizeAfterReads = cluster.readFrom.length + 1;
   const second = await save(disk, cluster);
-  assert.deepEqual([await versionIn(disk), await readManifest(disk, BACKUP), historyDigest(second)], [2, second, historyDigest(first)]);
+  assert.deepEqual([await versionIn(disk), await readManifest(disk, BACKUP), historyDigest(second)], [3, second, historyDigest(first)]);
   cluster.finalizeAfterReads = Number.POSITIVE_INFINITY;
   const third = await save(disk, cluster);
-  assert.deepEqual([await versionIn(disk), await restoredFormat(disk, third)], [2, 2]);
+  assert.deepEqual([await versionIn(disk), await restoredFormat(disk, third)], [3, 3]);
 });
 
 test('a backup of version 1 with account effects in its log is restored with format 2', async () => {

@@ -10,6 +10,7 @@ const DIGEST = new Uint8Array(32).fill(0xab);
 const FILE = { name: 'partition-0001/0000000000000001-00000001.segment', bytes: 5000, sha256: '12'.repeat(32), isSealed: true };
 const MANIFEST: BackupManifest = {
   savedAt: 1_700_000_000_123,
+  clusterFormat: 1,
   cluster: 'c1'.repeat(32),
   limits: DEFAULT_CLUSTER_LIMITS,
   data: 'data-0001',

@@ -69,7 +69,7 @@ export async function writeKeyIndex(
 ): Promise<void> {
   const level = await openLevelKeyIndex(join(data, 'key-index'));
   if (inLevel > 0) await putKeys(level, { after: 0, through: inLevel });
-  await level.raiseFormat();
+  await level.raiseFormat(2);
   await level.close();
   if (flushes.length === 0) return;
   const index = await openKeyIndex(data);
@@ -107,7 +107,7 @@ export async function writeSurvivor(path: string, options: SurvivorOptions = {})
   const newIncarnation = (): string => incarnationOf(id);
   const directory = await openDataDirectory({ disk: nodeDisk(), path, nodeId: id as NodeId, newIncarnation, ...SIZES });
   await directory.saveGenesis(GENESIS);
-  await directory.raiseFormat();
+  await directory.raiseFormat(2);
   const storage = await directory.openPartition(1);
   await storage.saveHardState({ term: 1, votedFor: undefined });
   for (let at = 0; at < lastIndex; at += 2) await storage.append(LOG.slice(at, at + 2));

@@ -62,7 +62,7 @@ test('the archives of the cluster are recorded where the releases of its format 
     const open = () => openDataDirectory({ disk, path: ROOT, nodeId: 'n1' as NodeId, newIncarnation: () => INCARNATION });
     const directory = await open();
     await disk.makeDirectory(`${ROOT}/state`);
-    if (format === 2) await directory.raiseFormat();
+    if (format === 2) await directory.raiseFormat(2);
     await directory.saveOwnArchives(own);
     const { archiveSource, ownArchives } = await open();
     assert.deepEqual([archiveSource, ownArchives, (await disk.list(ROOT)).includes(ARCHIVE_SOURCE_FILE)], [source, own, isAtTop]);

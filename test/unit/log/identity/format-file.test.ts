@@ -1,4 +1,4 @@
-// The file that marks a data directory of cluster format 2: read as it was written, or refused.
+// The file that records the cluster format of a data directory: read as it was written, or refused.
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
@@ -23,18 +23,20 @@ async function directoryWith(body: object): Promise<MemoryDisk> {
   return disk;
 }
 
-test('a directory has format 1 without the file, and format 2 with it, also after a power cut', async () => {
+test('a directory has format 1 without the file, and the format in it otherwise, also after a power cut', async () => {
   const disk = await emptyDirectory();
   assert.equal(await readFormat(disk, ROOT, new Set()), 1);
-  await writeFormatFile(disk, ROOT);
-  disk.cutPower(() => 0.9999);
-  disk.restart();
-  assert.equal(await readFormat(disk, ROOT, WITH_FILE), 2);
+  for (const format of [2, 3] as const) {
+    await writeFormatFile(disk, ROOT, format);
+    disk.cutPower(() => 0.9999);
+    disk.restart();
+    assert.equal(await readFormat(disk, ROOT, WITH_FILE), format);
+  }
 });
 
 test('a flipped bit in any byte is reported as corruption', async () => {
   const disk = await emptyDirectory();
-  await writeFormatFile(disk, ROOT);
+  await writeFormatFile(disk, ROOT, 3);
   for (let byte = 0; byte < disk.file(FILE).cache.length; byte++) {
     const copy = disk.clone();
     damage(copy, FILE, (bytes) => bytes.map((value, at) => (at === byte ? value ^ 1 : value)));
@@ -43,6 +45,6 @@ test('a flipped bit in any byte is reported as corruption', async () => {
 });
 
 test('a later version is refused by its version, and the manifest of a backup as corrupt', async () => {
-  await rejectsWith(readFormat(await directoryWith({ format: DATA_DIRECTORY_FORMAT, version: 3 }), ROOT, WITH_FILE), 'VERSION');
+  await rejectsWith(readFormat(await directoryWith({ format: DATA_DIRECTORY_FORMAT, version: 4 }), ROOT, WITH_FILE), 'VERSION');
   await rejectsWith(readFormat(await directoryWith({ format: 'ledgerline backup', version: 2 }), ROOT, WITH_FILE), 'CORRUPT');
 });

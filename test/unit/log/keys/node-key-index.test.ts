@@ -67,7 +67,7 @@ test('in format 1 all keys are in LevelDB, where a released version finds them',
 
 test('a new cluster writes runs from its first key on', async () => {
   const { index, migrated } = await open('new');
-  await index.raiseFormat();
+  await index.raiseFormat(2);
   await index.put(1, packKeys(KEYS), 1500);
   assert.deepEqual([index.stats(), migrated], [{ keys: 1500, runs: 1, diskBytes: 68_480, memoryBytes: 2944, levelKeys: 0 }, []]);
   assert.equal(index.batching.keysMax, 131_072);
@@ -78,7 +78,7 @@ test('raising the format moves all partitions to runs, while every key stays vis
   const { index, migrated } = await open('serving');
   await index.put(1, packKeys(KEYS.slice(0, 1000)), 1000);
   await index.put(2, packKeys(KEYS.slice(0, 5)), 5);
-  await Promise.all([index.put(1, packKeys(KEYS.slice(1000, 1100)), 1100), index.raiseFormat()]);
+  await Promise.all([index.put(1, packKeys(KEYS.slice(1000, 1100)), 1100), index.raiseFormat(2)]);
   for (let offset = 1100; migrated.length < 2 || offset < 1500; ) {
     assert.equal(await checkedOffset(index), offset);
     if (offset === 1500) continue;
@@ -103,7 +103,7 @@ test('a migration resumes after a kill at any of its steps', async () => {
     };
   const level = await openLevelKeyIndex(`${root}/killed`);
   await level.put(1, packKeys(KEYS), 1500);
-  await level.raiseFormat();
+  await level.raiseFormat(2);
   await level.close();
   const first = await open('killed', { ...real, open: copying(real.open), rename: copying(real.rename) });
   await yieldUntil(() => first.migrated.length === 1);

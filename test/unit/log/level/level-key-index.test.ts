@@ -118,8 +118,8 @@ describe('the LevelDB key index', () => {
     const path = `${directory}/later`;
     await (await openLevelKeyIndex(path)).close();
     await tamper(path, async (store) => {
-      // CRC-32 over the key 0,0 and the number 3.
-      await store.put(Uint8Array.of(0, 0), Uint8Array.of(3, 0, 0, 0, 0, 0, 0, 0, 149, 111, 5, 109));
+      // CRC-32 over the key 0,0 and the number 4.
+      await store.put(Uint8Array.of(0, 0), Uint8Array.of(4, 0, 0, 0, 0, 0, 0, 0, 149, 111, 5, 109));
     });
     await rejectsWith(openLevelKeyIndex(path), 'VERSION');
   });

@@ -118,8 +118,31 @@ test('a probe distinguishes outdated, ready, finalized and unreachable members, 
   const replaced = { ...(members[1] ?? assert.fail()), incarnation: 'f'.repeat(32) };
   for (const format of [new MemoryFormat(), new MemoryFormat(2)]) {
     const own = { hello: helloOf(N1), credentials: credentials.createInsecure(), format };
-    const found = await Promise.all([...members, replaced].map((member) => probeMember(member, own)));
+    const found = await Promise.all([...members, replaced].map((member) => probeMember(member, own, 2)));
     assert.deepEqual(found, ['outdated', 'ready', 'finalized', 'unreachable']);
+  }
+});
+
+test('a member of format 2 is ready for format 3, and one of format 3 has finalized both', async (t) => {
+  const members = [await answering(t, new MemoryFormat(2)), await answering(t, new MemoryFormat(3))];
+  const own = { hello: helloOf(N1), credentials: credentials.createInsecure(), format: new MemoryFormat(2) };
+  const probe = (target: 2 | 3) => Promise.all(members.map((member) => probeMember(member, own, target)));
+  assert.deepEqual(await probe(3), ['ready', 'finalized']);
+  assert.deepEqual(await probe(2), ['finalized', 'finalized']);
+});
+
+test('a node adopts exactly the format of a member, and never a lower one', async (t) => {
+  const format = new MemoryFormat();
+  const { server } = await receiverAt(t, { format });
+  for (const [announced, adopted] of [
+    [2, 2],
+    [3, 3],
+    [2, 3],
+  ] as const) {
+    const sender = senderTo(t, server.port, { format: new MemoryFormat(announced) });
+    await until(() => isConnected(sender));
+    assert.equal(format.current, adopted);
+    await sender.transport.close();
   }
 });
 

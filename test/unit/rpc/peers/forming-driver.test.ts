@@ -203,11 +203,12 @@ test('a port in use is reported with the next step', async (t) => {
 
 const RESTORED = 'b'.repeat(64);
 for (const [behaviour, before, after, restoredFrom] of [
-  ['a new cluster has format 2', [1, 1, 1], [2, 2, 2], undefined],
+  ['a new cluster has format 3', [1, 1, 1], [3, 3, 3], undefined],
   ['a cluster that is formed with a release has format 1', [1, undefined, 1], [1, undefined, 1], undefined],
   ['a cluster that a release composes has format 1', [undefined, 1, 1], [undefined, 1, 1], undefined],
   ['a cluster that is restored with format 1 keeps it', [1, 1, 1], [1, 1, 1], RESTORED],
   ['a cluster has format 2 if one of its nodes was restored with it', [1, 1, 2], [2, 2, 2], RESTORED],
+  ['a cluster has format 3 if one of its nodes was restored with it', [2, 2, 3], [3, 3, 3], RESTORED],
 ] as const) {
   test(`${behaviour}, before any node saves the genesis`, async (t) => {
     const ports = await freePorts(3);

@@ -43,7 +43,7 @@ describe('a save from data directories refuses', () => {
   test('to extend a complete backup, whose cluster may come back', async () => {
     const partition = { partition: 1, base: ZERO, last: ZERO, files: [], state: undefined };
     const manifest = { savedAt: 0, cluster: 'c1'.repeat(32), limits: DEFAULT_CLUSTER_LIMITS, data: 'data-0001', partitions: [partition] };
-    await writeManifest(nodeDisk(), directory, manifest);
+    await writeManifest(nodeDisk(), directory, { ...manifest, clusterFormat: 1 });
     await assert.rejects(run('.'), { code: 'NOT_EMPTY' });
   });
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { UpgradeFinalizer, type UpgradeFinalizerOptions } from '../../../../../consensus/node/membership/upgrade-finalizer.ts';
-import type { MemberUpgrade } from '../../../../../consensus/ports/cluster-format.ts';
+import type { ClusterFormat, MemberUpgrade } from '../../../../../consensus/ports/cluster-format.ts';
 import type { CommittedOffset } from '../../../../../consensus/ports/service.ts';
 import type { Refusal } from '../../../../../consensus/vocabulary/types.ts';
 import { MemoryFormat } from '../../../../support/local-format.ts';
@@ -19,7 +19,7 @@ class Members {
     this.states = states;
   }
 
-  finalize() {
+  finalize(target: ClusterFormat = 3) {
     const partition = {
       committedOffset: async () => this.read(),
       status: () => ({ membership: { voters: ['n1', 'n2', 'n3'], outgoing: [] } }),
@@ -33,7 +33,7 @@ class Members {
       pause: async () => {
         for (const [id, state] of Object.entries(this.states)) if (state === 'ready') this.states[id] = this.afterSwitch[id] ?? 'finalized';
       },
-    }).finalize();
+    }).finalize(target);
   }
 }
 
@@ -48,6 +48,13 @@ test('outdated and unreachable members block it, learners too, and nothing chang
   const members = new Members({ n2: 'ready', n3: 'unreachable', n4: 'outdated' });
   assert.deepEqual(await members.finalize(), { kind: 'blocked', outdated: ['n4'], unreachable: ['n3'] });
   assert.equal(members.format.current, 1);
+});
+
+test('format 2 is enabled on request, and the step from it to format 3 checks the members again', async () => {
+  const members = new Members({ n2: 'ready', n3: 'ready' });
+  assert.deepEqual([await members.finalize(2), members.format.current], [{ kind: 'finalized', changed: true, pending: [] }, 2]);
+  Object.assign(members.states, { n2: 'ready', n3: 'outdated' });
+  assert.deepEqual([await members.finalize(3), members.format.current], [{ kind: 'blocked', outdated: ['n3'], unreachable: [] }, 2]);
 });
 
 test('a node that does not lead partition 1 does not begin it', async () => {
@@ -74,14 +81,14 @@ for (const state of ['outdated', 'unreachable', 'ready'] as const) {
     assert.deepEqual(await minority.finalize(), { kind: 'finalized', changed: true, pending: ['n3'] });
     const quorum = new Members({ n2: 'ready', n3: 'ready' });
     Object.assign(quorum.afterSwitch, { n2: state, n3: state });
-    const detail = 'n2, n3 did not confirm cluster format 2';
+    const detail = 'n2, n3 did not confirm cluster format 3';
     assert.deepEqual(await quorum.finalize(), { kind: 'refused', code: 'OVERLOADED', outcome: 'unknown', detail });
   });
 }
 
 test('a step that another node has begun is completed, although a member is down', async () => {
   const members = new Members({ n2: 'finalized', n3: 'unreachable' });
-  assert.deepEqual([await members.finalize(), members.format.current], [{ kind: 'finalized', changed: true, pending: ['n3'] }, 2]);
+  assert.deepEqual([await members.finalize(), members.format.current], [{ kind: 'finalized', changed: true, pending: ['n3'] }, 3]);
 });
 
 test('a failed write leaves the outcome unknown', async () => {
