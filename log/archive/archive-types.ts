@@ -1,5 +1,7 @@
 // The interface of an open archive: its identity, chunks and snapshots. FORMAT.md in this folder specifies the objects.
+
 import type { ArchiveFailureCode } from '../../consensus/ports/archive.ts';
+import type { ClusterFormat } from '../../consensus/ports/cluster-format.ts';
 import type { ClusterLimits, Entry, LogBase, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import type { StreamedContent } from './stores/object-store.ts';
 
@@ -86,4 +88,8 @@ export interface Archive {
   partition(number: number): ArchivedPartition;
   /** Rereads `archive.json`, and rejects if it is missing or has changed. */
   checkIdentity(): Promise<void>;
+  /** The format of a cluster that is restored from the objects that were listed before this call. */
+  clusterFormat(): Promise<ClusterFormat>;
+  /** Records the format of the cluster. Call it before data of that format is uploaded. */
+  raiseFormat(format: ClusterFormat): Promise<void>;
 }

@@ -5,9 +5,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { assert } from '../../consensus/vocabulary/assert.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { isSystemFile } from '../format/system-files.ts';
+import { Serial } from '../keys/serial.ts';
 import { fromStore, objectDamaged } from './archive-errors.ts';
 import { type Archive, ArchiveError, type ArchiveIdentity } from './archive-types.ts';
 import { KEY_BYTES } from './encryption.ts';
+import { FORMAT_MARKER_PREFIX, raiseArchiveFormat, readArchiveFormat } from './format-marker.ts';
 import { decodeIdentity, encodeIdentity, IDENTITY_BYTES_MAX, IDENTITY_NAME } from './identity-object.ts';
 import { ArchiveObjects, urlIn } from './objects.ts';
 import { StoredPartition } from './stored-partition.ts';
@@ -28,6 +30,8 @@ export async function openArchive(store: ObjectStore, { key }: ArchiveOptions = 
   const identity = await readIdentity(store, key);
   if (identity === undefined) return undefined;
   const objects = new ArchiveObjects(store, { cluster: identity.cluster, key });
+  // All partitions raise the format at once, and concurrent conditional writes of one object conflict.
+  const markerWrites = new Serial();
   return {
     url: store.url,
     identity,
@@ -42,6 +46,8 @@ export async function openArchive(store: ObjectStore, { key }: ArchiveOptions = 
       if (found.cluster !== identity.cluster) throw otherHistory(store, { found, expected: identity });
       if (!isDeepStrictEqual(found, identity)) throw objectDamaged(urlIn(store, IDENTITY_NAME), 'it has changed since it was opened');
     },
+    clusterFormat: () => readArchiveFormat(store),
+    raiseFormat: (format) => markerWrites.run(() => raiseArchiveFormat(store, format)),
   };
 }
 
@@ -84,9 +90,9 @@ export async function holdsHistory(store: ObjectStore): Promise<boolean> {
   return objects.includes(IDENTITY_NAME) || (await findOccupant(store, partitions)) !== undefined;
 }
 
-/** Returns the name of any object under `roots`. System files and the store's probe do not count. */
+/** Returns the name of any object under `roots`. System files, the store's probe and format markers do not count. */
 async function findOccupant(store: ObjectStore, roots: readonly string[] = ['']): Promise<string | undefined> {
-  const counts = (name: string): boolean => !isSystemFile(name);
+  const counts = (name: string): boolean => !isSystemFile(name) && !name.startsWith(FORMAT_MARKER_PREFIX);
   const pending = [...roots];
   for (let listed = 0; listed < EMPTY_DIRECTORIES_MAX; listed++) {
     const directory = pending.pop();

@@ -1,7 +1,9 @@
 // The archive of a simulated cluster: chunks and snapshots in memory, behind requests that are slow, refused, lose
 // their responses or reach a faulty store. It implements `Archive`, so the real archiver and reader run on it. The
 // object formats are left out, because their codecs yield to the real event loop, so a corrupt object is only marked.
+
 import type { Random } from '../../cmd/shared/random.ts';
+import { NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import type { Entry, Genesis, NodeId, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import { objectDamaged } from '../../log/archive/archive-errors.ts';
@@ -101,6 +103,8 @@ export class ArchiveStore {
       isEncrypted: false,
       partition: (partition) =>
         new SimArchivedPartition({ partition, checker: defined(this.checkers.get(partition), 'a partition'), request, random }),
+      clusterFormat: () => request(() => NEWEST_CLUSTER_FORMAT),
+      raiseFormat: () => request(() => undefined),
       checkIdentity: () => request((fault) => (isAbsence(fault) ? objectDamaged('archive.json', 'it is missing') : undefined)),
     };
     return {

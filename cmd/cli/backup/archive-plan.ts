@@ -50,7 +50,7 @@ export async function archivePlan(archive: Archive, targets: readonly PartitionT
     if (plan.kind !== 'planned') throw notInArchive(plan, { archive, partition: at + 1 });
     partitions.push(plan);
   }
-  const history = plannedHistory(archive, partitions);
+  const history = await plannedHistory(archive, partitions);
   const hasTarget = targets.some(({ point }) => point !== undefined);
   const ends = hasTarget ? partitions.map((partition) => cutEndOf(partition, partition.leftOut)) : [];
   if (targets.some(({ point }) => point?.kind === 'time')) checkKeepsTransactions(ends, archive.url);

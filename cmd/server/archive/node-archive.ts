@@ -31,7 +31,7 @@ export interface NodeArchiveOptions {
     readonly segmentBytes?: number | undefined;
   };
   readonly genesis: Genesis;
-  readonly directory: Pick<DataDirectory, 'archiveSource' | 'restoredFrom' | 'ownArchives' | 'saveOwnArchives'>;
+  readonly directory: Pick<DataDirectory, 'archiveSource' | 'restoredFrom' | 'ownArchives' | 'saveOwnArchives' | 'format'>;
   readonly peerRequests: Pick<PeerRequests, 'logEnd'>;
   readonly timers: Timers;
   readonly env: NodeJS.ProcessEnv;
@@ -135,6 +135,7 @@ export class NodeArchive {
       lostThrough: config.history?.lostThrough[partition],
       segmentBytes: config.segmentBytes ?? SEGMENT_BYTES,
       open: () => this.#connections.openWritable(own, this.#writerContext(known)),
+      clusterFormat: () => this.#options.directory.format,
       openSnapshot: (info) => openSnapshotFile(nodeDisk(), directory, info),
       peers: {
         self: config.node.id,

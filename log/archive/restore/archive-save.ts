@@ -37,6 +37,7 @@ export interface SavedPartition {
 export async function saveArchive(archive: Archive, options: ArchiveSaveOptions): Promise<SavedPartition[]> {
   const { source } = options;
   const goals = await Promise.all(Array.from({ length: source.partitions }, (_, at) => source.goal(at + 1)));
+  await archive.raiseFormat((await source.format?.()) ?? 1);
   const saved: SavedPartition[] = [];
   const gaps: string[] = [];
   for (const [at, goal] of goals.entries()) {

@@ -61,7 +61,7 @@ export async function stageArchive(archive: Archive, options: StagingOptions): P
   }
   // The manifest is not written, so that a directory left by a killed command cannot be mistaken for a backup.
   const described = partitions.map(({ partition, base, last }) => ({ partition, base, last, files: [], state: undefined }));
-  const manifest = { savedAt: 0, clusterFormat: 2, cluster, limits, data: DATA, partitions: described } as const;
+  const manifest = { savedAt: 0, clusterFormat: await archive.clusterFormat(), cluster, limits, data: DATA, partitions: described };
   return { directory: await SalvagedDirectory.ofBackup({ disk, path, manifest }, archive.url), partitions };
 }
 

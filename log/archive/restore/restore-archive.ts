@@ -24,9 +24,10 @@ export interface PlannedHistory extends HistorySource {
   readonly partitions: readonly PlannedPartition[];
 }
 
-/** No release without cluster format 2 can read an archive, so the restored cluster always has that format. */
-export function plannedHistory({ url, identity }: Archive, partitions: readonly PlannedPartition[]): PlannedHistory {
-  return { cluster: identity.cluster, limits: identity.limits, location: url, clusterFormat: 2, partitions };
+/** Throws `ArchiveError`. */
+export async function plannedHistory(archive: Archive, partitions: readonly PlannedPartition[]): Promise<PlannedHistory> {
+  const { cluster, limits } = archive.identity;
+  return { cluster, limits, location: archive.url, clusterFormat: await archive.clusterFormat(), partitions };
 }
 
 /** `earlier` lists only the archives that precede the one at `settings.url`, unless `isInherited`. */

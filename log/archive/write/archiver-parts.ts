@@ -1,6 +1,8 @@
 // The options of a partition's archiver, and the assembly of its parts once the archive is open. partition-archiver.ts
 // schedules their steps.
+
 import type { ChunkEnd } from '../../../consensus/ports/archive.ts';
+import type { ClusterFormat } from '../../../consensus/ports/cluster-format.ts';
 import type { PartitionService, PartitionStatus, StorageStatus } from '../../../consensus/ports/service.ts';
 import type { Timers } from '../../../consensus/ports/timers.ts';
 import type { SnapshotInfo } from '../../../consensus/vocabulary/types.ts';
@@ -38,6 +40,8 @@ export interface ArchiverOptions {
   readonly timers: Timers;
   /** Opens or creates the archive. After a rejection, it is called again. */
   readonly open: () => Promise<Archive>;
+  /** The format of this node. If it is omitted, none is recorded in the archive. */
+  readonly clusterFormat?: (() => ClusterFormat) | undefined;
   readonly record: PartitionRecord;
   readonly history: Pick<ArchiveHistory, 'read' | 'earlierLinks'>;
   readonly lostThrough: LostThrough;

@@ -11,7 +11,7 @@ const LARGE_BYTES = 128 * 1024;
 const LARGE_HEDGE = { msMin: 5_000, factor: 4 };
 
 /** One partition of an archive, and what it needs of the archive's identity. */
-export interface WatchedPartition extends ArchivedPartition, Pick<Archive, 'checkIdentity'> {
+export interface WatchedPartition extends ArchivedPartition, Pick<Archive, 'checkIdentity' | 'raiseFormat'> {
   /** The last entry that is read from the archive from which the cluster was restored, or 0. */
   readonly earlierIndex: number;
   /** Whether a large chunk is being uploaded, and is not overdue. */
@@ -30,6 +30,7 @@ export function hedgedPartition(archive: Archive, partition: number, timers: Tim
     earlierIndex: earlier.find((source) => source.cluster !== cluster)?.through[partition - 1]?.index ?? 0,
     isUploading: createLarge.isWaiting,
     checkIdentity: hedged(() => archive.checkIdentity(), timers),
+    raiseFormat: (format) => archive.raiseFormat(format),
     lastChunkNumber: hedged(inner.lastChunkNumber.bind(inner), timers),
     chunkHead: hedged(inner.chunkHead.bind(inner), timers),
     chunk: hedged(inner.chunk.bind(inner), timers),

@@ -1,9 +1,12 @@
 // Archives one partition of a running node: decides when to upload, verify and audit, and reports the progress. Each
 // kind of work has a lane, so none delays another. See docs/internals/archive.md.
+
 import type { ArchiveProgress, ArchiveReport, ArchiveStatus, ChunkEnd } from '../../../consensus/ports/archive.ts';
+import type { ClusterFormat } from '../../../consensus/ports/cluster-format.ts';
 import type { Cancel } from '../../../consensus/ports/timers.ts';
 import type { SnapshotInfo } from '../../../consensus/vocabulary/types.ts';
 import { ArchiveError } from '../archive-types.ts';
+import { UNMARKED_FORMAT } from '../format-marker.ts';
 import { type ArchivedService, type ArchiverOptions, type ArchiverParts, openParts, startIndexOf } from './archiver-parts.ts';
 import { Backlog } from './backlog.ts';
 import { CHUNK_TARGET_BYTES } from './chunk-writer.ts';
@@ -52,6 +55,7 @@ export class PartitionArchiver implements ArchiveProgress {
   #firstChunkDueAt = Number.POSITIVE_INFINITY;
   /** Since when this node, as the leader, has known the archive to be unrestorable, and the failure once it is due. */
   #unrestorable: { readonly since: number; failure?: ArchiveError } | undefined;
+  #recordedFormat: ClusterFormat = UNMARKED_FORMAT;
   #hasStarted = false;
   #failedAt: number | undefined;
   #failures = 0;
@@ -237,7 +241,9 @@ export class PartitionArchiver implements ArchiveProgress {
     const chunks = this.#parts?.chunks;
     const run = (step: () => Promise<number>): void => lane.run(async () => lane.pause(await step()));
     if (!lane.isReady) return true;
+    const format = this.#options.clusterFormat?.() ?? UNMARKED_FORMAT;
     if (chunks === undefined) run(() => this.#open(service));
+    else if (format > this.#recordedFormat) run(() => this.#recordFormat(format));
     else if (chunks.ahead !== undefined) {
       // Applying an entry schedules a tick.
       if (appliedIndex < chunks.ahead.last.index) return false;
@@ -348,6 +354,14 @@ export class PartitionArchiver implements ArchiveProgress {
         this.#uploadedBytes += bytes;
       },
     });
+    return 0;
+  }
+
+  /** Runs in the lane of the chunks, so it precedes every chunk with data of that format. */
+  async #recordFormat(format: ClusterFormat): Promise<number> {
+    await this.#parts?.archive.checkIdentity();
+    await this.#parts?.archive.raiseFormat(format);
+    this.#recordedFormat = format;
     return 0;
   }
 

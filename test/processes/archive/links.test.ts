@@ -9,7 +9,7 @@ import { pathToFileURL } from 'node:url';
 import { DevCluster, type DevClusterOptions } from '../../../cmd/testkit/dev-cluster.ts';
 import { nodeDisk } from '../../../log/disk/node-disk.ts';
 import { ARCHIVE_SOURCE_FILE, readArchiveSource, writeArchiveSource } from '../../../log/identity/archive-source-file.ts';
-import { needs } from '../../support/prerequisites.ts';
+import { has, needs } from '../../support/prerequisites.ts';
 import { type CleanupScope, Cleanups, command, commandInProcess, MAIN, temporaryDirectory, until } from '../../support/processes.ts';
 import { releasedVersion } from '../../support/released.ts';
 import { Payments } from './payments.ts';
@@ -65,6 +65,13 @@ describe('a cluster whose archive.url has changed', () => {
     directory = await temporaryDirectory(cleanups);
     await writeFile(pathOf('key'), 'ab'.repeat(32));
     original = await prepare(cleanups, 'original', { storage, archive: archiveAt('A'), program: () => released ?? MAIN });
+    if (has('the release history')) {
+      // Only a cluster that 0.2.0 has created can be rolled back to it.
+      released = (await releasedVersion('568f56a')).main;
+      await (await startNodes(cleanups, original)).close();
+      await original.stop();
+      released = undefined;
+    }
     const ledger = await startNodes(cleanups, original);
     payments = await Payments.open(ledger);
     for (let count = 0; count < 2; count++) await payments.pay(ledger);
@@ -86,7 +93,8 @@ describe('a cluster whose archive.url has changed', () => {
     const words = [urlOf('B'), '--key-file', pathOf('key')];
     const { gaps, earlierArchives } = JSON.parse(await succeeds(['backup', 'verify', ...words, '-o', 'json']));
     assert.deepEqual([gaps, earlierArchives], [[], [urlOf('A')]]);
-    await recover(context, 'from-archive', { words });
+    const { ledger } = await recover(context, 'from-archive', { words });
+    assert.equal(await ledger.clusterFormat(), has('the release history') ? 2 : 3);
   });
 
   test('is restored from an online backup, and again from an online backup of the restored cluster', async (context) => {

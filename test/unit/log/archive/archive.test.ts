@@ -131,6 +131,17 @@ test('a location with other objects is refused, but hidden names and empty direc
   assert.deepEqual((await createArchive(site.store, identityOf())).identity, identityOf());
 });
 
+test('an archive has cluster format 2 until it is raised, and a later format is refused', async (t) => {
+  const site = await Site.open(t);
+  const archive = await createArchive(site.store, identityOf());
+  await archive.raiseFormat(2);
+  assert.deepEqual([await archive.clusterFormat(), (await site.store.list('')).objects], [2, ['archive.json']]);
+  await Promise.all([archive.raiseFormat(3), archive.raiseFormat(3)]);
+  assert.deepEqual([await archive.clusterFormat(), (await site.store.list('')).objects], [3, ['archive.json', 'cluster-format-3']]);
+  await site.store.create('cluster-format-4', Uint8Array.of(0));
+  await refused(archive.clusterFormat(), 'VERSION', /cluster format 4/);
+});
+
 test('checkIdentity detects a deleted, changed or replaced identity', async (t) => {
   const site = await Site.open(t);
   const archive = await site.fill([], { size: 1 });

@@ -119,7 +119,7 @@ describe('the LevelDB key index', () => {
     await (await openLevelKeyIndex(path)).close();
     await tamper(path, async (store) => {
       // CRC-32 over the key 0,0 and the number 4.
-      await store.put(Uint8Array.of(0, 0), Uint8Array.of(4, 0, 0, 0, 0, 0, 0, 0, 149, 111, 5, 109));
+      await store.put(Uint8Array.of(0, 0), Uint8Array.of(4, 0, 0, 0, 0, 0, 0, 0, 140, 102, 192, 103));
     });
     await rejectsWith(openLevelKeyIndex(path), 'VERSION');
   });

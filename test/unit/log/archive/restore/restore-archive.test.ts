@@ -104,6 +104,15 @@ test('an offset and a snapshot select the same history after the archive has gro
   assert.notEqual(historyDigest(await plan(saved, { point: offset(8) })), digest);
 });
 
+test('an archive that was saved from a cluster of format 3 is restored with format 3', async (context) => {
+  const saved = await regularArchive(context, { entries: 3, snapshots: [2] });
+  for (const format of [3, 2] as const) {
+    Object.assign(saved.cluster, { format: async () => format });
+    await saved.save();
+  }
+  assert.equal((await restored(await restore(saved, await plan(saved)))).directory.format, 3);
+});
+
 test('the restored directory has format 2, and names the archive and its predecessors', async (context) => {
   const earlier = [
     {

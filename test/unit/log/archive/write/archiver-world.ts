@@ -1,11 +1,13 @@
 // Real archivers on a real file store, in virtual time. Requests take effect one at a time while time stands still, so
 // a run is deterministic. The nodes share one committed log, and keep asking for all of it to be verified.
+
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
+import type { ClusterFormat } from '../../../../../consensus/ports/cluster-format.ts';
 import { defined } from '../../../../../consensus/vocabulary/assert.ts';
 import { DEFAULT_CLUSTER_LIMITS } from '../../../../../consensus/vocabulary/limits.ts';
 import { type Entry, type NodeId, type SnapshotInfo, ZERO_DIGEST } from '../../../../../consensus/vocabulary/types.ts';
@@ -87,6 +89,7 @@ export class WorldNode {
 }
 
 export class World {
+  clusterFormat: ClusterFormat = 2;
   readonly time = new VirtualTime();
   readonly nodes = [new WorldNode(0), new WorldNode(1), new WorldNode(2)] as const;
   readonly log: Entry[] = [];
@@ -149,6 +152,7 @@ export class World {
         segmentBytes: node.segmentBytes,
         record: known.partition(1),
         history: node.history,
+        clusterFormat: () => this.clusterFormat,
         lostThrough: node.lostThrough,
         open: () =>
           known.openOrCreate({

@@ -1,7 +1,7 @@
 // The archiver in single scenarios: its schedule and cost, and the start of an archive.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createArchive } from '../../../../../log/archive/archive.ts';
+import { createArchive, openArchive } from '../../../../../log/archive/archive.ts';
 import { entriesAfter } from '../../../../support/log-fixture.ts';
 import { IDENTITY, type Request, temporaryStore, World, type WorldNode } from './archiver-world.ts';
 
@@ -28,6 +28,23 @@ test('only the leader uploads, and an idle cluster only audits, even across elec
   assert.ok(world.requests.length <= 3 * 11, `${world.requests.length} requests in three minutes`);
   for (const node of world.nodes) await world.crash(node);
   assert.equal(world.time.running, 0);
+});
+
+test('an idle cluster records its new format, and no chunk is uploaded until that has succeeded', async (t) => {
+  const world = await World.open(t);
+  world.start(...world.nodes);
+  await world.writeChunks(1);
+  const isMarker = ({ kind, name }: Request): boolean => kind === 'create' && name === 'cluster-format-3';
+  world.fault = (request) => (isMarker(request) ? 'refused' : undefined);
+  world.clusterFormat = 3;
+  await world.pass(3_000);
+  assert.ok(world.requests.some(isMarker));
+  await world.writeChunks(2);
+  assert.equal(await chunkCount(world), 1);
+  world.fault = () => undefined;
+  await world.pass(6_000);
+  await world.checkChunks();
+  assert.equal(await (await openArchive(world.store))?.clusterFormat(), 3);
 });
 
 test('a chunk costs at most three requests in a healthy cluster, including its verification', async (t) => {
