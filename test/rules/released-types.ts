@@ -41,11 +41,12 @@ function checksOf(declarations: string, module: string, position: number): strin
     export const asReleased${position}: typeof import('./old/${module}.js') = current${position};`;
 }
 
-/** Makes two versions of a class comparable, and lets a list of error codes grow. */
+/** Makes two versions of a class comparable, and lets the lists of error codes and cluster formats grow. */
 function structural(text: string): string {
   return text
     .replace(/^\s*#private;\n/gm, '')
     .replace(/private constructor\(\)/g, 'constructor()')
+    .replace(/\btype ClusterFormat = [\d |]+/, 'type ClusterFormat = number')
     .replace(/\b(code\??): ErrorCode/g, '$1: string');
 }
 

@@ -1,5 +1,7 @@
 // Hellos, introductions and refusals on the wire.
+
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { ledgerline } from '#gen/peer.js';
@@ -18,8 +20,10 @@ import {
   encodeStreamStart,
   type Introduction,
   protocolRefusal,
+  protocolsOf,
 } from '../../../../rpc/peers/peer-service.ts';
 import { ProtocolError } from '../../../../rpc/peers/wire-numbers.ts';
+import { MemoryFormat } from '../../../support/local-format.ts';
 
 const N1 = 'n1' as NodeId;
 const N2 = 'n2' as NodeId;
@@ -130,6 +134,20 @@ test('refusals round-trip', () => {
   assert.equal(decodeStreamEnd(encodeStreamEnd(undefined)), undefined);
   assert.deepEqual(decodeIntroduceReply(encodeIntroduceReply({ kind: 'refused', refusal })), { kind: 'refused', refusal });
   assert.throws(() => decodeIntroduceReply(new Uint8Array(0)), ProtocolError);
+});
+
+test('the handshake of format 3 keeps its bytes, and refuses the ranges of 0.2.0 and earlier', () => {
+  const format = new MemoryFormat(3);
+  const start = { ...START, hello: { ...HELLO, ...protocolsOf(format) } };
+  const bytes = readFileSync('test/fixtures/cluster-format-3/handshake');
+  assert.deepEqual([decodeStreamStart(bytes), encodeStreamStart(start)], [start, bytes]);
+  for (const range of [
+    { protocolMin: 1, protocolMax: 1 },
+    { protocolMin: 1, protocolMax: 2 },
+    { protocolMin: 2, protocolMax: 2 },
+  ])
+    assert.match(protocolRefusal(range, format)?.detail ?? '', /^the cluster has format 3, which needs version 0\.3\.0 or later/);
+  assert.equal(protocolRefusal({ protocolMin: 2, protocolMax: 2 }, new MemoryFormat(2)), undefined);
 });
 
 test('versions of the protocol must overlap', () => {
