@@ -24,6 +24,7 @@ const TYPES = {
   metadata: { proto: 'string', operation: 'string', input: 'object' },
   flag: { proto: 'bool', operation: 'boolean', input: 'boolean' },
   duration: { proto: 'optional uint64', operation: 'number', input: 'number' },
+  time: { proto: 'optional sint64', operation: 'number', input: 'Date' },
   key: { proto: 'Key', operation: 'Key', input: 'AccountKey' },
 };
 

@@ -62,6 +62,10 @@ export interface ActionDetails {
   readonly min?: string;
   readonly max?: string;
   readonly status?: string;
+  /** A forced leg moves this from `account` to `to`. */
+  readonly amount?: string;
+  /** The end of a closed period, in RFC 3339. */
+  readonly before?: string;
   /** The outcome is that of an earlier attempt with the same idempotency key. */
   readonly duplicate?: boolean;
 }
@@ -77,6 +81,9 @@ export interface ClientAction extends CallerFields, ActionDetails {
     | 'settle-key'
     | 'open-account'
     | 'update-account'
+    | 'force-transfer'
+    | 'force-reversal'
+    | 'close-period'
     | 'read-entries'
     | 'read-snapshot'
     | 'read-accounts'

@@ -482,6 +482,12 @@ export namespace ledgerline {
                 /** Transaction pipelining. */
                 pipelining: ledgerline.client.v1.Pipelining;
 
+                /** Transaction effectiveAt. */
+                effectiveAt: (number|null);
+
+                /** Transaction tags. */
+                tags: ledgerline.client.v1.Tag[];
+
                 /** Transaction key. */
                 key?: ("generatedKey"|"namedKey");
 
@@ -550,6 +556,12 @@ export namespace ledgerline {
                     /** Transaction pipelining */
                     pipelining?: ledgerline.client.v1.Pipelining.$Properties;
 
+                    /** Transaction effectiveAt */
+                    effectiveAt?: (number|null);
+
+                    /** Transaction tags */
+                    tags?: ledgerline.client.v1.Tag.$Properties[];
+
                     /** Transaction key */
                     key?: ("generatedKey"|"namedKey");
 
@@ -570,10 +582,83 @@ export namespace ledgerline {
                   commitBefore?: number|null;
                   accountOperations?: ledgerline.client.v1.AccountOperation.$Shape[];
                   pipelining?: ledgerline.client.v1.Pipelining.$Shape;
+                  effectiveAt?: number|null;
+                  tags?: ledgerline.client.v1.Tag.$Shape[];
                   $unknowns?: Uint8Array[];
                 } & (
                   ({ key?: undefined; generatedKey?: null; namedKey?: null }|{ key?: "generatedKey"; generatedKey: Uint8Array; namedKey?: null }|{ key?: "namedKey"; generatedKey?: null; namedKey: Uint8Array })
                 );
+            }
+
+            /**
+             * Properties of a Tag.
+             * @deprecated Use ledgerline.client.v1.Tag.$Properties instead.
+             */
+            interface ITag extends ledgerline.client.v1.Tag.$Properties {
+            }
+
+            /** Represents a Tag. */
+            class Tag {
+
+                /**
+                 * Constructs a new Tag.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ledgerline.client.v1.Tag.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Tag name. */
+                name: string;
+
+                /** Tag value. */
+                value: string;
+
+                /**
+                 * Creates a new Tag instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Tag instance
+                 */
+                static create(properties: ledgerline.client.v1.Tag.$Shape): ledgerline.client.v1.Tag & ledgerline.client.v1.Tag.$Shape;
+                static create(properties?: ledgerline.client.v1.Tag.$Properties): ledgerline.client.v1.Tag;
+
+                /**
+                 * Encodes the specified Tag message. Does not implicitly {@link ledgerline.client.v1.Tag.verify|verify} messages.
+                 * @param message Tag message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: ledgerline.client.v1.Tag.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Tag message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.Tag & ledgerline.client.v1.Tag.$Shape} Tag
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.Tag & ledgerline.client.v1.Tag.$Shape;
+            }
+
+            namespace Tag {
+
+                /** Properties of a Tag. */
+                interface $Properties {
+
+                    /** Tag name */
+                    name?: string;
+
+                    /** Tag value */
+                    value?: string;
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Tag. */
+                type $Shape = ledgerline.client.v1.Tag.$Properties;
             }
 
             /**
@@ -758,8 +843,11 @@ export namespace ledgerline {
                 /** AccountOperation reverse. */
                 reverse: (ledgerline.client.v1.AccountOperation.Reverse|null);
 
+                /** AccountOperation closePeriod. */
+                closePeriod: (ledgerline.client.v1.AccountOperation.ClosePeriod|null);
+
                 /** AccountOperation operation. */
-                operation?: ("leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse");
+                operation?: ("leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse"|"closePeriod");
 
                 /**
                  * Creates a new AccountOperation instance using the specified properties.
@@ -814,8 +902,11 @@ export namespace ledgerline {
                     /** AccountOperation reverse */
                     reverse?: (ledgerline.client.v1.AccountOperation.Reverse.$Properties|null);
 
+                    /** AccountOperation closePeriod */
+                    closePeriod?: (ledgerline.client.v1.AccountOperation.ClosePeriod.$Properties|null);
+
                     /** AccountOperation operation */
-                    operation?: ("leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse");
+                    operation?: ("leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse"|"closePeriod");
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -830,9 +921,10 @@ export namespace ledgerline {
                   capture?: ledgerline.client.v1.AccountOperation.Capture.$Shape|null;
                   release?: ledgerline.client.v1.AccountOperation.Release.$Shape|null;
                   reverse?: ledgerline.client.v1.AccountOperation.Reverse.$Shape|null;
+                  closePeriod?: ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape|null;
                   $unknowns?: Uint8Array[];
                 } & (
-                  ({ operation?: undefined; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null }|{ operation?: "leg"; leg: ledgerline.client.v1.AccountOperation.Leg.$Shape; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null }|{ operation?: "open"; leg?: null; open: ledgerline.client.v1.AccountOperation.Open.$Shape; update?: null; hold?: null; capture?: null; release?: null; reverse?: null }|{ operation?: "update"; leg?: null; open?: null; update: ledgerline.client.v1.AccountOperation.Update.$Shape; hold?: null; capture?: null; release?: null; reverse?: null }|{ operation?: "hold"; leg?: null; open?: null; update?: null; hold: ledgerline.client.v1.AccountOperation.Hold.$Shape; capture?: null; release?: null; reverse?: null }|{ operation?: "capture"; leg?: null; open?: null; update?: null; hold?: null; capture: ledgerline.client.v1.AccountOperation.Capture.$Shape; release?: null; reverse?: null }|{ operation?: "release"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release: ledgerline.client.v1.AccountOperation.Release.$Shape; reverse?: null }|{ operation?: "reverse"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse: ledgerline.client.v1.AccountOperation.Reverse.$Shape })
+                  ({ operation?: undefined; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "leg"; leg: ledgerline.client.v1.AccountOperation.Leg.$Shape; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "open"; leg?: null; open: ledgerline.client.v1.AccountOperation.Open.$Shape; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "update"; leg?: null; open?: null; update: ledgerline.client.v1.AccountOperation.Update.$Shape; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "hold"; leg?: null; open?: null; update?: null; hold: ledgerline.client.v1.AccountOperation.Hold.$Shape; capture?: null; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "capture"; leg?: null; open?: null; update?: null; hold?: null; capture: ledgerline.client.v1.AccountOperation.Capture.$Shape; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "release"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release: ledgerline.client.v1.AccountOperation.Release.$Shape; reverse?: null; closePeriod?: null }|{ operation?: "reverse"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse: ledgerline.client.v1.AccountOperation.Reverse.$Shape; closePeriod?: null }|{ operation?: "closePeriod"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod: ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape })
                 );
 
                 /**
@@ -865,6 +957,9 @@ export namespace ledgerline {
 
                     /** Leg upTo. */
                     upTo: boolean;
+
+                    /** Leg force. */
+                    force: boolean;
 
                     /**
                      * Creates a new Leg instance using the specified properties.
@@ -909,6 +1004,9 @@ export namespace ledgerline {
 
                         /** Leg upTo */
                         upTo?: boolean;
+
+                        /** Leg force */
+                        force?: boolean;
 
                         /** Unknown fields preserved while decoding when enabled */
                         $unknowns?: Uint8Array[];
@@ -1349,6 +1447,9 @@ export namespace ledgerline {
                     /** Reverse of. */
                     of: ledgerline.client.v1.Key;
 
+                    /** Reverse force. */
+                    force: boolean;
+
                     /**
                      * Creates a new Reverse instance using the specified properties.
                      * @param [properties] Properties to set
@@ -1384,6 +1485,9 @@ export namespace ledgerline {
                         /** Reverse of */
                         of?: ledgerline.client.v1.Key.$Properties;
 
+                        /** Reverse force */
+                        force?: boolean;
+
                         /** Unknown fields preserved while decoding when enabled */
                         $unknowns?: Uint8Array[];
                     }
@@ -1391,8 +1495,74 @@ export namespace ledgerline {
                     /** Shape of a Reverse. */
                     type $Shape = {
                       of?: ledgerline.client.v1.Key.$Shape;
+                      force?: boolean;
                       $unknowns?: Uint8Array[];
                     };
+                }
+
+                /**
+                 * Properties of a ClosePeriod.
+                 * @deprecated Use ledgerline.client.v1.AccountOperation.ClosePeriod.$Properties instead.
+                 */
+                interface IClosePeriod extends ledgerline.client.v1.AccountOperation.ClosePeriod.$Properties {
+                }
+
+                /** Represents a ClosePeriod. */
+                class ClosePeriod {
+
+                    /**
+                     * Constructs a new ClosePeriod.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.AccountOperation.ClosePeriod.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** ClosePeriod before. */
+                    before: (number|null);
+
+                    /**
+                     * Creates a new ClosePeriod instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns ClosePeriod instance
+                     */
+                    static create(properties: ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape): ledgerline.client.v1.AccountOperation.ClosePeriod & ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape;
+                    static create(properties?: ledgerline.client.v1.AccountOperation.ClosePeriod.$Properties): ledgerline.client.v1.AccountOperation.ClosePeriod;
+
+                    /**
+                     * Encodes the specified ClosePeriod message. Does not implicitly {@link ledgerline.client.v1.AccountOperation.ClosePeriod.verify|verify} messages.
+                     * @param message ClosePeriod message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.AccountOperation.ClosePeriod.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a ClosePeriod message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.AccountOperation.ClosePeriod & ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape} ClosePeriod
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountOperation.ClosePeriod & ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape;
+                }
+
+                namespace ClosePeriod {
+
+                    /** Properties of a ClosePeriod. */
+                    interface $Properties {
+
+                        /** ClosePeriod before */
+                        before?: (number|null);
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of a ClosePeriod. */
+                    type $Shape = ledgerline.client.v1.AccountOperation.ClosePeriod.$Properties;
                 }
             }
 
@@ -1443,6 +1613,30 @@ export namespace ledgerline {
                 /** AccountOutcome decline. */
                 decline: ledgerline.client.v1.AccountDecline;
 
+                /** AccountOutcome caller. */
+                caller: string;
+
+                /** AccountOutcome via. */
+                via: string;
+
+                /** AccountOutcome changed. */
+                changed: ledgerline.client.v1.AccountChange[];
+
+                /** AccountOutcome reverses. */
+                reverses: ledgerline.client.v1.TransactionRef[];
+
+                /** AccountOutcome attempted. */
+                attempted: ledgerline.client.v1.AttemptedLeg;
+
+                /** AccountOutcome closedBefore. */
+                closedBefore: (number|null);
+
+                /** AccountOutcome effectiveAt. */
+                effectiveAt: (number|null);
+
+                /** AccountOutcome tags. */
+                tags: ledgerline.client.v1.Tag[];
+
                 /**
                  * Creates a new AccountOutcome instance using the specified properties.
                  * @param [properties] Properties to set
@@ -1487,12 +1681,50 @@ export namespace ledgerline {
                     /** AccountOutcome decline */
                     decline?: ledgerline.client.v1.AccountDecline.$Properties;
 
+                    /** AccountOutcome caller */
+                    caller?: string;
+
+                    /** AccountOutcome via */
+                    via?: string;
+
+                    /** AccountOutcome changed */
+                    changed?: ledgerline.client.v1.AccountChange.$Properties[];
+
+                    /** AccountOutcome reverses */
+                    reverses?: ledgerline.client.v1.TransactionRef.$Properties[];
+
+                    /** AccountOutcome attempted */
+                    attempted?: ledgerline.client.v1.AttemptedLeg.$Properties;
+
+                    /** AccountOutcome closedBefore */
+                    closedBefore?: (number|null);
+
+                    /** AccountOutcome effectiveAt */
+                    effectiveAt?: (number|null);
+
+                    /** AccountOutcome tags */
+                    tags?: ledgerline.client.v1.Tag.$Properties[];
+
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
                 }
 
                 /** Shape of an AccountOutcome. */
-                type $Shape = ledgerline.client.v1.AccountOutcome.$Properties;
+                type $Shape = {
+                  accounts?: ledgerline.client.v1.AccountOutcome.Account.$Shape[];
+                  legs?: ledgerline.client.v1.AccountOutcome.Leg.$Shape[];
+                  holds?: ledgerline.client.v1.AccountOutcome.Hold.$Shape[];
+                  decline?: ledgerline.client.v1.AccountDecline.$Shape;
+                  caller?: string;
+                  via?: string;
+                  changed?: ledgerline.client.v1.AccountChange.$Shape[];
+                  reverses?: ledgerline.client.v1.TransactionRef.$Shape[];
+                  attempted?: ledgerline.client.v1.AttemptedLeg.$Shape;
+                  closedBefore?: number|null;
+                  effectiveAt?: number|null;
+                  tags?: ledgerline.client.v1.Tag.$Shape[];
+                  $unknowns?: Uint8Array[];
+                };
 
                 /**
                  * Properties of an Account.
@@ -1599,6 +1831,9 @@ export namespace ledgerline {
                     /** Leg amount. */
                     amount: string;
 
+                    /** Leg forced. */
+                    forced: boolean;
+
                     /**
                      * Creates a new Leg instance using the specified properties.
                      * @param [properties] Properties to set
@@ -1639,6 +1874,9 @@ export namespace ledgerline {
 
                         /** Leg amount */
                         amount?: string;
+
+                        /** Leg forced */
+                        forced?: boolean;
 
                         /** Unknown fields preserved while decoding when enabled */
                         $unknowns?: Uint8Array[];
@@ -1744,6 +1982,253 @@ export namespace ledgerline {
                 }
             }
 
+            /**
+             * Properties of an AccountChange.
+             * @deprecated Use ledgerline.client.v1.AccountChange.$Properties instead.
+             */
+            interface IAccountChange extends ledgerline.client.v1.AccountChange.$Properties {
+            }
+
+            /** Represents an AccountChange. */
+            class AccountChange {
+
+                /**
+                 * Constructs a new AccountChange.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ledgerline.client.v1.AccountChange.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** AccountChange id. */
+                id: string;
+
+                /** AccountChange asset. */
+                asset: string;
+
+                /** AccountChange min. */
+                min: string;
+
+                /** AccountChange max. */
+                max: string;
+
+                /** AccountChange status. */
+                status: ledgerline.client.v1.AccountStatus;
+
+                /** AccountChange metadata. */
+                metadata: string;
+
+                /**
+                 * Creates a new AccountChange instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns AccountChange instance
+                 */
+                static create(properties: ledgerline.client.v1.AccountChange.$Shape): ledgerline.client.v1.AccountChange & ledgerline.client.v1.AccountChange.$Shape;
+                static create(properties?: ledgerline.client.v1.AccountChange.$Properties): ledgerline.client.v1.AccountChange;
+
+                /**
+                 * Encodes the specified AccountChange message. Does not implicitly {@link ledgerline.client.v1.AccountChange.verify|verify} messages.
+                 * @param message AccountChange message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: ledgerline.client.v1.AccountChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes an AccountChange message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.AccountChange & ledgerline.client.v1.AccountChange.$Shape} AccountChange
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountChange & ledgerline.client.v1.AccountChange.$Shape;
+            }
+
+            namespace AccountChange {
+
+                /** Properties of an AccountChange. */
+                interface $Properties {
+
+                    /** AccountChange id */
+                    id?: string;
+
+                    /** AccountChange asset */
+                    asset?: string;
+
+                    /** AccountChange min */
+                    min?: string;
+
+                    /** AccountChange max */
+                    max?: string;
+
+                    /** AccountChange status */
+                    status?: ledgerline.client.v1.AccountStatus;
+
+                    /** AccountChange metadata */
+                    metadata?: string;
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of an AccountChange. */
+                type $Shape = ledgerline.client.v1.AccountChange.$Properties;
+            }
+
+            /**
+             * Properties of a TransactionRef.
+             * @deprecated Use ledgerline.client.v1.TransactionRef.$Properties instead.
+             */
+            interface ITransactionRef extends ledgerline.client.v1.TransactionRef.$Properties {
+            }
+
+            /** Represents a TransactionRef. */
+            class TransactionRef {
+
+                /**
+                 * Constructs a new TransactionRef.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ledgerline.client.v1.TransactionRef.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** TransactionRef key. */
+                key: ledgerline.client.v1.Key;
+
+                /** TransactionRef offset. */
+                offset: number;
+
+                /**
+                 * Creates a new TransactionRef instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns TransactionRef instance
+                 */
+                static create(properties: ledgerline.client.v1.TransactionRef.$Shape): ledgerline.client.v1.TransactionRef & ledgerline.client.v1.TransactionRef.$Shape;
+                static create(properties?: ledgerline.client.v1.TransactionRef.$Properties): ledgerline.client.v1.TransactionRef;
+
+                /**
+                 * Encodes the specified TransactionRef message. Does not implicitly {@link ledgerline.client.v1.TransactionRef.verify|verify} messages.
+                 * @param message TransactionRef message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: ledgerline.client.v1.TransactionRef.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a TransactionRef message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.TransactionRef & ledgerline.client.v1.TransactionRef.$Shape} TransactionRef
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.TransactionRef & ledgerline.client.v1.TransactionRef.$Shape;
+            }
+
+            namespace TransactionRef {
+
+                /** Properties of a TransactionRef. */
+                interface $Properties {
+
+                    /** TransactionRef key */
+                    key?: ledgerline.client.v1.Key.$Properties;
+
+                    /** TransactionRef offset */
+                    offset?: number;
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a TransactionRef. */
+                type $Shape = {
+                  key?: ledgerline.client.v1.Key.$Shape;
+                  offset?: number;
+                  $unknowns?: Uint8Array[];
+                };
+            }
+
+            /**
+             * Properties of an AttemptedLeg.
+             * @deprecated Use ledgerline.client.v1.AttemptedLeg.$Properties instead.
+             */
+            interface IAttemptedLeg extends ledgerline.client.v1.AttemptedLeg.$Properties {
+            }
+
+            /** Represents an AttemptedLeg. */
+            class AttemptedLeg {
+
+                /**
+                 * Constructs a new AttemptedLeg.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ledgerline.client.v1.AttemptedLeg.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** AttemptedLeg from. */
+                from: string;
+
+                /** AttemptedLeg to. */
+                to: string;
+
+                /** AttemptedLeg amount. */
+                amount: string;
+
+                /**
+                 * Creates a new AttemptedLeg instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns AttemptedLeg instance
+                 */
+                static create(properties: ledgerline.client.v1.AttemptedLeg.$Shape): ledgerline.client.v1.AttemptedLeg & ledgerline.client.v1.AttemptedLeg.$Shape;
+                static create(properties?: ledgerline.client.v1.AttemptedLeg.$Properties): ledgerline.client.v1.AttemptedLeg;
+
+                /**
+                 * Encodes the specified AttemptedLeg message. Does not implicitly {@link ledgerline.client.v1.AttemptedLeg.verify|verify} messages.
+                 * @param message AttemptedLeg message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: ledgerline.client.v1.AttemptedLeg.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes an AttemptedLeg message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.AttemptedLeg & ledgerline.client.v1.AttemptedLeg.$Shape} AttemptedLeg
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AttemptedLeg & ledgerline.client.v1.AttemptedLeg.$Shape;
+            }
+
+            namespace AttemptedLeg {
+
+                /** Properties of an AttemptedLeg. */
+                interface $Properties {
+
+                    /** AttemptedLeg from */
+                    from?: string;
+
+                    /** AttemptedLeg to */
+                    to?: string;
+
+                    /** AttemptedLeg amount */
+                    amount?: string;
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of an AttemptedLeg. */
+                type $Shape = ledgerline.client.v1.AttemptedLeg.$Properties;
+            }
+
             /** HoldState enum. */
             enum HoldState {
 
@@ -1791,6 +2276,9 @@ export namespace ledgerline {
                 /** AccountDecline account. */
                 account: string;
 
+                /** AccountDecline exactReason. */
+                exactReason: ledgerline.client.v1.DeclineReason;
+
                 /**
                  * Creates a new AccountDecline instance using the specified properties.
                  * @param [properties] Properties to set
@@ -1831,6 +2319,9 @@ export namespace ledgerline {
 
                     /** AccountDecline account */
                     account?: string;
+
+                    /** AccountDecline exactReason */
+                    exactReason?: ledgerline.client.v1.DeclineReason;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -1892,7 +2383,10 @@ export namespace ledgerline {
                 DECLINE_REASON_UNKNOWN_TRANSFER = 15,
 
                 /** DECLINE_REASON_ALREADY_REVERSED value */
-                DECLINE_REASON_ALREADY_REVERSED = 16
+                DECLINE_REASON_ALREADY_REVERSED = 16,
+
+                /** DECLINE_REASON_PERIOD_CLOSED value */
+                DECLINE_REASON_PERIOD_CLOSED = 17
             }
 
             /**
@@ -2369,7 +2863,16 @@ export namespace ledgerline {
                 }
 
                 /** Shape of a Result. */
-                type $Shape = ledgerline.client.v1.Result.$Properties;
+                type $Shape = {
+                  id?: number;
+                  offset?: number;
+                  duplicate?: boolean;
+                  refusal?: ledgerline.client.v1.Refusal.$Shape;
+                  accepted?: boolean;
+                  entry?: number;
+                  accountOutcome?: ledgerline.client.v1.AccountOutcome.$Shape;
+                  $unknowns?: Uint8Array[];
+                };
             }
 
             /**
@@ -2535,7 +3038,15 @@ export namespace ledgerline {
                 }
 
                 /** Shape of a SubmitResponse. */
-                type $Shape = ledgerline.client.v1.SubmitResponse.$Properties;
+                type $Shape = {
+                  hello?: ledgerline.client.v1.ServerHello.$Shape;
+                  partition?: number;
+                  appliedOffset?: number;
+                  leader?: string;
+                  entries?: ledgerline.client.v1.EntryPlace.$Shape[];
+                  results?: ledgerline.client.v1.Result.$Shape[];
+                  $unknowns?: Uint8Array[];
+                };
             }
 
             /**
@@ -2700,7 +3211,13 @@ export namespace ledgerline {
                 }
 
                 /** Shape of a SubmitOneResponse. */
-                type $Shape = ledgerline.client.v1.SubmitOneResponse.$Properties;
+                type $Shape = {
+                  hello?: ledgerline.client.v1.ServerHello.$Shape;
+                  result?: ledgerline.client.v1.Result.$Shape;
+                  entry?: ledgerline.client.v1.EntryPlace.$Shape;
+                  leaderAddress?: string;
+                  $unknowns?: Uint8Array[];
+                };
             }
 
             /**
@@ -2823,6 +3340,9 @@ export namespace ledgerline {
                 /** TailFilter accounts. */
                 accounts: string[];
 
+                /** TailFilter tags. */
+                tags: ledgerline.client.v1.Tag[];
+
                 /**
                  * Creates a new TailFilter instance using the specified properties.
                  * @param [properties] Properties to set
@@ -2866,6 +3386,9 @@ export namespace ledgerline {
 
                     /** TailFilter accounts */
                     accounts?: string[];
+
+                    /** TailFilter tags */
+                    tags?: ledgerline.client.v1.Tag.$Properties[];
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -7201,8 +7724,20 @@ export namespace ledgerline {
                 /** ReadAccountsRequest statement. */
                 statement: (ledgerline.client.v1.ReadAccountsRequest.Statement|null);
 
+                /** ReadAccountsRequest datedBalances. */
+                datedBalances: (ledgerline.client.v1.ReadAccountsRequest.DatedBalances|null);
+
+                /** ReadAccountsRequest datedStatement. */
+                datedStatement: (ledgerline.client.v1.ReadAccountsRequest.DatedStatement|null);
+
+                /** ReadAccountsRequest transaction. */
+                transaction: (ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction|null);
+
+                /** ReadAccountsRequest transactions. */
+                transactions: (ledgerline.client.v1.ReadAccountsRequest.Transactions|null);
+
                 /** ReadAccountsRequest query. */
-                query?: ("get"|"balances"|"statement");
+                query?: ("get"|"balances"|"statement"|"datedBalances"|"datedStatement"|"transaction"|"transactions");
 
                 /**
                  * Creates a new ReadAccountsRequest instance using the specified properties.
@@ -7254,8 +7789,20 @@ export namespace ledgerline {
                     /** ReadAccountsRequest statement */
                     statement?: (ledgerline.client.v1.ReadAccountsRequest.Statement.$Properties|null);
 
+                    /** ReadAccountsRequest datedBalances */
+                    datedBalances?: (ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Properties|null);
+
+                    /** ReadAccountsRequest datedStatement */
+                    datedStatement?: (ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Properties|null);
+
+                    /** ReadAccountsRequest transaction */
+                    transaction?: (ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Properties|null);
+
+                    /** ReadAccountsRequest transactions */
+                    transactions?: (ledgerline.client.v1.ReadAccountsRequest.Transactions.$Properties|null);
+
                     /** ReadAccountsRequest query */
-                    query?: ("get"|"balances"|"statement");
+                    query?: ("get"|"balances"|"statement"|"datedBalances"|"datedStatement"|"transaction"|"transactions");
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -7269,9 +7816,13 @@ export namespace ledgerline {
                   get?: ledgerline.client.v1.ReadAccountsRequest.Get.$Shape|null;
                   balances?: ledgerline.client.v1.ReadAccountsRequest.Balances.$Shape|null;
                   statement?: ledgerline.client.v1.ReadAccountsRequest.Statement.$Shape|null;
+                  datedBalances?: ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Shape|null;
+                  datedStatement?: ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape|null;
+                  transaction?: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape|null;
+                  transactions?: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape|null;
                   $unknowns?: Uint8Array[];
                 } & (
-                  ({ query?: undefined; get?: null; balances?: null; statement?: null }|{ query?: "get"; get: ledgerline.client.v1.ReadAccountsRequest.Get.$Shape; balances?: null; statement?: null }|{ query?: "balances"; get?: null; balances: ledgerline.client.v1.ReadAccountsRequest.Balances.$Shape; statement?: null }|{ query?: "statement"; get?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsRequest.Statement.$Shape })
+                  ({ query?: undefined; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null }|{ query?: "get"; get: ledgerline.client.v1.ReadAccountsRequest.Get.$Shape; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null }|{ query?: "balances"; get?: null; balances: ledgerline.client.v1.ReadAccountsRequest.Balances.$Shape; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null }|{ query?: "statement"; get?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsRequest.Statement.$Shape; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null }|{ query?: "datedBalances"; get?: null; balances?: null; statement?: null; datedBalances: ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Shape; datedStatement?: null; transaction?: null; transactions?: null }|{ query?: "datedStatement"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement: ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape; transaction?: null; transactions?: null }|{ query?: "transaction"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape; transactions?: null }|{ query?: "transactions"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape })
                 );
 
                 /**
@@ -7523,6 +8074,444 @@ export namespace ledgerline {
                       $unknowns?: Uint8Array[];
                     };
                 }
+
+                /**
+                 * Properties of a DatedBalances.
+                 * @deprecated Use ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Properties instead.
+                 */
+                interface IDatedBalances extends ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Properties {
+                }
+
+                /** Represents a DatedBalances. */
+                class DatedBalances {
+
+                    /**
+                     * Constructs a new DatedBalances.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** DatedBalances ids. */
+                    ids: string[];
+
+                    /** DatedBalances asOf. */
+                    asOf: ledgerline.client.v1.LogBound;
+
+                    /** DatedBalances effectiveBefore. */
+                    effectiveBefore: number;
+
+                    /**
+                     * Creates a new DatedBalances instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns DatedBalances instance
+                     */
+                    static create(properties: ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Shape): ledgerline.client.v1.ReadAccountsRequest.DatedBalances & ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Shape;
+                    static create(properties?: ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Properties): ledgerline.client.v1.ReadAccountsRequest.DatedBalances;
+
+                    /**
+                     * Encodes the specified DatedBalances message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsRequest.DatedBalances.verify|verify} messages.
+                     * @param message DatedBalances message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a DatedBalances message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsRequest.DatedBalances & ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Shape} DatedBalances
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsRequest.DatedBalances & ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Shape;
+                }
+
+                namespace DatedBalances {
+
+                    /** Properties of a DatedBalances. */
+                    interface $Properties {
+
+                        /** DatedBalances ids */
+                        ids?: string[];
+
+                        /** DatedBalances asOf */
+                        asOf?: ledgerline.client.v1.LogBound.$Properties;
+
+                        /** DatedBalances effectiveBefore */
+                        effectiveBefore?: number;
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of a DatedBalances. */
+                    type $Shape = {
+                      ids?: string[];
+                      asOf?: ledgerline.client.v1.LogBound.$Shape;
+                      effectiveBefore?: number;
+                      $unknowns?: Uint8Array[];
+                    };
+                }
+
+                /**
+                 * Properties of a DatedStatement.
+                 * @deprecated Use ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Properties instead.
+                 */
+                interface IDatedStatement extends ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Properties {
+                }
+
+                /** Represents a DatedStatement. */
+                class DatedStatement {
+
+                    /**
+                     * Constructs a new DatedStatement.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** DatedStatement account. */
+                    account: string;
+
+                    /** DatedStatement since. */
+                    since: (number|null);
+
+                    /** DatedStatement until. */
+                    until: (number|null);
+
+                    /** DatedStatement untilOffset. */
+                    untilOffset: number;
+
+                    /** DatedStatement after. */
+                    after: ledgerline.client.v1.ReadAccountsRequest.Position;
+
+                    /** DatedStatement limit. */
+                    limit: number;
+
+                    /** DatedStatement newestFirst. */
+                    newestFirst: boolean;
+
+                    /**
+                     * Creates a new DatedStatement instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns DatedStatement instance
+                     */
+                    static create(properties: ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape): ledgerline.client.v1.ReadAccountsRequest.DatedStatement & ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape;
+                    static create(properties?: ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Properties): ledgerline.client.v1.ReadAccountsRequest.DatedStatement;
+
+                    /**
+                     * Encodes the specified DatedStatement message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsRequest.DatedStatement.verify|verify} messages.
+                     * @param message DatedStatement message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a DatedStatement message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsRequest.DatedStatement & ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape} DatedStatement
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsRequest.DatedStatement & ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape;
+                }
+
+                namespace DatedStatement {
+
+                    /** Properties of a DatedStatement. */
+                    interface $Properties {
+
+                        /** DatedStatement account */
+                        account?: string;
+
+                        /** DatedStatement since */
+                        since?: (number|null);
+
+                        /** DatedStatement until */
+                        until?: (number|null);
+
+                        /** DatedStatement untilOffset */
+                        untilOffset?: number;
+
+                        /** DatedStatement after */
+                        after?: ledgerline.client.v1.ReadAccountsRequest.Position.$Properties;
+
+                        /** DatedStatement limit */
+                        limit?: number;
+
+                        /** DatedStatement newestFirst */
+                        newestFirst?: boolean;
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of a DatedStatement. */
+                    type $Shape = ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Properties;
+                }
+
+                /**
+                 * Properties of a Position.
+                 * @deprecated Use ledgerline.client.v1.ReadAccountsRequest.Position.$Properties instead.
+                 */
+                interface IPosition extends ledgerline.client.v1.ReadAccountsRequest.Position.$Properties {
+                }
+
+                /** Represents a Position. */
+                class Position {
+
+                    /**
+                     * Constructs a new Position.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.ReadAccountsRequest.Position.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** Position effectiveAt. */
+                    effectiveAt: number;
+
+                    /** Position offset. */
+                    offset: number;
+
+                    /** Position leg. */
+                    leg: number;
+
+                    /**
+                     * Creates a new Position instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns Position instance
+                     */
+                    static create(properties: ledgerline.client.v1.ReadAccountsRequest.Position.$Shape): ledgerline.client.v1.ReadAccountsRequest.Position & ledgerline.client.v1.ReadAccountsRequest.Position.$Shape;
+                    static create(properties?: ledgerline.client.v1.ReadAccountsRequest.Position.$Properties): ledgerline.client.v1.ReadAccountsRequest.Position;
+
+                    /**
+                     * Encodes the specified Position message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsRequest.Position.verify|verify} messages.
+                     * @param message Position message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.ReadAccountsRequest.Position.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Position message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsRequest.Position & ledgerline.client.v1.ReadAccountsRequest.Position.$Shape} Position
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsRequest.Position & ledgerline.client.v1.ReadAccountsRequest.Position.$Shape;
+                }
+
+                namespace Position {
+
+                    /** Properties of a Position. */
+                    interface $Properties {
+
+                        /** Position effectiveAt */
+                        effectiveAt?: number;
+
+                        /** Position offset */
+                        offset?: number;
+
+                        /** Position leg */
+                        leg?: number;
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of a Position. */
+                    type $Shape = ledgerline.client.v1.ReadAccountsRequest.Position.$Properties;
+                }
+
+                /**
+                 * Properties of a KeyedTransaction.
+                 * @deprecated Use ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Properties instead.
+                 */
+                interface IKeyedTransaction extends ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Properties {
+                }
+
+                /** Represents a KeyedTransaction. */
+                class KeyedTransaction {
+
+                    /**
+                     * Constructs a new KeyedTransaction.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** KeyedTransaction key. */
+                    key: ledgerline.client.v1.Key;
+
+                    /**
+                     * Creates a new KeyedTransaction instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns KeyedTransaction instance
+                     */
+                    static create(properties: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape): ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction & ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape;
+                    static create(properties?: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Properties): ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction;
+
+                    /**
+                     * Encodes the specified KeyedTransaction message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.verify|verify} messages.
+                     * @param message KeyedTransaction message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a KeyedTransaction message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction & ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape} KeyedTransaction
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction & ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape;
+                }
+
+                namespace KeyedTransaction {
+
+                    /** Properties of a KeyedTransaction. */
+                    interface $Properties {
+
+                        /** KeyedTransaction key */
+                        key?: ledgerline.client.v1.Key.$Properties;
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of a KeyedTransaction. */
+                    type $Shape = {
+                      key?: ledgerline.client.v1.Key.$Shape;
+                      $unknowns?: Uint8Array[];
+                    };
+                }
+
+                /**
+                 * Properties of a Transactions.
+                 * @deprecated Use ledgerline.client.v1.ReadAccountsRequest.Transactions.$Properties instead.
+                 */
+                interface ITransactions extends ledgerline.client.v1.ReadAccountsRequest.Transactions.$Properties {
+                }
+
+                /** Represents a Transactions. */
+                class Transactions {
+
+                    /**
+                     * Constructs a new Transactions.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** Transactions tags. */
+                    tags: ledgerline.client.v1.Tag[];
+
+                    /** Transactions since. */
+                    since: ledgerline.client.v1.LogBound;
+
+                    /** Transactions until. */
+                    until: ledgerline.client.v1.LogBound;
+
+                    /** Transactions afterOffset. */
+                    afterOffset: number;
+
+                    /** Transactions limit. */
+                    limit: number;
+
+                    /** Transactions newestFirst. */
+                    newestFirst: boolean;
+
+                    /** Transactions declined. */
+                    declined: boolean;
+
+                    /**
+                     * Creates a new Transactions instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns Transactions instance
+                     */
+                    static create(properties: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape): ledgerline.client.v1.ReadAccountsRequest.Transactions & ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape;
+                    static create(properties?: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Properties): ledgerline.client.v1.ReadAccountsRequest.Transactions;
+
+                    /**
+                     * Encodes the specified Transactions message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsRequest.Transactions.verify|verify} messages.
+                     * @param message Transactions message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Transactions message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsRequest.Transactions & ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape} Transactions
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsRequest.Transactions & ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape;
+                }
+
+                namespace Transactions {
+
+                    /** Properties of a Transactions. */
+                    interface $Properties {
+
+                        /** Transactions tags */
+                        tags?: ledgerline.client.v1.Tag.$Properties[];
+
+                        /** Transactions since */
+                        since?: ledgerline.client.v1.LogBound.$Properties;
+
+                        /** Transactions until */
+                        until?: ledgerline.client.v1.LogBound.$Properties;
+
+                        /** Transactions afterOffset */
+                        afterOffset?: number;
+
+                        /** Transactions limit */
+                        limit?: number;
+
+                        /** Transactions newestFirst */
+                        newestFirst?: boolean;
+
+                        /** Transactions declined */
+                        declined?: boolean;
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of a Transactions. */
+                    type $Shape = {
+                      tags?: ledgerline.client.v1.Tag.$Shape[];
+                      since?: ledgerline.client.v1.LogBound.$Shape;
+                      until?: ledgerline.client.v1.LogBound.$Shape;
+                      afterOffset?: number;
+                      limit?: number;
+                      newestFirst?: boolean;
+                      declined?: boolean;
+                      $unknowns?: Uint8Array[];
+                    };
+                }
             }
 
             /**
@@ -7559,8 +8548,11 @@ export namespace ledgerline {
                 /** ReadAccountsResponse refusal. */
                 refusal: (ledgerline.client.v1.Refusal|null);
 
+                /** ReadAccountsResponse transactions. */
+                transactions: (ledgerline.client.v1.ReadAccountsResponse.Transactions|null);
+
                 /** ReadAccountsResponse answer. */
-                answer?: ("accounts"|"balances"|"statement"|"refusal");
+                answer?: ("accounts"|"balances"|"statement"|"refusal"|"transactions");
 
                 /**
                  * Creates a new ReadAccountsResponse instance using the specified properties.
@@ -7609,8 +8601,11 @@ export namespace ledgerline {
                     /** ReadAccountsResponse refusal */
                     refusal?: (ledgerline.client.v1.Refusal.$Properties|null);
 
+                    /** ReadAccountsResponse transactions */
+                    transactions?: (ledgerline.client.v1.ReadAccountsResponse.Transactions.$Properties|null);
+
                     /** ReadAccountsResponse answer */
-                    answer?: ("accounts"|"balances"|"statement"|"refusal");
+                    answer?: ("accounts"|"balances"|"statement"|"refusal"|"transactions");
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -7623,9 +8618,10 @@ export namespace ledgerline {
                   balances?: ledgerline.client.v1.ReadAccountsResponse.Balances.$Shape|null;
                   statement?: ledgerline.client.v1.ReadAccountsResponse.Statement.$Shape|null;
                   refusal?: ledgerline.client.v1.Refusal.$Shape|null;
+                  transactions?: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape|null;
                   $unknowns?: Uint8Array[];
                 } & (
-                  ({ answer?: undefined; accounts?: null; balances?: null; statement?: null; refusal?: null }|{ answer?: "accounts"; accounts: ledgerline.client.v1.ReadAccountsResponse.Accounts.$Shape; balances?: null; statement?: null; refusal?: null }|{ answer?: "balances"; accounts?: null; balances: ledgerline.client.v1.ReadAccountsResponse.Balances.$Shape; statement?: null; refusal?: null }|{ answer?: "statement"; accounts?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsResponse.Statement.$Shape; refusal?: null }|{ answer?: "refusal"; accounts?: null; balances?: null; statement?: null; refusal: ledgerline.client.v1.Refusal.$Shape })
+                  ({ answer?: undefined; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions?: null }|{ answer?: "accounts"; accounts: ledgerline.client.v1.ReadAccountsResponse.Accounts.$Shape; balances?: null; statement?: null; refusal?: null; transactions?: null }|{ answer?: "balances"; accounts?: null; balances: ledgerline.client.v1.ReadAccountsResponse.Balances.$Shape; statement?: null; refusal?: null; transactions?: null }|{ answer?: "statement"; accounts?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsResponse.Statement.$Shape; refusal?: null; transactions?: null }|{ answer?: "refusal"; accounts?: null; balances?: null; statement?: null; refusal: ledgerline.client.v1.Refusal.$Shape; transactions?: null }|{ answer?: "transactions"; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape })
                 );
 
                 /**
@@ -7724,6 +8720,9 @@ export namespace ledgerline {
                     /** Balances balances. */
                     balances: ledgerline.client.v1.ReadAccountsResponse.Balance[];
 
+                    /** Balances final. */
+                    final: boolean;
+
                     /**
                      * Creates a new Balances instance using the specified properties.
                      * @param [properties] Properties to set
@@ -7761,6 +8760,9 @@ export namespace ledgerline {
 
                         /** Balances balances */
                         balances?: ledgerline.client.v1.ReadAccountsResponse.Balance.$Properties[];
+
+                        /** Balances final */
+                        final?: boolean;
 
                         /** Unknown fields preserved while decoding when enabled */
                         $unknowns?: Uint8Array[];
@@ -7972,6 +8974,15 @@ export namespace ledgerline {
                     /** Line isLastOfTransaction. */
                     isLastOfTransaction: boolean;
 
+                    /** Line effectiveAt. */
+                    effectiveAt: (number|null);
+
+                    /** Line tags. */
+                    tags: ledgerline.client.v1.Tag[];
+
+                    /** Line reverses. */
+                    reverses: ledgerline.client.v1.TransactionRef[];
+
                     /**
                      * Creates a new Line instance using the specified properties.
                      * @param [properties] Properties to set
@@ -8034,6 +9045,15 @@ export namespace ledgerline {
                         /** Line isLastOfTransaction */
                         isLastOfTransaction?: boolean;
 
+                        /** Line effectiveAt */
+                        effectiveAt?: (number|null);
+
+                        /** Line tags */
+                        tags?: ledgerline.client.v1.Tag.$Properties[];
+
+                        /** Line reverses */
+                        reverses?: ledgerline.client.v1.TransactionRef.$Properties[];
+
                         /** Unknown fields preserved while decoding when enabled */
                         $unknowns?: Uint8Array[];
                     }
@@ -8050,8 +9070,338 @@ export namespace ledgerline {
                       amount?: string;
                       balance?: string;
                       isLastOfTransaction?: boolean;
+                      effectiveAt?: number|null;
+                      tags?: ledgerline.client.v1.Tag.$Shape[];
+                      reverses?: ledgerline.client.v1.TransactionRef.$Shape[];
                       $unknowns?: Uint8Array[];
                     };
+                }
+
+                /**
+                 * Properties of a Transactions.
+                 * @deprecated Use ledgerline.client.v1.ReadAccountsResponse.Transactions.$Properties instead.
+                 */
+                interface ITransactions extends ledgerline.client.v1.ReadAccountsResponse.Transactions.$Properties {
+                }
+
+                /** Represents a Transactions. */
+                class Transactions {
+
+                    /**
+                     * Constructs a new Transactions.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** Transactions transactions. */
+                    transactions: ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction[];
+
+                    /** Transactions rest. */
+                    rest: ledgerline.client.v1.ReadAccountsResponse.OffsetRange;
+
+                    /**
+                     * Creates a new Transactions instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns Transactions instance
+                     */
+                    static create(properties: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape): ledgerline.client.v1.ReadAccountsResponse.Transactions & ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape;
+                    static create(properties?: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Properties): ledgerline.client.v1.ReadAccountsResponse.Transactions;
+
+                    /**
+                     * Encodes the specified Transactions message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsResponse.Transactions.verify|verify} messages.
+                     * @param message Transactions message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Transactions message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsResponse.Transactions & ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape} Transactions
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsResponse.Transactions & ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape;
+                }
+
+                namespace Transactions {
+
+                    /** Properties of a Transactions. */
+                    interface $Properties {
+
+                        /** Transactions transactions */
+                        transactions?: ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Properties[];
+
+                        /** Transactions rest */
+                        rest?: ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Properties;
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of a Transactions. */
+                    type $Shape = {
+                      transactions?: ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Shape[];
+                      rest?: ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Shape;
+                      $unknowns?: Uint8Array[];
+                    };
+                }
+
+                /**
+                 * Properties of an OffsetRange.
+                 * @deprecated Use ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Properties instead.
+                 */
+                interface IOffsetRange extends ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Properties {
+                }
+
+                /** Represents an OffsetRange. */
+                class OffsetRange {
+
+                    /**
+                     * Constructs a new OffsetRange.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** OffsetRange since. */
+                    since: number;
+
+                    /** OffsetRange until. */
+                    until: number;
+
+                    /**
+                     * Creates a new OffsetRange instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns OffsetRange instance
+                     */
+                    static create(properties: ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Shape): ledgerline.client.v1.ReadAccountsResponse.OffsetRange & ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Shape;
+                    static create(properties?: ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Properties): ledgerline.client.v1.ReadAccountsResponse.OffsetRange;
+
+                    /**
+                     * Encodes the specified OffsetRange message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsResponse.OffsetRange.verify|verify} messages.
+                     * @param message OffsetRange message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes an OffsetRange message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsResponse.OffsetRange & ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Shape} OffsetRange
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsResponse.OffsetRange & ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Shape;
+                }
+
+                namespace OffsetRange {
+
+                    /** Properties of an OffsetRange. */
+                    interface $Properties {
+
+                        /** OffsetRange since */
+                        since?: number;
+
+                        /** OffsetRange until */
+                        until?: number;
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of an OffsetRange. */
+                    type $Shape = ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Properties;
+                }
+
+                /**
+                 * Properties of a LoggedTransaction.
+                 * @deprecated Use ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Properties instead.
+                 */
+                interface ILoggedTransaction extends ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Properties {
+                }
+
+                /** Represents a LoggedTransaction. */
+                class LoggedTransaction {
+
+                    /**
+                     * Constructs a new LoggedTransaction.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** LoggedTransaction offset. */
+                    offset: number;
+
+                    /** LoggedTransaction entry. */
+                    entry: ledgerline.client.v1.EntryPlace;
+
+                    /** LoggedTransaction timestamp. */
+                    timestamp: number;
+
+                    /** LoggedTransaction transaction. */
+                    transaction: Uint8Array;
+
+                    /** LoggedTransaction outcome. */
+                    outcome: Uint8Array;
+
+                    /** LoggedTransaction assets. */
+                    assets: ledgerline.client.v1.ReadAccountsResponse.AccountAsset[];
+
+                    /** LoggedTransaction reversedBy. */
+                    reversedBy: ledgerline.client.v1.TransactionRef;
+
+                    /**
+                     * Creates a new LoggedTransaction instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns LoggedTransaction instance
+                     */
+                    static create(properties: ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Shape): ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction & ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Shape;
+                    static create(properties?: ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Properties): ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction;
+
+                    /**
+                     * Encodes the specified LoggedTransaction message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.verify|verify} messages.
+                     * @param message LoggedTransaction message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a LoggedTransaction message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction & ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Shape} LoggedTransaction
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction & ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Shape;
+                }
+
+                namespace LoggedTransaction {
+
+                    /** Properties of a LoggedTransaction. */
+                    interface $Properties {
+
+                        /** LoggedTransaction offset */
+                        offset?: number;
+
+                        /** LoggedTransaction entry */
+                        entry?: ledgerline.client.v1.EntryPlace.$Properties;
+
+                        /** LoggedTransaction timestamp */
+                        timestamp?: number;
+
+                        /** LoggedTransaction transaction */
+                        transaction?: Uint8Array;
+
+                        /** LoggedTransaction outcome */
+                        outcome?: Uint8Array;
+
+                        /** LoggedTransaction assets */
+                        assets?: ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Properties[];
+
+                        /** LoggedTransaction reversedBy */
+                        reversedBy?: ledgerline.client.v1.TransactionRef.$Properties;
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of a LoggedTransaction. */
+                    type $Shape = {
+                      offset?: number;
+                      entry?: ledgerline.client.v1.EntryPlace.$Shape;
+                      timestamp?: number;
+                      transaction?: Uint8Array;
+                      outcome?: Uint8Array;
+                      assets?: ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Shape[];
+                      reversedBy?: ledgerline.client.v1.TransactionRef.$Shape;
+                      $unknowns?: Uint8Array[];
+                    };
+                }
+
+                /**
+                 * Properties of an AccountAsset.
+                 * @deprecated Use ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Properties instead.
+                 */
+                interface IAccountAsset extends ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Properties {
+                }
+
+                /** Represents an AccountAsset. */
+                class AccountAsset {
+
+                    /**
+                     * Constructs a new AccountAsset.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** AccountAsset id. */
+                    id: string;
+
+                    /** AccountAsset asset. */
+                    asset: string;
+
+                    /**
+                     * Creates a new AccountAsset instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns AccountAsset instance
+                     */
+                    static create(properties: ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Shape): ledgerline.client.v1.ReadAccountsResponse.AccountAsset & ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Shape;
+                    static create(properties?: ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Properties): ledgerline.client.v1.ReadAccountsResponse.AccountAsset;
+
+                    /**
+                     * Encodes the specified AccountAsset message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsResponse.AccountAsset.verify|verify} messages.
+                     * @param message AccountAsset message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes an AccountAsset message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsResponse.AccountAsset & ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Shape} AccountAsset
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsResponse.AccountAsset & ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Shape;
+                }
+
+                namespace AccountAsset {
+
+                    /** Properties of an AccountAsset. */
+                    interface $Properties {
+
+                        /** AccountAsset id */
+                        id?: string;
+
+                        /** AccountAsset asset */
+                        asset?: string;
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of an AccountAsset. */
+                    type $Shape = ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Properties;
                 }
             }
 
@@ -8098,8 +9448,11 @@ export namespace ledgerline {
                 /** ScanAccountsRequest tree. */
                 tree: (ledgerline.client.v1.ScanAccountsRequest.Tree|null);
 
+                /** ScanAccountsRequest past. */
+                past: (ledgerline.client.v1.ScanAccountsRequest.Past|null);
+
                 /** ScanAccountsRequest query. */
-                query?: ("get"|"list"|"holds"|"totals"|"tree");
+                query?: ("get"|"list"|"holds"|"totals"|"tree"|"past");
 
                 /**
                  * Creates a new ScanAccountsRequest instance using the specified properties.
@@ -8157,8 +9510,11 @@ export namespace ledgerline {
                     /** ScanAccountsRequest tree */
                     tree?: (ledgerline.client.v1.ScanAccountsRequest.Tree.$Properties|null);
 
+                    /** ScanAccountsRequest past */
+                    past?: (ledgerline.client.v1.ScanAccountsRequest.Past.$Properties|null);
+
                     /** ScanAccountsRequest query */
-                    query?: ("get"|"list"|"holds"|"totals"|"tree");
+                    query?: ("get"|"list"|"holds"|"totals"|"tree"|"past");
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -8174,10 +9530,115 @@ export namespace ledgerline {
                   holds?: ledgerline.client.v1.ScanAccountsRequest.Holds.$Shape|null;
                   totals?: ledgerline.client.v1.ScanAccountsRequest.Totals.$Shape|null;
                   tree?: ledgerline.client.v1.ScanAccountsRequest.Tree.$Shape|null;
+                  past?: ledgerline.client.v1.ScanAccountsRequest.Past.$Shape|null;
                   $unknowns?: Uint8Array[];
                 } & (
-                  ({ query?: undefined; get?: null; list?: null; holds?: null; totals?: null; tree?: null }|{ query?: "get"; get: ledgerline.client.v1.ReadAccountsRequest.Get.$Shape; list?: null; holds?: null; totals?: null; tree?: null }|{ query?: "list"; get?: null; list: ledgerline.client.v1.ScanAccountsRequest.List.$Shape; holds?: null; totals?: null; tree?: null }|{ query?: "holds"; get?: null; list?: null; holds: ledgerline.client.v1.ScanAccountsRequest.Holds.$Shape; totals?: null; tree?: null }|{ query?: "totals"; get?: null; list?: null; holds?: null; totals: ledgerline.client.v1.ScanAccountsRequest.Totals.$Shape; tree?: null }|{ query?: "tree"; get?: null; list?: null; holds?: null; totals?: null; tree: ledgerline.client.v1.ScanAccountsRequest.Tree.$Shape })
+                  ({ query?: undefined; get?: null; list?: null; holds?: null; totals?: null; tree?: null; past?: null }|{ query?: "get"; get: ledgerline.client.v1.ReadAccountsRequest.Get.$Shape; list?: null; holds?: null; totals?: null; tree?: null; past?: null }|{ query?: "list"; get?: null; list: ledgerline.client.v1.ScanAccountsRequest.List.$Shape; holds?: null; totals?: null; tree?: null; past?: null }|{ query?: "holds"; get?: null; list?: null; holds: ledgerline.client.v1.ScanAccountsRequest.Holds.$Shape; totals?: null; tree?: null; past?: null }|{ query?: "totals"; get?: null; list?: null; holds?: null; totals: ledgerline.client.v1.ScanAccountsRequest.Totals.$Shape; tree?: null; past?: null }|{ query?: "tree"; get?: null; list?: null; holds?: null; totals?: null; tree: ledgerline.client.v1.ScanAccountsRequest.Tree.$Shape; past?: null }|{ query?: "past"; get?: null; list?: null; holds?: null; totals?: null; tree?: null; past: ledgerline.client.v1.ScanAccountsRequest.Past.$Shape })
                 );
+
+                /**
+                 * Properties of a Past.
+                 * @deprecated Use ledgerline.client.v1.ScanAccountsRequest.Past.$Properties instead.
+                 */
+                interface IPast extends ledgerline.client.v1.ScanAccountsRequest.Past.$Properties {
+                }
+
+                /** Represents a Past. */
+                class Past {
+
+                    /**
+                     * Constructs a new Past.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.ScanAccountsRequest.Past.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** Past asOf. */
+                    asOf: ledgerline.client.v1.LogBound;
+
+                    /** Past effectiveBefore. */
+                    effectiveBefore: (number|null);
+
+                    /** Past list. */
+                    list: (ledgerline.client.v1.ScanAccountsRequest.List|null);
+
+                    /** Past totals. */
+                    totals: (ledgerline.client.v1.ScanAccountsRequest.Totals|null);
+
+                    /** Past tree. */
+                    tree: (ledgerline.client.v1.ScanAccountsRequest.Tree|null);
+
+                    /** Past report. */
+                    report?: ("list"|"totals"|"tree");
+
+                    /**
+                     * Creates a new Past instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns Past instance
+                     */
+                    static create(properties: ledgerline.client.v1.ScanAccountsRequest.Past.$Shape): ledgerline.client.v1.ScanAccountsRequest.Past & ledgerline.client.v1.ScanAccountsRequest.Past.$Shape;
+                    static create(properties?: ledgerline.client.v1.ScanAccountsRequest.Past.$Properties): ledgerline.client.v1.ScanAccountsRequest.Past;
+
+                    /**
+                     * Encodes the specified Past message. Does not implicitly {@link ledgerline.client.v1.ScanAccountsRequest.Past.verify|verify} messages.
+                     * @param message Past message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.ScanAccountsRequest.Past.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Past message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ScanAccountsRequest.Past & ledgerline.client.v1.ScanAccountsRequest.Past.$Shape} Past
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ScanAccountsRequest.Past & ledgerline.client.v1.ScanAccountsRequest.Past.$Shape;
+                }
+
+                namespace Past {
+
+                    /** Properties of a Past. */
+                    interface $Properties {
+
+                        /** Past asOf */
+                        asOf?: ledgerline.client.v1.LogBound.$Properties;
+
+                        /** Past effectiveBefore */
+                        effectiveBefore?: (number|null);
+
+                        /** Past list */
+                        list?: (ledgerline.client.v1.ScanAccountsRequest.List.$Properties|null);
+
+                        /** Past totals */
+                        totals?: (ledgerline.client.v1.ScanAccountsRequest.Totals.$Properties|null);
+
+                        /** Past tree */
+                        tree?: (ledgerline.client.v1.ScanAccountsRequest.Tree.$Properties|null);
+
+                        /** Past report */
+                        report?: ("list"|"totals"|"tree");
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Narrowed shape of a Past. */
+                    type $Shape = {
+                      asOf?: ledgerline.client.v1.LogBound.$Shape;
+                      effectiveBefore?: number|null;
+                      list?: ledgerline.client.v1.ScanAccountsRequest.List.$Shape|null;
+                      totals?: ledgerline.client.v1.ScanAccountsRequest.Totals.$Shape|null;
+                      tree?: ledgerline.client.v1.ScanAccountsRequest.Tree.$Shape|null;
+                      $unknowns?: Uint8Array[];
+                    } & (
+                      ({ report?: undefined; list?: null; totals?: null; tree?: null }|{ report?: "list"; list: ledgerline.client.v1.ScanAccountsRequest.List.$Shape; totals?: null; tree?: null }|{ report?: "totals"; list?: null; totals: ledgerline.client.v1.ScanAccountsRequest.Totals.$Shape; tree?: null }|{ report?: "tree"; list?: null; totals?: null; tree: ledgerline.client.v1.ScanAccountsRequest.Tree.$Shape })
+                    );
+                }
 
                 /**
                  * Properties of a List.
@@ -8602,6 +10063,9 @@ export namespace ledgerline {
                     /** Part children. */
                     children: ledgerline.client.v1.ScanAccountsMessage.Child[];
 
+                    /** Part final. */
+                    final: boolean;
+
                     /**
                      * Creates a new Part instance using the specified properties.
                      * @param [properties] Properties to set
@@ -8651,6 +10115,9 @@ export namespace ledgerline {
 
                         /** Part children */
                         children?: ledgerline.client.v1.ScanAccountsMessage.Child.$Properties[];
+
+                        /** Part final */
+                        final?: boolean;
 
                         /** Unknown fields preserved while decoding when enabled */
                         $unknowns?: Uint8Array[];

@@ -1065,6 +1065,8 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {number|null} [commitBefore] Transaction commitBefore
                  * @property {Array.<ledgerline.client.v1.AccountOperation.$Properties>} [accountOperations] Transaction accountOperations
                  * @property {ledgerline.client.v1.Pipelining.$Properties} [pipelining] Transaction pipelining
+                 * @property {number|null} [effectiveAt] Transaction effectiveAt
+                 * @property {Array.<ledgerline.client.v1.Tag.$Properties>} [tags] Transaction tags
                  * @property {"generatedKey"|"namedKey"} [key] Transaction key
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
@@ -1091,6 +1093,8 @@ export const ledgerline = $root.ledgerline = (() => {
                  *   commitBefore?: number|null;
                  *   accountOperations?: Array.<ledgerline.client.v1.AccountOperation.$Shape>;
                  *   pipelining?: ledgerline.client.v1.Pipelining.$Shape;
+                 *   effectiveAt?: number|null;
+                 *   tags?: Array.<ledgerline.client.v1.Tag.$Shape>;
                  *   $unknowns?: Array.<Uint8Array>;
                  * } & (
                  *   ({ key?: undefined; generatedKey?: null; namedKey?: null }|{ key?: "generatedKey"; generatedKey: Uint8Array; namedKey?: null }|{ key?: "namedKey"; generatedKey?: null; namedKey: Uint8Array })
@@ -1109,6 +1113,7 @@ export const ledgerline = $root.ledgerline = (() => {
                     this.locks = [];
                     this.deltas = [];
                     this.accountOperations = [];
+                    this.tags = [];
                     if (properties)
                         for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                             if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -1203,6 +1208,22 @@ export const ledgerline = $root.ledgerline = (() => {
                  */
                 Transaction.prototype.pipelining = null;
 
+                /**
+                 * Transaction effectiveAt.
+                 * @member {number|null} effectiveAt
+                 * @memberof ledgerline.client.v1.Transaction
+                 * @instance
+                 */
+                Transaction.prototype.effectiveAt = null;
+
+                /**
+                 * Transaction tags.
+                 * @member {Array.<ledgerline.client.v1.Tag>} tags
+                 * @memberof ledgerline.client.v1.Transaction
+                 * @instance
+                 */
+                Transaction.prototype.tags = $util.emptyArray;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
@@ -1226,6 +1247,12 @@ export const ledgerline = $root.ledgerline = (() => {
                 // Virtual OneOf for proto3 optional field
                 $Object.defineProperty(Transaction.prototype, "_commitBefore", {
                     get: $util.oneOfGetter($oneOfFields = ["commitBefore"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                // Virtual OneOf for proto3 optional field
+                $Object.defineProperty(Transaction.prototype, "_effectiveAt", {
+                    get: $util.oneOfGetter($oneOfFields = ["effectiveAt"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -1286,6 +1313,11 @@ export const ledgerline = $root.ledgerline = (() => {
                             $root.ledgerline.client.v1.AccountOperation.encode(message.accountOperations[i], writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                     if (message.pipelining != null && $Object.hasOwnProperty.call(message, "pipelining"))
                         $root.ledgerline.client.v1.Pipelining.encode(message.pipelining, writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
+                    if (message.effectiveAt != null && $Object.hasOwnProperty.call(message, "effectiveAt"))
+                        writer.uint32(/* id 12, wireType 0 =*/96).sint64(message.effectiveAt);
+                    if (message.tags != null && message.tags.length)
+                        for (let i = 0; i < message.tags.length; ++i)
+                            $root.ledgerline.client.v1.Tag.encode(message.tags[i], writer.uint32(/* id 13, wireType 2 =*/106).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -1415,6 +1447,21 @@ export const ledgerline = $root.ledgerline = (() => {
                                 message.pipelining = $root.ledgerline.client.v1.Pipelining.decode(reader, reader.size(), $undefined, _depth + 1, message.pipelining);
                                 continue;
                             }
+                        case 12: {
+                                if (wireType !== 0)
+                                    break;
+                                message.effectiveAt = reader.sint64();
+                                message._effectiveAt = "effectiveAt";
+                                continue;
+                            }
+                        case 13: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.tags && message.tags.length))
+                                    message.tags = [];
+                                message.tags.push($root.ledgerline.client.v1.Tag.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -1433,6 +1480,178 @@ export const ledgerline = $root.ledgerline = (() => {
                 };
 
                 return Transaction;
+            })();
+
+            v1.Tag = (function() {
+
+                /**
+                 * Properties of a Tag.
+                 * @typedef {Object} ledgerline.client.v1.Tag.$Properties
+                 * @property {string} [name] Tag name
+                 * @property {string} [value] Tag value
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of a Tag.
+                 * @memberof ledgerline.client.v1
+                 * @interface ITag
+                 * @augments ledgerline.client.v1.Tag.$Properties
+                 * @deprecated Use ledgerline.client.v1.Tag.$Properties instead.
+                 */
+
+                /**
+                 * Shape of a Tag.
+                 * @typedef {ledgerline.client.v1.Tag.$Properties} ledgerline.client.v1.Tag.$Shape
+                 */
+
+                /**
+                 * Constructs a new Tag.
+                 * @memberof ledgerline.client.v1
+                 * @classdesc Represents a Tag.
+                 * @constructor
+                 * @param {ledgerline.client.v1.Tag.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const Tag = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * Tag name.
+                 * @member {string} name
+                 * @memberof ledgerline.client.v1.Tag
+                 * @instance
+                 */
+                Tag.prototype.name = "";
+
+                /**
+                 * Tag value.
+                 * @member {string} value
+                 * @memberof ledgerline.client.v1.Tag
+                 * @instance
+                 */
+                Tag.prototype.value = "";
+
+                /**
+                 * Creates a new Tag instance using the specified properties.
+                 * @function create
+                 * @memberof ledgerline.client.v1.Tag
+                 * @static
+                 * @param {ledgerline.client.v1.Tag.$Properties=} [properties] Properties to set
+                 * @returns {ledgerline.client.v1.Tag} Tag instance
+                 * @type {{
+                 *   (properties: ledgerline.client.v1.Tag.$Shape): ledgerline.client.v1.Tag & ledgerline.client.v1.Tag.$Shape;
+                 *   (properties?: ledgerline.client.v1.Tag.$Properties): ledgerline.client.v1.Tag;
+                 * }}
+                 */
+                Tag.create = function(properties) {
+                    return new Tag(properties);
+                };
+
+                /**
+                 * Encodes the specified Tag message. Does not implicitly {@link ledgerline.client.v1.Tag.verify|verify} messages.
+                 * @function encode
+                 * @memberof ledgerline.client.v1.Tag
+                 * @static
+                 * @param {ledgerline.client.v1.Tag.$Properties} message Tag message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Tag.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                    if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value !== "")
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.value);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Tag message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ledgerline.client.v1.Tag
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.Tag & ledgerline.client.v1.Tag.$Shape} Tag
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Tag.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.ledgerline.client.v1.Tag();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.name = value;
+                                else
+                                    delete message.name;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.value = value;
+                                else
+                                    delete message.value;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return Tag;
             })();
 
             v1.Pipelining = (function() {
@@ -1792,7 +2011,8 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {ledgerline.client.v1.AccountOperation.Capture.$Properties|null} [capture] AccountOperation capture
                  * @property {ledgerline.client.v1.AccountOperation.Release.$Properties|null} [release] AccountOperation release
                  * @property {ledgerline.client.v1.AccountOperation.Reverse.$Properties|null} [reverse] AccountOperation reverse
-                 * @property {"leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse"} [operation] AccountOperation operation
+                 * @property {ledgerline.client.v1.AccountOperation.ClosePeriod.$Properties|null} [closePeriod] AccountOperation closePeriod
+                 * @property {"leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse"|"closePeriod"} [operation] AccountOperation operation
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -1814,9 +2034,10 @@ export const ledgerline = $root.ledgerline = (() => {
                  *   capture?: ledgerline.client.v1.AccountOperation.Capture.$Shape|null;
                  *   release?: ledgerline.client.v1.AccountOperation.Release.$Shape|null;
                  *   reverse?: ledgerline.client.v1.AccountOperation.Reverse.$Shape|null;
+                 *   closePeriod?: ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape|null;
                  *   $unknowns?: Array.<Uint8Array>;
                  * } & (
-                 *   ({ operation?: undefined; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null }|{ operation?: "leg"; leg: ledgerline.client.v1.AccountOperation.Leg.$Shape; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null }|{ operation?: "open"; leg?: null; open: ledgerline.client.v1.AccountOperation.Open.$Shape; update?: null; hold?: null; capture?: null; release?: null; reverse?: null }|{ operation?: "update"; leg?: null; open?: null; update: ledgerline.client.v1.AccountOperation.Update.$Shape; hold?: null; capture?: null; release?: null; reverse?: null }|{ operation?: "hold"; leg?: null; open?: null; update?: null; hold: ledgerline.client.v1.AccountOperation.Hold.$Shape; capture?: null; release?: null; reverse?: null }|{ operation?: "capture"; leg?: null; open?: null; update?: null; hold?: null; capture: ledgerline.client.v1.AccountOperation.Capture.$Shape; release?: null; reverse?: null }|{ operation?: "release"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release: ledgerline.client.v1.AccountOperation.Release.$Shape; reverse?: null }|{ operation?: "reverse"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse: ledgerline.client.v1.AccountOperation.Reverse.$Shape })
+                 *   ({ operation?: undefined; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "leg"; leg: ledgerline.client.v1.AccountOperation.Leg.$Shape; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "open"; leg?: null; open: ledgerline.client.v1.AccountOperation.Open.$Shape; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "update"; leg?: null; open?: null; update: ledgerline.client.v1.AccountOperation.Update.$Shape; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "hold"; leg?: null; open?: null; update?: null; hold: ledgerline.client.v1.AccountOperation.Hold.$Shape; capture?: null; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "capture"; leg?: null; open?: null; update?: null; hold?: null; capture: ledgerline.client.v1.AccountOperation.Capture.$Shape; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "release"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release: ledgerline.client.v1.AccountOperation.Release.$Shape; reverse?: null; closePeriod?: null }|{ operation?: "reverse"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse: ledgerline.client.v1.AccountOperation.Reverse.$Shape; closePeriod?: null }|{ operation?: "closePeriod"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod: ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape })
                  * )} ledgerline.client.v1.AccountOperation.$Shape
                  */
 
@@ -1891,17 +2112,25 @@ export const ledgerline = $root.ledgerline = (() => {
                  */
                 AccountOperation.prototype.reverse = null;
 
+                /**
+                 * AccountOperation closePeriod.
+                 * @member {ledgerline.client.v1.AccountOperation.ClosePeriod|null} closePeriod
+                 * @memberof ledgerline.client.v1.AccountOperation
+                 * @instance
+                 */
+                AccountOperation.prototype.closePeriod = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
                 /**
                  * AccountOperation operation.
-                 * @member {"leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse"|undefined} operation
+                 * @member {"leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse"|"closePeriod"|undefined} operation
                  * @memberof ledgerline.client.v1.AccountOperation
                  * @instance
                  */
                 $Object.defineProperty(AccountOperation.prototype, "operation", {
-                    get: $util.oneOfGetter($oneOfFields = ["leg", "open", "update", "hold", "capture", "release", "reverse"]),
+                    get: $util.oneOfGetter($oneOfFields = ["leg", "open", "update", "hold", "capture", "release", "reverse", "closePeriod"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -1951,6 +2180,8 @@ export const ledgerline = $root.ledgerline = (() => {
                         $root.ledgerline.client.v1.AccountOperation.Release.encode(message.release, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                     if (message.reverse != null && $Object.hasOwnProperty.call(message, "reverse"))
                         $root.ledgerline.client.v1.AccountOperation.Reverse.encode(message.reverse, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
+                    if (message.closePeriod != null && $Object.hasOwnProperty.call(message, "closePeriod"))
+                        $root.ledgerline.client.v1.AccountOperation.ClosePeriod.encode(message.closePeriod, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -2044,6 +2275,13 @@ export const ledgerline = $root.ledgerline = (() => {
                                 message.operation = "reverse";
                                 continue;
                             }
+                        case 8: {
+                                if (wireType !== 2)
+                                    break;
+                                message.closePeriod = $root.ledgerline.client.v1.AccountOperation.ClosePeriod.decode(reader, reader.size(), $undefined, _depth + 1, message.closePeriod);
+                                message.operation = "closePeriod";
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -2070,6 +2308,7 @@ export const ledgerline = $root.ledgerline = (() => {
                      * @property {string} [to] Leg to
                      * @property {string} [amount] Leg amount
                      * @property {boolean} [upTo] Leg upTo
+                     * @property {boolean} [force] Leg force
                      * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                      */
 
@@ -2134,6 +2373,14 @@ export const ledgerline = $root.ledgerline = (() => {
                     Leg.prototype.upTo = false;
 
                     /**
+                     * Leg force.
+                     * @member {boolean} force
+                     * @memberof ledgerline.client.v1.AccountOperation.Leg
+                     * @instance
+                     */
+                    Leg.prototype.force = false;
+
+                    /**
                      * Creates a new Leg instance using the specified properties.
                      * @function create
                      * @memberof ledgerline.client.v1.AccountOperation.Leg
@@ -2173,6 +2420,8 @@ export const ledgerline = $root.ledgerline = (() => {
                             writer.uint32(/* id 3, wireType 2 =*/26).string(message.amount);
                         if (message.upTo != null && $Object.hasOwnProperty.call(message, "upTo") && message.upTo !== false)
                             writer.uint32(/* id 4, wireType 0 =*/32).bool(message.upTo);
+                        if (message.force != null && $Object.hasOwnProperty.call(message, "force") && message.force !== false)
+                            writer.uint32(/* id 5, wireType 0 =*/40).bool(message.force);
                         if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                             for (let i = 0; i < message.$unknowns.length; ++i)
                                 writer.raw(message.$unknowns[i]);
@@ -2251,6 +2500,15 @@ export const ledgerline = $root.ledgerline = (() => {
                                         message.upTo = value;
                                     else
                                         delete message.upTo;
+                                    continue;
+                                }
+                            case 5: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.bool())
+                                        message.force = value;
+                                    else
+                                        delete message.force;
                                     continue;
                                 }
                             }
@@ -3326,6 +3584,7 @@ export const ledgerline = $root.ledgerline = (() => {
                      * Properties of a Reverse.
                      * @typedef {Object} ledgerline.client.v1.AccountOperation.Reverse.$Properties
                      * @property {ledgerline.client.v1.Key.$Properties} [of] Reverse of
+                     * @property {boolean} [force] Reverse force
                      * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                      */
 
@@ -3341,6 +3600,7 @@ export const ledgerline = $root.ledgerline = (() => {
                      * Shape of a Reverse.
                      * @typedef {{
                      *   of?: ledgerline.client.v1.Key.$Shape;
+                     *   force?: boolean;
                      *   $unknowns?: Array.<Uint8Array>;
                      * }} ledgerline.client.v1.AccountOperation.Reverse.$Shape
                      */
@@ -3367,6 +3627,14 @@ export const ledgerline = $root.ledgerline = (() => {
                      * @instance
                      */
                     Reverse.prototype.of = null;
+
+                    /**
+                     * Reverse force.
+                     * @member {boolean} force
+                     * @memberof ledgerline.client.v1.AccountOperation.Reverse
+                     * @instance
+                     */
+                    Reverse.prototype.force = false;
 
                     /**
                      * Creates a new Reverse instance using the specified properties.
@@ -3402,6 +3670,8 @@ export const ledgerline = $root.ledgerline = (() => {
                             throw $Error("max depth exceeded");
                         if (message.of != null && $Object.hasOwnProperty.call(message, "of"))
                             $root.ledgerline.client.v1.Key.encode(message.of, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                        if (message.force != null && $Object.hasOwnProperty.call(message, "force") && message.force !== false)
+                            writer.uint32(/* id 2, wireType 0 =*/16).bool(message.force);
                         if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                             for (let i = 0; i < message.$unknowns.length; ++i)
                                 writer.raw(message.$unknowns[i]);
@@ -3452,6 +3722,15 @@ export const ledgerline = $root.ledgerline = (() => {
                                     message.of = $root.ledgerline.client.v1.Key.decode(reader, reader.size(), $undefined, _depth + 1, message.of);
                                     continue;
                                 }
+                            case 2: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.bool())
+                                        message.force = value;
+                                    else
+                                        delete message.force;
+                                    continue;
+                                }
                             }
                             reader.skipType(wireType, _depth, tag);
                             if (!reader.discardUnknown) {
@@ -3470,6 +3749,165 @@ export const ledgerline = $root.ledgerline = (() => {
                     };
 
                     return Reverse;
+                })();
+
+                AccountOperation.ClosePeriod = (function() {
+
+                    /**
+                     * Properties of a ClosePeriod.
+                     * @typedef {Object} ledgerline.client.v1.AccountOperation.ClosePeriod.$Properties
+                     * @property {number|null} [before] ClosePeriod before
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a ClosePeriod.
+                     * @memberof ledgerline.client.v1.AccountOperation
+                     * @interface IClosePeriod
+                     * @augments ledgerline.client.v1.AccountOperation.ClosePeriod.$Properties
+                     * @deprecated Use ledgerline.client.v1.AccountOperation.ClosePeriod.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of a ClosePeriod.
+                     * @typedef {ledgerline.client.v1.AccountOperation.ClosePeriod.$Properties} ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape
+                     */
+
+                    /**
+                     * Constructs a new ClosePeriod.
+                     * @memberof ledgerline.client.v1.AccountOperation
+                     * @classdesc Represents a ClosePeriod.
+                     * @constructor
+                     * @param {ledgerline.client.v1.AccountOperation.ClosePeriod.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const ClosePeriod = function (properties) {
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * ClosePeriod before.
+                     * @member {number|null} before
+                     * @memberof ledgerline.client.v1.AccountOperation.ClosePeriod
+                     * @instance
+                     */
+                    ClosePeriod.prototype.before = null;
+
+                    // OneOf field names bound to virtual getters and setters
+                    let $oneOfFields;
+
+                    // Virtual OneOf for proto3 optional field
+                    $Object.defineProperty(ClosePeriod.prototype, "_before", {
+                        get: $util.oneOfGetter($oneOfFields = ["before"]),
+                        set: $util.oneOfSetter($oneOfFields)
+                    });
+
+                    /**
+                     * Creates a new ClosePeriod instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.AccountOperation.ClosePeriod
+                     * @static
+                     * @param {ledgerline.client.v1.AccountOperation.ClosePeriod.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.AccountOperation.ClosePeriod} ClosePeriod instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape): ledgerline.client.v1.AccountOperation.ClosePeriod & ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape;
+                     *   (properties?: ledgerline.client.v1.AccountOperation.ClosePeriod.$Properties): ledgerline.client.v1.AccountOperation.ClosePeriod;
+                     * }}
+                     */
+                    ClosePeriod.create = function(properties) {
+                        return new ClosePeriod(properties);
+                    };
+
+                    /**
+                     * Encodes the specified ClosePeriod message. Does not implicitly {@link ledgerline.client.v1.AccountOperation.ClosePeriod.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.AccountOperation.ClosePeriod
+                     * @static
+                     * @param {ledgerline.client.v1.AccountOperation.ClosePeriod.$Properties} message ClosePeriod message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    ClosePeriod.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.before != null && $Object.hasOwnProperty.call(message, "before"))
+                            writer.uint32(/* id 1, wireType 0 =*/8).sint64(message.before);
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a ClosePeriod message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.AccountOperation.ClosePeriod
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.AccountOperation.ClosePeriod & ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape} ClosePeriod
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    ClosePeriod.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.AccountOperation.ClosePeriod();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 0)
+                                        break;
+                                    message.before = reader.sint64();
+                                    message._before = "before";
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return ClosePeriod;
                 })();
 
                 return AccountOperation;
@@ -3502,6 +3940,14 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {Array.<ledgerline.client.v1.AccountOutcome.Leg.$Properties>} [legs] AccountOutcome legs
                  * @property {Array.<ledgerline.client.v1.AccountOutcome.Hold.$Properties>} [holds] AccountOutcome holds
                  * @property {ledgerline.client.v1.AccountDecline.$Properties} [decline] AccountOutcome decline
+                 * @property {string} [caller] AccountOutcome caller
+                 * @property {string} [via] AccountOutcome via
+                 * @property {Array.<ledgerline.client.v1.AccountChange.$Properties>} [changed] AccountOutcome changed
+                 * @property {Array.<ledgerline.client.v1.TransactionRef.$Properties>} [reverses] AccountOutcome reverses
+                 * @property {ledgerline.client.v1.AttemptedLeg.$Properties} [attempted] AccountOutcome attempted
+                 * @property {number|null} [closedBefore] AccountOutcome closedBefore
+                 * @property {number|null} [effectiveAt] AccountOutcome effectiveAt
+                 * @property {Array.<ledgerline.client.v1.Tag.$Properties>} [tags] AccountOutcome tags
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -3515,7 +3961,21 @@ export const ledgerline = $root.ledgerline = (() => {
 
                 /**
                  * Shape of an AccountOutcome.
-                 * @typedef {ledgerline.client.v1.AccountOutcome.$Properties} ledgerline.client.v1.AccountOutcome.$Shape
+                 * @typedef {{
+                 *   accounts?: Array.<ledgerline.client.v1.AccountOutcome.Account.$Shape>;
+                 *   legs?: Array.<ledgerline.client.v1.AccountOutcome.Leg.$Shape>;
+                 *   holds?: Array.<ledgerline.client.v1.AccountOutcome.Hold.$Shape>;
+                 *   decline?: ledgerline.client.v1.AccountDecline.$Shape;
+                 *   caller?: string;
+                 *   via?: string;
+                 *   changed?: Array.<ledgerline.client.v1.AccountChange.$Shape>;
+                 *   reverses?: Array.<ledgerline.client.v1.TransactionRef.$Shape>;
+                 *   attempted?: ledgerline.client.v1.AttemptedLeg.$Shape;
+                 *   closedBefore?: number|null;
+                 *   effectiveAt?: number|null;
+                 *   tags?: Array.<ledgerline.client.v1.Tag.$Shape>;
+                 *   $unknowns?: Array.<Uint8Array>;
+                 * }} ledgerline.client.v1.AccountOutcome.$Shape
                  */
 
                 /**
@@ -3530,6 +3990,9 @@ export const ledgerline = $root.ledgerline = (() => {
                     this.accounts = [];
                     this.legs = [];
                     this.holds = [];
+                    this.changed = [];
+                    this.reverses = [];
+                    this.tags = [];
                     if (properties)
                         for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                             if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -3567,6 +4030,85 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @instance
                  */
                 AccountOutcome.prototype.decline = null;
+
+                /**
+                 * AccountOutcome caller.
+                 * @member {string} caller
+                 * @memberof ledgerline.client.v1.AccountOutcome
+                 * @instance
+                 */
+                AccountOutcome.prototype.caller = "";
+
+                /**
+                 * AccountOutcome via.
+                 * @member {string} via
+                 * @memberof ledgerline.client.v1.AccountOutcome
+                 * @instance
+                 */
+                AccountOutcome.prototype.via = "";
+
+                /**
+                 * AccountOutcome changed.
+                 * @member {Array.<ledgerline.client.v1.AccountChange>} changed
+                 * @memberof ledgerline.client.v1.AccountOutcome
+                 * @instance
+                 */
+                AccountOutcome.prototype.changed = $util.emptyArray;
+
+                /**
+                 * AccountOutcome reverses.
+                 * @member {Array.<ledgerline.client.v1.TransactionRef>} reverses
+                 * @memberof ledgerline.client.v1.AccountOutcome
+                 * @instance
+                 */
+                AccountOutcome.prototype.reverses = $util.emptyArray;
+
+                /**
+                 * AccountOutcome attempted.
+                 * @member {ledgerline.client.v1.AttemptedLeg} attempted
+                 * @memberof ledgerline.client.v1.AccountOutcome
+                 * @instance
+                 */
+                AccountOutcome.prototype.attempted = null;
+
+                /**
+                 * AccountOutcome closedBefore.
+                 * @member {number|null} closedBefore
+                 * @memberof ledgerline.client.v1.AccountOutcome
+                 * @instance
+                 */
+                AccountOutcome.prototype.closedBefore = null;
+
+                /**
+                 * AccountOutcome effectiveAt.
+                 * @member {number|null} effectiveAt
+                 * @memberof ledgerline.client.v1.AccountOutcome
+                 * @instance
+                 */
+                AccountOutcome.prototype.effectiveAt = null;
+
+                /**
+                 * AccountOutcome tags.
+                 * @member {Array.<ledgerline.client.v1.Tag>} tags
+                 * @memberof ledgerline.client.v1.AccountOutcome
+                 * @instance
+                 */
+                AccountOutcome.prototype.tags = $util.emptyArray;
+
+                // OneOf field names bound to virtual getters and setters
+                let $oneOfFields;
+
+                // Virtual OneOf for proto3 optional field
+                $Object.defineProperty(AccountOutcome.prototype, "_closedBefore", {
+                    get: $util.oneOfGetter($oneOfFields = ["closedBefore"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                // Virtual OneOf for proto3 optional field
+                $Object.defineProperty(AccountOutcome.prototype, "_effectiveAt", {
+                    get: $util.oneOfGetter($oneOfFields = ["effectiveAt"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
 
                 /**
                  * Creates a new AccountOutcome instance using the specified properties.
@@ -3611,6 +4153,25 @@ export const ledgerline = $root.ledgerline = (() => {
                             $root.ledgerline.client.v1.AccountOutcome.Hold.encode(message.holds[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                     if (message.decline != null && $Object.hasOwnProperty.call(message, "decline"))
                         $root.ledgerline.client.v1.AccountDecline.encode(message.decline, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                    if (message.caller != null && $Object.hasOwnProperty.call(message, "caller") && message.caller !== "")
+                        writer.uint32(/* id 5, wireType 2 =*/42).string(message.caller);
+                    if (message.via != null && $Object.hasOwnProperty.call(message, "via") && message.via !== "")
+                        writer.uint32(/* id 6, wireType 2 =*/50).string(message.via);
+                    if (message.changed != null && message.changed.length)
+                        for (let i = 0; i < message.changed.length; ++i)
+                            $root.ledgerline.client.v1.AccountChange.encode(message.changed[i], writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
+                    if (message.reverses != null && message.reverses.length)
+                        for (let i = 0; i < message.reverses.length; ++i)
+                            $root.ledgerline.client.v1.TransactionRef.encode(message.reverses[i], writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
+                    if (message.attempted != null && $Object.hasOwnProperty.call(message, "attempted"))
+                        $root.ledgerline.client.v1.AttemptedLeg.encode(message.attempted, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
+                    if (message.closedBefore != null && $Object.hasOwnProperty.call(message, "closedBefore"))
+                        writer.uint32(/* id 10, wireType 0 =*/80).sint64(message.closedBefore);
+                    if (message.effectiveAt != null && $Object.hasOwnProperty.call(message, "effectiveAt"))
+                        writer.uint32(/* id 12, wireType 0 =*/96).sint64(message.effectiveAt);
+                    if (message.tags != null && message.tags.length)
+                        for (let i = 0; i < message.tags.length; ++i)
+                            $root.ledgerline.client.v1.Tag.encode(message.tags[i], writer.uint32(/* id 13, wireType 2 =*/106).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -3683,6 +4244,68 @@ export const ledgerline = $root.ledgerline = (() => {
                                 if (wireType !== 2)
                                     break;
                                 message.decline = $root.ledgerline.client.v1.AccountDecline.decode(reader, reader.size(), $undefined, _depth + 1, message.decline);
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.caller = value;
+                                else
+                                    delete message.caller;
+                                continue;
+                            }
+                        case 6: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.via = value;
+                                else
+                                    delete message.via;
+                                continue;
+                            }
+                        case 7: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.changed && message.changed.length))
+                                    message.changed = [];
+                                message.changed.push($root.ledgerline.client.v1.AccountChange.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
+                        case 8: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.reverses && message.reverses.length))
+                                    message.reverses = [];
+                                message.reverses.push($root.ledgerline.client.v1.TransactionRef.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
+                        case 9: {
+                                if (wireType !== 2)
+                                    break;
+                                message.attempted = $root.ledgerline.client.v1.AttemptedLeg.decode(reader, reader.size(), $undefined, _depth + 1, message.attempted);
+                                continue;
+                            }
+                        case 10: {
+                                if (wireType !== 0)
+                                    break;
+                                message.closedBefore = reader.sint64();
+                                message._closedBefore = "closedBefore";
+                                continue;
+                            }
+                        case 12: {
+                                if (wireType !== 0)
+                                    break;
+                                message.effectiveAt = reader.sint64();
+                                message._effectiveAt = "effectiveAt";
+                                continue;
+                            }
+                        case 13: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.tags && message.tags.length))
+                                    message.tags = [];
+                                message.tags.push($root.ledgerline.client.v1.Tag.decode(reader, reader.size(), $undefined, _depth + 1));
                                 continue;
                             }
                         }
@@ -3902,6 +4525,7 @@ export const ledgerline = $root.ledgerline = (() => {
                      * @property {number} [from] Leg from
                      * @property {number} [to] Leg to
                      * @property {string} [amount] Leg amount
+                     * @property {boolean} [forced] Leg forced
                      * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                      */
 
@@ -3958,6 +4582,14 @@ export const ledgerline = $root.ledgerline = (() => {
                     Leg.prototype.amount = "";
 
                     /**
+                     * Leg forced.
+                     * @member {boolean} forced
+                     * @memberof ledgerline.client.v1.AccountOutcome.Leg
+                     * @instance
+                     */
+                    Leg.prototype.forced = false;
+
+                    /**
                      * Creates a new Leg instance using the specified properties.
                      * @function create
                      * @memberof ledgerline.client.v1.AccountOutcome.Leg
@@ -3995,6 +4627,8 @@ export const ledgerline = $root.ledgerline = (() => {
                             writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.to);
                         if (message.amount != null && $Object.hasOwnProperty.call(message, "amount") && message.amount !== "")
                             writer.uint32(/* id 3, wireType 2 =*/26).string(message.amount);
+                        if (message.forced != null && $Object.hasOwnProperty.call(message, "forced") && message.forced !== false)
+                            writer.uint32(/* id 4, wireType 0 =*/32).bool(message.forced);
                         if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                             for (let i = 0; i < message.$unknowns.length; ++i)
                                 writer.raw(message.$unknowns[i]);
@@ -4064,6 +4698,15 @@ export const ledgerline = $root.ledgerline = (() => {
                                         message.amount = value;
                                     else
                                         delete message.amount;
+                                    continue;
+                                }
+                            case 4: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.bool())
+                                        message.forced = value;
+                                    else
+                                        delete message.forced;
                                     continue;
                                 }
                             }
@@ -4348,6 +4991,623 @@ export const ledgerline = $root.ledgerline = (() => {
                 return AccountOutcome;
             })();
 
+            v1.AccountChange = (function() {
+
+                /**
+                 * Properties of an AccountChange.
+                 * @typedef {Object} ledgerline.client.v1.AccountChange.$Properties
+                 * @property {string} [id] AccountChange id
+                 * @property {string} [asset] AccountChange asset
+                 * @property {string} [min] AccountChange min
+                 * @property {string} [max] AccountChange max
+                 * @property {ledgerline.client.v1.AccountStatus} [status] AccountChange status
+                 * @property {string} [metadata] AccountChange metadata
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of an AccountChange.
+                 * @memberof ledgerline.client.v1
+                 * @interface IAccountChange
+                 * @augments ledgerline.client.v1.AccountChange.$Properties
+                 * @deprecated Use ledgerline.client.v1.AccountChange.$Properties instead.
+                 */
+
+                /**
+                 * Shape of an AccountChange.
+                 * @typedef {ledgerline.client.v1.AccountChange.$Properties} ledgerline.client.v1.AccountChange.$Shape
+                 */
+
+                /**
+                 * Constructs a new AccountChange.
+                 * @memberof ledgerline.client.v1
+                 * @classdesc Represents an AccountChange.
+                 * @constructor
+                 * @param {ledgerline.client.v1.AccountChange.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const AccountChange = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * AccountChange id.
+                 * @member {string} id
+                 * @memberof ledgerline.client.v1.AccountChange
+                 * @instance
+                 */
+                AccountChange.prototype.id = "";
+
+                /**
+                 * AccountChange asset.
+                 * @member {string} asset
+                 * @memberof ledgerline.client.v1.AccountChange
+                 * @instance
+                 */
+                AccountChange.prototype.asset = "";
+
+                /**
+                 * AccountChange min.
+                 * @member {string} min
+                 * @memberof ledgerline.client.v1.AccountChange
+                 * @instance
+                 */
+                AccountChange.prototype.min = "";
+
+                /**
+                 * AccountChange max.
+                 * @member {string} max
+                 * @memberof ledgerline.client.v1.AccountChange
+                 * @instance
+                 */
+                AccountChange.prototype.max = "";
+
+                /**
+                 * AccountChange status.
+                 * @member {ledgerline.client.v1.AccountStatus} status
+                 * @memberof ledgerline.client.v1.AccountChange
+                 * @instance
+                 */
+                AccountChange.prototype.status = 0;
+
+                /**
+                 * AccountChange metadata.
+                 * @member {string} metadata
+                 * @memberof ledgerline.client.v1.AccountChange
+                 * @instance
+                 */
+                AccountChange.prototype.metadata = "";
+
+                /**
+                 * Creates a new AccountChange instance using the specified properties.
+                 * @function create
+                 * @memberof ledgerline.client.v1.AccountChange
+                 * @static
+                 * @param {ledgerline.client.v1.AccountChange.$Properties=} [properties] Properties to set
+                 * @returns {ledgerline.client.v1.AccountChange} AccountChange instance
+                 * @type {{
+                 *   (properties: ledgerline.client.v1.AccountChange.$Shape): ledgerline.client.v1.AccountChange & ledgerline.client.v1.AccountChange.$Shape;
+                 *   (properties?: ledgerline.client.v1.AccountChange.$Properties): ledgerline.client.v1.AccountChange;
+                 * }}
+                 */
+                AccountChange.create = function(properties) {
+                    return new AccountChange(properties);
+                };
+
+                /**
+                 * Encodes the specified AccountChange message. Does not implicitly {@link ledgerline.client.v1.AccountChange.verify|verify} messages.
+                 * @function encode
+                 * @memberof ledgerline.client.v1.AccountChange
+                 * @static
+                 * @param {ledgerline.client.v1.AccountChange.$Properties} message AccountChange message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                AccountChange.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                    if (message.asset != null && $Object.hasOwnProperty.call(message, "asset") && message.asset !== "")
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.asset);
+                    if (message.min != null && $Object.hasOwnProperty.call(message, "min") && message.min !== "")
+                        writer.uint32(/* id 3, wireType 2 =*/26).string(message.min);
+                    if (message.max != null && $Object.hasOwnProperty.call(message, "max") && message.max !== "")
+                        writer.uint32(/* id 4, wireType 2 =*/34).string(message.max);
+                    if (message.status != null && $Object.hasOwnProperty.call(message, "status") && message.status !== 0)
+                        writer.uint32(/* id 5, wireType 0 =*/40).int32(message.status);
+                    if (message.metadata != null && $Object.hasOwnProperty.call(message, "metadata") && message.metadata !== "")
+                        writer.uint32(/* id 6, wireType 2 =*/50).string(message.metadata);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes an AccountChange message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ledgerline.client.v1.AccountChange
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.AccountChange & ledgerline.client.v1.AccountChange.$Shape} AccountChange
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                AccountChange.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.ledgerline.client.v1.AccountChange();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.id = value;
+                                else
+                                    delete message.id;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.asset = value;
+                                else
+                                    delete message.asset;
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.min = value;
+                                else
+                                    delete message.min;
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.max = value;
+                                else
+                                    delete message.max;
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.int32())
+                                    message.status = value;
+                                else
+                                    delete message.status;
+                                continue;
+                            }
+                        case 6: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.metadata = value;
+                                else
+                                    delete message.metadata;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return AccountChange;
+            })();
+
+            v1.TransactionRef = (function() {
+
+                /**
+                 * Properties of a TransactionRef.
+                 * @typedef {Object} ledgerline.client.v1.TransactionRef.$Properties
+                 * @property {ledgerline.client.v1.Key.$Properties} [key] TransactionRef key
+                 * @property {number} [offset] TransactionRef offset
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of a TransactionRef.
+                 * @memberof ledgerline.client.v1
+                 * @interface ITransactionRef
+                 * @augments ledgerline.client.v1.TransactionRef.$Properties
+                 * @deprecated Use ledgerline.client.v1.TransactionRef.$Properties instead.
+                 */
+
+                /**
+                 * Shape of a TransactionRef.
+                 * @typedef {{
+                 *   key?: ledgerline.client.v1.Key.$Shape;
+                 *   offset?: number;
+                 *   $unknowns?: Array.<Uint8Array>;
+                 * }} ledgerline.client.v1.TransactionRef.$Shape
+                 */
+
+                /**
+                 * Constructs a new TransactionRef.
+                 * @memberof ledgerline.client.v1
+                 * @classdesc Represents a TransactionRef.
+                 * @constructor
+                 * @param {ledgerline.client.v1.TransactionRef.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const TransactionRef = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * TransactionRef key.
+                 * @member {ledgerline.client.v1.Key} key
+                 * @memberof ledgerline.client.v1.TransactionRef
+                 * @instance
+                 */
+                TransactionRef.prototype.key = null;
+
+                /**
+                 * TransactionRef offset.
+                 * @member {number} offset
+                 * @memberof ledgerline.client.v1.TransactionRef
+                 * @instance
+                 */
+                TransactionRef.prototype.offset = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Creates a new TransactionRef instance using the specified properties.
+                 * @function create
+                 * @memberof ledgerline.client.v1.TransactionRef
+                 * @static
+                 * @param {ledgerline.client.v1.TransactionRef.$Properties=} [properties] Properties to set
+                 * @returns {ledgerline.client.v1.TransactionRef} TransactionRef instance
+                 * @type {{
+                 *   (properties: ledgerline.client.v1.TransactionRef.$Shape): ledgerline.client.v1.TransactionRef & ledgerline.client.v1.TransactionRef.$Shape;
+                 *   (properties?: ledgerline.client.v1.TransactionRef.$Properties): ledgerline.client.v1.TransactionRef;
+                 * }}
+                 */
+                TransactionRef.create = function(properties) {
+                    return new TransactionRef(properties);
+                };
+
+                /**
+                 * Encodes the specified TransactionRef message. Does not implicitly {@link ledgerline.client.v1.TransactionRef.verify|verify} messages.
+                 * @function encode
+                 * @memberof ledgerline.client.v1.TransactionRef
+                 * @static
+                 * @param {ledgerline.client.v1.TransactionRef.$Properties} message TransactionRef message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                TransactionRef.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.key != null && $Object.hasOwnProperty.call(message, "key"))
+                        $root.ledgerline.client.v1.Key.encode(message.key, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                    if (message.offset != null && $Object.hasOwnProperty.call(message, "offset") && (typeof message.offset === "object" ? message.offset.low || message.offset.high : message.offset !== 0))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.offset);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a TransactionRef message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ledgerline.client.v1.TransactionRef
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.TransactionRef & ledgerline.client.v1.TransactionRef.$Shape} TransactionRef
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                TransactionRef.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.ledgerline.client.v1.TransactionRef();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                message.key = $root.ledgerline.client.v1.Key.decode(reader, reader.size(), $undefined, _depth + 1, message.key);
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.offset = value;
+                                else
+                                    delete message.offset;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return TransactionRef;
+            })();
+
+            v1.AttemptedLeg = (function() {
+
+                /**
+                 * Properties of an AttemptedLeg.
+                 * @typedef {Object} ledgerline.client.v1.AttemptedLeg.$Properties
+                 * @property {string} [from] AttemptedLeg from
+                 * @property {string} [to] AttemptedLeg to
+                 * @property {string} [amount] AttemptedLeg amount
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of an AttemptedLeg.
+                 * @memberof ledgerline.client.v1
+                 * @interface IAttemptedLeg
+                 * @augments ledgerline.client.v1.AttemptedLeg.$Properties
+                 * @deprecated Use ledgerline.client.v1.AttemptedLeg.$Properties instead.
+                 */
+
+                /**
+                 * Shape of an AttemptedLeg.
+                 * @typedef {ledgerline.client.v1.AttemptedLeg.$Properties} ledgerline.client.v1.AttemptedLeg.$Shape
+                 */
+
+                /**
+                 * Constructs a new AttemptedLeg.
+                 * @memberof ledgerline.client.v1
+                 * @classdesc Represents an AttemptedLeg.
+                 * @constructor
+                 * @param {ledgerline.client.v1.AttemptedLeg.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const AttemptedLeg = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * AttemptedLeg from.
+                 * @member {string} from
+                 * @memberof ledgerline.client.v1.AttemptedLeg
+                 * @instance
+                 */
+                AttemptedLeg.prototype.from = "";
+
+                /**
+                 * AttemptedLeg to.
+                 * @member {string} to
+                 * @memberof ledgerline.client.v1.AttemptedLeg
+                 * @instance
+                 */
+                AttemptedLeg.prototype.to = "";
+
+                /**
+                 * AttemptedLeg amount.
+                 * @member {string} amount
+                 * @memberof ledgerline.client.v1.AttemptedLeg
+                 * @instance
+                 */
+                AttemptedLeg.prototype.amount = "";
+
+                /**
+                 * Creates a new AttemptedLeg instance using the specified properties.
+                 * @function create
+                 * @memberof ledgerline.client.v1.AttemptedLeg
+                 * @static
+                 * @param {ledgerline.client.v1.AttemptedLeg.$Properties=} [properties] Properties to set
+                 * @returns {ledgerline.client.v1.AttemptedLeg} AttemptedLeg instance
+                 * @type {{
+                 *   (properties: ledgerline.client.v1.AttemptedLeg.$Shape): ledgerline.client.v1.AttemptedLeg & ledgerline.client.v1.AttemptedLeg.$Shape;
+                 *   (properties?: ledgerline.client.v1.AttemptedLeg.$Properties): ledgerline.client.v1.AttemptedLeg;
+                 * }}
+                 */
+                AttemptedLeg.create = function(properties) {
+                    return new AttemptedLeg(properties);
+                };
+
+                /**
+                 * Encodes the specified AttemptedLeg message. Does not implicitly {@link ledgerline.client.v1.AttemptedLeg.verify|verify} messages.
+                 * @function encode
+                 * @memberof ledgerline.client.v1.AttemptedLeg
+                 * @static
+                 * @param {ledgerline.client.v1.AttemptedLeg.$Properties} message AttemptedLeg message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                AttemptedLeg.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.from != null && $Object.hasOwnProperty.call(message, "from") && message.from !== "")
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.from);
+                    if (message.to != null && $Object.hasOwnProperty.call(message, "to") && message.to !== "")
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.to);
+                    if (message.amount != null && $Object.hasOwnProperty.call(message, "amount") && message.amount !== "")
+                        writer.uint32(/* id 3, wireType 2 =*/26).string(message.amount);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes an AttemptedLeg message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ledgerline.client.v1.AttemptedLeg
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.AttemptedLeg & ledgerline.client.v1.AttemptedLeg.$Shape} AttemptedLeg
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                AttemptedLeg.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.ledgerline.client.v1.AttemptedLeg();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.from = value;
+                                else
+                                    delete message.from;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.to = value;
+                                else
+                                    delete message.to;
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.amount = value;
+                                else
+                                    delete message.amount;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return AttemptedLeg;
+            })();
+
             /**
              * HoldState enum.
              * @name ledgerline.client.v1.HoldState
@@ -4376,6 +5636,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {ledgerline.client.v1.DeclineReason} [reason] AccountDecline reason
                  * @property {number} [leg] AccountDecline leg
                  * @property {string} [account] AccountDecline account
+                 * @property {ledgerline.client.v1.DeclineReason} [exactReason] AccountDecline exactReason
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -4432,6 +5693,14 @@ export const ledgerline = $root.ledgerline = (() => {
                 AccountDecline.prototype.account = "";
 
                 /**
+                 * AccountDecline exactReason.
+                 * @member {ledgerline.client.v1.DeclineReason} exactReason
+                 * @memberof ledgerline.client.v1.AccountDecline
+                 * @instance
+                 */
+                AccountDecline.prototype.exactReason = 0;
+
+                /**
                  * Creates a new AccountDecline instance using the specified properties.
                  * @function create
                  * @memberof ledgerline.client.v1.AccountDecline
@@ -4469,6 +5738,8 @@ export const ledgerline = $root.ledgerline = (() => {
                         writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.leg);
                     if (message.account != null && $Object.hasOwnProperty.call(message, "account") && message.account !== "")
                         writer.uint32(/* id 3, wireType 2 =*/26).string(message.account);
+                    if (message.exactReason != null && $Object.hasOwnProperty.call(message, "exactReason") && message.exactReason !== 0)
+                        writer.uint32(/* id 4, wireType 0 =*/32).int32(message.exactReason);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -4540,6 +5811,15 @@ export const ledgerline = $root.ledgerline = (() => {
                                     delete message.account;
                                 continue;
                             }
+                        case 4: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.int32())
+                                    message.exactReason = value;
+                                else
+                                    delete message.exactReason;
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -4581,6 +5861,7 @@ export const ledgerline = $root.ledgerline = (() => {
              * @property {number} DECLINE_REASON_EXCEEDS_HOLD=14 DECLINE_REASON_EXCEEDS_HOLD value
              * @property {number} DECLINE_REASON_UNKNOWN_TRANSFER=15 DECLINE_REASON_UNKNOWN_TRANSFER value
              * @property {number} DECLINE_REASON_ALREADY_REVERSED=16 DECLINE_REASON_ALREADY_REVERSED value
+             * @property {number} DECLINE_REASON_PERIOD_CLOSED=17 DECLINE_REASON_PERIOD_CLOSED value
              */
             v1.DeclineReason = (function() {
                 const valuesById = $Object.create(null), values = $Object.create(valuesById);
@@ -4601,6 +5882,7 @@ export const ledgerline = $root.ledgerline = (() => {
                 values[valuesById[14] = "DECLINE_REASON_EXCEEDS_HOLD"] = 14;
                 values[valuesById[15] = "DECLINE_REASON_UNKNOWN_TRANSFER"] = 15;
                 values[valuesById[16] = "DECLINE_REASON_ALREADY_REVERSED"] = 16;
+                values[valuesById[17] = "DECLINE_REASON_PERIOD_CLOSED"] = 17;
                 return values;
             })();
 
@@ -5441,7 +6723,16 @@ export const ledgerline = $root.ledgerline = (() => {
 
                 /**
                  * Shape of a Result.
-                 * @typedef {ledgerline.client.v1.Result.$Properties} ledgerline.client.v1.Result.$Shape
+                 * @typedef {{
+                 *   id?: number;
+                 *   offset?: number;
+                 *   duplicate?: boolean;
+                 *   refusal?: ledgerline.client.v1.Refusal.$Shape;
+                 *   accepted?: boolean;
+                 *   entry?: number;
+                 *   accountOutcome?: ledgerline.client.v1.AccountOutcome.$Shape;
+                 *   $unknowns?: Array.<Uint8Array>;
+                 * }} ledgerline.client.v1.Result.$Shape
                  */
 
                 /**
@@ -5878,7 +7169,15 @@ export const ledgerline = $root.ledgerline = (() => {
 
                 /**
                  * Shape of a SubmitResponse.
-                 * @typedef {ledgerline.client.v1.SubmitResponse.$Properties} ledgerline.client.v1.SubmitResponse.$Shape
+                 * @typedef {{
+                 *   hello?: ledgerline.client.v1.ServerHello.$Shape;
+                 *   partition?: number;
+                 *   appliedOffset?: number;
+                 *   leader?: string;
+                 *   entries?: Array.<ledgerline.client.v1.EntryPlace.$Shape>;
+                 *   results?: Array.<ledgerline.client.v1.Result.$Shape>;
+                 *   $unknowns?: Array.<Uint8Array>;
+                 * }} ledgerline.client.v1.SubmitResponse.$Shape
                  */
 
                 /**
@@ -6318,7 +7617,13 @@ export const ledgerline = $root.ledgerline = (() => {
 
                 /**
                  * Shape of a SubmitOneResponse.
-                 * @typedef {ledgerline.client.v1.SubmitOneResponse.$Properties} ledgerline.client.v1.SubmitOneResponse.$Shape
+                 * @typedef {{
+                 *   hello?: ledgerline.client.v1.ServerHello.$Shape;
+                 *   result?: ledgerline.client.v1.Result.$Shape;
+                 *   entry?: ledgerline.client.v1.EntryPlace.$Shape;
+                 *   leaderAddress?: string;
+                 *   $unknowns?: Array.<Uint8Array>;
+                 * }} ledgerline.client.v1.SubmitOneResponse.$Shape
                  */
 
                 /**
@@ -6734,6 +8039,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {Array.<number>} [headers] TailFilter headers
                  * @property {Array.<Uint8Array>} [lockPrefixes] TailFilter lockPrefixes
                  * @property {Array.<string>} [accounts] TailFilter accounts
+                 * @property {Array.<ledgerline.client.v1.Tag.$Properties>} [tags] TailFilter tags
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -6763,6 +8069,7 @@ export const ledgerline = $root.ledgerline = (() => {
                     this.headers = [];
                     this.lockPrefixes = [];
                     this.accounts = [];
+                    this.tags = [];
                     if (properties)
                         for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                             if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -6800,6 +8107,14 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @instance
                  */
                 TailFilter.prototype.accounts = $util.emptyArray;
+
+                /**
+                 * TailFilter tags.
+                 * @member {Array.<ledgerline.client.v1.Tag>} tags
+                 * @memberof ledgerline.client.v1.TailFilter
+                 * @instance
+                 */
+                TailFilter.prototype.tags = $util.emptyArray;
 
                 /**
                  * Creates a new TailFilter instance using the specified properties.
@@ -6844,6 +8159,9 @@ export const ledgerline = $root.ledgerline = (() => {
                     if (message.accounts != null && message.accounts.length)
                         for (let i = 0; i < message.accounts.length; ++i)
                             writer.uint32(/* id 4, wireType 2 =*/34).string(message.accounts[i]);
+                    if (message.tags != null && message.tags.length)
+                        for (let i = 0; i < message.tags.length; ++i)
+                            $root.ledgerline.client.v1.Tag.encode(message.tags[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -6924,6 +8242,14 @@ export const ledgerline = $root.ledgerline = (() => {
                                 if (!(message.accounts && message.accounts.length))
                                     message.accounts = [];
                                 message.accounts.push(reader.stringVerify());
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.tags && message.tags.length))
+                                    message.tags = [];
+                                message.tags.push($root.ledgerline.client.v1.Tag.decode(reader, reader.size(), $undefined, _depth + 1));
                                 continue;
                             }
                         }
@@ -17671,7 +18997,11 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {ledgerline.client.v1.ReadAccountsRequest.Get.$Properties|null} [get] ReadAccountsRequest get
                  * @property {ledgerline.client.v1.ReadAccountsRequest.Balances.$Properties|null} [balances] ReadAccountsRequest balances
                  * @property {ledgerline.client.v1.ReadAccountsRequest.Statement.$Properties|null} [statement] ReadAccountsRequest statement
-                 * @property {"get"|"balances"|"statement"} [query] ReadAccountsRequest query
+                 * @property {ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Properties|null} [datedBalances] ReadAccountsRequest datedBalances
+                 * @property {ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Properties|null} [datedStatement] ReadAccountsRequest datedStatement
+                 * @property {ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Properties|null} [transaction] ReadAccountsRequest transaction
+                 * @property {ledgerline.client.v1.ReadAccountsRequest.Transactions.$Properties|null} [transactions] ReadAccountsRequest transactions
+                 * @property {"get"|"balances"|"statement"|"datedBalances"|"datedStatement"|"transaction"|"transactions"} [query] ReadAccountsRequest query
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -17692,9 +19022,13 @@ export const ledgerline = $root.ledgerline = (() => {
                  *   get?: ledgerline.client.v1.ReadAccountsRequest.Get.$Shape|null;
                  *   balances?: ledgerline.client.v1.ReadAccountsRequest.Balances.$Shape|null;
                  *   statement?: ledgerline.client.v1.ReadAccountsRequest.Statement.$Shape|null;
+                 *   datedBalances?: ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Shape|null;
+                 *   datedStatement?: ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape|null;
+                 *   transaction?: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape|null;
+                 *   transactions?: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape|null;
                  *   $unknowns?: Array.<Uint8Array>;
                  * } & (
-                 *   ({ query?: undefined; get?: null; balances?: null; statement?: null }|{ query?: "get"; get: ledgerline.client.v1.ReadAccountsRequest.Get.$Shape; balances?: null; statement?: null }|{ query?: "balances"; get?: null; balances: ledgerline.client.v1.ReadAccountsRequest.Balances.$Shape; statement?: null }|{ query?: "statement"; get?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsRequest.Statement.$Shape })
+                 *   ({ query?: undefined; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null }|{ query?: "get"; get: ledgerline.client.v1.ReadAccountsRequest.Get.$Shape; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null }|{ query?: "balances"; get?: null; balances: ledgerline.client.v1.ReadAccountsRequest.Balances.$Shape; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null }|{ query?: "statement"; get?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsRequest.Statement.$Shape; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null }|{ query?: "datedBalances"; get?: null; balances?: null; statement?: null; datedBalances: ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Shape; datedStatement?: null; transaction?: null; transactions?: null }|{ query?: "datedStatement"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement: ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape; transaction?: null; transactions?: null }|{ query?: "transaction"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape; transactions?: null }|{ query?: "transactions"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape })
                  * )} ledgerline.client.v1.ReadAccountsRequest.$Shape
                  */
 
@@ -17761,17 +19095,49 @@ export const ledgerline = $root.ledgerline = (() => {
                  */
                 ReadAccountsRequest.prototype.statement = null;
 
+                /**
+                 * ReadAccountsRequest datedBalances.
+                 * @member {ledgerline.client.v1.ReadAccountsRequest.DatedBalances|null} datedBalances
+                 * @memberof ledgerline.client.v1.ReadAccountsRequest
+                 * @instance
+                 */
+                ReadAccountsRequest.prototype.datedBalances = null;
+
+                /**
+                 * ReadAccountsRequest datedStatement.
+                 * @member {ledgerline.client.v1.ReadAccountsRequest.DatedStatement|null} datedStatement
+                 * @memberof ledgerline.client.v1.ReadAccountsRequest
+                 * @instance
+                 */
+                ReadAccountsRequest.prototype.datedStatement = null;
+
+                /**
+                 * ReadAccountsRequest transaction.
+                 * @member {ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction|null} transaction
+                 * @memberof ledgerline.client.v1.ReadAccountsRequest
+                 * @instance
+                 */
+                ReadAccountsRequest.prototype.transaction = null;
+
+                /**
+                 * ReadAccountsRequest transactions.
+                 * @member {ledgerline.client.v1.ReadAccountsRequest.Transactions|null} transactions
+                 * @memberof ledgerline.client.v1.ReadAccountsRequest
+                 * @instance
+                 */
+                ReadAccountsRequest.prototype.transactions = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
                 /**
                  * ReadAccountsRequest query.
-                 * @member {"get"|"balances"|"statement"|undefined} query
+                 * @member {"get"|"balances"|"statement"|"datedBalances"|"datedStatement"|"transaction"|"transactions"|undefined} query
                  * @memberof ledgerline.client.v1.ReadAccountsRequest
                  * @instance
                  */
                 $Object.defineProperty(ReadAccountsRequest.prototype, "query", {
-                    get: $util.oneOfGetter($oneOfFields = ["get", "balances", "statement"]),
+                    get: $util.oneOfGetter($oneOfFields = ["get", "balances", "statement", "datedBalances", "datedStatement", "transaction", "transactions"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -17819,6 +19185,14 @@ export const ledgerline = $root.ledgerline = (() => {
                         $root.ledgerline.client.v1.ReadAccountsRequest.Balances.encode(message.balances, writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
                     if (message.statement != null && $Object.hasOwnProperty.call(message, "statement"))
                         $root.ledgerline.client.v1.ReadAccountsRequest.Statement.encode(message.statement, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
+                    if (message.datedBalances != null && $Object.hasOwnProperty.call(message, "datedBalances"))
+                        $root.ledgerline.client.v1.ReadAccountsRequest.DatedBalances.encode(message.datedBalances, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
+                    if (message.datedStatement != null && $Object.hasOwnProperty.call(message, "datedStatement"))
+                        $root.ledgerline.client.v1.ReadAccountsRequest.DatedStatement.encode(message.datedStatement, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
+                    if (message.transaction != null && $Object.hasOwnProperty.call(message, "transaction"))
+                        $root.ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.encode(message.transaction, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
+                    if (message.transactions != null && $Object.hasOwnProperty.call(message, "transactions"))
+                        $root.ledgerline.client.v1.ReadAccountsRequest.Transactions.encode(message.transactions, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -17906,6 +19280,34 @@ export const ledgerline = $root.ledgerline = (() => {
                                     break;
                                 message.statement = $root.ledgerline.client.v1.ReadAccountsRequest.Statement.decode(reader, reader.size(), $undefined, _depth + 1, message.statement);
                                 message.query = "statement";
+                                continue;
+                            }
+                        case 7: {
+                                if (wireType !== 2)
+                                    break;
+                                message.datedBalances = $root.ledgerline.client.v1.ReadAccountsRequest.DatedBalances.decode(reader, reader.size(), $undefined, _depth + 1, message.datedBalances);
+                                message.query = "datedBalances";
+                                continue;
+                            }
+                        case 8: {
+                                if (wireType !== 2)
+                                    break;
+                                message.datedStatement = $root.ledgerline.client.v1.ReadAccountsRequest.DatedStatement.decode(reader, reader.size(), $undefined, _depth + 1, message.datedStatement);
+                                message.query = "datedStatement";
+                                continue;
+                            }
+                        case 9: {
+                                if (wireType !== 2)
+                                    break;
+                                message.transaction = $root.ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.decode(reader, reader.size(), $undefined, _depth + 1, message.transaction);
+                                message.query = "transaction";
+                                continue;
+                            }
+                        case 10: {
+                                if (wireType !== 2)
+                                    break;
+                                message.transactions = $root.ledgerline.client.v1.ReadAccountsRequest.Transactions.decode(reader, reader.size(), $undefined, _depth + 1, message.transactions);
+                                message.query = "transactions";
                                 continue;
                             }
                         }
@@ -18527,6 +19929,1101 @@ export const ledgerline = $root.ledgerline = (() => {
                     return Statement;
                 })();
 
+                ReadAccountsRequest.DatedBalances = (function() {
+
+                    /**
+                     * Properties of a DatedBalances.
+                     * @typedef {Object} ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Properties
+                     * @property {Array.<string>} [ids] DatedBalances ids
+                     * @property {ledgerline.client.v1.LogBound.$Properties} [asOf] DatedBalances asOf
+                     * @property {number} [effectiveBefore] DatedBalances effectiveBefore
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a DatedBalances.
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest
+                     * @interface IDatedBalances
+                     * @augments ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Properties
+                     * @deprecated Use ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of a DatedBalances.
+                     * @typedef {{
+                     *   ids?: Array.<string>;
+                     *   asOf?: ledgerline.client.v1.LogBound.$Shape;
+                     *   effectiveBefore?: number;
+                     *   $unknowns?: Array.<Uint8Array>;
+                     * }} ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Shape
+                     */
+
+                    /**
+                     * Constructs a new DatedBalances.
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest
+                     * @classdesc Represents a DatedBalances.
+                     * @constructor
+                     * @param {ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const DatedBalances = function (properties) {
+                        this.ids = [];
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * DatedBalances ids.
+                     * @member {Array.<string>} ids
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.DatedBalances
+                     * @instance
+                     */
+                    DatedBalances.prototype.ids = $util.emptyArray;
+
+                    /**
+                     * DatedBalances asOf.
+                     * @member {ledgerline.client.v1.LogBound} asOf
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.DatedBalances
+                     * @instance
+                     */
+                    DatedBalances.prototype.asOf = null;
+
+                    /**
+                     * DatedBalances effectiveBefore.
+                     * @member {number} effectiveBefore
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.DatedBalances
+                     * @instance
+                     */
+                    DatedBalances.prototype.effectiveBefore = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+                    /**
+                     * Creates a new DatedBalances instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.DatedBalances
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.ReadAccountsRequest.DatedBalances} DatedBalances instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Shape): ledgerline.client.v1.ReadAccountsRequest.DatedBalances & ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Shape;
+                     *   (properties?: ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Properties): ledgerline.client.v1.ReadAccountsRequest.DatedBalances;
+                     * }}
+                     */
+                    DatedBalances.create = function(properties) {
+                        return new DatedBalances(properties);
+                    };
+
+                    /**
+                     * Encodes the specified DatedBalances message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsRequest.DatedBalances.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.DatedBalances
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Properties} message DatedBalances message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    DatedBalances.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.ids != null && message.ids.length)
+                            for (let i = 0; i < message.ids.length; ++i)
+                                writer.uint32(/* id 1, wireType 2 =*/10).string(message.ids[i]);
+                        if (message.asOf != null && $Object.hasOwnProperty.call(message, "asOf"))
+                            $root.ledgerline.client.v1.LogBound.encode(message.asOf, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                        if (message.effectiveBefore != null && $Object.hasOwnProperty.call(message, "effectiveBefore") && (typeof message.effectiveBefore === "object" ? message.effectiveBefore.low || message.effectiveBefore.high : message.effectiveBefore !== 0))
+                            writer.uint32(/* id 3, wireType 0 =*/24).sint64(message.effectiveBefore);
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a DatedBalances message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.DatedBalances
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsRequest.DatedBalances & ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Shape} DatedBalances
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    DatedBalances.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.ReadAccountsRequest.DatedBalances();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if (!(message.ids && message.ids.length))
+                                        message.ids = [];
+                                    message.ids.push(reader.stringVerify());
+                                    continue;
+                                }
+                            case 2: {
+                                    if (wireType !== 2)
+                                        break;
+                                    message.asOf = $root.ledgerline.client.v1.LogBound.decode(reader, reader.size(), $undefined, _depth + 1, message.asOf);
+                                    continue;
+                                }
+                            case 3: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (typeof (value = reader.sint64()) === "object" ? value.low || value.high : value !== 0)
+                                        message.effectiveBefore = value;
+                                    else
+                                        delete message.effectiveBefore;
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return DatedBalances;
+                })();
+
+                ReadAccountsRequest.DatedStatement = (function() {
+
+                    /**
+                     * Properties of a DatedStatement.
+                     * @typedef {Object} ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Properties
+                     * @property {string} [account] DatedStatement account
+                     * @property {number|null} [since] DatedStatement since
+                     * @property {number|null} [until] DatedStatement until
+                     * @property {number} [untilOffset] DatedStatement untilOffset
+                     * @property {ledgerline.client.v1.ReadAccountsRequest.Position.$Properties} [after] DatedStatement after
+                     * @property {number} [limit] DatedStatement limit
+                     * @property {boolean} [newestFirst] DatedStatement newestFirst
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a DatedStatement.
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest
+                     * @interface IDatedStatement
+                     * @augments ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Properties
+                     * @deprecated Use ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of a DatedStatement.
+                     * @typedef {ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Properties} ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape
+                     */
+
+                    /**
+                     * Constructs a new DatedStatement.
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest
+                     * @classdesc Represents a DatedStatement.
+                     * @constructor
+                     * @param {ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const DatedStatement = function (properties) {
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * DatedStatement account.
+                     * @member {string} account
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.DatedStatement
+                     * @instance
+                     */
+                    DatedStatement.prototype.account = "";
+
+                    /**
+                     * DatedStatement since.
+                     * @member {number|null} since
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.DatedStatement
+                     * @instance
+                     */
+                    DatedStatement.prototype.since = null;
+
+                    /**
+                     * DatedStatement until.
+                     * @member {number|null} until
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.DatedStatement
+                     * @instance
+                     */
+                    DatedStatement.prototype.until = null;
+
+                    /**
+                     * DatedStatement untilOffset.
+                     * @member {number} untilOffset
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.DatedStatement
+                     * @instance
+                     */
+                    DatedStatement.prototype.untilOffset = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                    /**
+                     * DatedStatement after.
+                     * @member {ledgerline.client.v1.ReadAccountsRequest.Position} after
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.DatedStatement
+                     * @instance
+                     */
+                    DatedStatement.prototype.after = null;
+
+                    /**
+                     * DatedStatement limit.
+                     * @member {number} limit
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.DatedStatement
+                     * @instance
+                     */
+                    DatedStatement.prototype.limit = 0;
+
+                    /**
+                     * DatedStatement newestFirst.
+                     * @member {boolean} newestFirst
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.DatedStatement
+                     * @instance
+                     */
+                    DatedStatement.prototype.newestFirst = false;
+
+                    // OneOf field names bound to virtual getters and setters
+                    let $oneOfFields;
+
+                    // Virtual OneOf for proto3 optional field
+                    $Object.defineProperty(DatedStatement.prototype, "_since", {
+                        get: $util.oneOfGetter($oneOfFields = ["since"]),
+                        set: $util.oneOfSetter($oneOfFields)
+                    });
+
+                    // Virtual OneOf for proto3 optional field
+                    $Object.defineProperty(DatedStatement.prototype, "_until", {
+                        get: $util.oneOfGetter($oneOfFields = ["until"]),
+                        set: $util.oneOfSetter($oneOfFields)
+                    });
+
+                    /**
+                     * Creates a new DatedStatement instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.DatedStatement
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.ReadAccountsRequest.DatedStatement} DatedStatement instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape): ledgerline.client.v1.ReadAccountsRequest.DatedStatement & ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape;
+                     *   (properties?: ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Properties): ledgerline.client.v1.ReadAccountsRequest.DatedStatement;
+                     * }}
+                     */
+                    DatedStatement.create = function(properties) {
+                        return new DatedStatement(properties);
+                    };
+
+                    /**
+                     * Encodes the specified DatedStatement message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsRequest.DatedStatement.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.DatedStatement
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Properties} message DatedStatement message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    DatedStatement.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.account != null && $Object.hasOwnProperty.call(message, "account") && message.account !== "")
+                            writer.uint32(/* id 1, wireType 2 =*/10).string(message.account);
+                        if (message.since != null && $Object.hasOwnProperty.call(message, "since"))
+                            writer.uint32(/* id 2, wireType 0 =*/16).sint64(message.since);
+                        if (message.until != null && $Object.hasOwnProperty.call(message, "until"))
+                            writer.uint32(/* id 3, wireType 0 =*/24).sint64(message.until);
+                        if (message.untilOffset != null && $Object.hasOwnProperty.call(message, "untilOffset") && (typeof message.untilOffset === "object" ? message.untilOffset.low || message.untilOffset.high : message.untilOffset !== 0))
+                            writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.untilOffset);
+                        if (message.after != null && $Object.hasOwnProperty.call(message, "after"))
+                            $root.ledgerline.client.v1.ReadAccountsRequest.Position.encode(message.after, writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                        if (message.limit != null && $Object.hasOwnProperty.call(message, "limit") && message.limit !== 0)
+                            writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.limit);
+                        if (message.newestFirst != null && $Object.hasOwnProperty.call(message, "newestFirst") && message.newestFirst !== false)
+                            writer.uint32(/* id 7, wireType 0 =*/56).bool(message.newestFirst);
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a DatedStatement message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.DatedStatement
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsRequest.DatedStatement & ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape} DatedStatement
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    DatedStatement.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.ReadAccountsRequest.DatedStatement();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.account = value;
+                                    else
+                                        delete message.account;
+                                    continue;
+                                }
+                            case 2: {
+                                    if (wireType !== 0)
+                                        break;
+                                    message.since = reader.sint64();
+                                    message._since = "since";
+                                    continue;
+                                }
+                            case 3: {
+                                    if (wireType !== 0)
+                                        break;
+                                    message.until = reader.sint64();
+                                    message._until = "until";
+                                    continue;
+                                }
+                            case 4: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                        message.untilOffset = value;
+                                    else
+                                        delete message.untilOffset;
+                                    continue;
+                                }
+                            case 5: {
+                                    if (wireType !== 2)
+                                        break;
+                                    message.after = $root.ledgerline.client.v1.ReadAccountsRequest.Position.decode(reader, reader.size(), $undefined, _depth + 1, message.after);
+                                    continue;
+                                }
+                            case 6: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.uint32())
+                                        message.limit = value;
+                                    else
+                                        delete message.limit;
+                                    continue;
+                                }
+                            case 7: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.bool())
+                                        message.newestFirst = value;
+                                    else
+                                        delete message.newestFirst;
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return DatedStatement;
+                })();
+
+                ReadAccountsRequest.Position = (function() {
+
+                    /**
+                     * Properties of a Position.
+                     * @typedef {Object} ledgerline.client.v1.ReadAccountsRequest.Position.$Properties
+                     * @property {number} [effectiveAt] Position effectiveAt
+                     * @property {number} [offset] Position offset
+                     * @property {number} [leg] Position leg
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a Position.
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest
+                     * @interface IPosition
+                     * @augments ledgerline.client.v1.ReadAccountsRequest.Position.$Properties
+                     * @deprecated Use ledgerline.client.v1.ReadAccountsRequest.Position.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of a Position.
+                     * @typedef {ledgerline.client.v1.ReadAccountsRequest.Position.$Properties} ledgerline.client.v1.ReadAccountsRequest.Position.$Shape
+                     */
+
+                    /**
+                     * Constructs a new Position.
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest
+                     * @classdesc Represents a Position.
+                     * @constructor
+                     * @param {ledgerline.client.v1.ReadAccountsRequest.Position.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const Position = function (properties) {
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * Position effectiveAt.
+                     * @member {number} effectiveAt
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Position
+                     * @instance
+                     */
+                    Position.prototype.effectiveAt = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+                    /**
+                     * Position offset.
+                     * @member {number} offset
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Position
+                     * @instance
+                     */
+                    Position.prototype.offset = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                    /**
+                     * Position leg.
+                     * @member {number} leg
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Position
+                     * @instance
+                     */
+                    Position.prototype.leg = 0;
+
+                    /**
+                     * Creates a new Position instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Position
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsRequest.Position.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.ReadAccountsRequest.Position} Position instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.ReadAccountsRequest.Position.$Shape): ledgerline.client.v1.ReadAccountsRequest.Position & ledgerline.client.v1.ReadAccountsRequest.Position.$Shape;
+                     *   (properties?: ledgerline.client.v1.ReadAccountsRequest.Position.$Properties): ledgerline.client.v1.ReadAccountsRequest.Position;
+                     * }}
+                     */
+                    Position.create = function(properties) {
+                        return new Position(properties);
+                    };
+
+                    /**
+                     * Encodes the specified Position message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsRequest.Position.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Position
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsRequest.Position.$Properties} message Position message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Position.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.effectiveAt != null && $Object.hasOwnProperty.call(message, "effectiveAt") && (typeof message.effectiveAt === "object" ? message.effectiveAt.low || message.effectiveAt.high : message.effectiveAt !== 0))
+                            writer.uint32(/* id 1, wireType 0 =*/8).sint64(message.effectiveAt);
+                        if (message.offset != null && $Object.hasOwnProperty.call(message, "offset") && (typeof message.offset === "object" ? message.offset.low || message.offset.high : message.offset !== 0))
+                            writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.offset);
+                        if (message.leg != null && $Object.hasOwnProperty.call(message, "leg") && message.leg !== 0)
+                            writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.leg);
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Position message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Position
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsRequest.Position & ledgerline.client.v1.ReadAccountsRequest.Position.$Shape} Position
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Position.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.ReadAccountsRequest.Position();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (typeof (value = reader.sint64()) === "object" ? value.low || value.high : value !== 0)
+                                        message.effectiveAt = value;
+                                    else
+                                        delete message.effectiveAt;
+                                    continue;
+                                }
+                            case 2: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                        message.offset = value;
+                                    else
+                                        delete message.offset;
+                                    continue;
+                                }
+                            case 3: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.uint32())
+                                        message.leg = value;
+                                    else
+                                        delete message.leg;
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return Position;
+                })();
+
+                ReadAccountsRequest.KeyedTransaction = (function() {
+
+                    /**
+                     * Properties of a KeyedTransaction.
+                     * @typedef {Object} ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Properties
+                     * @property {ledgerline.client.v1.Key.$Properties} [key] KeyedTransaction key
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a KeyedTransaction.
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest
+                     * @interface IKeyedTransaction
+                     * @augments ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Properties
+                     * @deprecated Use ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of a KeyedTransaction.
+                     * @typedef {{
+                     *   key?: ledgerline.client.v1.Key.$Shape;
+                     *   $unknowns?: Array.<Uint8Array>;
+                     * }} ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape
+                     */
+
+                    /**
+                     * Constructs a new KeyedTransaction.
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest
+                     * @classdesc Represents a KeyedTransaction.
+                     * @constructor
+                     * @param {ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const KeyedTransaction = function (properties) {
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * KeyedTransaction key.
+                     * @member {ledgerline.client.v1.Key} key
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction
+                     * @instance
+                     */
+                    KeyedTransaction.prototype.key = null;
+
+                    /**
+                     * Creates a new KeyedTransaction instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction} KeyedTransaction instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape): ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction & ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape;
+                     *   (properties?: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Properties): ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction;
+                     * }}
+                     */
+                    KeyedTransaction.create = function(properties) {
+                        return new KeyedTransaction(properties);
+                    };
+
+                    /**
+                     * Encodes the specified KeyedTransaction message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Properties} message KeyedTransaction message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    KeyedTransaction.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.key != null && $Object.hasOwnProperty.call(message, "key"))
+                            $root.ledgerline.client.v1.Key.encode(message.key, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a KeyedTransaction message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction & ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape} KeyedTransaction
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    KeyedTransaction.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 2)
+                                        break;
+                                    message.key = $root.ledgerline.client.v1.Key.decode(reader, reader.size(), $undefined, _depth + 1, message.key);
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return KeyedTransaction;
+                })();
+
+                ReadAccountsRequest.Transactions = (function() {
+
+                    /**
+                     * Properties of a Transactions.
+                     * @typedef {Object} ledgerline.client.v1.ReadAccountsRequest.Transactions.$Properties
+                     * @property {Array.<ledgerline.client.v1.Tag.$Properties>} [tags] Transactions tags
+                     * @property {ledgerline.client.v1.LogBound.$Properties} [since] Transactions since
+                     * @property {ledgerline.client.v1.LogBound.$Properties} [until] Transactions until
+                     * @property {number} [afterOffset] Transactions afterOffset
+                     * @property {number} [limit] Transactions limit
+                     * @property {boolean} [newestFirst] Transactions newestFirst
+                     * @property {boolean} [declined] Transactions declined
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a Transactions.
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest
+                     * @interface ITransactions
+                     * @augments ledgerline.client.v1.ReadAccountsRequest.Transactions.$Properties
+                     * @deprecated Use ledgerline.client.v1.ReadAccountsRequest.Transactions.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of a Transactions.
+                     * @typedef {{
+                     *   tags?: Array.<ledgerline.client.v1.Tag.$Shape>;
+                     *   since?: ledgerline.client.v1.LogBound.$Shape;
+                     *   until?: ledgerline.client.v1.LogBound.$Shape;
+                     *   afterOffset?: number;
+                     *   limit?: number;
+                     *   newestFirst?: boolean;
+                     *   declined?: boolean;
+                     *   $unknowns?: Array.<Uint8Array>;
+                     * }} ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape
+                     */
+
+                    /**
+                     * Constructs a new Transactions.
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest
+                     * @classdesc Represents a Transactions.
+                     * @constructor
+                     * @param {ledgerline.client.v1.ReadAccountsRequest.Transactions.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const Transactions = function (properties) {
+                        this.tags = [];
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * Transactions tags.
+                     * @member {Array.<ledgerline.client.v1.Tag>} tags
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Transactions
+                     * @instance
+                     */
+                    Transactions.prototype.tags = $util.emptyArray;
+
+                    /**
+                     * Transactions since.
+                     * @member {ledgerline.client.v1.LogBound} since
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Transactions
+                     * @instance
+                     */
+                    Transactions.prototype.since = null;
+
+                    /**
+                     * Transactions until.
+                     * @member {ledgerline.client.v1.LogBound} until
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Transactions
+                     * @instance
+                     */
+                    Transactions.prototype.until = null;
+
+                    /**
+                     * Transactions afterOffset.
+                     * @member {number} afterOffset
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Transactions
+                     * @instance
+                     */
+                    Transactions.prototype.afterOffset = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                    /**
+                     * Transactions limit.
+                     * @member {number} limit
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Transactions
+                     * @instance
+                     */
+                    Transactions.prototype.limit = 0;
+
+                    /**
+                     * Transactions newestFirst.
+                     * @member {boolean} newestFirst
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Transactions
+                     * @instance
+                     */
+                    Transactions.prototype.newestFirst = false;
+
+                    /**
+                     * Transactions declined.
+                     * @member {boolean} declined
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Transactions
+                     * @instance
+                     */
+                    Transactions.prototype.declined = false;
+
+                    /**
+                     * Creates a new Transactions instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Transactions
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsRequest.Transactions.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.ReadAccountsRequest.Transactions} Transactions instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape): ledgerline.client.v1.ReadAccountsRequest.Transactions & ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape;
+                     *   (properties?: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Properties): ledgerline.client.v1.ReadAccountsRequest.Transactions;
+                     * }}
+                     */
+                    Transactions.create = function(properties) {
+                        return new Transactions(properties);
+                    };
+
+                    /**
+                     * Encodes the specified Transactions message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsRequest.Transactions.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Transactions
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsRequest.Transactions.$Properties} message Transactions message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Transactions.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.tags != null && message.tags.length)
+                            for (let i = 0; i < message.tags.length; ++i)
+                                $root.ledgerline.client.v1.Tag.encode(message.tags[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                        if (message.since != null && $Object.hasOwnProperty.call(message, "since"))
+                            $root.ledgerline.client.v1.LogBound.encode(message.since, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                        if (message.until != null && $Object.hasOwnProperty.call(message, "until"))
+                            $root.ledgerline.client.v1.LogBound.encode(message.until, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                        if (message.afterOffset != null && $Object.hasOwnProperty.call(message, "afterOffset") && (typeof message.afterOffset === "object" ? message.afterOffset.low || message.afterOffset.high : message.afterOffset !== 0))
+                            writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.afterOffset);
+                        if (message.limit != null && $Object.hasOwnProperty.call(message, "limit") && message.limit !== 0)
+                            writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.limit);
+                        if (message.newestFirst != null && $Object.hasOwnProperty.call(message, "newestFirst") && message.newestFirst !== false)
+                            writer.uint32(/* id 6, wireType 0 =*/48).bool(message.newestFirst);
+                        if (message.declined != null && $Object.hasOwnProperty.call(message, "declined") && message.declined !== false)
+                            writer.uint32(/* id 7, wireType 0 =*/56).bool(message.declined);
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Transactions message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Transactions
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsRequest.Transactions & ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape} Transactions
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Transactions.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.ReadAccountsRequest.Transactions();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if (!(message.tags && message.tags.length))
+                                        message.tags = [];
+                                    message.tags.push($root.ledgerline.client.v1.Tag.decode(reader, reader.size(), $undefined, _depth + 1));
+                                    continue;
+                                }
+                            case 2: {
+                                    if (wireType !== 2)
+                                        break;
+                                    message.since = $root.ledgerline.client.v1.LogBound.decode(reader, reader.size(), $undefined, _depth + 1, message.since);
+                                    continue;
+                                }
+                            case 3: {
+                                    if (wireType !== 2)
+                                        break;
+                                    message.until = $root.ledgerline.client.v1.LogBound.decode(reader, reader.size(), $undefined, _depth + 1, message.until);
+                                    continue;
+                                }
+                            case 4: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                        message.afterOffset = value;
+                                    else
+                                        delete message.afterOffset;
+                                    continue;
+                                }
+                            case 5: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.uint32())
+                                        message.limit = value;
+                                    else
+                                        delete message.limit;
+                                    continue;
+                                }
+                            case 6: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.bool())
+                                        message.newestFirst = value;
+                                    else
+                                        delete message.newestFirst;
+                                    continue;
+                                }
+                            case 7: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.bool())
+                                        message.declined = value;
+                                    else
+                                        delete message.declined;
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return Transactions;
+                })();
+
                 return ReadAccountsRequest;
             })();
 
@@ -18540,7 +21037,8 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {ledgerline.client.v1.ReadAccountsResponse.Balances.$Properties|null} [balances] ReadAccountsResponse balances
                  * @property {ledgerline.client.v1.ReadAccountsResponse.Statement.$Properties|null} [statement] ReadAccountsResponse statement
                  * @property {ledgerline.client.v1.Refusal.$Properties|null} [refusal] ReadAccountsResponse refusal
-                 * @property {"accounts"|"balances"|"statement"|"refusal"} [answer] ReadAccountsResponse answer
+                 * @property {ledgerline.client.v1.ReadAccountsResponse.Transactions.$Properties|null} [transactions] ReadAccountsResponse transactions
+                 * @property {"accounts"|"balances"|"statement"|"refusal"|"transactions"} [answer] ReadAccountsResponse answer
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -18560,9 +21058,10 @@ export const ledgerline = $root.ledgerline = (() => {
                  *   balances?: ledgerline.client.v1.ReadAccountsResponse.Balances.$Shape|null;
                  *   statement?: ledgerline.client.v1.ReadAccountsResponse.Statement.$Shape|null;
                  *   refusal?: ledgerline.client.v1.Refusal.$Shape|null;
+                 *   transactions?: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape|null;
                  *   $unknowns?: Array.<Uint8Array>;
                  * } & (
-                 *   ({ answer?: undefined; accounts?: null; balances?: null; statement?: null; refusal?: null }|{ answer?: "accounts"; accounts: ledgerline.client.v1.ReadAccountsResponse.Accounts.$Shape; balances?: null; statement?: null; refusal?: null }|{ answer?: "balances"; accounts?: null; balances: ledgerline.client.v1.ReadAccountsResponse.Balances.$Shape; statement?: null; refusal?: null }|{ answer?: "statement"; accounts?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsResponse.Statement.$Shape; refusal?: null }|{ answer?: "refusal"; accounts?: null; balances?: null; statement?: null; refusal: ledgerline.client.v1.Refusal.$Shape })
+                 *   ({ answer?: undefined; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions?: null }|{ answer?: "accounts"; accounts: ledgerline.client.v1.ReadAccountsResponse.Accounts.$Shape; balances?: null; statement?: null; refusal?: null; transactions?: null }|{ answer?: "balances"; accounts?: null; balances: ledgerline.client.v1.ReadAccountsResponse.Balances.$Shape; statement?: null; refusal?: null; transactions?: null }|{ answer?: "statement"; accounts?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsResponse.Statement.$Shape; refusal?: null; transactions?: null }|{ answer?: "refusal"; accounts?: null; balances?: null; statement?: null; refusal: ledgerline.client.v1.Refusal.$Shape; transactions?: null }|{ answer?: "transactions"; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape })
                  * )} ledgerline.client.v1.ReadAccountsResponse.$Shape
                  */
 
@@ -18621,17 +21120,25 @@ export const ledgerline = $root.ledgerline = (() => {
                  */
                 ReadAccountsResponse.prototype.refusal = null;
 
+                /**
+                 * ReadAccountsResponse transactions.
+                 * @member {ledgerline.client.v1.ReadAccountsResponse.Transactions|null} transactions
+                 * @memberof ledgerline.client.v1.ReadAccountsResponse
+                 * @instance
+                 */
+                ReadAccountsResponse.prototype.transactions = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
                 /**
                  * ReadAccountsResponse answer.
-                 * @member {"accounts"|"balances"|"statement"|"refusal"|undefined} answer
+                 * @member {"accounts"|"balances"|"statement"|"refusal"|"transactions"|undefined} answer
                  * @memberof ledgerline.client.v1.ReadAccountsResponse
                  * @instance
                  */
                 $Object.defineProperty(ReadAccountsResponse.prototype, "answer", {
-                    get: $util.oneOfGetter($oneOfFields = ["accounts", "balances", "statement", "refusal"]),
+                    get: $util.oneOfGetter($oneOfFields = ["accounts", "balances", "statement", "refusal", "transactions"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -18677,6 +21184,8 @@ export const ledgerline = $root.ledgerline = (() => {
                         $root.ledgerline.client.v1.ReadAccountsResponse.Statement.encode(message.statement, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
                     if (message.refusal != null && $Object.hasOwnProperty.call(message, "refusal"))
                         $root.ledgerline.client.v1.Refusal.encode(message.refusal, writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                    if (message.transactions != null && $Object.hasOwnProperty.call(message, "transactions"))
+                        $root.ledgerline.client.v1.ReadAccountsResponse.Transactions.encode(message.transactions, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -18753,6 +21262,13 @@ export const ledgerline = $root.ledgerline = (() => {
                                     break;
                                 message.refusal = $root.ledgerline.client.v1.Refusal.decode(reader, reader.size(), $undefined, _depth + 1, message.refusal);
                                 message.answer = "refusal";
+                                continue;
+                            }
+                        case 6: {
+                                if (wireType !== 2)
+                                    break;
+                                message.transactions = $root.ledgerline.client.v1.ReadAccountsResponse.Transactions.decode(reader, reader.size(), $undefined, _depth + 1, message.transactions);
+                                message.answer = "transactions";
                                 continue;
                             }
                         }
@@ -18952,6 +21468,7 @@ export const ledgerline = $root.ledgerline = (() => {
                      * @typedef {Object} ledgerline.client.v1.ReadAccountsResponse.Balances.$Properties
                      * @property {number} [offset] Balances offset
                      * @property {Array.<ledgerline.client.v1.ReadAccountsResponse.Balance.$Properties>} [balances] Balances balances
+                     * @property {boolean} [final] Balances final
                      * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                      */
 
@@ -19001,6 +21518,14 @@ export const ledgerline = $root.ledgerline = (() => {
                     Balances.prototype.balances = $util.emptyArray;
 
                     /**
+                     * Balances final.
+                     * @member {boolean} final
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.Balances
+                     * @instance
+                     */
+                    Balances.prototype.final = false;
+
+                    /**
                      * Creates a new Balances instance using the specified properties.
                      * @function create
                      * @memberof ledgerline.client.v1.ReadAccountsResponse.Balances
@@ -19037,6 +21562,8 @@ export const ledgerline = $root.ledgerline = (() => {
                         if (message.balances != null && message.balances.length)
                             for (let i = 0; i < message.balances.length; ++i)
                                 $root.ledgerline.client.v1.ReadAccountsResponse.Balance.encode(message.balances[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                        if (message.final != null && $Object.hasOwnProperty.call(message, "final") && message.final !== false)
+                            writer.uint32(/* id 3, wireType 0 =*/24).bool(message.final);
                         if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                             for (let i = 0; i < message.$unknowns.length; ++i)
                                 writer.raw(message.$unknowns[i]);
@@ -19096,6 +21623,15 @@ export const ledgerline = $root.ledgerline = (() => {
                                     if (!(message.balances && message.balances.length))
                                         message.balances = [];
                                     message.balances.push($root.ledgerline.client.v1.ReadAccountsResponse.Balance.decode(reader, reader.size(), $undefined, _depth + 1));
+                                    continue;
+                                }
+                            case 3: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.bool())
+                                        message.final = value;
+                                    else
+                                        delete message.final;
                                     continue;
                                 }
                             }
@@ -19503,6 +22039,9 @@ export const ledgerline = $root.ledgerline = (() => {
                      * @property {string} [amount] Line amount
                      * @property {string} [balance] Line balance
                      * @property {boolean} [isLastOfTransaction] Line isLastOfTransaction
+                     * @property {number|null} [effectiveAt] Line effectiveAt
+                     * @property {Array.<ledgerline.client.v1.Tag.$Properties>} [tags] Line tags
+                     * @property {Array.<ledgerline.client.v1.TransactionRef.$Properties>} [reverses] Line reverses
                      * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                      */
 
@@ -19527,6 +22066,9 @@ export const ledgerline = $root.ledgerline = (() => {
                      *   amount?: string;
                      *   balance?: string;
                      *   isLastOfTransaction?: boolean;
+                     *   effectiveAt?: number|null;
+                     *   tags?: Array.<ledgerline.client.v1.Tag.$Shape>;
+                     *   reverses?: Array.<ledgerline.client.v1.TransactionRef.$Shape>;
                      *   $unknowns?: Array.<Uint8Array>;
                      * }} ledgerline.client.v1.ReadAccountsResponse.Line.$Shape
                      */
@@ -19540,6 +22082,8 @@ export const ledgerline = $root.ledgerline = (() => {
                      * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                      */
                     const Line = function (properties) {
+                        this.tags = [];
+                        this.reverses = [];
                         if (properties)
                             for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                                 if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -19627,6 +22171,39 @@ export const ledgerline = $root.ledgerline = (() => {
                     Line.prototype.isLastOfTransaction = false;
 
                     /**
+                     * Line effectiveAt.
+                     * @member {number|null} effectiveAt
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.Line
+                     * @instance
+                     */
+                    Line.prototype.effectiveAt = null;
+
+                    /**
+                     * Line tags.
+                     * @member {Array.<ledgerline.client.v1.Tag>} tags
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.Line
+                     * @instance
+                     */
+                    Line.prototype.tags = $util.emptyArray;
+
+                    /**
+                     * Line reverses.
+                     * @member {Array.<ledgerline.client.v1.TransactionRef>} reverses
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.Line
+                     * @instance
+                     */
+                    Line.prototype.reverses = $util.emptyArray;
+
+                    // OneOf field names bound to virtual getters and setters
+                    let $oneOfFields;
+
+                    // Virtual OneOf for proto3 optional field
+                    $Object.defineProperty(Line.prototype, "_effectiveAt", {
+                        get: $util.oneOfGetter($oneOfFields = ["effectiveAt"]),
+                        set: $util.oneOfSetter($oneOfFields)
+                    });
+
+                    /**
                      * Creates a new Line instance using the specified properties.
                      * @function create
                      * @memberof ledgerline.client.v1.ReadAccountsResponse.Line
@@ -19678,6 +22255,14 @@ export const ledgerline = $root.ledgerline = (() => {
                             writer.uint32(/* id 9, wireType 2 =*/74).string(message.balance);
                         if (message.isLastOfTransaction != null && $Object.hasOwnProperty.call(message, "isLastOfTransaction") && message.isLastOfTransaction !== false)
                             writer.uint32(/* id 10, wireType 0 =*/80).bool(message.isLastOfTransaction);
+                        if (message.effectiveAt != null && $Object.hasOwnProperty.call(message, "effectiveAt"))
+                            writer.uint32(/* id 11, wireType 0 =*/88).sint64(message.effectiveAt);
+                        if (message.tags != null && message.tags.length)
+                            for (let i = 0; i < message.tags.length; ++i)
+                                $root.ledgerline.client.v1.Tag.encode(message.tags[i], writer.uint32(/* id 12, wireType 2 =*/98).fork(), _depth + 1).ldelim();
+                        if (message.reverses != null && message.reverses.length)
+                            for (let i = 0; i < message.reverses.length; ++i)
+                                $root.ledgerline.client.v1.TransactionRef.encode(message.reverses[i], writer.uint32(/* id 13, wireType 2 =*/106).fork(), _depth + 1).ldelim();
                         if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                             for (let i = 0; i < message.$unknowns.length; ++i)
                                 writer.raw(message.$unknowns[i]);
@@ -19806,6 +22391,29 @@ export const ledgerline = $root.ledgerline = (() => {
                                         delete message.isLastOfTransaction;
                                     continue;
                                 }
+                            case 11: {
+                                    if (wireType !== 0)
+                                        break;
+                                    message.effectiveAt = reader.sint64();
+                                    message._effectiveAt = "effectiveAt";
+                                    continue;
+                                }
+                            case 12: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if (!(message.tags && message.tags.length))
+                                        message.tags = [];
+                                    message.tags.push($root.ledgerline.client.v1.Tag.decode(reader, reader.size(), $undefined, _depth + 1));
+                                    continue;
+                                }
+                            case 13: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if (!(message.reverses && message.reverses.length))
+                                        message.reverses = [];
+                                    message.reverses.push($root.ledgerline.client.v1.TransactionRef.decode(reader, reader.size(), $undefined, _depth + 1));
+                                    continue;
+                                }
                             }
                             reader.skipType(wireType, _depth, tag);
                             if (!reader.discardUnknown) {
@@ -19826,6 +22434,800 @@ export const ledgerline = $root.ledgerline = (() => {
                     return Line;
                 })();
 
+                ReadAccountsResponse.Transactions = (function() {
+
+                    /**
+                     * Properties of a Transactions.
+                     * @typedef {Object} ledgerline.client.v1.ReadAccountsResponse.Transactions.$Properties
+                     * @property {Array.<ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Properties>} [transactions] Transactions transactions
+                     * @property {ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Properties} [rest] Transactions rest
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a Transactions.
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse
+                     * @interface ITransactions
+                     * @augments ledgerline.client.v1.ReadAccountsResponse.Transactions.$Properties
+                     * @deprecated Use ledgerline.client.v1.ReadAccountsResponse.Transactions.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of a Transactions.
+                     * @typedef {{
+                     *   transactions?: Array.<ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Shape>;
+                     *   rest?: ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Shape;
+                     *   $unknowns?: Array.<Uint8Array>;
+                     * }} ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape
+                     */
+
+                    /**
+                     * Constructs a new Transactions.
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse
+                     * @classdesc Represents a Transactions.
+                     * @constructor
+                     * @param {ledgerline.client.v1.ReadAccountsResponse.Transactions.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const Transactions = function (properties) {
+                        this.transactions = [];
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * Transactions transactions.
+                     * @member {Array.<ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction>} transactions
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.Transactions
+                     * @instance
+                     */
+                    Transactions.prototype.transactions = $util.emptyArray;
+
+                    /**
+                     * Transactions rest.
+                     * @member {ledgerline.client.v1.ReadAccountsResponse.OffsetRange} rest
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.Transactions
+                     * @instance
+                     */
+                    Transactions.prototype.rest = null;
+
+                    /**
+                     * Creates a new Transactions instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.Transactions
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsResponse.Transactions.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.ReadAccountsResponse.Transactions} Transactions instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape): ledgerline.client.v1.ReadAccountsResponse.Transactions & ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape;
+                     *   (properties?: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Properties): ledgerline.client.v1.ReadAccountsResponse.Transactions;
+                     * }}
+                     */
+                    Transactions.create = function(properties) {
+                        return new Transactions(properties);
+                    };
+
+                    /**
+                     * Encodes the specified Transactions message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsResponse.Transactions.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.Transactions
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsResponse.Transactions.$Properties} message Transactions message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Transactions.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.transactions != null && message.transactions.length)
+                            for (let i = 0; i < message.transactions.length; ++i)
+                                $root.ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.encode(message.transactions[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                        if (message.rest != null && $Object.hasOwnProperty.call(message, "rest"))
+                            $root.ledgerline.client.v1.ReadAccountsResponse.OffsetRange.encode(message.rest, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Transactions message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.Transactions
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsResponse.Transactions & ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape} Transactions
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Transactions.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.ReadAccountsResponse.Transactions();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if (!(message.transactions && message.transactions.length))
+                                        message.transactions = [];
+                                    message.transactions.push($root.ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.decode(reader, reader.size(), $undefined, _depth + 1));
+                                    continue;
+                                }
+                            case 2: {
+                                    if (wireType !== 2)
+                                        break;
+                                    message.rest = $root.ledgerline.client.v1.ReadAccountsResponse.OffsetRange.decode(reader, reader.size(), $undefined, _depth + 1, message.rest);
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return Transactions;
+                })();
+
+                ReadAccountsResponse.OffsetRange = (function() {
+
+                    /**
+                     * Properties of an OffsetRange.
+                     * @typedef {Object} ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Properties
+                     * @property {number} [since] OffsetRange since
+                     * @property {number} [until] OffsetRange until
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of an OffsetRange.
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse
+                     * @interface IOffsetRange
+                     * @augments ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Properties
+                     * @deprecated Use ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of an OffsetRange.
+                     * @typedef {ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Properties} ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Shape
+                     */
+
+                    /**
+                     * Constructs a new OffsetRange.
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse
+                     * @classdesc Represents an OffsetRange.
+                     * @constructor
+                     * @param {ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const OffsetRange = function (properties) {
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * OffsetRange since.
+                     * @member {number} since
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.OffsetRange
+                     * @instance
+                     */
+                    OffsetRange.prototype.since = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                    /**
+                     * OffsetRange until.
+                     * @member {number} until
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.OffsetRange
+                     * @instance
+                     */
+                    OffsetRange.prototype.until = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                    /**
+                     * Creates a new OffsetRange instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.OffsetRange
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.ReadAccountsResponse.OffsetRange} OffsetRange instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Shape): ledgerline.client.v1.ReadAccountsResponse.OffsetRange & ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Shape;
+                     *   (properties?: ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Properties): ledgerline.client.v1.ReadAccountsResponse.OffsetRange;
+                     * }}
+                     */
+                    OffsetRange.create = function(properties) {
+                        return new OffsetRange(properties);
+                    };
+
+                    /**
+                     * Encodes the specified OffsetRange message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsResponse.OffsetRange.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.OffsetRange
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Properties} message OffsetRange message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    OffsetRange.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.since != null && $Object.hasOwnProperty.call(message, "since") && (typeof message.since === "object" ? message.since.low || message.since.high : message.since !== 0))
+                            writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.since);
+                        if (message.until != null && $Object.hasOwnProperty.call(message, "until") && (typeof message.until === "object" ? message.until.low || message.until.high : message.until !== 0))
+                            writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.until);
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes an OffsetRange message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.OffsetRange
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsResponse.OffsetRange & ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Shape} OffsetRange
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    OffsetRange.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.ReadAccountsResponse.OffsetRange();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                        message.since = value;
+                                    else
+                                        delete message.since;
+                                    continue;
+                                }
+                            case 2: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                        message.until = value;
+                                    else
+                                        delete message.until;
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return OffsetRange;
+                })();
+
+                ReadAccountsResponse.LoggedTransaction = (function() {
+
+                    /**
+                     * Properties of a LoggedTransaction.
+                     * @typedef {Object} ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Properties
+                     * @property {number} [offset] LoggedTransaction offset
+                     * @property {ledgerline.client.v1.EntryPlace.$Properties} [entry] LoggedTransaction entry
+                     * @property {number} [timestamp] LoggedTransaction timestamp
+                     * @property {Uint8Array} [transaction] LoggedTransaction transaction
+                     * @property {Uint8Array} [outcome] LoggedTransaction outcome
+                     * @property {Array.<ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Properties>} [assets] LoggedTransaction assets
+                     * @property {ledgerline.client.v1.TransactionRef.$Properties} [reversedBy] LoggedTransaction reversedBy
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a LoggedTransaction.
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse
+                     * @interface ILoggedTransaction
+                     * @augments ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Properties
+                     * @deprecated Use ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of a LoggedTransaction.
+                     * @typedef {{
+                     *   offset?: number;
+                     *   entry?: ledgerline.client.v1.EntryPlace.$Shape;
+                     *   timestamp?: number;
+                     *   transaction?: Uint8Array;
+                     *   outcome?: Uint8Array;
+                     *   assets?: Array.<ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Shape>;
+                     *   reversedBy?: ledgerline.client.v1.TransactionRef.$Shape;
+                     *   $unknowns?: Array.<Uint8Array>;
+                     * }} ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Shape
+                     */
+
+                    /**
+                     * Constructs a new LoggedTransaction.
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse
+                     * @classdesc Represents a LoggedTransaction.
+                     * @constructor
+                     * @param {ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const LoggedTransaction = function (properties) {
+                        this.assets = [];
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * LoggedTransaction offset.
+                     * @member {number} offset
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction
+                     * @instance
+                     */
+                    LoggedTransaction.prototype.offset = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                    /**
+                     * LoggedTransaction entry.
+                     * @member {ledgerline.client.v1.EntryPlace} entry
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction
+                     * @instance
+                     */
+                    LoggedTransaction.prototype.entry = null;
+
+                    /**
+                     * LoggedTransaction timestamp.
+                     * @member {number} timestamp
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction
+                     * @instance
+                     */
+                    LoggedTransaction.prototype.timestamp = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                    /**
+                     * LoggedTransaction transaction.
+                     * @member {Uint8Array} transaction
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction
+                     * @instance
+                     */
+                    LoggedTransaction.prototype.transaction = $util.newBuffer([]);
+
+                    /**
+                     * LoggedTransaction outcome.
+                     * @member {Uint8Array} outcome
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction
+                     * @instance
+                     */
+                    LoggedTransaction.prototype.outcome = $util.newBuffer([]);
+
+                    /**
+                     * LoggedTransaction assets.
+                     * @member {Array.<ledgerline.client.v1.ReadAccountsResponse.AccountAsset>} assets
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction
+                     * @instance
+                     */
+                    LoggedTransaction.prototype.assets = $util.emptyArray;
+
+                    /**
+                     * LoggedTransaction reversedBy.
+                     * @member {ledgerline.client.v1.TransactionRef} reversedBy
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction
+                     * @instance
+                     */
+                    LoggedTransaction.prototype.reversedBy = null;
+
+                    /**
+                     * Creates a new LoggedTransaction instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction} LoggedTransaction instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Shape): ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction & ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Shape;
+                     *   (properties?: ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Properties): ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction;
+                     * }}
+                     */
+                    LoggedTransaction.create = function(properties) {
+                        return new LoggedTransaction(properties);
+                    };
+
+                    /**
+                     * Encodes the specified LoggedTransaction message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Properties} message LoggedTransaction message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    LoggedTransaction.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.offset != null && $Object.hasOwnProperty.call(message, "offset") && (typeof message.offset === "object" ? message.offset.low || message.offset.high : message.offset !== 0))
+                            writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.offset);
+                        if (message.entry != null && $Object.hasOwnProperty.call(message, "entry"))
+                            $root.ledgerline.client.v1.EntryPlace.encode(message.entry, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                        if (message.timestamp != null && $Object.hasOwnProperty.call(message, "timestamp") && (typeof message.timestamp === "object" ? message.timestamp.low || message.timestamp.high : message.timestamp !== 0))
+                            writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.timestamp);
+                        if (message.transaction != null && $Object.hasOwnProperty.call(message, "transaction") && message.transaction.length)
+                            writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.transaction);
+                        if (message.outcome != null && $Object.hasOwnProperty.call(message, "outcome") && message.outcome.length)
+                            writer.uint32(/* id 5, wireType 2 =*/42).bytes(message.outcome);
+                        if (message.assets != null && message.assets.length)
+                            for (let i = 0; i < message.assets.length; ++i)
+                                $root.ledgerline.client.v1.ReadAccountsResponse.AccountAsset.encode(message.assets[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
+                        if (message.reversedBy != null && $Object.hasOwnProperty.call(message, "reversedBy"))
+                            $root.ledgerline.client.v1.TransactionRef.encode(message.reversedBy, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a LoggedTransaction message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction & ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Shape} LoggedTransaction
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    LoggedTransaction.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                        message.offset = value;
+                                    else
+                                        delete message.offset;
+                                    continue;
+                                }
+                            case 2: {
+                                    if (wireType !== 2)
+                                        break;
+                                    message.entry = $root.ledgerline.client.v1.EntryPlace.decode(reader, reader.size(), $undefined, _depth + 1, message.entry);
+                                    continue;
+                                }
+                            case 3: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                        message.timestamp = value;
+                                    else
+                                        delete message.timestamp;
+                                    continue;
+                                }
+                            case 4: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.bytes()).length)
+                                        message.transaction = value;
+                                    else
+                                        delete message.transaction;
+                                    continue;
+                                }
+                            case 5: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.bytes()).length)
+                                        message.outcome = value;
+                                    else
+                                        delete message.outcome;
+                                    continue;
+                                }
+                            case 6: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if (!(message.assets && message.assets.length))
+                                        message.assets = [];
+                                    message.assets.push($root.ledgerline.client.v1.ReadAccountsResponse.AccountAsset.decode(reader, reader.size(), $undefined, _depth + 1));
+                                    continue;
+                                }
+                            case 7: {
+                                    if (wireType !== 2)
+                                        break;
+                                    message.reversedBy = $root.ledgerline.client.v1.TransactionRef.decode(reader, reader.size(), $undefined, _depth + 1, message.reversedBy);
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return LoggedTransaction;
+                })();
+
+                ReadAccountsResponse.AccountAsset = (function() {
+
+                    /**
+                     * Properties of an AccountAsset.
+                     * @typedef {Object} ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Properties
+                     * @property {string} [id] AccountAsset id
+                     * @property {string} [asset] AccountAsset asset
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of an AccountAsset.
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse
+                     * @interface IAccountAsset
+                     * @augments ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Properties
+                     * @deprecated Use ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of an AccountAsset.
+                     * @typedef {ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Properties} ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Shape
+                     */
+
+                    /**
+                     * Constructs a new AccountAsset.
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse
+                     * @classdesc Represents an AccountAsset.
+                     * @constructor
+                     * @param {ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const AccountAsset = function (properties) {
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * AccountAsset id.
+                     * @member {string} id
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.AccountAsset
+                     * @instance
+                     */
+                    AccountAsset.prototype.id = "";
+
+                    /**
+                     * AccountAsset asset.
+                     * @member {string} asset
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.AccountAsset
+                     * @instance
+                     */
+                    AccountAsset.prototype.asset = "";
+
+                    /**
+                     * Creates a new AccountAsset instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.AccountAsset
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.ReadAccountsResponse.AccountAsset} AccountAsset instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Shape): ledgerline.client.v1.ReadAccountsResponse.AccountAsset & ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Shape;
+                     *   (properties?: ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Properties): ledgerline.client.v1.ReadAccountsResponse.AccountAsset;
+                     * }}
+                     */
+                    AccountAsset.create = function(properties) {
+                        return new AccountAsset(properties);
+                    };
+
+                    /**
+                     * Encodes the specified AccountAsset message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsResponse.AccountAsset.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.AccountAsset
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Properties} message AccountAsset message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    AccountAsset.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                            writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                        if (message.asset != null && $Object.hasOwnProperty.call(message, "asset") && message.asset !== "")
+                            writer.uint32(/* id 2, wireType 2 =*/18).string(message.asset);
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes an AccountAsset message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.AccountAsset
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsResponse.AccountAsset & ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Shape} AccountAsset
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    AccountAsset.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.ReadAccountsResponse.AccountAsset();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.id = value;
+                                    else
+                                        delete message.id;
+                                    continue;
+                                }
+                            case 2: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.asset = value;
+                                    else
+                                        delete message.asset;
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return AccountAsset;
+                })();
+
                 return ReadAccountsResponse;
             })();
 
@@ -19842,7 +23244,8 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {ledgerline.client.v1.ScanAccountsRequest.Holds.$Properties|null} [holds] ScanAccountsRequest holds
                  * @property {ledgerline.client.v1.ScanAccountsRequest.Totals.$Properties|null} [totals] ScanAccountsRequest totals
                  * @property {ledgerline.client.v1.ScanAccountsRequest.Tree.$Properties|null} [tree] ScanAccountsRequest tree
-                 * @property {"get"|"list"|"holds"|"totals"|"tree"} [query] ScanAccountsRequest query
+                 * @property {ledgerline.client.v1.ScanAccountsRequest.Past.$Properties|null} [past] ScanAccountsRequest past
+                 * @property {"get"|"list"|"holds"|"totals"|"tree"|"past"} [query] ScanAccountsRequest query
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -19865,9 +23268,10 @@ export const ledgerline = $root.ledgerline = (() => {
                  *   holds?: ledgerline.client.v1.ScanAccountsRequest.Holds.$Shape|null;
                  *   totals?: ledgerline.client.v1.ScanAccountsRequest.Totals.$Shape|null;
                  *   tree?: ledgerline.client.v1.ScanAccountsRequest.Tree.$Shape|null;
+                 *   past?: ledgerline.client.v1.ScanAccountsRequest.Past.$Shape|null;
                  *   $unknowns?: Array.<Uint8Array>;
                  * } & (
-                 *   ({ query?: undefined; get?: null; list?: null; holds?: null; totals?: null; tree?: null }|{ query?: "get"; get: ledgerline.client.v1.ReadAccountsRequest.Get.$Shape; list?: null; holds?: null; totals?: null; tree?: null }|{ query?: "list"; get?: null; list: ledgerline.client.v1.ScanAccountsRequest.List.$Shape; holds?: null; totals?: null; tree?: null }|{ query?: "holds"; get?: null; list?: null; holds: ledgerline.client.v1.ScanAccountsRequest.Holds.$Shape; totals?: null; tree?: null }|{ query?: "totals"; get?: null; list?: null; holds?: null; totals: ledgerline.client.v1.ScanAccountsRequest.Totals.$Shape; tree?: null }|{ query?: "tree"; get?: null; list?: null; holds?: null; totals?: null; tree: ledgerline.client.v1.ScanAccountsRequest.Tree.$Shape })
+                 *   ({ query?: undefined; get?: null; list?: null; holds?: null; totals?: null; tree?: null; past?: null }|{ query?: "get"; get: ledgerline.client.v1.ReadAccountsRequest.Get.$Shape; list?: null; holds?: null; totals?: null; tree?: null; past?: null }|{ query?: "list"; get?: null; list: ledgerline.client.v1.ScanAccountsRequest.List.$Shape; holds?: null; totals?: null; tree?: null; past?: null }|{ query?: "holds"; get?: null; list?: null; holds: ledgerline.client.v1.ScanAccountsRequest.Holds.$Shape; totals?: null; tree?: null; past?: null }|{ query?: "totals"; get?: null; list?: null; holds?: null; totals: ledgerline.client.v1.ScanAccountsRequest.Totals.$Shape; tree?: null; past?: null }|{ query?: "tree"; get?: null; list?: null; holds?: null; totals?: null; tree: ledgerline.client.v1.ScanAccountsRequest.Tree.$Shape; past?: null }|{ query?: "past"; get?: null; list?: null; holds?: null; totals?: null; tree?: null; past: ledgerline.client.v1.ScanAccountsRequest.Past.$Shape })
                  * )} ledgerline.client.v1.ScanAccountsRequest.$Shape
                  */
 
@@ -19950,17 +23354,25 @@ export const ledgerline = $root.ledgerline = (() => {
                  */
                 ScanAccountsRequest.prototype.tree = null;
 
+                /**
+                 * ScanAccountsRequest past.
+                 * @member {ledgerline.client.v1.ScanAccountsRequest.Past|null} past
+                 * @memberof ledgerline.client.v1.ScanAccountsRequest
+                 * @instance
+                 */
+                ScanAccountsRequest.prototype.past = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
                 /**
                  * ScanAccountsRequest query.
-                 * @member {"get"|"list"|"holds"|"totals"|"tree"|undefined} query
+                 * @member {"get"|"list"|"holds"|"totals"|"tree"|"past"|undefined} query
                  * @memberof ledgerline.client.v1.ScanAccountsRequest
                  * @instance
                  */
                 $Object.defineProperty(ScanAccountsRequest.prototype, "query", {
-                    get: $util.oneOfGetter($oneOfFields = ["get", "list", "holds", "totals", "tree"]),
+                    get: $util.oneOfGetter($oneOfFields = ["get", "list", "holds", "totals", "tree", "past"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -20012,6 +23424,8 @@ export const ledgerline = $root.ledgerline = (() => {
                         $root.ledgerline.client.v1.ScanAccountsRequest.Totals.encode(message.totals, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
                     if (message.tree != null && $Object.hasOwnProperty.call(message, "tree"))
                         $root.ledgerline.client.v1.ScanAccountsRequest.Tree.encode(message.tree, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
+                    if (message.past != null && $Object.hasOwnProperty.call(message, "past"))
+                        $root.ledgerline.client.v1.ScanAccountsRequest.Past.encode(message.past, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -20115,6 +23529,13 @@ export const ledgerline = $root.ledgerline = (() => {
                                 message.query = "tree";
                                 continue;
                             }
+                        case 9: {
+                                if (wireType !== 2)
+                                    break;
+                                message.past = $root.ledgerline.client.v1.ScanAccountsRequest.Past.decode(reader, reader.size(), $undefined, _depth + 1, message.past);
+                                message.query = "past";
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -20131,6 +23552,257 @@ export const ledgerline = $root.ledgerline = (() => {
                         throw $Error("missing end group");
                     return message;
                 };
+
+                ScanAccountsRequest.Past = (function() {
+
+                    /**
+                     * Properties of a Past.
+                     * @typedef {Object} ledgerline.client.v1.ScanAccountsRequest.Past.$Properties
+                     * @property {ledgerline.client.v1.LogBound.$Properties} [asOf] Past asOf
+                     * @property {number|null} [effectiveBefore] Past effectiveBefore
+                     * @property {ledgerline.client.v1.ScanAccountsRequest.List.$Properties|null} [list] Past list
+                     * @property {ledgerline.client.v1.ScanAccountsRequest.Totals.$Properties|null} [totals] Past totals
+                     * @property {ledgerline.client.v1.ScanAccountsRequest.Tree.$Properties|null} [tree] Past tree
+                     * @property {"list"|"totals"|"tree"} [report] Past report
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a Past.
+                     * @memberof ledgerline.client.v1.ScanAccountsRequest
+                     * @interface IPast
+                     * @augments ledgerline.client.v1.ScanAccountsRequest.Past.$Properties
+                     * @deprecated Use ledgerline.client.v1.ScanAccountsRequest.Past.$Properties instead.
+                     */
+
+                    /**
+                     * Narrowed shape of a Past.
+                     * @typedef {{
+                     *   asOf?: ledgerline.client.v1.LogBound.$Shape;
+                     *   effectiveBefore?: number|null;
+                     *   list?: ledgerline.client.v1.ScanAccountsRequest.List.$Shape|null;
+                     *   totals?: ledgerline.client.v1.ScanAccountsRequest.Totals.$Shape|null;
+                     *   tree?: ledgerline.client.v1.ScanAccountsRequest.Tree.$Shape|null;
+                     *   $unknowns?: Array.<Uint8Array>;
+                     * } & (
+                     *   ({ report?: undefined; list?: null; totals?: null; tree?: null }|{ report?: "list"; list: ledgerline.client.v1.ScanAccountsRequest.List.$Shape; totals?: null; tree?: null }|{ report?: "totals"; list?: null; totals: ledgerline.client.v1.ScanAccountsRequest.Totals.$Shape; tree?: null }|{ report?: "tree"; list?: null; totals?: null; tree: ledgerline.client.v1.ScanAccountsRequest.Tree.$Shape })
+                     * )} ledgerline.client.v1.ScanAccountsRequest.Past.$Shape
+                     */
+
+                    /**
+                     * Constructs a new Past.
+                     * @memberof ledgerline.client.v1.ScanAccountsRequest
+                     * @classdesc Represents a Past.
+                     * @constructor
+                     * @param {ledgerline.client.v1.ScanAccountsRequest.Past.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const Past = function (properties) {
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * Past asOf.
+                     * @member {ledgerline.client.v1.LogBound} asOf
+                     * @memberof ledgerline.client.v1.ScanAccountsRequest.Past
+                     * @instance
+                     */
+                    Past.prototype.asOf = null;
+
+                    /**
+                     * Past effectiveBefore.
+                     * @member {number|null} effectiveBefore
+                     * @memberof ledgerline.client.v1.ScanAccountsRequest.Past
+                     * @instance
+                     */
+                    Past.prototype.effectiveBefore = null;
+
+                    /**
+                     * Past list.
+                     * @member {ledgerline.client.v1.ScanAccountsRequest.List|null} list
+                     * @memberof ledgerline.client.v1.ScanAccountsRequest.Past
+                     * @instance
+                     */
+                    Past.prototype.list = null;
+
+                    /**
+                     * Past totals.
+                     * @member {ledgerline.client.v1.ScanAccountsRequest.Totals|null} totals
+                     * @memberof ledgerline.client.v1.ScanAccountsRequest.Past
+                     * @instance
+                     */
+                    Past.prototype.totals = null;
+
+                    /**
+                     * Past tree.
+                     * @member {ledgerline.client.v1.ScanAccountsRequest.Tree|null} tree
+                     * @memberof ledgerline.client.v1.ScanAccountsRequest.Past
+                     * @instance
+                     */
+                    Past.prototype.tree = null;
+
+                    // OneOf field names bound to virtual getters and setters
+                    let $oneOfFields;
+
+                    // Virtual OneOf for proto3 optional field
+                    $Object.defineProperty(Past.prototype, "_effectiveBefore", {
+                        get: $util.oneOfGetter($oneOfFields = ["effectiveBefore"]),
+                        set: $util.oneOfSetter($oneOfFields)
+                    });
+
+                    /**
+                     * Past report.
+                     * @member {"list"|"totals"|"tree"|undefined} report
+                     * @memberof ledgerline.client.v1.ScanAccountsRequest.Past
+                     * @instance
+                     */
+                    $Object.defineProperty(Past.prototype, "report", {
+                        get: $util.oneOfGetter($oneOfFields = ["list", "totals", "tree"]),
+                        set: $util.oneOfSetter($oneOfFields)
+                    });
+
+                    /**
+                     * Creates a new Past instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.ScanAccountsRequest.Past
+                     * @static
+                     * @param {ledgerline.client.v1.ScanAccountsRequest.Past.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.ScanAccountsRequest.Past} Past instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.ScanAccountsRequest.Past.$Shape): ledgerline.client.v1.ScanAccountsRequest.Past & ledgerline.client.v1.ScanAccountsRequest.Past.$Shape;
+                     *   (properties?: ledgerline.client.v1.ScanAccountsRequest.Past.$Properties): ledgerline.client.v1.ScanAccountsRequest.Past;
+                     * }}
+                     */
+                    Past.create = function(properties) {
+                        return new Past(properties);
+                    };
+
+                    /**
+                     * Encodes the specified Past message. Does not implicitly {@link ledgerline.client.v1.ScanAccountsRequest.Past.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.ScanAccountsRequest.Past
+                     * @static
+                     * @param {ledgerline.client.v1.ScanAccountsRequest.Past.$Properties} message Past message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Past.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.asOf != null && $Object.hasOwnProperty.call(message, "asOf"))
+                            $root.ledgerline.client.v1.LogBound.encode(message.asOf, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                        if (message.effectiveBefore != null && $Object.hasOwnProperty.call(message, "effectiveBefore"))
+                            writer.uint32(/* id 2, wireType 0 =*/16).sint64(message.effectiveBefore);
+                        if (message.list != null && $Object.hasOwnProperty.call(message, "list"))
+                            $root.ledgerline.client.v1.ScanAccountsRequest.List.encode(message.list, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                        if (message.totals != null && $Object.hasOwnProperty.call(message, "totals"))
+                            $root.ledgerline.client.v1.ScanAccountsRequest.Totals.encode(message.totals, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                        if (message.tree != null && $Object.hasOwnProperty.call(message, "tree"))
+                            $root.ledgerline.client.v1.ScanAccountsRequest.Tree.encode(message.tree, writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Past message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.ScanAccountsRequest.Past
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ScanAccountsRequest.Past & ledgerline.client.v1.ScanAccountsRequest.Past.$Shape} Past
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Past.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.ScanAccountsRequest.Past();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 2)
+                                        break;
+                                    message.asOf = $root.ledgerline.client.v1.LogBound.decode(reader, reader.size(), $undefined, _depth + 1, message.asOf);
+                                    continue;
+                                }
+                            case 2: {
+                                    if (wireType !== 0)
+                                        break;
+                                    message.effectiveBefore = reader.sint64();
+                                    message._effectiveBefore = "effectiveBefore";
+                                    continue;
+                                }
+                            case 3: {
+                                    if (wireType !== 2)
+                                        break;
+                                    message.list = $root.ledgerline.client.v1.ScanAccountsRequest.List.decode(reader, reader.size(), $undefined, _depth + 1, message.list);
+                                    message.report = "list";
+                                    continue;
+                                }
+                            case 4: {
+                                    if (wireType !== 2)
+                                        break;
+                                    message.totals = $root.ledgerline.client.v1.ScanAccountsRequest.Totals.decode(reader, reader.size(), $undefined, _depth + 1, message.totals);
+                                    message.report = "totals";
+                                    continue;
+                                }
+                            case 5: {
+                                    if (wireType !== 2)
+                                        break;
+                                    message.tree = $root.ledgerline.client.v1.ScanAccountsRequest.Tree.decode(reader, reader.size(), $undefined, _depth + 1, message.tree);
+                                    message.report = "tree";
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return Past;
+                })();
 
                 ScanAccountsRequest.List = (function() {
 
@@ -21078,6 +24750,7 @@ export const ledgerline = $root.ledgerline = (() => {
                      * @property {Array.<ledgerline.client.v1.ScanAccountsMessage.Total.$Properties>} [totals] Part totals
                      * @property {boolean} [isLast] Part isLast
                      * @property {Array.<ledgerline.client.v1.ScanAccountsMessage.Child.$Properties>} [children] Part children
+                     * @property {boolean} [final] Part final
                      * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                      */
 
@@ -21162,6 +24835,14 @@ export const ledgerline = $root.ledgerline = (() => {
                     Part.prototype.children = $util.emptyArray;
 
                     /**
+                     * Part final.
+                     * @member {boolean} final
+                     * @memberof ledgerline.client.v1.ScanAccountsMessage.Part
+                     * @instance
+                     */
+                    Part.prototype.final = false;
+
+                    /**
                      * Creates a new Part instance using the specified properties.
                      * @function create
                      * @memberof ledgerline.client.v1.ScanAccountsMessage.Part
@@ -21209,6 +24890,8 @@ export const ledgerline = $root.ledgerline = (() => {
                         if (message.children != null && message.children.length)
                             for (let i = 0; i < message.children.length; ++i)
                                 $root.ledgerline.client.v1.ScanAccountsMessage.Child.encode(message.children[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
+                        if (message.final != null && $Object.hasOwnProperty.call(message, "final") && message.final !== false)
+                            writer.uint32(/* id 7, wireType 0 =*/56).bool(message.final);
                         if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                             for (let i = 0; i < message.$unknowns.length; ++i)
                                 writer.raw(message.$unknowns[i]);
@@ -21301,6 +24984,15 @@ export const ledgerline = $root.ledgerline = (() => {
                                     if (!(message.children && message.children.length))
                                         message.children = [];
                                     message.children.push($root.ledgerline.client.v1.ScanAccountsMessage.Child.decode(reader, reader.size(), $undefined, _depth + 1));
+                                    continue;
+                                }
+                            case 7: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.bool())
+                                        message.final = value;
+                                    else
+                                        delete message.final;
                                     continue;
                                 }
                             }

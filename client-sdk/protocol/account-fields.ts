@@ -15,9 +15,10 @@ export const NO_LIMIT = 'none';
 
 /**
  * A new type needs a case in the generator, the SDK's validation, the writer, the parser and the HTTP schemas. A `flag`
- * is always optional, and false equals absent. A `duration` is in milliseconds. A `key` is an idempotency key.
+ * is always optional, and false equals absent. A `duration` is in milliseconds, and a `time` in milliseconds since 1970.
+ * A `key` is an idempotency key.
  */
-export type FieldType = 'accountId' | 'holdId' | 'asset' | 'amount' | 'limit' | 'metadata' | 'flag' | 'duration' | 'key';
+export type FieldType = 'accountId' | 'holdId' | 'asset' | 'amount' | 'limit' | 'metadata' | 'flag' | 'duration' | 'time' | 'key';
 
 /** The value of a field in a `WireAccountOperation`. */
 export type FieldValue = ByteString | bigint | number | boolean | WireKey | null | undefined;
@@ -53,6 +54,8 @@ interface CommonDescription extends Documented {
   readonly differsFrom?: string;
   /** An earlier field whose value is a lower bound, if both are integers. */
   readonly notBelow?: string;
+  /** An earlier flag that must not be set together with this one. */
+  readonly excludes?: string;
   /** The description in /openapi.json, or `null` for the general description of the type. Default: `doc`. */
   readonly httpDoc?: string | null;
 }

@@ -18,6 +18,7 @@ import {
   withTypesFirst,
 } from './account-fields.ts';
 import { byOperation, OPERATION_FIELDS, type OperationKind } from './account-operations.ts';
+import { checkedTime, unzigzag } from './account-tags.ts';
 import { GENERATED_KEY_BYTES, KEY_BYTES_MAX } from './codec-parts.ts';
 import type { WireKey } from './messages.ts';
 import { type ByteString, textOfBytes, type WireAccountOperation } from './messages-accounts.ts';
@@ -46,7 +47,7 @@ const LAYOUTS: readonly Layout[] = Object.values(
 );
 
 function isVarint({ type }: Field): boolean {
-  return type === 'flag' || type === 'duration' || type === 'enum';
+  return type === 'flag' || type === 'duration' || type === 'time' || type === 'enum';
 }
 
 /** The encoded fields of one operation, by field number. The last occurrence of a field wins. */
@@ -136,7 +137,9 @@ function operationOf(found: Occurrences): WireAccountOperation {
   const operation: Record<string, FieldValue> = { kind };
   for (const field of fields) {
     const value = !isRequired(field) && found.isAbsent(field) ? absentValue(field) : parsedValue(field, found);
-    const { differsFrom, notBelow } = field;
+    const { differsFrom, notBelow, excludes } = field;
+    if (excludes !== undefined && value === true && operation[excludes] === true)
+      throw new WireError(`${quoted(field)} cannot be combined with \`${protoName(excludes)}\``);
     if (differsFrom !== undefined && value === operation[differsFrom]) {
       const id = JSON.stringify(textOfBytes(String(value)));
       throw new WireError(`\`${protoName(differsFrom)}\` and ${quoted(field)} are both ${id}: they must differ`);
@@ -173,6 +176,9 @@ function parsedValue(field: Field, found: Occurrences): FieldValue {
       if (ms > HOLD_EXPIRY_MS_MAX) throw new WireError(`${quoted(field)} is ${ms}: expected at most 2^52`);
       return ms;
     }
+    case 'time':
+      if (found.isAbsent(field)) throw new WireError(`${quoted(field)} is missing`);
+      return checkedTime(unzigzag(found.varint(field)), quoted(field));
     case 'enum': {
       const value = numberedValues(field.enumeration)[found.varint(field)];
       if (value === undefined) throw new WireError(`${quoted(field)} ${found.varint(field)} is unknown`);

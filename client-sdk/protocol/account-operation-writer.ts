@@ -2,6 +2,7 @@
 // legs have a hand-written writer, because nearly every operation is one.
 import { type Field, type FieldValue, NO_LIMIT, numberedValues } from './account-fields.ts';
 import { isPlainLeg, OPERATION_FIELDS, OPERATIONS } from './account-operations.ts';
+import { zigzag } from './account-tags.ts';
 import type { WireKey } from './messages.ts';
 import type { ByteString, WireAccountOperation, WireLeg } from './messages-accounts.ts';
 import { bytesField, latin1, tag, varintBytes, WIRE_BYTES, WIRE_VARINT, writeVarint } from './wire.ts';
@@ -38,6 +39,8 @@ function encoded(field: Field, operation: WireAccountOperation): Encoded {
       return value ? 1 : undefined;
     case 'duration':
       return Number(value);
+    case 'time':
+      return zigzag(Number(value));
     case 'enum':
       return numberedValues(field.enumeration).indexOf(String(value));
     case 'key': {

@@ -30,6 +30,12 @@ const LEG: OperationDescription = {
       protoDoc: 'Moves as much of `amount` as the limits of both accounts allow, possibly zero.',
       httpDoc: 'Moves as much of `amount` as the limits allow, possibly zero.',
     },
+    force: {
+      number: 5,
+      type: 'flag',
+      excludes: 'upTo',
+      doc: 'Ignores `min`, `max` and the status `frozen`, for money that has already moved elsewhere. It needs the role that changes limits, and is recorded in the audit log.',
+    },
   },
 };
 
@@ -37,7 +43,7 @@ const OPEN: OperationDescription = {
   number: 2,
   input: 'AccountOpen',
   doc: 'An account to open.',
-  protoDoc: 'Changes nothing if the account was opened with the same asset and limits.',
+  protoDoc: 'Changes nothing if the account has the same asset, and has or was opened with the same limits.',
   fields: {
     id: { number: 1, type: 'accountId', doc: 'The id of the account: 1 to 256 bytes of UTF-8, compared byte for byte.', httpDoc: null },
     asset: {
@@ -190,10 +196,33 @@ const REVERSE: OperationDescription = {
       protoDoc: null,
       httpDoc: 'The idempotency key of the transaction to reverse, as in its receipt.',
     },
+    force: { number: 2, type: 'flag', doc: 'Posts every leg of the reversal with `force`.' },
   },
 };
 
-export const OPERATIONS = { leg: LEG, open: OPEN, update: UPDATE, hold: HOLD, capture: CAPTURE, release: RELEASE, reverse: REVERSE };
+const CLOSE_PERIOD: OperationDescription = {
+  number: 8,
+  input: 'AccountClosePeriod',
+  doc: 'Closes the books: every later posting with an earlier value date is declined. It needs the role admin.',
+  fields: {
+    before: {
+      number: 1,
+      type: 'time',
+      doc: "The end of the period, exclusive. It must not be after the cluster's time. If the books are already closed up to a later time, nothing changes.",
+    },
+  },
+};
+
+export const OPERATIONS = {
+  leg: LEG,
+  open: OPEN,
+  update: UPDATE,
+  hold: HOLD,
+  capture: CAPTURE,
+  release: RELEASE,
+  reverse: REVERSE,
+  closePeriod: CLOSE_PERIOD,
+};
 
 export type OperationKind = keyof typeof OPERATIONS;
 
@@ -210,6 +239,9 @@ const OTHER_LEG_FIELDS = Object.keys(LEG.fields).filter((name) => !['from', 'to'
 
 /** Whether the fast paths can handle this leg, which is either the SDK's input or an operation. */
 export function isPlainLeg(leg: object): boolean {
-  for (const name of OTHER_LEG_FIELDS) if (Reflect.get(leg, name) !== undefined) return false;
+  for (const name of OTHER_LEG_FIELDS) {
+    const value: unknown = Reflect.get(leg, name);
+    if (value !== undefined && value !== false) return false;
+  }
   return true;
 }

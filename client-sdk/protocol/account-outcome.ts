@@ -27,6 +27,7 @@ export const DECLINE_REASONS = [
   'EXCEEDS_HOLD',
   'UNKNOWN_TRANSFER',
   'ALREADY_REVERSED',
+  'PERIOD_CLOSED',
 ] as const;
 export const HOLD_STATES = [undefined, 'open', 'captured', 'released', 'expired'] as const;
 
@@ -79,6 +80,7 @@ function appended<T>(list: T[] | undefined, item: T): T[] {
 /** Throws WireError. */
 export function decodeDecline(reader: WireReader): WireDecline {
   let code = 0;
+  let exactCode = 0;
   let leg = 0;
   let account = '';
   while (!reader.isAtEnd) {
@@ -86,9 +88,10 @@ export function decodeDecline(reader: WireReader): WireDecline {
     if (fieldTag === F1_VARINT) code = reader.varint();
     else if (fieldTag === F2_VARINT) leg = reader.uint32();
     else if (fieldTag === F3_BYTES) account = latin1(reader.view());
+    else if (fieldTag === F4_VARINT) exactCode = reader.varint();
     else reader.skip(fieldTag);
   }
-  const reason = DECLINE_REASONS[code];
+  const reason = DECLINE_REASONS[exactCode] ?? DECLINE_REASONS[code];
   if (reason === undefined) throw new WireError(`decline reason ${code} is unknown`);
   return { reason, leg, account };
 }

@@ -3,6 +3,7 @@
 
 import { parseAccountOperation } from './account-operation-parser.ts';
 import { ACCOUNT_OPERATION_TAG, ACCOUNT_OPERATIONS_MAX, encodeAccountOperations } from './account-operation-writer.ts';
+import { AnnotationsReader, encodeAnnotations, type WireAnnotations } from './account-tags.ts';
 import { DELETE_TAG, DELTA_TAG, DELTAS_MAX, PUT_KEY_TAG, PUT_TAG, PUT_VALUE_TAG, RECORD_TAG, type WireDelta } from './deltas.ts';
 import type { WireAccountOperation } from './messages-accounts.ts';
 import { PIPELINING_TAG, PipeliningReader, type WirePipelining } from './pipelining.ts';
@@ -49,14 +50,16 @@ export interface CanonicalSubmission extends CanonicalTransaction {
   readonly pipelining: WirePipelining | undefined;
   /** Not part of `bytes`. */
   readonly operations: readonly WireAccountOperation[];
-  /** The canonical encoding of `operations`. */
+  /** Not part of `bytes`. */
+  readonly annotations: WireAnnotations | undefined;
+  /** The canonical encoding of `operations` and `annotations`. */
   readonly operationBytes: Uint8Array;
 }
 
 /** Like `canonicalSubmission`, for a logged transaction. Throws WireError if it has account operations. */
 export function canonicalTransaction(logged: Uint8Array): CanonicalTransaction {
-  const { bytes, commitBefore, operations } = canonicalSubmission(logged, NO_LIMITS);
-  if (operations.length > 0) throw new WireError('a logged transaction has account operations');
+  const { bytes, commitBefore, operationBytes } = canonicalSubmission(logged, NO_LIMITS);
+  if (operationBytes.length > 0) throw new WireError('a logged transaction has account operations');
   return { bytes, commitBefore };
 }
 
@@ -68,15 +71,16 @@ export function canonicalSubmission(bytes: Uint8Array, limits: TransactionLimits
   const reader = new WireReader(bytes);
   if (reader.varint() !== TRANSACTION_TAG) throw new WireError('not a transaction');
   if (reader.fieldEnd() !== reader.end) throw new WireError('the length prefix of the transaction does not match its size');
-  const { fields, commitBefore, pipelining, operations } = readFields(reader, limits.locksMax);
-  const operationBytes = encodeAccountOperations(operations);
+  const { fields, commitBefore, pipelining, operations, annotations } = readFields(reader, limits.locksMax);
+  let operationBytes = encodeAccountOperations(operations);
+  if (annotations !== undefined) operationBytes = Buffer.concat([operationBytes, Buffer.from(encodeAnnotations(annotations), 'latin1')]);
   const body = bodyBytes(fields);
   const length = bytesField(body + operationBytes.length);
   if (length > limits.transactionBytesMax)
     throw new TooLargeError(`the transaction has ${length} bytes, at most ${limits.transactionBytesMax} are allowed`);
   const target = Buffer.allocUnsafe(bytesField(body));
   writeTransaction(target, 0, { fields, body });
-  return { bytes: target, commitBefore, pipelining, operations, operationBytes };
+  return { bytes: target, commitBefore, pipelining, operations, annotations, operationBytes };
 }
 
 /** The last occurrence of a bytes field. Overwritten occurrences allocate nothing. */
@@ -99,7 +103,7 @@ class LastBytes {
   }
 }
 
-interface SubmittedFields extends Pick<CanonicalSubmission, 'commitBefore' | 'pipelining' | 'operations'> {
+interface SubmittedFields extends Pick<CanonicalSubmission, 'commitBefore' | 'pipelining' | 'operations' | 'annotations'> {
   /** The fields that are logged. */
   readonly fields: Writable;
 }
@@ -111,6 +115,7 @@ function readFields(reader: WireReader, locksMax: number): SubmittedFields {
   const locks: WireLock[] = [];
   const deltas: WireDelta[] = [];
   const operations: WireAccountOperation[] = [];
+  const annotations = new AnnotationsReader();
   let header = 0;
   let keyTag = 0;
   let seen: number | undefined;
@@ -136,13 +141,13 @@ function readFields(reader: WireReader, locksMax: number): SubmittedFields {
     } else if (tag === ACCOUNT_OPERATION_TAG) {
       if (operations.length >= ACCOUNT_OPERATIONS_MAX) throw new WireError(`more than ${ACCOUNT_OPERATIONS_MAX} account operations`);
       operations.push(parseAccountOperation(reader.field(), operations.length));
-    } else throw unknownField('the transaction', tag);
+    } else if (!annotations.maybeRead(reader, tag)) throw unknownField('the transaction', tag);
   }
   if (keyTag === 0) throw new WireError('the key is missing');
   const kind = keyTag === NAMED_KEY_TAG ? 'named' : 'generated';
   const wireKey = { kind, bytes: key.bytesIn(reader) } as const;
   const fields = { type: type.bytesIn(reader), header, locks, key: wireKey, seen, data: data.bytesIn(reader), deltas };
-  return { fields, commitBefore, pipelining: pipelining?.finish(locks, seen), operations };
+  return { fields, commitBefore, pipelining: pipelining?.finish(locks, seen), operations, annotations: annotations.finish() };
 }
 
 function readLock(reader: WireReader): WireLock {

@@ -1,7 +1,6 @@
 // The messages of ReadAccounts and ScanAccounts.
 
-import { numberedValues } from './account-fields.ts';
-import { ACCOUNT_STATUS } from './account-operations.ts';
+import { balanceLimit, loggedTags, requestedTags, status, transactionRef } from './account-annotations.ts';
 import { answer, hasMoreElements, key, refused, request, response } from './codec-parts.ts';
 import {
   checked,
@@ -22,7 +21,7 @@ import {
   unrolled,
   type ValueOf,
 } from './description.ts';
-import { amount, bool, byteString, digest, enumeration, integerOf, string, uint32, uint64 } from './fields.ts';
+import { amount, bool, byteString, bytes, digest, string, time, uint32, uint64 } from './fields.ts';
 import { v1 } from './generated.ts';
 import { textOfBytes } from './messages-accounts.ts';
 import { tag, WIRE_BYTES, WireError } from './wire.ts';
@@ -37,6 +36,7 @@ export const ACCOUNT_TREE_DELIMITERS = /^\p{ASCII}{1,8}$/u;
 
 const GET_TAG = tag(4, WIRE_BYTES);
 const BALANCES_TAG = tag(5, WIRE_BYTES);
+const DATED_BALANCES_TAG = tag(7, WIRE_BYTES);
 
 /** An element of a list that is `undefined` if the account does not exist. Its field `marker` is then empty. */
 function ifFound<T>(field: Field<T>, marker: string): Field<T | undefined> {
@@ -47,8 +47,6 @@ function ifFound<T>(field: Field<T>, marker: string): Field<T | undefined> {
   };
 }
 
-const balanceLimit = convert(string, { decode: (text) => (text ? integerOf(text) : null), encode: (limit) => String(limit ?? '') });
-const status = enumeration(numberedValues(ACCOUNT_STATUS), 'account status');
 /** An empty `metadata` stands for `{}`. */
 const accountFields = message({
   id: byteString,
@@ -112,6 +110,26 @@ const query = oneof(
       limit: nonDefault(uint32),
       newestFirst: bool,
     }),
+    datedBalances: message({ ids: repeated(byteString), asOf: optional(bound), effectiveBefore: time }),
+    datedStatement: message({
+      account: byteString,
+      since: optional(time),
+      until: optional(time),
+      untilOffset: nonDefault(uint64),
+      after: optional(message({ effectiveAt: time, offset: uint64, leg: uint32 })),
+      limit: nonDefault(uint32),
+      newestFirst: bool,
+    }),
+    transaction: message({ key }),
+    transactions: message({
+      tags: requestedTags,
+      since: optional(bound),
+      until: optional(bound),
+      afterOffset: nonDefault(uint64),
+      limit: nonDefault(uint32),
+      newestFirst: bool,
+      declined: bool,
+    }),
   },
   'the query is missing',
 );
@@ -122,7 +140,7 @@ export const readAccountsRequestCodec = codec(v1, 'ReadAccountsRequest', request
 export const encodeReadAccountsRequest = readAccountsRequestCodec.encode;
 
 export function decodeReadAccountsRequest(encoded: Uint8Array): ValueOf<typeof readAccountsRequestCodec> {
-  if (hasMoreElements(encoded, [GET_TAG, BALANCES_TAG], ACCOUNT_READ_IDS_MAX))
+  if (hasMoreElements(encoded, [GET_TAG, BALANCES_TAG, DATED_BALANCES_TAG], ACCOUNT_READ_IDS_MAX))
     throw new WireError(`more than ${ACCOUNT_READ_IDS_MAX} account ids in one read`);
   return readAccountsRequestCodec.decode(encoded);
 }
@@ -136,6 +154,8 @@ const entry = unrolled(message({ index: uint64, digest: lineDigest }), {
   encode: (value) => ({ index: uint64.encode(value.index, 'index'), digest: value.digest }),
   decode: (wire) => ({ index: uint64.decode(wire.index, 'index'), digest: lineDigest.decode(wire.digest, 'digest') }),
 });
+const effectiveAt = optional(time);
+const reverses = repeated(transactionRef);
 const lineFields = message({
   offset: uint64,
   leg: uint32,
@@ -147,6 +167,9 @@ const lineFields = message({
   counterparty: byteString,
   amount,
   balance: amount,
+  effectiveAt,
+  tags: loggedTags,
+  reverses,
 });
 const line = unrolled(lineFields, {
   encode: (value) => ({
@@ -160,6 +183,9 @@ const line = unrolled(lineFields, {
     counterparty: textOfBytes(value.counterparty),
     amount: String(value.amount),
     balance: String(value.balance),
+    effectiveAt: value.effectiveAt,
+    tags: value.tags === '' ? [] : loggedTags.encode(value.tags, 'tags'),
+    reverses: reverses.encode(value.reverses, 'reverses'),
   }),
   decode: (wire) => ({
     offset: uint64.decode(wire.offset, 'offset'),
@@ -172,9 +198,22 @@ const line = unrolled(lineFields, {
     counterparty: byteString.decode(wire.counterparty, 'counterparty'),
     amount: amount.decode(wire.amount, 'amount'),
     balance: amount.decode(wire.balance, 'balance'),
+    effectiveAt: effectiveAt.decode(wire.effectiveAt ?? undefined, 'effective_at'),
+    tags: loggedTags.decode(wire.tags, 'tags'),
+    reverses: reverses.decode(wire.reverses, 'reverses'),
   }),
 });
 export type WireStatementLine = ValueOf<typeof line>;
+const logged = message({
+  offset: uint64,
+  entry,
+  timestamp: uint64,
+  transaction: bytes,
+  outcome: bytes,
+  assets: repeated(message({ id: byteString, asset: byteString })),
+  reversedBy: optional(transactionRef),
+});
+export type WireLoggedTransaction = ValueOf<typeof logged>;
 
 export const readAccountsResponseCodec = codec(
   v1,
@@ -182,8 +221,9 @@ export const readAccountsResponseCodec = codec(
   response({
     answer: answer({
       accounts: message({ offset: uint64, accounts }),
-      balances: message({ offset: uint64, balances: repeated(ifFound(balance, 'asset')) }),
+      balances: message({ offset: uint64, balances: repeated(ifFound(balance, 'asset')), final: bool }),
       statement: message({ untilOffset: uint64, lines: repeated(line), more: bool }),
+      transactions: message({ transactions: repeated(logged), rest: optional(message({ since: uint64, until: uint64 })) }),
     }),
   }),
 );
@@ -197,13 +237,17 @@ const delimiters = checked(string, (text) =>
 const childrenMax = checked(uint32, (limit) =>
   limit >= 1 && limit <= ACCOUNT_TREE_CHILDREN_MAX ? undefined : `limit is ${limit}, but must be 1 to ${ACCOUNT_TREE_CHILDREN_MAX}`,
 );
+const reports = {
+  list: message({ prefix: byteString, after: byteString, limit: optionalKey(nonDefault(uint32)) }),
+  totals: message({ prefix: byteString }),
+  tree: message({ prefix: byteString, delimiters, after: byteString, limit: childrenMax }),
+};
 const scan = oneof(
   {
     get,
-    list: message({ prefix: byteString, after: byteString, limit: optionalKey(nonDefault(uint32)) }),
     holds: message({ account: byteString, afterOffset: uint64 }),
-    totals: message({ prefix: byteString }),
-    tree: message({ prefix: byteString, delimiters, after: byteString, limit: childrenMax }),
+    ...reports,
+    past: message({ asOf: optional(bound), effectiveBefore: optional(time), report: oneof(reports, 'the report is missing') }),
   },
   'the query is missing',
 );
@@ -225,7 +269,15 @@ const total = message({ asset: byteString, debits: amount, credits: amount });
 export type WireAssetTotal = ValueOf<typeof total>;
 const child = message({ name: byteString, isGroup: bool, accounts: uint64, totals: repeated(total) });
 export type WireTreeChild = ValueOf<typeof child>;
-const part = message({ offset: uint64, accounts, holds: repeated(hold), totals: repeated(total), children: repeated(child), isLast: bool });
+const part = message({
+  offset: uint64,
+  accounts,
+  holds: repeated(hold),
+  totals: repeated(total),
+  children: repeated(child),
+  isLast: bool,
+  final: bool,
+});
 
 /** A message without content is a heartbeat. */
 export const scanAccountsMessageCodec = codec(v1, 'ScanAccountsMessage', response({ content: optionalOneof({ refused, part }) }));

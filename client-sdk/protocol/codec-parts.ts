@@ -22,6 +22,7 @@ import {
 import { bool, byteString, bytes, enumeration, openEnumeration, string, uint32, uint64 } from './fields.ts';
 import { v1 } from './generated.ts';
 import { type ClientHello, type ServerHello, versionField } from './hello.ts';
+import type { WireDecline } from './messages-accounts.ts';
 import { MessageParts, tag, WIRE_BYTES, WireReader } from './wire.ts';
 
 const REFUSAL_CODES = [
@@ -89,8 +90,23 @@ export function helloParts(): MessageParts {
   return new MessageParts('the hello', HELLO_BYTES_MAX);
 }
 
+const declineFields = message({
+  reason: enumeration(DECLINE_REASONS, 'decline reason'),
+  leg: uint32,
+  account: byteString,
+  exactReason: optional(openEnumeration(DECLINE_REASONS)),
+});
+/** Clients of version 0.2.0 reject a reason that they do not know, so later reasons have a field of their own. */
 export const decline = omitted(
-  optional(message({ reason: enumeration(DECLINE_REASONS, 'decline reason'), leg: uint32, account: byteString })),
+  optional(
+    convert(declineFields, {
+      decode: ({ reason, leg, account, exactReason }): WireDecline => ({ reason: exactReason ?? reason, leg, account }),
+      encode: (value) =>
+        DECLINE_REASONS.indexOf(value.reason) > DECLINE_REASONS.indexOf('ALREADY_REVERSED')
+          ? { ...value, reason: 'LIMIT_EXCEEDED' as const, exactReason: value.reason }
+          : { ...value, exactReason: undefined },
+    }),
+  ),
 );
 
 const refusalFields = message({

@@ -1,4 +1,5 @@
 // The scalar fields of a message description (description.ts), with their range checks.
+import { checkedTime } from './account-tags.ts';
 import { convert, type Field } from './description.ts';
 import { type ByteString, byteStringOf, textOfBytes } from './messages-accounts.ts';
 import { checkUint, checkUint32, WireError } from './wire.ts';
@@ -16,6 +17,12 @@ export const string = scalar('string', '');
 export const bytes = scalar<Uint8Array>('bytes', new Uint8Array(0));
 export const uint32: Field<number> = { ...scalar('uint32', 0), encode: checkUint32 };
 export const uint64: Field<number> = { shape: 'uint64', encode: checkUint, decode: (wire = 0, name) => decodedUint(wire, name) };
+/** Milliseconds since 1970, which may be negative. */
+export const time: Field<number> = {
+  shape: 'sint64',
+  encode: (value) => value,
+  decode: (wire = 0, name) => checkedTime(numberOf(wire, { isSigned: true }), name),
+};
 export const byteString: Field<ByteString> = convert(string, { decode: byteStringOf, encode: textOfBytes });
 /** A decimal integer in a string. */
 export const amount: Field<bigint> = convert(string, { decode: integerOf, encode: (value) => String(value) });
@@ -52,16 +59,18 @@ export function openEnumeration<const T>(values: readonly (T | undefined)[]): Fi
   return { shape: { values }, encode: (value) => values.indexOf(value), decode: (wire = 0) => values[wire as number] };
 }
 
-/** A uint64 as protobufjs decodes it: a `number`, or a `Long` when the package `long` is loaded. */
 function decodedUint(value: unknown, what: string): number {
-  let number = value;
-  if (typeof value === 'object' && value !== null && 'low' in value && 'high' in value) {
-    const { low, high } = value;
-    if (typeof low === 'number' && typeof high === 'number') number = (high >>> 0) * 2 ** 32 + (low >>> 0);
-  }
-  if (typeof number !== 'number' || !Number.isSafeInteger(number) || number < 0)
-    throw new WireError(`${what} is not an integer from 0 to 2^53 - 1`);
+  const number = numberOf(value, { isSigned: false });
+  if (!Number.isSafeInteger(number) || number < 0) throw new WireError(`${what} is not an integer from 0 to 2^53 - 1`);
   return number;
+}
+
+/** A 64-bit integer as protobufjs decodes it: a `number`, or a `Long` when the package `long` is loaded. */
+function numberOf(value: unknown, { isSigned }: { readonly isSigned: boolean }): number {
+  if (typeof value === 'number') return value;
+  const { low, high } = Object(value);
+  if (typeof low !== 'number' || typeof high !== 'number') return Number.NaN;
+  return (isSigned ? high | 0 : high >>> 0) * 2 ** 32 + (low >>> 0);
 }
 
 /** Validates a digest of 32 bytes. Throws WireError. */

@@ -1,6 +1,8 @@
 // The filter of a tail: its encoder, and its predicate. The predicate reads only the leading fields of a transaction
-// and the account ids of its outcome, so a node can scan a long log cheaply.
+// and the account ids and tags of its outcome, so a node can scan a long log cheaply.
 import { ledgerline } from '#gen/client.js';
+import { requestedTags } from './account-annotations.ts';
+import { decodeTags, type EncodedTags, encodeTags, TAGS_TAG } from './account-tags.ts';
 import type { WireFilter } from './messages.ts';
 import { type ByteString, byteStringOf } from './messages-accounts.ts';
 import { TRANSACTION_TAG } from './stream-codec.ts';
@@ -19,22 +21,40 @@ const READ_MODE = 2;
 /** The tags of `AccountOutcome.accounts`, and of the `id` field in each of its elements. */
 const OUTCOME_ACCOUNT_TAG = tag(1, WIRE_BYTES);
 const ACCOUNT_ID_TAG = tag(1, WIRE_BYTES);
+const OUTCOME_DECLINE_TAG = tag(4, WIRE_BYTES);
 
 /** Takes a transaction with its tag and length, and its encoded `AccountOutcome`. Throws WireError. */
 export type FilterPredicate = (transaction: Uint8Array, outcome?: Uint8Array) => boolean;
 
-export function encodeFilter({ types, headers, lockPrefixes, accounts = [] }: WireFilter): Buffer {
-  return asBuffer(
-    v1.TailFilter.encode({ types: [...types], headers: [...headers], lockPrefixes: [...lockPrefixes], accounts: [...accounts] }).finish(),
-  );
+export function encodeFilter({ types, headers, lockPrefixes, accounts = [], tags = '' }: WireFilter): Buffer {
+  const lists = { types: [...types], headers: [...headers], lockPrefixes: [...lockPrefixes], accounts: [...accounts] };
+  return asBuffer(v1.TailFilter.encode({ ...lists, tags: requestedTags.encode(tags, 'tags') as object[] }).finish());
 }
 
 /** The predicate that accepts the transactions which meet all conditions of the filter. */
 export function filterPredicate(filter: WireFilter): FilterPredicate {
   const hasFields = fieldsPredicate(filter);
   const accounts = new Set(filter.accounts?.map(byteStringOf));
-  if (accounts.size === 0) return hasFields;
-  return (transaction, outcome) => outcome !== undefined && touchesAny(outcome, accounts) && hasFields(transaction);
+  const tags = decodeTags(filter.tags ?? '').map((one) => encodeTags([one]));
+  if (accounts.size === 0 && tags.length === 0) return hasFields;
+  return (transaction, outcome) =>
+    outcome !== undefined &&
+    (accounts.size === 0 || touchesAny(outcome, accounts)) &&
+    (tags.length === 0 || hasAllTags(outcome, tags)) &&
+    hasFields(transaction);
+}
+
+/** A decline never matches, so that a reader cannot mistake it for the payment. */
+function hasAllTags(outcome: Uint8Array, tags: readonly EncodedTags[]): boolean {
+  let found = 0;
+  for (const reader = new WireReader(outcome); !reader.isAtEnd; ) {
+    const { at } = reader;
+    const fieldTag = reader.varint();
+    if (fieldTag === OUTCOME_DECLINE_TAG) return false;
+    reader.skip(fieldTag);
+    if (fieldTag === TAGS_TAG && tags.includes(latin1(outcome.subarray(at, reader.at)))) found++;
+  }
+  return found === tags.length;
 }
 
 function touchesAny(outcome: Uint8Array, accounts: ReadonlySet<ByteString>): boolean {
@@ -46,7 +66,8 @@ function touchesAny(outcome: Uint8Array, accounts: ReadonlySet<ByteString>): boo
   return false;
 }
 
-function accountIdIn(account: WireReader): ByteString {
+/** The id in an element of `AccountOutcome.accounts`. */
+export function accountIdIn(account: WireReader): ByteString {
   while (!account.isAtEnd) {
     const fieldTag = account.varint();
     if (fieldTag === ACCOUNT_ID_TAG) return latin1(account.view());

@@ -1,10 +1,12 @@
 // The entry point of the protocol for the server in this repository, which imports it as `#protocol`: the codec of
 // client.proto, the service definition, and the wire primitives on which rpc/protocol builds the node's side.
 
+export { accountChangeCodec, attemptedLegCodec, decodeAnnotations, transactionRefCodec } from './account-annotations.ts';
 export { ACCOUNT_ID_BYTES_MAX, type Enumeration, type FieldDescription, isRequired } from './account-fields.ts';
 export { ACCOUNT_OPERATION_TAG, ACCOUNT_OPERATIONS_MAX } from './account-operation-writer.ts';
 export { ACCOUNT_STATUS, OPERATION_FIELDS, OPERATIONS, type OperationKind } from './account-operations.ts';
 export * from './account-outcome.ts';
+export * from './account-tags.ts';
 export { canonicalSubmission, TooLargeError, type TransactionLimits } from './canonical.ts';
 export * from './codec.ts';
 export * from './codec-account-reads.ts';
@@ -24,7 +26,7 @@ export * from './codec-state.ts';
 export type { StorageDescription, WireDamagedRange } from './codec-storage.ts';
 export { DELTAS_MAX, type ScannedDelta, STATE_VALUE_BYTES_MAX, type WireDelta } from './deltas.ts';
 export type { Codec, Shape } from './description.ts';
-export { FILTER_VALUES_MAX, type FilterPredicate, filterPredicate } from './filter.ts';
+export { accountIdIn, FILTER_VALUES_MAX, type FilterPredicate, filterPredicate } from './filter.ts';
 export { v1 } from './generated.ts';
 export { creationOffsetOf } from './generated-key.ts';
 export * from './hello.ts';

@@ -86,6 +86,8 @@ export interface WireFilter {
   readonly lockPrefixes: readonly Uint8Array[];
   /** Absent if empty. */
   readonly accounts?: readonly string[];
+  /** See `EncodedTags`. */
+  readonly tags?: string;
 }
 
 /** The range that a batch of a filtered tail covers: from `fromOffset` to the end of its entry. */

@@ -2,6 +2,7 @@
 // the writer produces. canonical.ts converts other encodings; rpc/protocol/envelope.ts applies the limits.
 import { isUtf8 } from 'node:buffer';
 import { accountOperationsBytes, writeAccountOperations } from './account-operation-writer.ts';
+import { encodeAnnotations, type WireAnnotations } from './account-tags.ts';
 import { GENERATED_KEY_BYTES, KEY_BYTES_MAX } from './codec-parts.ts';
 import { DELTA_TAG, DELTAS_MAX, deltasAt, deltasBytes, type ScannedDelta, scanDelta, type WireDelta, writeDeltas } from './deltas.ts';
 import type { WireKey } from './messages.ts';
@@ -57,7 +58,9 @@ export const RESERVED_TYPE_PREFIX = 'ledgerline.';
 export const VOID_TYPE = 'ledgerline.void';
 /** The reserved types that a client may give to a transaction with account operations. */
 export const ACCOUNT_WRITE_TYPES: ReadonlySet<string> = new Set(
-  ['open', 'update', 'transfer', 'hold', 'capture', 'release', 'reverse'].map((call) => `${RESERVED_TYPE_PREFIX}account.${call}`),
+  ['open', 'update', 'transfer', 'hold', 'capture', 'release', 'reverse', 'close-period'].map(
+    (call) => `${RESERVED_TYPE_PREFIX}account.${call}`,
+  ),
 );
 
 export const TYPE_TAG = 0x0a;
@@ -102,6 +105,8 @@ export interface Writable {
   readonly pipelining?: WirePipelining | undefined;
   /** Submitted but not logged: the leader removes the operations and logs their effects. */
   readonly accountOperations?: readonly WireAccountOperation[] | undefined;
+  /** Submitted but not logged, like the operations. */
+  readonly annotations?: WireAnnotations | undefined;
 }
 
 /** The encoded size of all fields, without the tag and length of the transaction. */
@@ -114,6 +119,7 @@ export function bodyBytes(fields: Writable): number {
   bytes += pipeliningBytes(fields.pipelining);
   if (fields.data.length > 0) bytes += bytesField(fields.data.length);
   if (fields.accountOperations !== undefined) bytes += accountOperationsBytes(fields.accountOperations);
+  if (fields.annotations !== undefined) bytes += encodeAnnotations(fields.annotations).length;
   return fields.deltas.length === 0 ? bytes : bytes + deltasBytes(fields.deltas);
 }
 
@@ -163,6 +169,7 @@ export function writeTransaction(
     at = writeVarint(target, at + 1, fields.commitBefore);
   }
   if (fields.accountOperations !== undefined) at = writeAccountOperations(target, at, fields.accountOperations);
+  if (fields.annotations !== undefined) at += target.write(encodeAnnotations(fields.annotations), at, 'latin1');
   if (at !== bodyAt + body) throw new RangeError(`the encoded transaction has ${at - bodyAt} bytes, expected ${body}`);
   return keyAt;
 }
@@ -171,7 +178,7 @@ export function writeTransaction(
  * Encodes a transaction with its protobuf tag and length, as it appears in a SubmitRequest, the log and a TailBatch.
  * Throws RangeError on numbers out of range.
  */
-export function encodeTransaction(fields: TransactionFields & Pick<Writable, 'accountOperations' | 'pipelining'>): Buffer {
+export function encodeTransaction(fields: TransactionFields & Pick<Writable, 'accountOperations' | 'annotations' | 'pipelining'>): Buffer {
   checkUint32(fields.header, 'header');
   if (fields.seen !== undefined) checkUint(fields.seen, 'seen');
   const { deltas = [] } = fields;

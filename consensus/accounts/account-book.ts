@@ -1,6 +1,6 @@
 // The applied accounts and open holds of a partition. Every node applies the effects of committed transactions here, in
 // log order. Applying never declines: it throws if the effects contradict the state.
-import type { DeclineReason } from '../vocabulary/accounts.ts';
+import type { ByteString, DeclineReason, EncodedTags } from '../vocabulary/accounts.ts';
 import { assert, defined, unreachable } from '../vocabulary/assert.ts';
 import { EFFECTS_HEADER_BYTES, uint32At } from '../vocabulary/batch.ts';
 import { AccountTable } from './account-table.ts';
@@ -15,8 +15,24 @@ import {
   NO_CONTENT,
   reversedId,
 } from './derived-records.ts';
-import { KIND_LEG, KIND_REVERSAL_LEG, LEG_AT, LEG_BYTES, type LegPosting, type Posting, readPosting } from './effects.ts';
+import {
+  KIND_DATE,
+  KIND_LEG,
+  KIND_REVERSAL_LEG,
+  LEG_AT,
+  LEG_BYTES,
+  type LegPosting,
+  legsIn,
+  type Posting,
+  postingsOf,
+  readPosting,
+} from './effects.ts';
 import { type Hold, HoldTable } from './holds.ts';
+import { dateRecord, linkRecord, type OrderedRecord, orderedId, tagPrefix } from './ordered-records.ts';
+import type { Account } from './table-view.ts';
+import { splitTags } from './tags.ts';
+
+type StatePosting = Exclude<Posting, { readonly kind: 'leg' | 'date' | 'tags' }>;
 
 /** Running totals of the transfers and declines that a node has applied, for metrics. */
 export class AccountCounters {
@@ -31,11 +47,20 @@ export interface EffectsSink {
   readonly counters: AccountCounters;
   /** Adds a record to the key index. */
   derive(id: Uint8Array, content: Uint8Array, offset: number): void;
+  deriveOrdered(record: OrderedRecord): void;
 }
+
+/** Accounts share this many slots for the offset of their last dated transaction. */
+const DATED_SLOTS = 4_096;
 
 export class AccountBook {
   readonly holds = new HoldTable();
   readonly table: AccountTable;
+  /** Postings with an earlier value date are declined. */
+  closedBefore = Number.NEGATIVE_INFINITY;
+  /** Whether any applied transaction has a posting that only cluster format 3 writes. */
+  hasFormat3Data = false;
+  #lastDatedOffsets: Float64Array | undefined;
 
   /** The seed affects only the hash index. */
   constructor(seed = 0) {
@@ -46,9 +71,21 @@ export class AccountBook {
     return this.table.memoryBytes + this.holds.memoryBytes;
   }
 
+  find(id: ByteString): Account | undefined {
+    const number = this.table.find(id);
+    return number === undefined ? undefined : this.table.read(number, id);
+  }
+
+  /** This book has applied no dated transaction of the account after this offset. */
+  lastDatedOffset(account: number): number {
+    return this.#lastDatedOffsets?.[account % DATED_SLOTS] ?? 0;
+  }
+
   /** Applies the effects at `bytes[at]`, which belong to the transaction at `offset`. Legs cause no allocation. */
   apply(bytes: Uint8Array, at: number, offset: number, sink: EffectsSink): void {
     let legs = 0;
+    let tags = '';
+    let isDecline = false;
     const end = at + EFFECTS_HEADER_BYTES + uint32At(bytes, at);
     assert(end <= bytes.length, 'the postings lie within their buffer');
     for (let next = at + EFFECTS_HEADER_BYTES; next < end; ) {
@@ -60,9 +97,19 @@ export class AccountBook {
         legs++;
       } else {
         const reader = new ByteReader(bytes, next, end);
-        this.#applyPosting(readPosting(reader) as Exclude<Posting, LegPosting>, offset, sink);
+        const posting = readPosting(reader) as Exclude<Posting, LegPosting>;
         next = reader.at;
+        this.hasFormat3Data ||= (kind as number) >= KIND_DATE;
+        isDecline ||= posting.kind === 'decline';
+        if (posting.kind === 'tags') tags = posting.tags;
+        else if (posting.kind === 'date') this.#indexDate(postingsOf(bytes, at), { offset, effectiveAt: posting.time }, sink);
+        else this.#applyPosting(posting, { offset, tags }, sink);
       }
+    }
+    if (tags !== '') {
+      // The hashes of two tags may be equal.
+      for (const prefix of new Set(splitTags(tags).map(tagPrefix)))
+        sink.deriveOrdered({ id: orderedId(prefix, offset), offset, content: NO_CONTENT, isMarked: isDecline });
     }
     sink.counters.legs += legs;
     if (legs > 0) sink.counters.transfers++;
@@ -86,22 +133,42 @@ export class AccountBook {
     sink.derive(checkpointId(account, transactions / CHECKPOINT_TRANSACTIONS), NO_CONTENT, offset);
   }
 
-  #applyPosting(posting: Exclude<Posting, LegPosting>, offset: number, sink: EffectsSink): void {
+  /** Called before the other postings are applied. An account that they open has no earlier transactions. */
+  #indexDate(postings: readonly Posting[], { offset, effectiveAt }: { offset: number; effectiveAt: number }, sink: EffectsSink): void {
+    const amounts = new Map<number, bigint>();
+    for (const { from, to, amount } of legsIn(postings)) {
+      amounts.set(from, (amounts.get(from) ?? 0n) - amount);
+      amounts.set(to, (amounts.get(to) ?? 0n) + amount);
+    }
+    this.#lastDatedOffsets ??= new Float64Array(DATED_SLOTS);
+    for (const [account, amount] of amounts) {
+      const head = account < this.table.count ? this.table.read(account, '') : { lastOffset: 0, transactions: 0 };
+      sink.deriveOrdered(linkRecord({ account, offset }, head));
+      sink.deriveOrdered(dateRecord({ account, offset, effectiveAt }, amount));
+      this.#lastDatedOffsets[account % DATED_SLOTS] = offset;
+    }
+  }
+
+  #applyPosting(posting: StatePosting, { offset, tags }: { offset: number; tags: EncodedTags }, sink: EffectsSink): void {
     if (posting.kind === 'open') {
       const { id, settings } = posting;
       this.table.add({ id, settings, debits: 0n, credits: 0n, lastOffset: 0, transactions: 0, openedAt: offset });
     } else if (posting.kind === 'update') {
       this.table.update(posting.account, posting.settings);
     } else if (posting.kind === 'hold') {
-      this.addHold(posting.hold, offset);
-    } else if (posting.kind === 'change') {
+      this.addHold(posting.hold, { placedAt: offset, tags });
+    } else if (posting.kind === 'change' || posting.kind === 'end') {
       const { digest, state, amount } = posting;
-      this.#beforeHoldChange(defined(this.holds.get(digest), 'the hold that a transaction changes'));
+      const hold = defined(this.holds.get(digest), 'the hold that a transaction changes');
+      this.#beforeHoldChange(hold);
       if (state === 'open') this.holds.reduce(digest, amount);
       else {
         this.holds.remove(digest);
-        sink.derive(endedHoldId(digest), endedHoldContent(state), offset);
+        sink.derive(endedHoldId(digest), endedHoldContent({ state, placedAt: posting.kind === 'end' ? hold.placedAt : 0 }), offset);
       }
+    } else if (posting.kind === 'close') {
+      assert(posting.time >= this.closedBefore, 'a closed period stays closed');
+      this.closedBefore = posting.time;
     } else if (posting.kind === 'reversed') {
       sink.derive(reversedId(posting.offset), NO_CONTENT, offset);
     } else if (posting.kind === 'decline') {
@@ -111,8 +178,11 @@ export class AccountBook {
     } else unreachable(posting);
   }
 
-  addHold({ digest, id, from, to, amount, expiresAt }: Omit<Hold, 'placedAt'>, placedAt: number): void {
-    const hold = { digest, id, from, to, amount, expiresAt, placedAt };
+  addHold(
+    { digest, id, from, to, amount, expiresAt }: Omit<Hold, 'placedAt' | 'tags'>,
+    { placedAt, tags }: Pick<Hold, 'placedAt' | 'tags'>,
+  ): void {
+    const hold = { digest, id, from, to, amount, expiresAt, placedAt, tags };
     this.#beforeHoldChange(hold);
     this.holds.add(hold);
   }

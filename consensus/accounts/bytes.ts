@@ -59,6 +59,11 @@ export class ByteWriter {
     this.u32(Math.floor(value / TWO_32));
   }
 
+  /** Two's complement. */
+  i64(value: number): void {
+    this.u64(value);
+  }
+
   /** A `number` must be a safe integer. */
   u128(value: bigint | number): void {
     if (typeof value === 'number' || (value <= SAFE_MAX && value >= 0n)) {
@@ -174,6 +179,10 @@ export class ByteReader {
 
   u64(): number {
     return this.u32() + this.u32() * TWO_32;
+  }
+
+  i64(): number {
+    return this.u32() + (this.u32() | 0) * TWO_32;
   }
 
   u128(): bigint {

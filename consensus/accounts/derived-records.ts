@@ -1,10 +1,12 @@
 // The ids and contents of the records that account effects add to the key index (log/FORMAT.md, "Account effects").
 // Each is written once. No client can choose a named key whose digest equals one of these ids.
+
 import { type ByteString, type Decline, HOLD_STATES, type HoldState } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
 import { ID_BYTES } from '../vocabulary/batch.ts';
 import { ByteReader, ByteWriter, bytesOf } from './bytes.ts';
 import { readPosting, writePosting } from './effects.ts';
+import type { EndedHold } from './holds.ts';
 
 /** The checkpoint interval: checkpoint k of an account stores the offset of its (k * interval)-th transaction. */
 export const CHECKPOINT_TRANSACTIONS = 32;
@@ -25,14 +27,15 @@ export function endedHoldId(digest: ByteString): Uint8Array {
   return id;
 }
 
-export function endedHoldContent(state: HoldState): Uint8Array {
-  const content = new Uint8Array(ID_BYTES);
-  content[0] = HOLD_STATES.indexOf(state);
-  return content;
+export function endedHoldContent({ state, placedAt }: { readonly state: HoldState; readonly placedAt: number }): Uint8Array {
+  writer.u64(HOLD_STATES.indexOf(state));
+  writer.u64(placedAt);
+  return writer.take();
 }
 
-export function endedHoldState(content: Uint8Array): HoldState {
-  return defined(HOLD_STATES[content[0] as number], 'the state of an ended hold');
+export function endedHoldOf(content: Uint8Array): EndedHold {
+  const reader = new ByteReader(content);
+  return { state: defined(HOLD_STATES[reader.u64()], 'the state of an ended hold') as EndedHold['state'], placedAt: reader.u64() };
 }
 
 /** The record exists if the transaction at this offset is reversed. */

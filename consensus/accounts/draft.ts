@@ -1,9 +1,9 @@
 // The working copy of what one transaction changes. The rules modify only the draft, so discarding it undoes all
 // operations of the transaction.
-import type { ByteString, HoldState } from '../vocabulary/accounts.ts';
+import type { ByteString, EncodedTags, HoldState, OtherKey } from '../vocabulary/accounts.ts';
 import { defined } from '../vocabulary/assert.ts';
 import type { LegPosting, Posting } from './effects.ts';
-import type { Hold } from './holds.ts';
+import type { EndedHold, Hold } from './holds.ts';
 import type { Settings } from './settings.ts';
 import type { Account } from './table-view.ts';
 
@@ -24,15 +24,14 @@ export interface DraftAccount extends AccountState {
   readonly isCreated: boolean;
 }
 
-export type EndedState = Exclude<HoldState, 'open'>;
-
 /** The state before the transaction, including all applied and pending transactions. */
 export interface DraftBase {
   readonly accountCount: number;
+  readonly closedBefore: number;
   account(id: ByteString): AccountState | undefined;
   idOf(account: number): ByteString;
   /** Also `undefined` for a hold that an applied transaction ended, because only the key index records those. */
-  hold(digest: ByteString): Hold | EndedState | undefined;
+  hold(digest: ByteString): Hold | EndedHold | undefined;
   /** Whether a pending transaction reverses the one at this offset. */
   isReversalPending(offset: number): boolean;
 }
@@ -41,6 +40,14 @@ export interface DraftBase {
 interface DraftLeg extends LegPosting {
   readonly fromPosition: number;
   readonly toPosition: number;
+  readonly isForced: boolean;
+}
+
+/** A leg or a hold that an operation tries to post, as far as it is known. */
+export interface Attempt {
+  readonly from?: ByteString;
+  readonly to?: ByteString;
+  readonly amount: bigint | undefined;
 }
 
 /** `from` and `to` are positions in `Draft.accounts`. */
@@ -66,9 +73,17 @@ export class Draft {
   holdChanges: OutcomeHold[] | undefined;
   /** The ids of the created accounts, in the order of their numbers. */
   created: ByteString[] | undefined;
-  holds: Map<ByteString, Hold | EndedState> | undefined;
-  /** The offsets of the reversed transactions. */
-  reversed: Set<number> | undefined;
+  holds: Map<ByteString, Hold | EndedHold> | undefined;
+  /** The keys of the reversed transactions, by offset. */
+  reversed: Map<number, OtherKey> | undefined;
+  /** The settings after each `open` and `update`. */
+  readonly changes: { readonly id: ByteString; readonly settings: Settings }[] = [];
+  /** The tags of the holds and originals that the operations refer to, in their order. */
+  readonly inheritedTags = new Set<EncodedTags>();
+  /** The attempts of the latest operation. The last one is the failing one. */
+  attempts: Attempt[] = [];
+  /** Set if the transaction closes a period. */
+  closedBefore: number | undefined;
   readonly #base: DraftBase;
   #byId: Map<ByteString, DraftAccount> | undefined;
 
@@ -90,7 +105,7 @@ export class Draft {
     return defined(this.account(id), 'the account with a known number');
   }
 
-  hold(digest: ByteString): Hold | EndedState | undefined {
+  hold(digest: ByteString): Hold | EndedHold | undefined {
     return this.holds?.get(digest) ?? this.#base.hold(digest);
   }
 
@@ -104,14 +119,26 @@ export class Draft {
     this.created.push(id);
     this.#add({ number, id, settings, debits: 0n, credits: 0n, heldDebits: 0n, heldCredits: 0n, lastOffset: 0 }, true);
     this.postings.push({ kind: 'open', id, settings: settings.encoded });
+    this.changes.push({ id, settings });
   }
 
   update(account: DraftAccount, settings: Settings): void {
     account.settings = settings;
     this.postings.push({ kind: 'update', account: account.number, settings: settings.encoded });
+    this.changes.push({ id: account.id, settings });
   }
 
-  post(from: DraftAccount, to: DraftAccount, amount: bigint, isReversal: boolean): void {
+  /** Whether earlier transactions have closed the period of this value date. */
+  isClosed(effectiveAt: number): boolean {
+    return effectiveAt < this.#base.closedBefore;
+  }
+
+  close(before: number): void {
+    this.closedBefore = Math.max(before, this.closedBefore ?? this.#base.closedBefore);
+    this.postings.push({ kind: 'close', time: this.closedBefore });
+  }
+
+  post(from: DraftAccount, to: DraftAccount, amount: bigint, { isReversal = false, isForced = false } = {}): void {
     from.debits += amount;
     to.credits += amount;
     from.lastOffset = this.offset;
@@ -129,6 +156,7 @@ export class Draft {
       checkOfTo: checkOf(to),
       fromPosition: from.position,
       toPosition: to.position,
+      isForced,
     });
   }
 
@@ -145,9 +173,9 @@ export class Draft {
     this.#setHold({ ...hold, amount }, state, { reserves: amount - hold.amount, reported: rest });
   }
 
-  markReversed(offset: number): void {
-    this.reversed ??= new Set();
-    this.reversed.add(offset);
+  markReversed(offset: number, key: OtherKey): void {
+    this.reversed ??= new Map();
+    this.reversed.set(offset, key);
     this.postings.push({ kind: 'reversed', offset });
   }
 
@@ -157,7 +185,7 @@ export class Draft {
     from.heldDebits += reserves;
     to.heldCredits += reserves;
     this.holds ??= new Map();
-    this.holds.set(hold.digest, state === 'open' ? hold : state);
+    this.holds.set(hold.digest, state === 'open' ? hold : { state, placedAt: hold.placedAt });
     this.holdChanges ??= [];
     this.holdChanges.push({ id: hold.id, from: from.position, to: to.position, state, amount: reported, expiresAt: hold.expiresAt });
   }

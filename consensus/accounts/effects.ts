@@ -1,6 +1,6 @@
 // The postings in the effects of a transaction, which specify the changes that every node applies to its accounts.
 // log/FORMAT.md ("Account effects") has the layout. outcome.ts writes the other part of the effects.
-import { type ByteString, DECLINE_REASONS, type Decline, HOLD_STATES, type HoldState } from '../vocabulary/accounts.ts';
+import { type ByteString, DECLINE_REASONS, type Decline, type EncodedTags, HOLD_STATES, type HoldState } from '../vocabulary/accounts.ts';
 import { assert, defined, unreachable } from '../vocabulary/assert.ts';
 import { EFFECTS_HEADER_BYTES, ID_BYTES, uint32At } from '../vocabulary/batch.ts';
 import { ByteReader, type ByteWriter } from './bytes.ts';
@@ -14,6 +14,11 @@ const KIND_HOLD = 5;
 const KIND_CHANGE = 6;
 const KIND_REVERSED = 7;
 const KIND_DECLINE = 8;
+/** Cluster format 3 adds this kind and the following ones. */
+export const KIND_DATE = 9;
+const KIND_TAGS = 10;
+const KIND_CLOSE = 11;
+const KIND_END = 12;
 
 /** The size of a leg, and the positions of its fields. */
 export const LEG_BYTES = 48;
@@ -38,9 +43,16 @@ export type Posting =
   | LegPosting
   | { readonly kind: 'open'; readonly id: ByteString; readonly settings: ByteString }
   | { readonly kind: 'update'; readonly account: number; readonly settings: ByteString }
-  | { readonly kind: 'hold'; readonly hold: Omit<Hold, 'placedAt'> }
+  | { readonly kind: 'hold'; readonly hold: Omit<Hold, 'placedAt' | 'tags'> }
   /** `amount` is the amount that the hold still reserves. */
   | { readonly kind: 'change'; readonly digest: ByteString; readonly state: HoldState; readonly amount: bigint }
+  /** A change that ends the hold. Its record in the key index also has the offset at which it was placed. */
+  | { readonly kind: 'end'; readonly digest: ByteString; readonly state: HoldState; readonly amount: bigint }
+  /** The value date and the tags precede all other postings, in this order. */
+  | { readonly kind: 'date'; readonly time: number }
+  | { readonly kind: 'tags'; readonly tags: EncodedTags }
+  /** The books are now closed before this time. */
+  | { readonly kind: 'close'; readonly time: number }
   | { readonly kind: 'reversed'; readonly offset: number }
   | { readonly kind: 'decline'; readonly decline: Decline };
 
@@ -75,8 +87,14 @@ export function writePosting(writer: ByteWriter, posting: Posting): void {
     writer.u128(amount);
     writer.u64(expiresAt === undefined ? 0 : expiresAt + 1);
     writer.text(id);
-  } else if (posting.kind === 'change') {
-    writer.u8(KIND_CHANGE);
+  } else if (posting.kind === 'date' || posting.kind === 'close') {
+    writer.u8(posting.kind === 'date' ? KIND_DATE : KIND_CLOSE);
+    writer.i64(posting.time);
+  } else if (posting.kind === 'tags') {
+    writer.u8(KIND_TAGS);
+    writer.text(posting.tags);
+  } else if (posting.kind === 'change' || posting.kind === 'end') {
+    writer.u8(posting.kind === 'change' ? KIND_CHANGE : KIND_END);
     writer.raw(posting.digest);
     writer.u8(HOLD_STATES.indexOf(posting.state));
     writer.u128(posting.amount);
@@ -118,9 +136,16 @@ export function readPosting(reader: ByteReader): Posting {
       const expiry = reader.u64();
       return { kind: 'hold', hold: { ...head, expiresAt: expiry === 0 ? undefined : expiry - 1, id: reader.text() } };
     }
+    case KIND_DATE:
+      return { kind: 'date', time: reader.i64() };
+    case KIND_TAGS:
+      return { kind: 'tags', tags: reader.text() };
+    case KIND_CLOSE:
+      return { kind: 'close', time: reader.i64() };
     case KIND_CHANGE:
+    case KIND_END:
       return {
-        kind: 'change',
+        kind: kind === KIND_CHANGE ? 'change' : 'end',
         digest: reader.raw(ID_BYTES),
         state: defined(HOLD_STATES[reader.u8()], 'a hold state'),
         amount: reader.u128(),
@@ -141,13 +166,17 @@ export function postingsReader(bytes: Uint8Array, at = 0): ByteReader {
   return new ByteReader(bytes, start, start + uint32At(bytes, at));
 }
 
-/** The posted legs of a transaction, in order. A transaction without account operations has no effects. */
-export function legsOf(effects: Uint8Array | undefined): LegPosting[] {
-  const legs: LegPosting[] = [];
-  if (effects === undefined) return legs;
-  for (const reader = postingsReader(effects); !reader.isAtEnd; ) {
-    const posting = readPosting(reader);
-    if (posting.kind === 'leg') legs.push(posting);
-  }
-  return legs;
+/** The postings in the effects at `bytes[at]`, in order. A transaction without account operations has no effects. */
+export function postingsOf(bytes: Uint8Array | undefined, at = 0): Posting[] {
+  const postings: Posting[] = [];
+  if (bytes !== undefined) for (const reader = postingsReader(bytes, at); !reader.isAtEnd; ) postings.push(readPosting(reader));
+  return postings;
+}
+
+export function legsIn(postings: readonly Posting[]): LegPosting[] {
+  return postings.filter((posting) => posting.kind === 'leg');
+}
+
+export function tagsIn(postings: readonly Posting[]): EncodedTags {
+  return postings.find((posting) => posting.kind === 'tags')?.tags ?? '';
 }

@@ -1,5 +1,5 @@
 // The open holds of a partition: by id, by account, and by expiry time. Holds that have ended are in the key index.
-import type { ByteString } from '../vocabulary/accounts.ts';
+import type { ByteString, EncodedTags, HoldState } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
 
 /** Immutable: a partial capture replaces the object. */
@@ -15,6 +15,14 @@ export interface Hold {
   /** Milliseconds since 1970. */
   readonly expiresAt: number | undefined;
   /** The offset of the transaction that placed it. */
+  readonly placedAt: number;
+  /** The tags of that transaction. */
+  readonly tags: EncodedTags;
+}
+
+export interface EndedHold {
+  readonly state: Exclude<HoldState, 'open'>;
+  /** 0 if the hold ended before cluster format 3. */
   readonly placedAt: number;
 }
 
@@ -36,11 +44,11 @@ interface AccountHolds {
 }
 
 export const NOTHING_HELD: HeldAmounts = { debits: 0n, credits: 0n };
-/** Heap bytes of one hold without its id, if it is the only hold of one of its accounts. */
+/** Heap bytes of one hold without its id and tags, if it is the only hold of one of its accounts. */
 const HOLD_BYTES = 640;
 
-export function holdMemoryBytes(id: ByteString): number {
-  return HOLD_BYTES + id.length;
+export function holdMemoryBytes({ id, tags }: Pick<Hold, 'id' | 'tags'>): number {
+  return HOLD_BYTES + id.length + tags.length;
 }
 
 export class HoldTable {
@@ -99,7 +107,7 @@ export class HoldTable {
     this.#accountHolds(hold.from).slots.add(slot);
     this.#accountHolds(hold.to).slots.add(slot);
     this.#reserve(hold, hold.amount);
-    this.memoryBytes += holdMemoryBytes(hold.id);
+    this.memoryBytes += holdMemoryBytes(hold);
     if (hold.expiresAt !== undefined) this.#sift(slot, this.#heap.push(slot) - 1);
   }
 
@@ -121,7 +129,7 @@ export class HoldTable {
       slots.delete(slot);
       if (slots.size === 0) this.#byAccount.delete(account);
     }
-    this.memoryBytes -= holdMemoryBytes(hold.id);
+    this.memoryBytes -= holdMemoryBytes(hold);
     if (hold.expiresAt === undefined) return;
     const last = this.#heap.pop() as Slot;
     if (last !== slot) this.#sift(last, slot.heapAt);

@@ -6,45 +6,66 @@ import { EFFECTS_HEADER_BYTES } from '../vocabulary/batch.ts';
 import type { Key, Submission } from '../vocabulary/types.ts';
 import { ByteWriter, bytesOf } from './bytes.ts';
 import { NO_CONTENT } from './derived-records.ts';
-import type { Draft } from './draft.ts';
-import { type Posting, writeLeg, writePosting } from './effects.ts';
+import type { Attempt, Draft } from './draft.ts';
+import { writeLeg, writePosting } from './effects.ts';
 import type { Hold } from './holds.ts';
-import { EXPIRY_TYPE, VOID_TYPE, writeBareTransaction, writeDeclineOutcome, writeOutcome, writePlainOutcome } from './outcome.ts';
+import {
+  type Annotations,
+  EXPIRY_TYPE,
+  type OutcomeDetails,
+  VOID_TYPE,
+  writeAnnotations,
+  writeBareTransaction,
+  writeDeclineOutcome,
+  writeOutcome,
+  writePlainOutcome,
+} from './outcome.ts';
 import type { PlainTransfer } from './plain-transfer.ts';
 
 export interface Decided extends Submission {
   readonly effects: Uint8Array;
 }
 
-const NO_POSTINGS: readonly Posting[] = [];
+const NO_DETAILS: OutcomeDetails = {};
 const writer = new ByteWriter();
 
-export function acceptedTransaction(submission: Submission, draft: Draft): Decided {
-  beginEffects(draft.postings);
+/** In each of these functions, `annotations` is `undefined` before cluster format 3. */
+export function acceptedTransaction(submission: Submission, draft: Draft, annotations: Annotations | undefined): Decided {
+  const annotationBytes = beginEffects(annotations);
+  for (const posting of draft.postings) {
+    const isEnd = annotations !== undefined && posting.kind === 'change' && posting.state !== 'open';
+    writePosting(writer, isEnd ? { ...posting, kind: 'end' } : posting);
+  }
   const outcomeAt = writer.length;
   writeOutcome(writer, draft);
-  return withEffects(submission, endEffects(outcomeAt));
+  return withEffects(submission, annotationBytes + annotate(annotations, draft), endEffects(outcomeAt));
 }
 
-export function plainTransaction(submission: Submission, transfer: PlainTransfer): Decided {
-  beginEffects(NO_POSTINGS);
+export function plainTransaction(submission: Submission, transfer: PlainTransfer, annotations: Annotations | undefined): Decided {
+  const annotationBytes = beginEffects(annotations);
   for (const leg of transfer.legs) writeLeg(writer, leg);
   const outcomeAt = writer.length;
   writePlainOutcome(writer, transfer);
-  return withEffects(submission, endEffects(outcomeAt));
+  return withEffects(submission, annotationBytes + annotate(annotations, NO_DETAILS), endEffects(outcomeAt));
 }
 
-function withEffects({ key, content, seen, locks, hasDeltas, bytes }: Submission, effects: Uint8Array): Decided {
-  return { key, content, seen, locks, isVoid: false, hasDeltas, bytes, effects };
+function withEffects({ key, content, seen, locks, hasDeltas, bytes }: Submission, annotationBytes: number, effects: Uint8Array): Decided {
+  return { key, content, seen, locks, isVoid: false, hasDeltas, bytes, effects, annotationBytes };
 }
 
-/** Builds the void for a decline. It keeps only the key and content digest, so no reader mistakes it for a payment. */
-export function declinedTransaction({ key, content, accounts }: Submission, decline: Decline): Decided {
+/** Builds the void for a decline. It has no type, payload or legs of the request, so no reader mistakes it for a payment. */
+export function declinedTransaction(
+  { key, content, accounts }: Submission,
+  { decline, attempt }: { readonly decline: Decline; readonly attempt: Attempt | undefined },
+  annotations: Annotations | undefined,
+): Decided {
   writeBareTransaction(writer, VOID_TYPE, key.kind, defined(accounts, 'the account operations of a decline').keyBytes);
   const bytes = writer.take();
-  beginEffects([{ kind: 'decline', decline }]);
+  beginEffects(annotations);
+  writePosting(writer, { kind: 'decline', decline });
   const outcomeAt = writer.length;
   writeDeclineOutcome(writer, decline);
+  annotate(annotations, { attempt });
   return { key, content, seen: undefined, locks: [], isVoid: true, hasDeltas: false, bytes, effects: endEffects(outcomeAt) };
 }
 
@@ -54,9 +75,19 @@ export function expiryRequest({ id, digest }: Hold, key: Key & { readonly kind: 
   return { key, content: NO_CONTENT, seen: undefined, locks: [], isVoid: false, hasDeltas: false, bytes: writer.take(), accounts };
 }
 
-function beginEffects(postings: readonly Posting[]): void {
+/** Returns the size of the postings that it writes. */
+function beginEffects(annotations: Annotations | undefined): number {
   writer.u64(0);
-  for (const posting of postings) writePosting(writer, posting);
+  if (annotations?.effectiveAt !== undefined) writePosting(writer, { kind: 'date', time: annotations.effectiveAt });
+  if (annotations?.tags) writePosting(writer, { kind: 'tags', tags: annotations.tags });
+  return writer.length - EFFECTS_HEADER_BYTES;
+}
+
+/** Returns the size of the fields that it appends to the outcome. */
+function annotate(annotations: Annotations | undefined, details: OutcomeDetails): number {
+  const { length } = writer;
+  if (annotations !== undefined) writeAnnotations(writer, annotations, details);
+  return writer.length - length;
 }
 
 function endEffects(outcomeAt: number): Uint8Array {

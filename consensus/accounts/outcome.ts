@@ -1,9 +1,17 @@
 // Writes the protobuf messages of client.proto that a leader creates itself: the outcome of account operations, and the
 // transactions that record a decline or an expiry. All are in the canonical encoding.
-import { type ByteString, DECLINE_REASONS, type Decline, HOLD_STATES } from '../vocabulary/accounts.ts';
+import {
+  ACCOUNT_STATUSES,
+  type AccountRequest,
+  type ByteString,
+  DECLINE_REASONS,
+  type Decline,
+  type EncodedTags,
+  HOLD_STATES,
+} from '../vocabulary/accounts.ts';
 import type { Key } from '../vocabulary/types.ts';
 import { type ByteWriter, byteString, decimalLength } from './bytes.ts';
-import type { Draft } from './draft.ts';
+import type { Attempt, Draft } from './draft.ts';
 import type { PlainTransfer } from './plain-transfer.ts';
 
 export const VOID_TYPE = 'ledgerline.void';
@@ -12,21 +20,12 @@ export const EXPIRY_TYPE = 'ledgerline.account.expire';
 /** Writes the body of an `AccountOutcome`. */
 export function writeOutcome(writer: ByteWriter, { accounts, postings, holdChanges }: Draft): void {
   for (const { id, debits, credits, isCreated, settings } of accounts) {
-    const balance = (credits - debits).toString();
-    const asset = isCreated ? settings.asset : '';
-    writeHeader(writer, 1, textBytes(id) + textBytes(balance) + textBytes(asset));
-    writeText(writer, 1, id);
-    writeText(writer, 2, balance);
-    writeText(writer, 3, asset);
+    writeMessage(writer, 1, [id, (credits - debits).toString(), isCreated ? settings.asset : '']);
   }
   for (const posting of postings) {
     if (posting.kind !== 'leg') continue;
-    const { fromPosition: from, toPosition: to, amount } = posting;
-    const digits = amount.toString();
-    writeHeader(writer, 2, numberBytes(from) + numberBytes(to) + textBytes(digits));
-    writeNumber(writer, 1, from);
-    writeNumber(writer, 2, to);
-    writeText(writer, 3, digits);
+    const { fromPosition: from, toPosition: to, amount, isForced } = posting;
+    writeMessage(writer, 2, [from, to, amount.toString(), Number(isForced)]);
   }
   if (holdChanges === undefined) return;
   for (const { id, from, to, state, amount, expiresAt } of holdChanges) {
@@ -68,11 +67,63 @@ export function writePlainOutcome(writer: ByteWriter, { bytes, accounts, legs }:
 
 /** Writes the body of the `AccountOutcome` of a decline. */
 export function writeDeclineOutcome(writer: ByteWriter, { reason, leg, account }: Decline): void {
-  const code = DECLINE_REASONS.indexOf(reason);
-  writeHeader(writer, 4, numberBytes(code) + numberBytes(leg) + textBytes(account));
-  writeNumber(writer, 1, code);
-  writeNumber(writer, 2, leg);
-  writeText(writer, 3, account);
+  const isReleased = DECLINE_REASONS.indexOf(reason) <= DECLINE_REASONS.indexOf('ALREADY_REVERSED');
+  // Clients of version 0.2.0 reject a reason that they do not know.
+  const code = DECLINE_REASONS.indexOf(isReleased ? reason : 'LIMIT_EXCEEDED');
+  writeMessage(writer, 4, [code, leg, account, isReleased ? 0 : DECLINE_REASONS.indexOf(reason)]);
+}
+
+/** What cluster format 3 adds to the outcome of a transaction. */
+export interface Annotations extends Pick<AccountRequest, 'caller'> {
+  readonly effectiveAt: number | undefined;
+  /** Including the inherited ones. */
+  readonly tags: EncodedTags;
+}
+
+/** Appends the fields of cluster format 3 to an `AccountOutcome`. */
+export function writeAnnotations(writer: ByteWriter, { caller, effectiveAt, tags }: Annotations, details: OutcomeDetails): void {
+  const { changes, reversed, attempt, closedBefore } = details;
+  if (caller !== undefined) {
+    writeText(writer, 5, caller.name);
+    writeText(writer, 6, caller.via);
+  }
+  if (changes !== undefined) {
+    for (const { id, settings } of changes) {
+      const { asset, min, max, status, metadata } = settings;
+      writeMessage(writer, 7, [id, asset, `${min ?? ''}`, `${max ?? ''}`, ACCOUNT_STATUSES.indexOf(status), metadata]);
+    }
+  }
+  if (reversed !== undefined) {
+    // A key has at most 64 bytes, so its length is one byte.
+    for (const [offset, { kind, bytes }] of reversed)
+      writeMessage(writer, 8, [String.fromCharCode(kind === 'generated' ? 0x0a : 0x12, bytes.length) + byteString(bytes), offset]);
+  }
+  if (attempt !== undefined) writeMessage(writer, 9, [attempt.from ?? '', attempt.to ?? '', `${attempt.amount ?? ''}`]);
+  writeTime(writer, 10, closedBefore);
+  writeTime(writer, 12, effectiveAt);
+  writer.raw(tags);
+}
+
+export interface OutcomeDetails extends Partial<Pick<Draft, 'changes' | 'reversed' | 'closedBefore'>> {
+  readonly attempt?: Attempt | undefined;
+}
+
+/** Writes a message whose fields are numbered from 1. */
+function writeMessage(writer: ByteWriter, field: number, values: readonly (ByteString | number)[]): void {
+  let length = 0;
+  for (const value of values) length += typeof value === 'string' ? textBytes(value) : numberBytes(value);
+  writeHeader(writer, field, length);
+  for (const [at, value] of values.entries()) {
+    if (typeof value === 'string') writeText(writer, at + 1, value);
+    else writeNumber(writer, at + 1, value);
+  }
+}
+
+/** Writes an `optional sint64`. */
+function writeTime(writer: ByteWriter, field: number, time: number | undefined): void {
+  if (time === undefined) return;
+  writer.u8(field << 3);
+  writer.varint(time < 0 ? -2 * time - 1 : 2 * time);
 }
 
 /** Writes a `Transaction` with only a type and a key, preceded by its tag and length. */

@@ -1,12 +1,12 @@
 // The effects of the leader's pending transactions, layered over the applied accounts. Only admission sees them. They
 // are discarded when the leader steps down.
-import type { ByteString } from '../vocabulary/accounts.ts';
+import type { ByteString, EncodedTags } from '../vocabulary/accounts.ts';
 import { assert } from '../vocabulary/assert.ts';
 import { HashedQueue } from '../vocabulary/hashed-queue.ts';
 import type { AccountBook } from './account-book.ts';
-import type { AccountState, Draft, DraftAccount, DraftBase, EndedState } from './draft.ts';
-import { type LegPosting, legsOf } from './effects.ts';
-import { type Hold, holdMemoryBytes } from './holds.ts';
+import type { AccountState, Draft, DraftAccount, DraftBase } from './draft.ts';
+import { type Posting, postingsOf } from './effects.ts';
+import { type EndedHold, type Hold, holdMemoryBytes } from './holds.ts';
 import type { PlainAccount, PlainBase, PlainTransfer } from './plain-transfer.ts';
 
 /** A `PlainAccount` becomes pending only if its counters are safe integers. */
@@ -30,8 +30,9 @@ export class PendingAccounts implements DraftBase, PlainBase {
   readonly #accounts = new HashedQueue<PendingAccount>();
   /** The numbers of the accounts that are not in the table yet. */
   readonly #created = new Map<ByteString, number>();
-  readonly #holds = new Map<ByteString, { readonly state: Hold | EndedState; readonly offset: number }>();
+  readonly #holds = new Map<ByteString, { readonly state: Hold | EndedHold; readonly offset: number }>();
   readonly #reversed = new Set<number>();
+  #closedBefore = Number.NEGATIVE_INFINITY;
   /** An upper bound on the memory that applying the pending transactions will add. */
   memoryBytes = 0;
 
@@ -41,6 +42,10 @@ export class PendingAccounts implements DraftBase, PlainBase {
 
   get accountCount(): number {
     return this.#book.table.count + this.#created.size;
+  }
+
+  get closedBefore(): number {
+    return Math.max(this.#closedBefore, this.#book.closedBefore);
   }
 
   account(id: ByteString): AccountState | undefined {
@@ -70,7 +75,7 @@ export class PendingAccounts implements DraftBase, PlainBase {
     return this.#accounts.find(account, account, hasNumber);
   }
 
-  hold(digest: ByteString): Hold | EndedState | undefined {
+  hold(digest: ByteString): Hold | EndedHold | undefined {
     return this.#holds.get(digest)?.state ?? this.#book.holds.get(digest);
   }
 
@@ -78,18 +83,18 @@ export class PendingAccounts implements DraftBase, PlainBase {
     return this.#reversed.has(offset);
   }
 
-  /** The legs of the pending transaction at this offset. */
-  legsAt(offset: number): LegPosting[] {
-    return legsOf(this.#transactions.find(offset, offset, hasOffset)?.effects);
+  /** The postings of the pending transaction at this offset. */
+  postingsAt(offset: number): Posting[] {
+    return postingsOf(this.#transactions.find(offset, offset, hasOffset)?.effects);
   }
 
   /** An upper bound on the memory that applying the draft will add. */
-  memoryBytesOf(draft: Draft): number {
+  memoryBytesOf(draft: Draft, tags: EncodedTags): number {
     const { table } = this.#book;
     let bytes = 0;
     for (const posting of draft.postings) {
       if (posting.kind === 'open') bytes += table.memoryBytesOf(posting.id, posting.settings);
-      else if (posting.kind === 'hold') bytes += holdMemoryBytes(posting.hold.id);
+      else if (posting.kind === 'hold') bytes += holdMemoryBytes({ id: posting.hold.id, tags });
       else if (posting.kind === 'update') bytes += this.#metadataGrowth(draft.accountAt(posting.account));
     }
     return bytes;
@@ -100,7 +105,8 @@ export class PendingAccounts implements DraftBase, PlainBase {
     return Math.max(0, settings.metadata.length - (this.account(id)?.settings.metadata.length ?? 0));
   }
 
-  add(draft: Draft, effects: Uint8Array, memoryBytes: number): void {
+  /** The holds that the draft places get the `tags` of its transaction. */
+  add(draft: Draft, { effects, tags, memoryBytes }: { effects: Uint8Array; tags: EncodedTags; memoryBytes: number }): void {
     const { offset, accounts } = draft;
     const isPlain = draft.holds === undefined && draft.reversed === undefined && draft.created === undefined;
     this.#transactions.push(offset, { offset, effects, accountCount: accounts.length, memoryBytes, draft: isPlain ? undefined : draft });
@@ -109,8 +115,10 @@ export class PendingAccounts implements DraftBase, PlainBase {
       this.#accounts.supersede(account.number, account);
       if (account.isCreated) this.#created.set(account.id, account.number);
     }
-    if (draft.holds !== undefined) for (const [digest, state] of draft.holds) this.#holds.set(digest, { state, offset });
-    if (draft.reversed !== undefined) for (const reversed of draft.reversed) this.#reversed.add(reversed);
+    for (const [digest, hold] of draft.holds ?? [])
+      this.#holds.set(digest, { state: 'id' in hold && hold.placedAt === offset ? { ...hold, tags } : hold, offset });
+    if (draft.reversed !== undefined) for (const reversed of draft.reversed.keys()) this.#reversed.add(reversed);
+    this.#closedBefore = draft.closedBefore ?? this.#closedBefore;
   }
 
   addPlain({ accounts }: PlainTransfer, offset: number, effects: Uint8Array): void {
@@ -135,7 +143,7 @@ export class PendingAccounts implements DraftBase, PlainBase {
     if (draft.holds !== undefined) {
       for (const digest of draft.holds.keys()) if (this.#holds.get(digest)?.offset === offset) this.#holds.delete(digest);
     }
-    if (draft.reversed !== undefined) for (const reversed of draft.reversed) this.#reversed.delete(reversed);
+    if (draft.reversed !== undefined) for (const reversed of draft.reversed.keys()) this.#reversed.delete(reversed);
   }
 }
 

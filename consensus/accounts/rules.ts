@@ -12,10 +12,13 @@ import { assert, unreachable } from '../vocabulary/assert.ts';
 import { EFFECTS_BYTES_MAX } from '../vocabulary/batch.ts';
 import type { Key } from '../vocabulary/types.ts';
 import { byteString } from './bytes.ts';
-import type { Draft, DraftAccount, EndedState } from './draft.ts';
-import { LEG_BYTES, type LegPosting } from './effects.ts';
-import type { Hold } from './holds.ts';
+import type { Draft, DraftAccount } from './draft.ts';
+import { LEG_BYTES, legsIn, type Posting, tagsIn } from './effects.ts';
+import type { EndedHold, Hold } from './holds.ts';
 import { settingsOf } from './settings.ts';
+
+/** How far a value date may be ahead of the timestamp, to allow for the client's clock. Reads depend on this bound. */
+export const FUTURE_DATE_MS_MAX = 60_000;
 
 /** The result is not in memory, and must first be read from the key index or the log. */
 export const LOOKUP_NEEDED = 'lookup-needed';
@@ -24,12 +27,12 @@ export type LookupOutcome<T> = T | typeof LOOKUP_NEEDED;
 /** The lookups that the rules need from the key index and the log. */
 export interface RuleLookups {
   /** `undefined`: no hold with this digest has ended in an applied transaction. */
-  endedHold(digest: ByteString): LookupOutcome<EndedState | undefined>;
+  endedHold(digest: ByteString): LookupOutcome<EndedHold | undefined>;
   /** The offset of the applied or pending transaction with this key. `undefined` if there is none or it is a void. */
   offsetOf(key: Key): LookupOutcome<number | undefined | 'compacted'>;
   /** Whether an applied transaction has reversed the one at this offset. */
   isReversed(offset: number): LookupOutcome<boolean>;
-  legsAt(offset: number): LookupOutcome<readonly LegPosting[] | UnreadableLegs>;
+  postingsAt(offset: number): LookupOutcome<readonly Posting[] | UnreadableLegs>;
 }
 
 export interface RuleContext {
@@ -37,10 +40,12 @@ export interface RuleContext {
   readonly lookups: RuleLookups;
   /** The timestamp of the entry that will hold the transaction. */
   readonly timestamp: number;
+  /** The value date, if the request has one. */
+  readonly effectiveAt?: number | undefined;
 }
 
 /** The reason why the operations can be neither accepted nor declined. The key stays unused. */
-export type Undecided = typeof LOOKUP_NEEDED | UnreadableLegs | 'too-large';
+export type Undecided = typeof LOOKUP_NEEDED | UnreadableLegs | 'too-large' | 'future-close';
 
 /** Why the legs of a transaction cannot be read. Only `compacted` is permanent. */
 export type UnreadableLegs = 'compacted' | 'unavailable' | 'archive-unavailable';
@@ -49,11 +54,15 @@ export type UnreadableLegs = 'compacted' | 'unavailable' | 'archive-unavailable'
 type Failure = Decline | Undecided;
 type OperationOf<Kind> = Extract<AccountOperation, { readonly kind: Kind }>;
 
+const POSTING_KINDS: readonly AccountOperation['kind'][] = ['leg', 'capture', 'reverse'];
 const ENDED_REASONS = { captured: 'HOLD_CAPTURED', released: 'HOLD_RELEASED', expired: 'HOLD_EXPIRED' } as const;
 
 /** Runs the operations on the draft, in order. Unless the result is `undefined`, the draft must be discarded. */
 export function runOperations(operations: readonly AccountOperation[], context: RuleContext): Decline | Undecided | undefined {
-  const { draft } = context;
+  const { draft, timestamp, effectiveAt = timestamp } = context;
+  if (operations.some((operation) => operation.kind === 'closePeriod' && operation.before > timestamp)) return 'future-close';
+  const firstPosting = draft.isClosed(effectiveAt) ? operations.findIndex(({ kind }) => POSTING_KINDS.includes(kind)) : -1;
+  if (firstPosting >= 0) return declineClosed(operations.slice(0, firstPosting + 1), context);
   let leg = 0;
   for (const operation of operations) {
     const legsBefore = draft.legCount;
@@ -66,7 +75,15 @@ export function runOperations(operations: readonly AccountOperation[], context: 
   return undefined;
 }
 
+/** Runs the operations up to the first that posts, whatever their results, to learn its first leg and its tags. */
+function declineClosed(operations: readonly AccountOperation[], context: RuleContext): Failure {
+  for (const operation of operations) if (run(operation, context) === LOOKUP_NEEDED) return LOOKUP_NEEDED;
+  context.draft.attempts.splice(1);
+  return { ...declined('PERIOD_CLOSED'), leg: operations.length - 1 };
+}
+
 function run(operation: AccountOperation, context: RuleContext): Failure | undefined {
+  context.draft.attempts = 'from' in operation ? [operation] : [];
   switch (operation.kind) {
     case 'leg':
       return transfer(operation, context.draft);
@@ -84,6 +101,9 @@ function run(operation: AccountOperation, context: RuleContext): Failure | undef
       return expire(operation, context);
     case 'reverse':
       return reverse(operation, context);
+    case 'closePeriod':
+      context.draft.close(operation.before);
+      return undefined;
     default:
       return unreachable(operation);
   }
@@ -95,8 +115,8 @@ function open({ id, asset, min, max, metadata }: OperationOf<'open'>, draft: Dra
     draft.open(id, settingsOf({ asset, status: 'open', min, max, minAtOpening: min, maxAtOpening: max, metadata }));
     return undefined;
   }
-  const isSame = existing.asset === asset && existing.minAtOpening === min && existing.maxAtOpening === max;
-  return isSame ? undefined : declined('ACCOUNT_EXISTS', id);
+  const hasLimits = (existing.minAtOpening === min && existing.maxAtOpening === max) || (existing.min === min && existing.max === max);
+  return existing.asset === asset && hasLimits ? undefined : declined('ACCOUNT_EXISTS', id);
 }
 
 function update(operation: OperationOf<'update'>, draft: Draft): Failure | undefined {
@@ -114,8 +134,8 @@ function transfer(leg: OperationOf<'leg'>, draft: Draft): Failure | undefined {
   const to = draft.account(leg.to);
   if (to === undefined) return declined('UNKNOWN_ACCOUNT', leg.to);
   const amount = leg.upTo ? largestAllowed(from, to, leg.amount) : leg.amount;
-  const failure = checkMovement(from, to, amount);
-  if (failure === undefined) draft.post(from, to, amount, false);
+  const failure = checkMovement(from, to, amount, leg);
+  if (failure === undefined) draft.post(from, to, amount, { isForced: leg.force });
   return failure;
 }
 
@@ -132,14 +152,14 @@ function hold(operation: OperationOf<'hold'>, context: RuleContext): Failure | u
   const failure = checkMovement(from, to, amount);
   if (failure !== undefined) return failure;
   const expiresAt = expiresInMs === undefined ? undefined : timestamp + expiresInMs;
-  draft.placeHold({ digest, id: operation.hold.id, from: from.number, to: to.number, amount, expiresAt, placedAt: draft.offset });
+  draft.placeHold({ digest, id: operation.hold.id, from: from.number, to: to.number, amount, expiresAt, placedAt: draft.offset, tags: '' });
   return undefined;
 }
 
 /** Limits, overflow and `frozen` were checked when the hold was placed. */
 function capture(operation: OperationOf<'capture'>, context: RuleContext): Failure | undefined {
   const { draft } = context;
-  const held = usableHold(operation.hold, context);
+  const held = usableHold(operation, context);
   if (typeof held === 'string' || 'reason' in held) return held;
   const { amount = held.amount, keepRest } = operation;
   if (amount > held.amount) return declined('EXCEEDS_HOLD');
@@ -148,12 +168,12 @@ function capture(operation: OperationOf<'capture'>, context: RuleContext): Failu
   const failure = checkNotClosed(from, to);
   if (failure !== undefined) return failure;
   draft.changeHold(held, keepRest && amount < held.amount ? 'open' : 'captured', amount);
-  draft.post(from, to, amount, false);
+  draft.post(from, to, amount);
   return undefined;
 }
 
 function release(operation: OperationOf<'release'>, context: RuleContext): Failure | undefined {
-  const held = usableHold(operation.hold, context);
+  const held = usableHold(operation, context);
   if (typeof held === 'string' || 'reason' in held) return held;
   context.draft.changeHold(held, 'released', 0n);
   return undefined;
@@ -161,37 +181,56 @@ function release(operation: OperationOf<'release'>, context: RuleContext): Failu
 
 function expire(operation: OperationOf<'expire'>, { draft, timestamp }: RuleContext): undefined {
   const held = draft.hold(byteString(operation.hold.digest));
-  assert(typeof held === 'object' && isDue(held, timestamp), 'only an open hold that is due expires');
+  assert(held !== undefined && 'id' in held && isDue(held, timestamp), 'only an open hold that is due expires');
+  draft.inheritedTags.add(held.tags);
   draft.changeHold(held, 'expired', 0n);
 }
 
-function reverse({ of }: OperationOf<'reverse'>, { draft, lookups }: RuleContext): Failure | undefined {
-  const offset = lookups.offsetOf(of);
+function reverse(operation: OperationOf<'reverse'>, { draft, lookups }: RuleContext): Failure | undefined {
+  const offset = lookups.offsetOf(operation.of);
   if (typeof offset !== 'number') return offset ?? declined('UNKNOWN_TRANSFER');
   const isReversed = draft.isReversalPending(offset) || lookups.isReversed(offset);
-  if (isReversed !== false) return isReversed === true ? declined('ALREADY_REVERSED') : isReversed;
-  const legs = lookups.legsAt(offset);
-  if (typeof legs === 'string') return legs;
+  if (isReversed === LOOKUP_NEEDED) return isReversed;
+  const postings = lookups.postingsAt(offset);
+  // A decline lacks its details rather than wait for history that is unreadable.
+  if (typeof postings === 'string') return isReversed && postings !== LOOKUP_NEEDED ? declined('ALREADY_REVERSED') : postings;
+  draft.inheritedTags.add(tagsIn(postings));
+  const legs = legsIn(postings);
   if (legs.every(({ isReversal }) => isReversal)) return declined('UNKNOWN_TRANSFER');
-  for (const [leg, original] of legs.toReversed().entries()) {
+  for (const [leg, { amount, ...original }] of legs.toReversed().entries()) {
     const from = draft.accountAt(original.to);
     const to = draft.accountAt(original.from);
-    const failure = checkMovement(from, to, original.amount);
+    draft.attempts.push({ from: from.id, to: to.id, amount });
+    const failure = isReversed ? declined('ALREADY_REVERSED') : checkMovement(from, to, amount, operation);
     if (failure !== undefined) return { ...failure, leg };
-    draft.post(from, to, original.amount, true);
+    draft.post(from, to, amount, { isReversal: true, isForced: operation.force });
   }
-  draft.markReversed(offset);
+  draft.markReversed(offset, operation.of);
   return undefined;
 }
 
 /** A hold past its expiry time is treated as expired, even if its expiry transaction has not been proposed yet. */
-function usableHold(id: HoldId, { draft, lookups, timestamp }: RuleContext): Hold | Failure {
-  const digest = byteString(id.digest);
+function usableHold(operation: { readonly hold: HoldId; readonly amount?: bigint | undefined }, context: RuleContext): Hold | Failure {
+  const { draft, lookups, timestamp } = context;
+  const digest = byteString(operation.hold.digest);
   const held = draft.hold(digest) ?? lookups.endedHold(digest);
-  if (held === undefined) return declined('UNKNOWN_HOLD');
   if (held === LOOKUP_NEEDED) return held;
-  if (typeof held === 'string') return declined(ENDED_REASONS[held]);
+  const placed = held !== undefined && 'state' in held ? placementOf(digest, held, lookups) : held;
+  if (placed === LOOKUP_NEEDED) return placed;
+  const accounts = placed && { from: draft.accountAt(placed.from).id, to: draft.accountAt(placed.to).id };
+  draft.attempts.push({ ...accounts, amount: operation.amount ?? placed?.amount });
+  if (placed !== undefined) draft.inheritedTags.add(placed.tags);
+  if (held === undefined) return declined('UNKNOWN_HOLD');
+  if ('state' in held) return declined(ENDED_REASONS[held.state]);
   return isDue(held, timestamp) ? declined('HOLD_EXPIRED') : held;
+}
+
+/** An ended hold as it was placed, for the details of a decline. `undefined` if that transaction is unreadable. */
+function placementOf(digest: ByteString, { placedAt }: EndedHold, lookups: RuleLookups): LookupOutcome<Hold | undefined> {
+  const postings = placedAt === 0 ? [] : lookups.postingsAt(placedAt);
+  if (typeof postings === 'string') return postings === LOOKUP_NEEDED ? postings : undefined;
+  const placement = postings.filter((posting) => posting.kind === 'hold').find(({ hold }) => hold.digest === digest);
+  return placement && { ...placement.hold, placedAt, tags: tagsIn(postings) };
 }
 
 function isDue({ expiresAt }: Hold, timestamp: number): boolean {
@@ -199,14 +238,20 @@ function isDue({ expiresAt }: Hold, timestamp: number): boolean {
 }
 
 /** The checks of a leg or a new hold, in the documented order. */
-function checkMovement(from: DraftAccount, to: DraftAccount, amount: bigint): Decline | undefined {
+function checkMovement(
+  from: DraftAccount,
+  to: DraftAccount,
+  amount: bigint,
+  { force }: { readonly force?: boolean | undefined } = {},
+): Decline | undefined {
   assert(from !== to, 'a leg has two different accounts');
   if (from.settings.asset !== to.settings.asset) return declined('ASSET_MISMATCH', from.id);
   const closed = checkNotClosed(from, to);
   if (closed !== undefined) return closed;
-  if (from.settings.status === 'frozen') return declined('ACCOUNT_FROZEN', from.id);
+  if (from.settings.status === 'frozen' && !force) return declined('ACCOUNT_FROZEN', from.id);
   if (from.debits + from.heldDebits + amount > AMOUNT_MAX) return declined('OVERFLOW', from.id);
   if (to.credits + to.heldCredits + amount > AMOUNT_MAX) return declined('OVERFLOW', to.id);
+  if (force) return undefined;
   if (amount > spendable(from, amount)) return declined('INSUFFICIENT_FUNDS', from.id);
   if (amount > receivable(to, amount)) return declined('LIMIT_EXCEEDED', to.id);
   return undefined;

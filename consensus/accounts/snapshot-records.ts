@@ -15,30 +15,37 @@ import type { TableView } from './table-view.ts';
 const RECORD_HEADER = 3;
 const RECORD_ACCOUNTS = 4;
 const RECORD_HOLDS = 5;
-/** A record ends as soon as it reaches this size, so it stays below 64 KiB. */
+/** Present only if the partition has data of cluster format 3. */
+const RECORD_PERIOD = 6;
+/** A record ends as soon as it reaches this size, so only the tags of a hold can take it beyond 64 KiB. */
 const RECORD_BYTES = 60 * 1024;
 
 /** The accounts and holds as of one offset. The caller must close the view. */
-export interface AccountsCopy {
+export interface AccountsCopy extends Pick<AccountBook, 'closedBefore' | 'hasFormat3Data'> {
   readonly view: TableView;
   /** Used only to read the ids, which never change. */
   readonly table: AccountTable;
   readonly holds: readonly Hold[];
 }
 
-export function copyAccounts({ table, holds }: AccountBook): AccountsCopy {
-  return { view: table.openView(), table, holds: holds.all() };
+export function copyAccounts({ table, holds, closedBefore, hasFormat3Data }: AccountBook): AccountsCopy {
+  return { view: table.openView(), table, holds: holds.all(), closedBefore, hasFormat3Data };
 }
 
 export function isAccountsRecord(record: Uint8Array): boolean {
-  return record[0] === RECORD_HEADER || record[0] === RECORD_ACCOUNTS || record[0] === RECORD_HOLDS;
+  return [RECORD_HEADER, RECORD_ACCOUNTS, RECORD_HOLDS, RECORD_PERIOD].includes(record[0] as number);
 }
 
-/** Yields nothing for a partition without accounts. Throws before completing if debits and credits differ. */
+/** Yields nothing for a partition without account data. Throws before completing if debits and credits differ. */
 export function* encodeAccounts(copy: AccountsCopy): Generator<Uint8Array> {
-  const { view, holds } = copy;
-  if (view.count === 0) return;
+  const { view, holds, closedBefore } = copy;
   const writer = new ByteWriter();
+  if (copy.hasFormat3Data) {
+    writer.u8(RECORD_PERIOD);
+    if (Number.isFinite(closedBefore)) writer.i64(closedBefore);
+    yield writer.take();
+  }
+  if (view.count === 0) return;
   writer.u8(RECORD_HEADER);
   writer.u64(view.count);
   writer.u64(holds.length);
@@ -53,6 +60,7 @@ export function* encodeAccounts(copy: AccountsCopy): Generator<Uint8Array> {
   for (const hold of holds) {
     if (writer.length === 0) writer.u8(RECORD_HOLDS);
     writer.u64(hold.placedAt);
+    if (hold.tags !== '') writePosting(writer, { kind: 'tags', tags: hold.tags });
     writePosting(writer, { kind: 'hold', hold });
     if (writer.length >= RECORD_BYTES) yield writer.take();
   }
@@ -116,6 +124,9 @@ export class AccountsReader {
     if (record[0] === RECORD_HEADER) {
       this.#expected = { accounts: reader.u64(), holds: reader.u64() };
       this.#book.table.reserve(this.#expected.accounts);
+    } else if (record[0] === RECORD_PERIOD) {
+      this.#book.hasFormat3Data = true;
+      if (!reader.isAtEnd) this.#book.closedBefore = reader.i64();
     } else if (record[0] === RECORD_ACCOUNTS) this.#addAccounts(record, reader);
     else while (!reader.isAtEnd) this.#addHold(reader);
   }
@@ -154,9 +165,10 @@ export class AccountsReader {
 
   #addHold(reader: ByteReader): void {
     const placedAt = reader.u64();
-    const posting = readPosting(reader);
+    const first = readPosting(reader);
+    const posting = first.kind === 'tags' ? readPosting(reader) : first;
     assert(posting.kind === 'hold', 'a record of holds contains holds');
-    this.#book.addHold(posting.hold, placedAt);
+    this.#book.addHold(posting.hold, { placedAt, tags: first.kind === 'tags' ? first.tags : '' });
   }
 }
 

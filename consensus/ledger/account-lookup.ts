@@ -1,6 +1,6 @@
 // What the leader has read from the key index and the log to decide the account operations of one client message.
-// Records and legs are immutable, so a positive result stays valid. A negative result can expire (see named-keys.ts).
-import type { LegPosting } from '../accounts/effects.ts';
+// Records and postings are immutable, so a positive result stays valid. A negative result can expire (see named-keys.ts).
+import type { Posting } from '../accounts/effects.ts';
 import type { UnreadableLegs } from '../accounts/rules.ts';
 import type { AccountOperation } from '../vocabulary/accounts.ts';
 import type { NamedKeyLookup } from './admission.ts';
@@ -8,19 +8,21 @@ import type { NamedKeyLookup } from './admission.ts';
 export class AccountLookup {
   /** Keyed by the id as a byte string. */
   readonly records = new Map<string, NamedKeyLookup>();
-  /** Keyed by the offset of the transaction to be reversed. */
-  readonly legs = new Map<number, readonly LegPosting[] | UnreadableLegs>();
+  /** Keyed by the offset of a transaction to be reversed, or of one that placed a hold. */
+  readonly postings = new Map<number, readonly Posting[] | UnreadableLegs>();
+  /** Offsets whose postings the rules have missed. Those that only a decline needs are read on demand. */
+  readonly missed = new Set<number>();
 }
 
 /** The lookups that are required before account operations can be decided. */
 export interface RequiredLookups {
   /** Keyed by the id as a byte string. */
   readonly ids: Map<string, Uint8Array>;
-  /** The offsets of the transactions to be reversed. */
+  /** The offsets of the transactions whose postings are needed. */
   readonly offsets: Set<number>;
 }
 
 /** Whether the decision can depend on the key index or the log. */
 export function needsAccountLookup({ kind }: AccountOperation): boolean {
-  return kind !== 'leg' && kind !== 'open' && kind !== 'update';
+  return kind !== 'leg' && kind !== 'open' && kind !== 'update' && kind !== 'closePeriod';
 }

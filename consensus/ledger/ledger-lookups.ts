@@ -1,9 +1,9 @@
 // Serves the lookups that the account rules need, from the ledger's memory and from what the leader has read from disk.
 // It can also list the lookups that a request still requires, so that they can run in one batch.
 import { byteString } from '../accounts/bytes.ts';
-import { endedHoldId, endedHoldState, reversedId } from '../accounts/derived-records.ts';
-import type { EndedState } from '../accounts/draft.ts';
-import type { LegPosting } from '../accounts/effects.ts';
+import { endedHoldId, endedHoldOf, reversedId } from '../accounts/derived-records.ts';
+import type { Posting } from '../accounts/effects.ts';
+import type { EndedHold } from '../accounts/holds.ts';
 import type { PendingAccounts } from '../accounts/pending-accounts.ts';
 import { LOOKUP_NEEDED, type LookupOutcome, type RuleLookups, type UnreadableLegs } from '../accounts/rules.ts';
 import type { AccountOperation, ByteString } from '../vocabulary/accounts.ts';
@@ -36,16 +36,17 @@ export class LedgerLookups implements RuleLookups {
     if (operation.kind === 'reverse') {
       const offset = this.offsetOf(operation.of);
       // A pending transaction needs no lookup.
-      if (typeof offset === 'number' && offset <= this.#sources.appliedOffset() && this.isReversed(offset) !== true) this.legsAt(offset);
+      if (typeof offset === 'number' && offset <= this.#sources.appliedOffset() && this.isReversed(offset) !== true)
+        this.postingsAt(offset);
     } else if ('hold' in operation) {
       const digest = byteString(operation.hold.digest);
       if (this.#sources.pending().hold(digest) === undefined) this.endedHold(digest);
     }
   }
 
-  endedHold(digest: ByteString): LookupOutcome<EndedState | undefined> {
+  endedHold(digest: ByteString): LookupOutcome<EndedHold | undefined> {
     const record = this.#holderOf({ kind: 'named', id: endedHoldId(digest) });
-    return typeof record === 'object' ? (endedHoldState(record.content as Uint8Array) as EndedState) : record;
+    return typeof record === 'object' ? endedHoldOf(record.content as Uint8Array) : record;
   }
 
   offsetOf(key: Key): LookupOutcome<number | undefined | 'compacted'> {
@@ -61,11 +62,11 @@ export class LedgerLookups implements RuleLookups {
     return record === LOOKUP_NEEDED ? record : record !== undefined;
   }
 
-  legsAt(offset: number): LookupOutcome<readonly LegPosting[] | UnreadableLegs> {
-    if (offset > this.#sources.appliedOffset()) return this.#sources.pending().legsAt(offset);
-    const legs = this.#lookup?.legs.get(offset);
-    if (legs === undefined) this.#wanted?.offsets.add(offset);
-    return legs ?? LOOKUP_NEEDED;
+  postingsAt(offset: number): LookupOutcome<readonly Posting[] | UnreadableLegs> {
+    if (offset > this.#sources.appliedOffset()) return this.#sources.pending().postingsAt(offset);
+    const postings = this.#lookup?.postings.get(offset);
+    if (postings === undefined) (this.#wanted?.offsets ?? this.#lookup?.missed)?.add(offset);
+    return postings ?? LOOKUP_NEEDED;
   }
 
   #holderOf(key: Key): LookupOutcome<KeyHolder | undefined> {

@@ -3,17 +3,21 @@
 //
 // Order of checks: limits, key, `commitBefore`, `seen`, locks, account operations. The key comes early so that a retry
 // is recognized as a duplicate before it can fail on its time limit, or on its first attempt's locks and balances.
+
 import { AccountBook, AccountCounters, type EffectsSink } from '../accounts/account-book.ts';
 import { Draft } from '../accounts/draft.ts';
 import type { Hold } from '../accounts/holds.ts';
 import { acceptedTransaction, declinedTransaction, plainTransaction } from '../accounts/logged.ts';
+import type { Annotations } from '../accounts/outcome.ts';
 import { PendingAccounts } from '../accounts/pending-accounts.ts';
 import { maybePlainTransfer } from '../accounts/plain-transfer.ts';
-import { runOperations, type Undecided } from '../accounts/rules.ts';
+import { FUTURE_DATE_MS_MAX, runOperations, type Undecided } from '../accounts/rules.ts';
 import { copyAccounts } from '../accounts/snapshot-records.ts';
-import type { AccountRequest } from '../vocabulary/accounts.ts';
+import { LOGGED_TAGS_MAX, mergeTags } from '../accounts/tags.ts';
+import type { AccountRequest, EncodedTags } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
 import { type BatchRow, fitsRow } from '../vocabulary/batch.ts';
+import type { IdBounds } from '../vocabulary/key-rows.ts';
 import type { ClusterLimits, Key, LookupResult, NamedKeyRecord, Refusal, Submission } from '../vocabulary/types.ts';
 import type { AccountLookup, RequiredLookups } from './account-lookup.ts';
 import type { AdmissionDecision, NamedKeyLookup } from './admission.ts';
@@ -39,7 +43,12 @@ const UNDECIDED: Readonly<Record<Undecided, AdmissionDecision>> = {
     refused({ code: 'OVERLOADED', blockedBy: 'read', detail: 'a reversal needs the archive, which is slow or unavailable' }),
   ),
   'too-large': answered(refused({ code: 'TOO_LARGE', detail: 'the effects of the account operations exceed 1 MiB' })),
+  'future-close': answered(refused({ code: 'INVALID', detail: "`before` is after the cluster's time: only a past period can be closed" })),
 };
+const FUTURE_DATE = answered(refused({ code: 'INVALID', detail: "`effectiveAt` is more than a minute after the cluster's time" }));
+const TOO_MANY_TAGS = answered(
+  refused({ code: 'TOO_LARGE', detail: `the transaction would inherit more than ${LOGGED_TAGS_MAX} tags: split it` }),
+);
 const ACCOUNTS_FULL = answered(refused({ code: 'ACCOUNTS_FULL', detail: "the leader's memory for accounts and open holds is full" }));
 
 export interface LedgerOptions {
@@ -50,6 +59,8 @@ export interface LedgerOptions {
   readonly seed?: number;
   /** Whether accounts and holds may use this many additional bytes. Default: no limit. */
   readonly hasAccountsCapacity?: (bytes: number) => boolean;
+  /** From 3 on, effects include annotations. The caller refuses requests that need a higher one. Default: 3. */
+  readonly clusterFormat?: () => number;
 }
 
 export class Ledger {
@@ -57,11 +68,13 @@ export class Ledger {
   readonly #limits: ClusterLimits;
   readonly #seed: number | undefined;
   readonly #hasAccountsCapacity: (bytes: number) => boolean;
+  readonly #clusterFormat: () => number;
   #accounts: AccountBook;
   #pendingAccounts: PendingAccounts;
   readonly #effectsSink: EffectsSink = {
     counters: this.accountCounters,
     derive: (id, content, offset) => this.#namedKeys.add(id, { offset, content, isVoid: false }),
+    deriveOrdered: (record) => this.#namedKeys.addOrdered(record),
   };
   readonly #lookupSources: LookupSources = {
     pending: () => this.#pendingAccounts,
@@ -82,6 +95,7 @@ export class Ledger {
     this.#limits = options.limits;
     this.#seed = options.seed;
     this.#hasAccountsCapacity = options.hasAccountsCapacity ?? (() => true);
+    this.#clusterFormat = options.clusterFormat ?? (() => 3);
     this.#overlay = new Overlay(options.seed);
     this.#accounts = new AccountBook(options.seed);
     this.#pendingAccounts = new PendingAccounts(this.#accounts);
@@ -155,7 +169,7 @@ export class Ledger {
 
   /** At most `max` open holds that are due at `timestamp`, excluding those that a pending transaction ends. */
   dueHolds(timestamp: number, max: number): Hold[] {
-    return this.#accounts.holds.due(timestamp, max).filter(({ digest }) => typeof this.#pendingAccounts.hold(digest) === 'object');
+    return this.#accounts.holds.due(timestamp, max).filter(({ digest }) => 'id' in defined(this.#pendingAccounts.hold(digest), 'a hold'));
   }
 
   /** Whether no applied or pending transaction has this generated key. */
@@ -166,6 +180,11 @@ export class Ledger {
   /** Looks up a named key or derived record in the memtable: applied, but possibly not yet in the key index. */
   recentRecord(id: Uint8Array): NamedKeyRecord | undefined {
     return this.#namedKeys.get(id);
+  }
+
+  /** See `NamedKeys.orderedRows`. */
+  recentOrderedRows(bounds: IdBounds): ReturnType<NamedKeys['orderedRows']> {
+    return this.#namedKeys.orderedRows(bounds);
   }
 
   /** Offset of the last applied transaction, 0 before the first. */
@@ -210,6 +229,8 @@ export class Ledger {
   /** Adds the lookups that are still needed to `wanted`. As with `needsLookup`, they must start synchronously. */
   listRequiredLookups({ operations }: AccountRequest, lookup: AccountLookup, wanted: RequiredLookups): void {
     const lookups = new LedgerLookups(this.#lookupSources, lookup, wanted);
+    for (const offset of lookup.missed) lookups.postingsAt(offset);
+    lookup.missed.clear();
     for (const operation of operations) lookups.probe(operation);
   }
 
@@ -240,35 +261,51 @@ export class Ledger {
     if (conflict !== undefined) return conflict;
     if (submission.accounts === undefined) return { kind: 'admitted', offset: this.#addPending(submission) };
     const { accounts } = submission;
-    return (
-      this.#maybeAcceptPlain(submission, accounts) ??
-      this.#decide(submission, accounts, defined(timestamp, 'timestamp of the entry'), accountLookup)
-    );
+    const now = defined(timestamp, 'timestamp of the entry');
+    if ((accounts.annotations?.effectiveAt ?? now) > now + FUTURE_DATE_MS_MAX) return FUTURE_DATE;
+    return this.#maybeAcceptPlain(submission, accounts) ?? this.#decide(submission, accounts, now, accountLookup);
   }
 
   /** The fast path for plain transfers. Returns `undefined`, and changes nothing, if it does not apply. */
-  #maybeAcceptPlain(submission: Submission, { packed }: AccountRequest): AdmissionDecision | undefined {
+  #maybeAcceptPlain(submission: Submission, request: AccountRequest): AdmissionDecision | undefined {
+    const { packed, annotations } = request;
+    if (annotations?.effectiveAt !== undefined && annotations.effectiveAt < this.#pendingAccounts.closedBefore) return undefined;
     const offset = this.lastOffset + 1;
     const transfer = packed === undefined ? undefined : maybePlainTransfer(packed, this.#pendingAccounts, offset);
     if (transfer === undefined) return undefined;
-    const logged = plainTransaction(submission, transfer);
+    const logged = plainTransaction(submission, transfer, this.#annotationsOf(request, annotations?.tags ?? ''));
     if (!fitsRow(logged)) return UNDECIDED['too-large'];
     this.#pendingAccounts.addPlain(transfer, offset, logged.effects);
     return { kind: 'decided', offset: this.#addPending(logged, submission.pipelining), logged, decline: undefined };
   }
 
-  #decide(submission: Submission, { operations }: AccountRequest, timestamp: number, lookup: AccountLookup | undefined): AdmissionDecision {
+  #decide(submission: Submission, request: AccountRequest, timestamp: number, lookup: AccountLookup | undefined): AdmissionDecision {
     const draft = new Draft(this.#pendingAccounts, this.lastOffset + 1);
-    const decline = runOperations(operations, { draft, lookups: new LedgerLookups(this.#lookupSources, lookup), timestamp });
+    const lookups = new LedgerLookups(this.#lookupSources, lookup);
+    const { effectiveAt, tags: ownTags = '' } = request.annotations ?? {};
+    const decline = runOperations(request.operations, { draft, lookups, timestamp, effectiveAt });
     if (typeof decline === 'string') return UNDECIDED[decline];
-    const logged = decline === undefined ? acceptedTransaction(submission, draft) : declinedTransaction(submission, decline);
+    const tags = draft.inheritedTags.size === 0 ? ownTags : mergeTags([ownTags, ...draft.inheritedTags]);
+    if (tags === undefined) return TOO_MANY_TAGS;
+    const annotations = this.#annotationsOf(request, tags);
+    const logged =
+      decline === undefined
+        ? acceptedTransaction(submission, draft, annotations)
+        : declinedTransaction(submission, { decline, attempt: draft.attempts.at(-1) }, annotations);
     if (decline === undefined) {
       if (!fitsRow(logged)) return UNDECIDED['too-large'];
-      const memoryBytes = this.#pendingAccounts.memoryBytesOf(draft);
+      const memoryBytes = this.#pendingAccounts.memoryBytesOf(draft, tags);
       if (memoryBytes > 0 && !this.#hasAccountsCapacity(memoryBytes)) return ACCOUNTS_FULL;
-      this.#pendingAccounts.add(draft, logged.effects, memoryBytes);
+      this.#pendingAccounts.add(draft, { effects: logged.effects, tags, memoryBytes });
     }
     return { kind: 'decided', offset: this.#addPending(logged, submission.pipelining), logged, decline };
+  }
+
+  /** A node that has applied data of format 3 may not have adopted that format yet, but must not drop inherited tags. */
+  #annotationsOf({ annotations, caller }: AccountRequest, tags: EncodedTags): Annotations | undefined {
+    return this.#accounts.hasFormat3Data || this.#clusterFormat() >= 3
+      ? { caller, effectiveAt: annotations?.effectiveAt, tags }
+      : undefined;
   }
 
   /** Adds a pending transaction, and returns its offset. */

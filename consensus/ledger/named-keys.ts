@@ -1,12 +1,17 @@
 // The memtable of the key index: named keys that are applied and not yet durable in the index. The Raft log is its
 // write-ahead log. It consists of packed rows in log order and an open-addressing table, with no object per key. This
 // file also defines how long a negative result from the index stays valid.
+import { bytesOf } from '../accounts/bytes.ts';
+import type { OrderedRecord } from '../accounts/ordered-records.ts';
 import { assert } from '../vocabulary/assert.ts';
 import { type BatchRow, ID_BYTES } from '../vocabulary/batch.ts';
 import {
   compareIds,
   hashId,
+  type IdBounds,
+  isOrderedRow,
   KEY_CONTENT_AT,
+  KEY_FLAG_ORDERED,
   KEY_FLAG_VOID,
   KEY_FLAGS_AT,
   KEY_OFFSET_AT,
@@ -14,6 +19,7 @@ import {
   type KeyRows,
   keyOffsetAt,
   keyRecordAt,
+  orderedRowsIn,
 } from '../vocabulary/key-rows.ts';
 import type { NamedKeyRecord } from '../vocabulary/types.ts';
 import type { NamedKeyLookup } from './admission.ts';
@@ -86,16 +92,31 @@ export class NamedKeys {
     copyId(payload, row.contentAt, this.#rows, at + KEY_CONTENT_AT);
   }
 
+  /** Like `add`, for a record that only `orderedRows` finds. */
+  addOrdered({ id, offset, content, isMarked }: OrderedRecord): void {
+    if (offset <= this.#indexedThrough) return;
+    const at = this.#append(bytesOf(id), 0, offset, KEY_FLAG_ORDERED | (isMarked ? KEY_FLAG_VOID : 0));
+    copyId(content, 0, this.#rows, at + KEY_CONTENT_AT);
+  }
+
+  /** The ordered records within the bounds. Those up to the offset `indexedThrough` are in the index instead. */
+  orderedRows(bounds: IdBounds): { readonly rows: KeyRows; readonly indexedThrough: number } {
+    return { rows: orderedRowsIn(this.#rows.subarray(0, this.#count * KEY_ROW_BYTES), bounds), indexedThrough: this.#indexedThrough };
+  }
+
   /** Appends a row without its content digest, and returns its position. */
   #append(bytes: Uint8Array, idAt: number, offset: number, flags: number): number {
     const at = this.#count * KEY_ROW_BYTES;
     if (at === this.#rows.length) this.#rebuild({ from: 0, capacity: 2 * this.#count });
-    const hash = hashId(bytes, idAt, this.#seed);
-    const slot = this.#slotOf(bytes, idAt, hash);
-    // The runbook needs the offset. The message is built only on failure, because this runs for every key.
-    if (this.#slots[slot + 1] !== 0) assert(false, `a named key commits at most once, but offset ${offset} repeats one`);
-    this.#slots[slot] = hash;
-    this.#slots[slot + 1] = ++this.#count;
+    this.#count++;
+    if ((flags & KEY_FLAG_ORDERED) === 0) {
+      const hash = hashId(bytes, idAt, this.#seed);
+      const slot = this.#slotOf(bytes, idAt, hash);
+      // The runbook needs the offset. The message is built only on failure, because this runs for every key.
+      if (this.#slots[slot + 1] !== 0) assert(false, `a named key commits at most once, but offset ${offset} repeats one`);
+      this.#slots[slot] = hash;
+      this.#slots[slot + 1] = this.#count;
+    }
     copyId(bytes, idAt, this.#rows, at);
     this.#view.setUint32(at + KEY_OFFSET_AT, offset >>> 0, true);
     this.#view.setUint32(at + KEY_OFFSET_AT + 4, (offset / 2 ** 32) >>> 0, true);
@@ -127,6 +148,7 @@ export class NamedKeys {
     this.#rows.set(kept);
     this.#count -= from;
     for (let row = 0; row < this.#count; row++) {
+      if (isOrderedRow(this.#rows, row * KEY_ROW_BYTES)) continue;
       const hash = hashId(this.#rows, row * KEY_ROW_BYTES, this.#seed);
       const slot = this.#slotOf(this.#rows, row * KEY_ROW_BYTES, hash);
       this.#slots[slot] = hash;

@@ -364,10 +364,10 @@ function isUrgentWrite({ write, replies }: Ready): boolean {
   return write?.append?.source.kind === 'no-op' || replies.some(({ kind }) => kind !== 'append-accepted');
 }
 
-function ledgerOf({ genesis, partition, seed, budget, storageOptions }: PartitionContext, start: StartingPoint): Ledger {
+function ledgerOf({ genesis, partition, seed, budget, storageOptions, clusterFormat }: PartitionContext, start: StartingPoint): Ledger {
   const { accountsMemoryBytes = ACCOUNTS_MEMORY_BYTES } = storageOptions;
   const hasAccountsCapacity = (bytes: number): boolean => budget.accountsBytes + bytes <= accountsMemoryBytes;
-  const options = { limits: genesis.limits, namedKeysIndexedThrough: start.indexedThrough, seed, hasAccountsCapacity };
+  const options = { limits: genesis.limits, namedKeysIndexedThrough: start.indexedThrough, seed, hasAccountsCapacity, clusterFormat };
   const { snapshot } = start;
   const ledger = snapshot === undefined ? new Ledger(options) : Ledger.restored({ ...options, tables: defined(snapshot.tables, 'tables') });
   if (snapshot !== undefined) snapshot.tables = undefined;

@@ -1,7 +1,7 @@
 // The account reads that a partition offers to the client port. client.proto documents each request and response.
 
-import type { AccountStatus, ByteString } from '../vocabulary/accounts.ts';
-import type { EntryRef, Refusal } from '../vocabulary/types.ts';
+import type { AccountStatus, ByteString, EncodedTags } from '../vocabulary/accounts.ts';
+import type { EntryRef, Key, Refusal } from '../vocabulary/types.ts';
 
 export interface AccountState {
   readonly id: ByteString;
@@ -28,9 +28,10 @@ export interface LinePosition {
 export const LEG_AFTER_ALL = 2 ** 32 - 1;
 
 export interface BalancesQuery {
-  readonly kind: 'balances';
+  readonly kind: 'balances' | 'datedBalances';
   readonly ids: readonly ByteString[];
-  readonly asOf: LogBound;
+  readonly asOf: LogBound | undefined;
+  readonly effectiveBefore?: number;
 }
 
 export interface StatementQuery {
@@ -44,12 +45,56 @@ export interface StatementQuery {
   readonly newestFirst: boolean;
 }
 
-export type AccountQuery = { readonly kind: 'get'; readonly ids: readonly ByteString[] } | BalancesQuery | StatementQuery;
+export interface DatedStatementQuery extends Pick<StatementQuery, 'account' | 'limit' | 'newestFirst'> {
+  readonly kind: 'datedStatement';
+  readonly since: number | undefined;
+  readonly until: number | undefined;
+  readonly untilOffset: number | undefined;
+  readonly after: (LinePosition & { readonly effectiveAt: number }) | undefined;
+}
 
-/** The fields of a statement line that come from the encoded transaction. */
-export interface TransactionLabel {
+export interface SearchQuery extends Pick<StatementQuery, 'since' | 'until' | 'limit' | 'newestFirst'> {
+  readonly kind: 'transactions';
+  readonly tags: EncodedTags;
+  readonly afterOffset: number | undefined;
+  readonly declined: boolean;
+}
+
+export type HistoryQuery =
+  | BalancesQuery
+  | StatementQuery
+  | DatedStatementQuery
+  | SearchQuery
+  | { readonly kind: 'transaction'; readonly key: Key };
+export type AccountQuery = { readonly kind: 'get'; readonly ids: readonly ByteString[] } | HistoryQuery;
+
+export interface TransactionRef {
   readonly key: { readonly kind: 'generated' | 'named'; readonly bytes: Uint8Array };
+  readonly offset: number;
+}
+
+/** The fields of a statement line that come from the encoded transaction and its outcome. */
+export interface TransactionLabel extends Pick<TransactionRef, 'key'> {
   readonly type: string;
+  readonly effectiveAt: number | undefined;
+  readonly tags: EncodedTags;
+  readonly reverses: readonly TransactionRef[];
+}
+
+export interface FoundTransaction {
+  readonly offset: number;
+  readonly entry: EntryRef;
+  readonly timestamp: number;
+  readonly transaction: Uint8Array;
+  readonly outcome: Uint8Array;
+  readonly assets: readonly { readonly id: ByteString; readonly asset: ByteString }[];
+  readonly reversedBy: TransactionRef | undefined;
+}
+
+/** `since` is inclusive, and `until` exclusive. */
+export interface OffsetRange {
+  readonly since: number;
+  readonly until: number;
 }
 
 export interface StatementLine extends LinePosition, TransactionLabel {
@@ -68,12 +113,16 @@ export interface PastBalance {
 
 export type AccountAnswer =
   | { readonly kind: 'accounts'; readonly offset: number; readonly accounts: readonly (AccountState | undefined)[] }
-  | { readonly kind: 'balances'; readonly offset: number; readonly balances: readonly (PastBalance | undefined)[] }
+  | { readonly kind: 'balances'; readonly offset: number; readonly balances: readonly (PastBalance | undefined)[]; readonly final: boolean }
+  | { readonly kind: 'transactions'; readonly transactions: readonly FoundTransaction[]; readonly rest: OffsetRange | undefined }
   | { readonly kind: 'statement'; readonly untilOffset: number; readonly lines: readonly StatementLine[]; readonly more: boolean };
+
+export type AnswerOf<Kind> = Extract<AccountAnswer, { readonly kind: Kind }>;
 
 /** Decodes the parts of a logged transaction that the client protocol defines. Results must not retain the input. */
 export interface LoggedDecoder {
-  labelOf(transaction: Uint8Array): TransactionLabel;
+  labelOf(transaction: Uint8Array, outcome: Uint8Array): TransactionLabel;
+  accountsOf(outcome: Uint8Array): ByteString[];
   /** The balance of one of the accounts of an `AccountOutcome`. */
   balanceOf(outcome: Uint8Array, account: ByteString): bigint;
 }
@@ -86,12 +135,24 @@ export interface TreeQuery {
   readonly limit: number;
 }
 
-export type AccountScanQuery =
-  | { readonly kind: 'get'; readonly ids: readonly ByteString[] }
+export type ReportQuery =
   | { readonly kind: 'list'; readonly prefix: ByteString; readonly after: ByteString; readonly limit?: number | undefined }
-  | { readonly kind: 'holds'; readonly account: ByteString; readonly afterOffset: number }
   | { readonly kind: 'totals'; readonly prefix: ByteString }
   | TreeQuery;
+
+export type CurrentScanQuery =
+  | { readonly kind: 'get'; readonly ids: readonly ByteString[] }
+  | { readonly kind: 'holds'; readonly account: ByteString; readonly afterOffset: number }
+  | ReportQuery;
+
+export interface PastQuery {
+  readonly kind: 'past';
+  readonly asOf: LogBound | undefined;
+  readonly effectiveBefore: number | undefined;
+  readonly report: ReportQuery;
+}
+
+export type AccountScanQuery = CurrentScanQuery | PastQuery;
 
 export interface ListedHold {
   readonly id: ByteString;
@@ -125,6 +186,7 @@ export interface ScanPart {
   readonly totals: readonly AssetTotal[];
   readonly children: readonly TreeChild[];
   readonly isLast: boolean;
+  readonly final: boolean;
 }
 
 /** A read at one offset that spans several event-loop iterations. It holds memory until it ends or is closed. */

@@ -1,5 +1,5 @@
 // The index of named idempotency keys, which permanently records the offset at which each key committed.
-import type { KeyRows } from '../vocabulary/key-rows.ts';
+import type { IdBounds, KeyRows } from '../vocabulary/key-rows.ts';
 import type { NamedKeyRecord } from '../vocabulary/types.ts';
 import type { Binding } from './binding.ts';
 
@@ -51,8 +51,21 @@ export interface KeyStore {
   close(): Promise<void>;
 }
 
-/** The keys, and the history from which they were derived. */
+/** A read of ordered records. It may stop after about `blocks` blocks of each run, which must be at least 1. */
+export interface RangeRead extends IdBounds {
+  readonly isDescending: boolean;
+  readonly blocks: number;
+}
+
+/** All ordered records within the bounds, in any order. The bounds are a non-empty start of the requested range. */
+export interface RangeRows extends IdBounds {
+  readonly parts: readonly KeyRows[];
+}
+
+/** The keys and the ordered records, and the history from which they were derived. */
 export interface KeyIndex extends KeyStore {
+  /** If `isDescending`, the range starts at its upper bound. */
+  range(partition: number, read: RangeRead): Promise<RangeRows>;
   /** The last binding that was stored, if any. */
   binding(partition: number): Promise<Binding | undefined>;
   /** Replaces or deletes the binding, after a `put` or `load`. On a full disk, the previous binding may stay. */

@@ -3,7 +3,16 @@
 // the content, so they are the same on all nodes. The ledger encodes the records of `tables` itself.
 
 import { assert } from '../vocabulary/assert.ts';
-import { isAscending, KEY_FLAG_VOID, KEY_FLAGS_AT, KEY_ROW_BYTES, type KeyRows, keyOffsetAt, lastIdOf } from '../vocabulary/key-rows.ts';
+import {
+  isAscending,
+  KEY_FLAG_ORDERED,
+  KEY_FLAG_VOID,
+  KEY_FLAGS_AT,
+  KEY_ROW_BYTES,
+  type KeyRows,
+  keyOffsetAt,
+  lastRowOf,
+} from '../vocabulary/key-rows.ts';
 import {
   SNAPSHOT_RECORD_BYTES,
   STATE_KEY_BYTES_MAX,
@@ -76,7 +85,7 @@ export async function* namedKeyRecords(
   let previous: Uint8Array | undefined;
   for await (const rows of chunks) {
     if (!isAscending(rows, previous)) throw new SnapshotRecordError('the keys do not ascend');
-    previous = lastIdOf(rows) ?? previous;
+    previous = lastRowOf(rows) ?? previous;
     for (let from = 0; from < rows.length; ) {
       // Consecutive rows that belong to the snapshot are copied at once.
       const end = Math.min(rows.length, from + record.length - length);
@@ -109,7 +118,7 @@ export async function* namedKeys(records: AsyncIterable<Uint8Array>): AsyncGener
   let previous: Uint8Array | undefined;
   for await (const record of records) {
     checkNamedKeysRecord(record, previous);
-    previous = lastIdOf(record) ?? previous;
+    previous = lastRowOf(record) ?? previous;
     yield record;
   }
 }
@@ -151,7 +160,7 @@ export function checkNamedKeysRecord(record: Uint8Array, after?: Uint8Array): nu
     const offset = keyOffsetAt(record, at);
     const flags = record[at + KEY_FLAGS_AT] as number;
     if (offset < 1 || !Number.isSafeInteger(offset)) throw new SnapshotRecordError('the offset of a named key is invalid');
-    if ((flags & ~KEY_FLAG_VOID) !== 0) throw new SnapshotRecordError(`a named key has unknown flags ${flags}`);
+    if ((flags & ~(KEY_FLAG_VOID | KEY_FLAG_ORDERED)) !== 0) throw new SnapshotRecordError(`a named key has unknown flags ${flags}`);
     highest = Math.max(highest, offset);
   }
   return highest;

@@ -20,4 +20,5 @@ export const DECLINE_REASONS = [
   'EXCEEDS_HOLD',
   'UNKNOWN_TRANSFER',
   'ALREADY_REVERSED',
+  'PERIOD_CLOSED',
 ] as const;

@@ -17,6 +17,7 @@ export type SubmittedOperation<Hold, Key> =
       readonly to: string;
       readonly amount: bigint;
       readonly upTo?: boolean | undefined;
+      readonly force?: boolean | undefined;
     }
   | {
       readonly kind: 'open';
@@ -55,4 +56,9 @@ export type SubmittedOperation<Hold, Key> =
   | {
       readonly kind: 'reverse';
       readonly of: Key;
+      readonly force?: boolean | undefined;
+    }
+  | {
+      readonly kind: 'closePeriod';
+      readonly before: number;
     };

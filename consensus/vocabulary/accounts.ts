@@ -9,6 +9,9 @@ export { ACCOUNT_STATUSES, DECLINE_REASONS, HOLD_STATES };
 /** Bytes as a string with one character for each byte. Such strings compare like their bytes, and can key a `Map`. */
 export type ByteString = string;
 
+/** See accounts/tags.ts. Empty if there are none. */
+export type EncodedTags = ByteString;
+
 /** The largest amount and the largest counter. */
 export const AMOUNT_MAX = 2n ** 128n - 1n;
 
@@ -28,10 +31,11 @@ export interface HoldId {
   readonly digest: Uint8Array;
 }
 
-/** The idempotency key of another transaction, in the form of `Submission.key`. */
-type OtherKey =
+/** The idempotency key of another transaction, in the form of `Submission.key`, and as the client sent it. */
+export type OtherKey = { readonly bytes: Uint8Array } & (
   | { readonly kind: 'generated'; readonly id: Uint8Array; readonly creationOffset: number }
-  | { readonly kind: 'named'; readonly id: Uint8Array };
+  | { readonly kind: 'named'; readonly id: Uint8Array }
+);
 
 /** In an update, `undefined` leaves the value unchanged. */
 export type AccountOperation =
@@ -57,8 +61,24 @@ export interface PackedLegs {
 export interface AccountRequest {
   /** The same operations, if all are simple legs. Prefer this field, because `operations` is then decoded lazily. */
   readonly packed?: PackedLegs;
-  /** At least one. */
+  /** At least one, unless there are annotations. */
   readonly operations: readonly AccountOperation[];
+  /** The value date and the tags, if the request has either. */
+  readonly annotations?: { readonly effectiveAt: number | undefined; readonly tags: EncodedTags } | undefined;
+  /** The names of the caller and of its proxy. Either may be empty. */
+  caller?: { readonly name: ByteString; readonly via: ByteString } | undefined;
   /** The key as the client sent it, for the void that records a decline. */
   readonly keyBytes: Uint8Array;
+}
+
+/** The lowest cluster format in which a transaction with this request, or without one, can be logged. */
+export function requiredFormat(request: AccountRequest | undefined): 1 | 2 | 3 {
+  if (request === undefined) return 1;
+  if (request.annotations !== undefined) return 3;
+  const isNew = (operation: AccountOperation): boolean => operation.kind === 'closePeriod' || isForced(operation);
+  return request.packed === undefined && request.operations.some(isNew) ? 3 : 2;
+}
+
+export function isForced(operation: AccountOperation): boolean {
+  return 'force' in operation && operation.force === true;
 }

@@ -1,8 +1,8 @@
 // The payload of a `batch` entry: a fixed-width index, which lets followers apply it without parsing transactions, then
 // the encoded transactions as the clients sent them. Little-endian; see "Batch" in log/FORMAT.md.
 //   u32 size of all rows | one row per transaction | concatenated encoded transactions
-//   row: u32 size of the transaction | u8 flags | u8 zero | u16 slots | 16 B key id | 16 B content | 17-byte slots
-//   slots: locks, each u8 mode (1 write, 2 append) | 16 B lock id; then any account effects: u8 3 | effects | zeros
+//   row: u32 size of the transaction | u8 flags | u8 high, u16 low slots | 16 B key id | 16 B content | slots
+//   17-byte slots: locks, each u8 mode (1 write, 2 append) | 16 B lock id; then any account effects: u8 3 | effects | zeros
 import { assert } from './assert.ts';
 import type { Submission } from './types.ts';
 
@@ -17,6 +17,7 @@ const FLAG_DELTAS = 4;
 const MODE_WRITE = 1;
 const MODE_APPEND = 2;
 const MODE_EFFECTS = 3;
+/** The limit of cluster format 2. Only what format 3 adds to the effects may exceed it. */
 const SLOTS_MAX = 0xffff;
 /** Follows the rows of a batch with effects. It makes versions up to 0.1.0 fail instead of reading effects as locks. */
 const EFFECTS_MARK = 2;
@@ -48,7 +49,7 @@ export class BatchRow {
     this.payload = payload;
     this.#at = at;
     this.#flags = view.getUint8(at + 4);
-    this.#slots = view.getUint16(at + 6, true);
+    this.#slots = slotsAt(payload, at);
   }
 
   get keyKind(): 'generated' | 'named' {
@@ -114,6 +115,11 @@ export class BatchRow {
   }
 }
 
+/** The number of slots of the row at `at`. */
+function slotsAt(payload: Uint8Array, at: number): number {
+  return ((payload[at + 5] as number) << 16) | (payload[at + 6] as number) | ((payload[at + 7] as number) << 8);
+}
+
 function idAt(payload: Uint8Array, at: number): Uint8Array {
   return payload.subarray(at, at + ID_BYTES);
 }
@@ -152,15 +158,15 @@ function hasEffects(payload: Uint8Array, count: number): boolean {
   // Rows without slots have no effects.
   if (uint32At(payload, 0) === count * ROW_BYTES) return false;
   for (let row = 0, at = HEADER_BYTES; row < count; row++) {
-    const end = at + ROW_BYTES + (uint32At(payload, at + 4) >>> 16) * LOCK_BYTES;
+    const end = at + ROW_BYTES + slotsAt(payload, at) * LOCK_BYTES;
     for (at += ROW_BYTES; at < end; at += LOCK_BYTES) if (payload[at] === MODE_EFFECTS) return true;
   }
   return false;
 }
 
-/** Whether one row can hold the locks and the effects of the submission. */
+/** Whether the locks and the effects of the submission are within the limit of one row. */
 export function fitsRow(submission: Submission): boolean {
-  return slotsOf(submission) <= SLOTS_MAX;
+  return slotsOf(submission, submission.annotationBytes) <= SLOTS_MAX;
 }
 
 /** The number of bytes that a submission adds to a batch. */
@@ -169,8 +175,8 @@ export function batchBytesOf(submission: Submission): number {
 }
 
 /** Read locks are checked at admission and are not stored. */
-function slotsOf({ locks, effects }: Submission): number {
-  let count = effects === undefined ? 0 : slotsOfEffects(effects.length);
+function slotsOf({ locks, effects }: Submission, ignoredBytes = 0): number {
+  let count = effects === undefined ? 0 : slotsOfEffects(effects.length - ignoredBytes);
   for (const lock of locks) if (lock.mode !== 'read') count++;
   return count;
 }
@@ -207,7 +213,9 @@ function encodeRow(submission: Submission, target: { payload: Uint8Array; view: 
     (submission.key.kind === 'named' ? FLAG_NAMED : 0) | (submission.isVoid ? FLAG_VOID : 0) | (submission.hasDeltas ? FLAG_DELTAS : 0);
   view.setUint32(at, submission.bytes.length, true);
   view.setUint8(at + 4, flags);
-  view.setUint16(at + 6, slotsOf(submission), true);
+  const slots = slotsOf(submission);
+  view.setUint8(at + 5, slots >>> 16);
+  view.setUint16(at + 6, slots & 0xffff, true);
   payload.set(submission.key.id, at + 8);
   payload.set(submission.content, at + 8 + ID_BYTES);
   at += ROW_BYTES;
@@ -234,8 +242,8 @@ export function isBatch(payload: Uint8Array, count: number): boolean {
   let bodyBytes = 0;
   for (let row = 0; row < count; row++) {
     if (at + ROW_BYTES > rowsEnd) return false;
-    if (view.getUint8(at + 4) > (FLAG_NAMED | FLAG_VOID | FLAG_DELTAS) || view.getUint8(at + 5) !== 0) return false;
-    const end = at + ROW_BYTES + view.getUint16(at + 6, true) * LOCK_BYTES;
+    if (view.getUint8(at + 4) > (FLAG_NAMED | FLAG_VOID | FLAG_DELTAS)) return false;
+    const end = at + ROW_BYTES + slotsAt(payload, at) * LOCK_BYTES;
     if (end > rowsEnd || !areValidSlots(payload, at + ROW_BYTES, end)) return false;
     bodyBytes += view.getUint32(at, true);
     at = end;
@@ -297,7 +305,7 @@ export function batchPrefix(payload: Uint8Array, count: number): Uint8Array {
   let bodyAt = bodiesFrom;
   for (let row = 0; row < count; row++) {
     bodyAt += view.getUint32(at, true);
-    at += ROW_BYTES + view.getUint16(at + 6, true) * LOCK_BYTES;
+    at += ROW_BYTES + slotsAt(payload, at) * LOCK_BYTES;
   }
   assert(at <= bodiesFrom, 'a batch prefix is no longer than the batch');
   const rowsEnd = at + (firstRows(payload, count).some((row) => row.effectsAt !== 0) ? 1 : 0);
@@ -318,7 +326,7 @@ export function* transactionsWithDeltas(payload: Uint8Array, count: number): Gen
     const bytes = view.getUint32(at, true);
     if ((view.getUint8(at + 4) & FLAG_DELTAS) !== 0) yield payload.subarray(bodyAt, bodyAt + bytes);
     bodyAt += bytes;
-    at += ROW_BYTES + view.getUint16(at + 6, true) * LOCK_BYTES;
+    at += ROW_BYTES + slotsAt(payload, at) * LOCK_BYTES;
   }
   assert(bodyAt === payload.length, 'the transactions of a batch end at the end of the payload');
 }

@@ -9,6 +9,11 @@ export const KEY_CONTENT_AT = KEY_OFFSET_AT + 8;
 export const KEY_FLAGS_AT = KEY_CONTENT_AT + ID_BYTES;
 export const KEY_ROW_BYTES = KEY_FLAGS_AT + 1;
 export const KEY_FLAG_VOID = 1;
+/**
+ * The row is an ordered record, which is read by ranges of ids. Clients influence such an id, so it may equal that of a
+ * named key. A lookup by id ignores the row.
+ */
+export const KEY_FLAG_ORDERED = 2;
 
 /** Concatenated complete rows. */
 export type KeyRows = Uint8Array;
@@ -41,17 +46,44 @@ export function compareIds(left: Uint8Array, leftAt: number, right: Uint8Array, 
   return 0;
 }
 
-/** Whether the ids are in strictly ascending order, and greater than `after` if it is given. */
+export function isOrderedRow(rows: KeyRows, at: number): boolean {
+  return ((rows[at + KEY_FLAGS_AT] as number) & KEY_FLAG_ORDERED) !== 0;
+}
+
+/** Compares two rows by id. An ordered record precedes a key with the same id. */
+export function compareRows(left: KeyRows, leftAt: number, right: KeyRows, rightAt: number): number {
+  return compareIds(left, leftAt, right, rightAt) || Number(isOrderedRow(right, rightAt)) - Number(isOrderedRow(left, leftAt));
+}
+
+/** Whether the rows are in strictly ascending order, and follow the row `after` if it is given. */
 export function isAscending(rows: KeyRows, after: Uint8Array | undefined): boolean {
-  if (after !== undefined && rows.length > 0 && compareIds(after, 0, rows, 0) >= 0) return false;
-  for (let at = KEY_ROW_BYTES; at < rows.length; at += KEY_ROW_BYTES) if (compareIds(rows, at - KEY_ROW_BYTES, rows, at) >= 0) return false;
+  if (after !== undefined && rows.length > 0 && compareRows(after, 0, rows, 0) >= 0) return false;
+  for (let at = KEY_ROW_BYTES; at < rows.length; at += KEY_ROW_BYTES)
+    if (compareRows(rows, at - KEY_ROW_BYTES, rows, at) >= 0) return false;
   return true;
 }
 
-/** A copy of the last id, or `undefined` if there are no rows. */
-export function lastIdOf(rows: KeyRows): Uint8Array | undefined {
-  const at = rows.length - KEY_ROW_BYTES;
-  return at < 0 ? undefined : new Uint8Array(rows.subarray(at, at + ID_BYTES));
+/** A copy of the last row, or `undefined` if there is none. */
+export function lastRowOf(rows: KeyRows): KeyRows | undefined {
+  return rows.length === 0 ? undefined : new Uint8Array(rows.subarray(-KEY_ROW_BYTES));
+}
+
+/** Ids of 16 bytes. `from` is inclusive, and `to` exclusive. */
+export interface IdBounds {
+  readonly from: Uint8Array;
+  readonly to: Uint8Array;
+}
+
+/** A copy of the ordered records within the bounds whose offset is at most `lastOffset`. */
+export function orderedRowsIn(rows: KeyRows, { from, to }: IdBounds, lastOffset = Number.POSITIVE_INFINITY): KeyRows {
+  const found: number[] = [];
+  for (let at = 0; at < rows.length; at += KEY_ROW_BYTES) {
+    const isWithin = isOrderedRow(rows, at) && compareIds(rows, at, from, 0) >= 0 && compareIds(rows, at, to, 0) < 0;
+    if (isWithin && keyOffsetAt(rows, at) <= lastOffset) found.push(at);
+  }
+  const copy = new Uint8Array(found.length * KEY_ROW_BYTES);
+  for (const [row, at] of found.entries()) copy.set(rows.subarray(at, at + KEY_ROW_BYTES), row * KEY_ROW_BYTES);
+  return copy;
 }
 
 /**

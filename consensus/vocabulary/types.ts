@@ -176,6 +176,8 @@ export interface Submission {
   readonly accounts?: AccountRequest;
   /** Set by the leader once it has evaluated `accounts`. See "Account effects" in log/FORMAT.md. */
   readonly effects?: Uint8Array;
+  /** The part of `effects` that only cluster format 3 records. It does not count toward their limit. */
+  readonly annotationBytes?: number;
   /** The encoded transaction with its protobuf tag and length, passed unchanged to the log, followers and readers. */
   readonly bytes: Uint8Array;
 }
@@ -241,6 +243,8 @@ export interface Refusal {
    * follows such a transaction in its request.
    */
   readonly blockedBy?: 'read' | 'order';
+  /** NOT_FINALIZED: the cluster format that the transaction needs. Not sent to the client. */
+  readonly requiredFormat?: number;
 }
 
 /** The entry that holds a transaction. Its chain digest (32 bytes) identifies the history. */

@@ -3,7 +3,7 @@
 // directory lock and the format version.
 import type { Binding } from '../../consensus/ports/binding.ts';
 import type { ClusterFormat } from '../../consensus/ports/cluster-format.ts';
-import type { KeyBatching, KeyIndex, NamedKeysView } from '../../consensus/ports/key-index.ts';
+import type { KeyBatching, KeyIndex, NamedKeysView, RangeRead, RangeRows } from '../../consensus/ports/key-index.ts';
 import type { KeyRows } from '../../consensus/vocabulary/key-rows.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
 import { KEY_RUNS_DIRECTORY } from '../level/directories.ts';
@@ -87,6 +87,11 @@ export class NodeKeyIndex implements KeyIndex, VersionedKeyIndex {
     const inLevel = await this.#level.getMany(partition, ids);
     const inRuns = await this.#runs.getMany(partition, ids);
     return inRuns.map((record, at) => record ?? inLevel[at]);
+  }
+
+  /** LevelDB predates ordered records. */
+  range(partition: number, read: RangeRead): Promise<RangeRows> {
+    return this.#runs.range(partition, read);
   }
 
   put(partition: number, rows: KeyRows, appliedOffset: number): Promise<void> {

@@ -2,7 +2,7 @@
 // the runs does not matter. Each change writes its run first, then replaces the manifest, and only then becomes visible
 // to lookups.
 import { NoSpaceError } from '../../consensus/ports/errors.ts';
-import type { NamedKeysView } from '../../consensus/ports/key-index.ts';
+import type { NamedKeysView, RangeRead, RangeRows } from '../../consensus/ports/key-index.ts';
 import { assert } from '../../consensus/vocabulary/assert.ts';
 import type { KeyRows } from '../../consensus/vocabulary/key-rows.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
@@ -138,6 +138,14 @@ export class PartitionRuns {
     };
     await withRuns(runs, () => Promise.all(Array.from({ length: Math.min(READS_MAX, ids.length) }, read)));
     return records;
+  }
+
+  /** The filters cannot rule out a range, so it reads at least one block of most runs. */
+  async range(read: RangeRead): Promise<RangeRows> {
+    await this.#summariesLoaded;
+    const runs = this.#runs;
+    const { from, to } = runs.reduce((narrowed, run) => run.narrow(narrowed), read);
+    return { from, to, parts: await withRuns(runs, () => Promise.all(runs.map((run) => run.orderedRows({ from, to })))) };
   }
 
   async put(rows: KeyRows, appliedOffset: number): Promise<void> {

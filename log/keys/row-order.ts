@@ -2,7 +2,7 @@
 // no step blocks for long. A chunk is valid only until the next one is requested.
 import { assert } from '../../consensus/vocabulary/assert.ts';
 import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
-import { compareIds, KEY_ROW_BYTES, type KeyRows, keyCountOf } from '../../consensus/vocabulary/key-rows.ts';
+import { compareRows, KEY_ROW_BYTES, type KeyRows, keyCountOf } from '../../consensus/vocabulary/key-rows.ts';
 import { viewOf } from '../format/bytes.ts';
 
 const CHUNK_ROWS = 4096;
@@ -16,7 +16,7 @@ interface Bucket {
   readonly depth: number;
 }
 
-/** Most-significant-digit radix sort, which takes linear time whatever ids clients choose. The ids must differ. */
+/** Most-significant-digit radix sort, which takes linear time whatever ids clients choose. The rows must differ. */
 export function* sortRows(rows: KeyRows): Generator<KeyRows, void, undefined> {
   const count = keyCountOf(rows);
   const sorter = new RadixSorter(rows, count);
@@ -95,7 +95,7 @@ class RadixSorter {
     for (let next = from + 1; next < to; next++) {
       const row = order[next] as number;
       let at = next;
-      for (; at > from && compareIds(this.#rows, order[at - 1] as number, this.#rows, row) > 0; at--) order[at] = order[at - 1] as number;
+      for (; at > from && compareRows(this.#rows, order[at - 1] as number, this.#rows, row) > 0; at--) order[at] = order[at - 1] as number;
       order[at] = row;
     }
   }
@@ -155,7 +155,7 @@ function mergeStep(cursors: readonly Cursor[], target: DataView): number {
     let least = cursors[0] as Cursor;
     for (let next = 1; next < cursors.length; next++) {
       const cursor = cursors[next] as Cursor;
-      if ((cursor.prefix - least.prefix || compareIds(cursor.rows, cursor.at, least.rows, least.at)) < 0) least = cursor;
+      if ((cursor.prefix - least.prefix || compareRows(cursor.rows, cursor.at, least.rows, least.at)) < 0) least = cursor;
     }
     copyRow(least.view, least.at, target, length);
     length += KEY_ROW_BYTES;

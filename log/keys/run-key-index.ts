@@ -1,7 +1,7 @@
 // The key index as immutable sorted runs (docs/internals/key-index.md). Opening reads only the manifests. Filters load
 // in the background, and blocks are verified when they are read and by the scrubber.
 import type { Binding } from '../../consensus/ports/binding.ts';
-import type { KeyBatching, KeyIndex } from '../../consensus/ports/key-index.ts';
+import type { KeyBatching, KeyIndex, RangeRead, RangeRows } from '../../consensus/ports/key-index.ts';
 import { checkInteger } from '../../consensus/vocabulary/assert.ts';
 import type { KeyRows } from '../../consensus/vocabulary/key-rows.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
@@ -70,6 +70,10 @@ export class RunKeyIndex implements KeyIndex {
 
   getMany(partition: number, ids: readonly Uint8Array[]): Promise<(NamedKeyRecord | undefined)[]> {
     return this.directory.call(() => this.partition(partition).getMany(ids));
+  }
+
+  range(partition: number, read: RangeRead): Promise<RangeRows> {
+    return this.directory.call(() => this.partition(partition).range(read));
   }
 
   async put(partition: number, rows: KeyRows, appliedOffset: number): Promise<void> {

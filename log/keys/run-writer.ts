@@ -3,7 +3,7 @@
 import type { DiskFile } from '../../consensus/ports/disk.ts';
 import { assert } from '../../consensus/vocabulary/assert.ts';
 import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
-import { isAscending, KEY_ROW_BYTES, type KeyRows, keyCountOf, lastIdOf } from '../../consensus/vocabulary/key-rows.ts';
+import { isAscending, KEY_ROW_BYTES, type KeyRows, keyCountOf, lastRowOf } from '../../consensus/vocabulary/key-rows.ts';
 import { checksum } from '../format/bytes.ts';
 import { Run } from './run.ts';
 import { BLOCK_BYTES, BLOCK_ROW_BYTES, pathOf, RunFile, type RunLocation, STEP_BLOCKS, STEP_BYTES, sealBlock } from './run-file.ts';
@@ -69,7 +69,7 @@ class RunWriter {
     for await (const rows of chunks) {
       keys += keyCountOf(rows);
       assert(isAscending(rows, previous), 'the ids of a run ascend');
-      previous = lastIdOf(rows) ?? previous;
+      previous = lastRowOf(rows) ?? previous;
       for (let from = 0; from < rows.length; ) {
         const inBlock = rowBytes % BLOCK_ROW_BYTES;
         const part = rows.subarray(from, from + BLOCK_ROW_BYTES - inBlock);

@@ -1,7 +1,17 @@
 // One immutable sorted run: lookups through its filter and fences, and the lifetime of its file, which is deleted when
 // the manifest no longer lists it and the last reader has finished.
+
+import type { RangeRead } from '../../consensus/ports/key-index.ts';
 import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
-import { compareIds, KEY_ROW_BYTES, keyRecordAt } from '../../consensus/vocabulary/key-rows.ts';
+import {
+  compareIds,
+  type IdBounds,
+  isOrderedRow,
+  KEY_ROW_BYTES,
+  type KeyRows,
+  keyRecordAt,
+  orderedRowsIn,
+} from '../../consensus/vocabulary/key-rows.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
 import { hasCode } from '../format/errors.ts';
 import { runName } from './run-directory.ts';
@@ -58,11 +68,36 @@ export class Run {
 
   /** Reads at most one block. The summary must be loaded. */
   async get(id: Uint8Array): Promise<NamedKeyRecord | undefined> {
-    const block = floorIndex((this.#summary as RunSummary).fences, ID_BYTES, id);
+    const block = floorIndex(this.#fences, ID_BYTES, id);
     if (block < 0) return undefined;
     const rows = await this.file.readBlocks(block, 1);
     const at = floorIndex(rows, KEY_ROW_BYTES, id) * KEY_ROW_BYTES;
-    return compareIds(rows, at, id, 0) === 0 ? keyRecordAt(rows, at) : undefined;
+    return compareIds(rows, at, id, 0) === 0 && !isOrderedRow(rows, at) ? keyRecordAt(rows, at) : undefined;
+  }
+
+  /** Shortens a read to its number of blocks of this run. The summary must be loaded. */
+  narrow(read: RangeRead): RangeRead {
+    const [first, end] = [this.#blocksBelow(read.from), this.#blocksBelow(read.to)];
+    if (end - first <= read.blocks) return read;
+    const block = read.isDescending ? end - read.blocks : first + read.blocks;
+    const fence = this.#fences.slice(block * ID_BYTES, (block + 1) * ID_BYTES);
+    return read.isDescending ? { ...read, from: fence } : { ...read, to: fence };
+  }
+
+  /** The summary must be loaded. */
+  async orderedRows(bounds: IdBounds): Promise<KeyRows> {
+    const [first, end] = [Math.max(0, this.#blocksBelow(bounds.from) - 1), this.#blocksBelow(bounds.to)];
+    return end > first ? orderedRowsIn(await this.file.readBlocks(first, end - first), bounds) : new Uint8Array(0);
+  }
+
+  get #fences(): Uint8Array {
+    return (this.#summary as RunSummary).fences;
+  }
+
+  /** The number of blocks whose first id is below `id`. */
+  #blocksBelow(id: Uint8Array): number {
+    const block = floorIndex(this.#fences, ID_BYTES, id);
+    return block >= 0 && compareIds(this.#fences, block * ID_BYTES, id, 0) === 0 ? block : block + 1;
   }
 
   /** Takes a reference, which keeps the file open and on disk until the matching `release`. */

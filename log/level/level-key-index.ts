@@ -7,7 +7,7 @@ import { type ClusterFormat, highestFormat, NEWEST_CLUSTER_FORMAT } from '../../
 import type { KeyStore, NamedKeysView } from '../../consensus/ports/key-index.ts';
 import { assert, checkInteger } from '../../consensus/vocabulary/assert.ts';
 import { ID_BYTES, uint32At } from '../../consensus/vocabulary/batch.ts';
-import { isAscending, KEY_ROW_BYTES, type KeyRows, keyCountOf, keyOffsetAt, lastIdOf } from '../../consensus/vocabulary/key-rows.ts';
+import { isAscending, KEY_ROW_BYTES, type KeyRows, keyCountOf, keyOffsetAt, lastRowOf } from '../../consensus/vocabulary/key-rows.ts';
 import { KEY_INDEX_WRITE_MS, STORE_LOAD_PAIRS, STORE_READ_PAIRS } from '../../consensus/vocabulary/limits.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
 import { getUint64, setUint64, viewOf } from '../format/bytes.ts';
@@ -179,7 +179,7 @@ class LevelKeyIndex implements LevelKeys {
       let previous: Uint8Array | undefined;
       for await (const rows of chunks) {
         assert(isAscending(rows, previous), 'the ids of a load ascend');
-        previous = lastIdOf(rows) ?? previous;
+        previous = lastRowOf(rows) ?? previous;
         await this.#write(partition, rows, { appliedOffset: 0, keys: this.#progressOf(partition).keys + keyCountOf(rows) });
       }
       await this.#write(partition, NO_ROWS, { appliedOffset, keys: this.#progressOf(partition).keys });

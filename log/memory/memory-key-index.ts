@@ -1,12 +1,22 @@
 // An in-memory index of named keys, for ephemeral nodes.
 import type { Binding } from '../../consensus/ports/binding.ts';
-import type { KeyBatching, KeyIndex, NamedKeysView } from '../../consensus/ports/key-index.ts';
+import type { KeyBatching, KeyIndex, NamedKeysView, RangeRows } from '../../consensus/ports/key-index.ts';
 import { assert, checkInteger } from '../../consensus/vocabulary/assert.ts';
 import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
-import { isAscending, KEY_ROW_BYTES, type KeyRows, keyRecordAt, lastIdOf } from '../../consensus/vocabulary/key-rows.ts';
+import {
+  compareIds,
+  compareRows,
+  type IdBounds,
+  isAscending,
+  isOrderedRow,
+  KEY_ROW_BYTES,
+  type KeyRows,
+  keyRecordAt,
+  lastRowOf,
+} from '../../consensus/vocabulary/key-rows.ts';
 import { KEY_INDEX_WRITE_MS } from '../../consensus/vocabulary/limits.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
-import { inOrder, perPartition, textOf } from './maps.ts';
+import { perPartition, textOf } from './maps.ts';
 
 export const MEMORY_KEY_BATCHING: KeyBatching = { keysMax: 4096, delayMs: KEY_INDEX_WRITE_MS };
 /** The number of rows in each chunk of a view. */
@@ -16,19 +26,24 @@ const CHUNK_ROWS = 300;
 export class PartitionKeys {
   /** One row per key, by id. Rows are never modified. */
   readonly rows = new Map<string, KeyRows>();
+  #ordered: KeyRows[] = [];
   appliedOffset = 0;
   binding: Binding | undefined;
 
   add(chunks: readonly KeyRows[], appliedOffset: number): void {
     for (const chunk of chunks) {
-      for (let at = 0; at < chunk.length; at += KEY_ROW_BYTES)
-        this.rows.set(textOf(chunk.subarray(at, at + ID_BYTES)), new Uint8Array(chunk.subarray(at, at + KEY_ROW_BYTES)));
+      for (let at = 0; at < chunk.length; at += KEY_ROW_BYTES) {
+        const row = new Uint8Array(chunk.subarray(at, at + KEY_ROW_BYTES));
+        if (isOrderedRow(row, 0)) this.#ordered.push(row);
+        else this.rows.set(textOf(row.subarray(0, ID_BYTES)), row);
+      }
     }
     this.appliedOffset = appliedOffset;
   }
 
   clear(): void {
     this.rows.clear();
+    this.#ordered = [];
     this.appliedOffset = 0;
     this.binding = undefined;
   }
@@ -44,8 +59,13 @@ export class PartitionKeys {
     });
   }
 
+  /** Always covers the whole range. */
+  range({ from, to }: IdBounds): RangeRows {
+    return { from, to, parts: this.#ordered.filter((row) => compareIds(row, 0, from, 0) >= 0 && compareIds(row, 0, to, 0) < 0) };
+  }
+
   view(): NamedKeysView {
-    const rows = inOrder(this.rows).map(([, row]) => row);
+    const rows = [...this.rows.values(), ...this.#ordered].sort((left, right) => compareRows(left, 0, right, 0));
     return {
       appliedOffset: this.appliedOffset,
       count: rows.length,
@@ -63,6 +83,7 @@ export function memoryKeyIndex(keysOf = perPartition(() => new PartitionKeys()))
     batching: MEMORY_KEY_BATCHING,
     mayContain: (partition, id) => keysOf(partition).has(id),
     getMany: async (partition, ids) => keysOf(partition).getMany(ids),
+    range: async (partition, read) => keysOf(partition).range(read),
     async put(partition, rows, appliedOffset) {
       const keys = keysOf(partition);
       assert(appliedOffset >= keys.appliedOffset, 'the applied offset of the index never decreases');
@@ -91,7 +112,7 @@ export async function collectAscendingRows(chunks: AsyncIterable<KeyRows>): Prom
   for await (const rows of chunks) {
     assert(isAscending(rows, previous), 'the ids of a load ascend');
     const copy = new Uint8Array(rows);
-    previous = lastIdOf(copy) ?? previous;
+    previous = lastRowOf(copy) ?? previous;
     collected.push(copy);
   }
   return collected;

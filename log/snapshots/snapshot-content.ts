@@ -6,7 +6,7 @@ import { createHash, type Hash } from 'node:crypto';
 import { MembershipError, readMembership } from '../../consensus/ports/membership.ts';
 import { checkNamedKeysRecord, decodeStateRecord, SnapshotRecordError } from '../../consensus/ports/snapshot-records.ts';
 import type { SnapshotSection } from '../../consensus/ports/snapshot-store.ts';
-import { keyCountOf, lastIdOf } from '../../consensus/vocabulary/key-rows.ts';
+import { keyCountOf, lastRowOf } from '../../consensus/vocabulary/key-rows.ts';
 
 const ORDER: readonly SnapshotSection[] = ['membership', 'tables', 'named-keys', 'state'];
 
@@ -47,7 +47,7 @@ export class SnapshotContent {
     const highestOffset = checkNamedKeysRecord(record, this.#lastKey);
     if (highestOffset >= this.#nextOffset) throw new SnapshotRecordError('a named key has an offset after the snapshot');
     this.namedKeys += keyCountOf(record);
-    this.#lastKey = lastIdOf(record) ?? this.#lastKey;
+    this.#lastKey = lastRowOf(record) ?? this.#lastKey;
   }
 
   #addState(record: Uint8Array): void {

@@ -3,17 +3,19 @@ import * as client from '@ledgerline/client/internal';
 import type { AccountScan, LoggedDecoder } from '../../consensus/ports/account-reads.ts';
 import type { NodeService, ReadScheduler } from '../../consensus/ports/service.ts';
 import type { Refusal } from '../../consensus/vocabulary/types.ts';
-import { balanceOf, labelOf } from '../protocol/statement-fields.ts';
+import { envelopeKey } from '../protocol/envelope.ts';
+import { accountsOf, balanceOf, labelOf } from '../protocol/statement-fields.ts';
 import { logReadBytes, negotiateProtocol, partitionOf } from './client-session.ts';
 import type { ReadSource } from './read-handler.ts';
 
-const DECODER: LoggedDecoder = { labelOf, balanceOf };
+const DECODER: LoggedDecoder = { labelOf, balanceOf, accountsOf };
 
 /** Throws `CallFailure` or `WireError`. */
 export async function readAccounts(node: NodeService, request: Buffer, schedule: ReadScheduler): Promise<Buffer> {
   const { hello, partition, timeoutMs, query } = client.decodeReadAccountsRequest(request);
   const serverHello = negotiateProtocol(node, hello);
-  const answer = await partitionOf(node, partition).readAccounts(query, {
+  const parsed = query.kind === 'transaction' ? { ...query, key: envelopeKey(query.key) } : query;
+  const answer = await partitionOf(node, partition).readAccounts(parsed, {
     timeoutMs: Math.min(timeoutMs, client.STATE_WAIT_MS_MAX),
     schedule: (read) => schedule(logReadBytes(node), read),
     decoder: DECODER,

@@ -1,7 +1,8 @@
 // Authorizes and reports the privileged account operations of one submit stream: opening an account that may go below
-// zero, and setting a limit or a status. They can create money, so each is recorded in the audit log.
-import { decodeAccountOutcome, textOfBytes, type WireRefusal, type WireResult } from '#protocol';
-import type { AccountOperation } from '../../consensus/vocabulary/accounts.ts';
+// zero, setting a limit or a status, forced postings, and closing a period. They can create money or stop payments, so
+// each is recorded in the audit log.
+import { byteStringOf, decodeAccountOutcome, textOfBytes, type WireRefusal, type WireResult } from '#protocol';
+import { type AccountOperation, type AccountRequest, isForced } from '../../consensus/vocabulary/accounts.ts';
 import type { Submission } from '../../consensus/vocabulary/types.ts';
 import type { ActionDetails, ClientAction, LogRpc } from '../events.ts';
 import { hasRole, organizationOf } from '../roles.ts';
@@ -11,7 +12,15 @@ import type { ClientIdentity } from './caller.ts';
 export const LIMITS_ROLES = ['admin', 'writer'] as const;
 export type LimitsRole = (typeof LIMITS_ROLES)[number];
 
-export type PrivilegedOperation = Extract<AccountOperation, { readonly kind: 'open' | 'update' }>;
+const ACTS = {
+  open: 'open-account',
+  update: 'update-account',
+  leg: 'force-transfer',
+  reverse: 'force-reversal',
+  closePeriod: 'close-period',
+} as const;
+
+export type PrivilegedOperation = Extract<AccountOperation, { readonly kind: keyof typeof ACTS }>;
 
 export interface AccountGuardOptions {
   readonly caller: ClientIdentity;
@@ -28,35 +37,39 @@ export function privilegedOperationsOf({ accounts }: Submission): readonly Privi
 }
 
 function isPrivileged(operation: AccountOperation): operation is PrivilegedOperation {
+  if (operation.kind === 'closePeriod' || isForced(operation)) return true;
   if (operation.kind === 'open') return operation.min === null || operation.min < 0n;
   return operation.kind === 'update' && (operation.min !== undefined || operation.max !== undefined || operation.status !== undefined);
 }
 
 export class AccountGuard {
+  /** The names that the log records with each account transaction of the stream. */
+  readonly loggedCaller: AccountRequest['caller'];
   readonly #options: AccountGuardOptions;
 
   constructor(options: AccountGuardOptions) {
     this.#options = options;
+    const { who = '', onBehalfOf } = options.caller;
+    const [name, via] = onBehalfOf === undefined ? [who, ''] : [onBehalfOf, who];
+    this.loggedCaller = name === '' ? undefined : { name: byteStringOf(name), via: byteStringOf(via) };
   }
 
   /** Returns and logs a refusal if the caller's role is insufficient. Without TLS, only a declared role applies. */
-  refusal(partition: number, [first]: readonly PrivilegedOperation[]): WireRefusal | undefined {
-    const { caller, limitsRole } = this.#options;
-    const { who, onBehalfOf, role } = caller;
-    if (first === undefined || role === 'unprotected') return undefined;
-    if (role !== undefined && hasRole(role, limitsRole)) return undefined;
-    this.#log(first, { partition, outcome: 'forbidden' });
-    const account = JSON.stringify(textOfBytes(first.id));
-    const action =
-      first.kind === 'open'
-        ? `opening account ${account} with a \`min\` below zero`
-        : `changing a limit or the status of account ${account}`;
+  refusal(partition: number, operations: readonly PrivilegedOperation[]): WireRefusal | undefined {
+    const { who, onBehalfOf, role } = this.#options.caller;
+    if (role === 'unprotected') return undefined;
+    const roleFor = ({ kind }: PrivilegedOperation): LimitsRole => (kind === 'closePeriod' ? 'admin' : this.#options.limitsRole);
+    const forbidden = operations.find((operation) => role === undefined || !hasRole(role, roleFor(operation)));
+    if (forbidden === undefined) return undefined;
+    this.#log(forbidden, { partition, outcome: 'forbidden' });
+    const limitsRole = roleFor(forbidden);
     const proxy = who === undefined ? '' : ` through the proxy '${who}'`;
     const needs =
       onBehalfOf === undefined
         ? `a certificate with O=${organizationOf(limitsRole)}; the certificate of '${who}' has the role ${role}`
         : `the role ${limitsRole}; '${onBehalfOf}' has the role ${role}${proxy}`;
-    const detail = `${action} needs ${needs}. To allow it for writers, set accounts.limitsRole to writer on every node`;
+    const advice = forbidden.kind === 'closePeriod' ? '' : '. To allow it for writers, set accounts.limitsRole to writer on every node';
+    const detail = `${actionOf(forbidden)} needs ${needs}${advice}`;
     return { kind: 'refused', code: 'FORBIDDEN', outcome: 'none', detail };
   }
 
@@ -73,12 +86,25 @@ export class AccountGuard {
 
   #log(operation: PrivilegedOperation, outcome: Outcome): void {
     const { caller, log } = this.#options;
-    log({ kind: 'client-acted', act: `${operation.kind}-account`, ...caller, ...valuesOf(operation), ...outcome });
+    log({ kind: 'client-acted', act: ACTS[operation.kind], ...caller, ...valuesOf(operation), ...outcome });
   }
 }
 
-/** Metadata is the application's data, and is omitted. */
+function actionOf(operation: PrivilegedOperation): string {
+  if (operation.kind === 'closePeriod') return 'closing a period';
+  if (operation.kind === 'leg' || operation.kind === 'reverse') return 'a posting with `force`';
+  const account = JSON.stringify(textOfBytes(operation.id));
+  return operation.kind === 'open'
+    ? `opening account ${account} with a \`min\` below zero`
+    : `changing a limit or the status of account ${account}`;
+}
+
+/** Metadata and keys are the application's data, and are omitted. */
 function valuesOf(operation: PrivilegedOperation): ActionDetails {
+  if (operation.kind === 'reverse') return {};
+  if (operation.kind === 'closePeriod') return { before: new Date(operation.before).toISOString() };
+  if (operation.kind === 'leg')
+    return { account: textOfBytes(operation.from), to: textOfBytes(operation.to), amount: String(operation.amount) };
   const { id, min, max } = operation;
   return {
     account: textOfBytes(id),

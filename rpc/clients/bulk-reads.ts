@@ -39,7 +39,8 @@ export const BULK_READS: ReadonlyMap<string, ReadDecoder> = new Map<string, Read
     (request) => {
       if (request.length > DECODED_BYTES_MAX) return { act: 'read-accounts' };
       const { partition, query } = client.decodeReadAccountsRequest(request);
-      return query.kind !== 'statement' && query.ids.length < BULK_KEYS_MIN ? undefined : { act: 'read-accounts', partition };
+      const isSmall = query.kind === 'transaction' || ('ids' in query && query.ids.length < BULK_KEYS_MIN);
+      return isSmall ? undefined : { act: 'read-accounts', partition };
     },
   ],
   [

@@ -1,17 +1,19 @@
 // Serves one submit stream. It splits messages into transactions, submits them to the node in order, and batches the
 // results of one event-loop iteration into one response. The number of unanswered transactions is limited. Above the
 // limit the stream is paused, and HTTP/2 flow control applies backpressure to the client.
+
 import type { Readable, Writable } from 'node:stream';
 import { holdOneMessage } from '@ledgerline/client/internal';
 import type { IdentifiedResult, ServerHello, SubmitRequest } from '#protocol';
 import type { PartitionService, SubmitStream } from '../../consensus/ports/service.ts';
+import { requiredFormat } from '../../consensus/vocabulary/accounts.ts';
 import {
   CLIENT_MESSAGE_TRANSACTIONS_MAX,
   CLIENT_STREAM_BYTES_MAX,
   CLIENT_STREAM_TRANSACTIONS_MAX,
   DECODED_VALUE_BYTES,
 } from '../../consensus/vocabulary/limits.ts';
-import type { Submission, SubmitResult } from '../../consensus/vocabulary/types.ts';
+import type { Refusal, Submission, SubmitResult } from '../../consensus/vocabulary/types.ts';
 import type { WriteStatistics } from '../activity/write-statistics.ts';
 import { BoundedWriter } from '../bounded-stream.ts';
 import type { ClientMeter, SubmitTracer } from '../events.ts';
@@ -51,8 +53,8 @@ interface ReceivedMessage {
   next: number;
   /** Set after a retryable refusal. The rest of the message is refused too, so that the retry preserves the order. */
   interruption: Refused | undefined;
-  /** Like `interruption`, but after NOT_FINALIZED, and only for transactions with account operations. */
-  accountRefusal: Refused | undefined;
+  /** Like `interruption`, but after NOT_FINALIZED, and only for transactions that need the cluster format at its index. */
+  formatRefusals: Refusal[];
   /** Reports the results of `count` consecutive transactions of this message. `run` starts with the first. */
   readonly answer: (run: ResultRun, count: number) => void;
 }
@@ -191,7 +193,7 @@ export class SubmitHandler {
         if (result.code === 'NOT_LEADER') redirected += count;
         else if (result.code !== 'DECLINED') failed += count;
         message.interruption ??= maybeInterruption(result);
-        if (result.code === 'NOT_FINALIZED') message.accountRefusal = result;
+        if (result.code === 'NOT_FINALIZED') message.formatRefusals[(result as Refusal).requiredFormat ?? 2] = result as Refusal;
       } else if (remaining === 0) recordLatency?.();
       if (remaining === 0) {
         this.#unansweredBytes -= messageBytes;
@@ -214,7 +216,7 @@ export class SubmitHandler {
       heldBytes,
       next: 0,
       interruption: undefined,
-      accountRefusal: undefined,
+      formatRefusals: [],
       answer,
     };
     if (submits.maybeHoldRequest(heldBytes)) this.#received.push(message);
@@ -252,7 +254,10 @@ export class SubmitHandler {
       const transaction = transactions[message.next];
       if (transaction === undefined || !this.#options.share.take(this.#options.client, transaction.length)) break;
       let parsed = parse(transaction, session.limits);
-      if (message.accountRefusal !== undefined && !('kind' in parsed) && parsed.accounts !== undefined) parsed = message.accountRefusal;
+      if (!('kind' in parsed) && parsed.accounts !== undefined) {
+        parsed.accounts.caller = this.#options.guard.loggedCaller;
+        if (message.formatRefusals.length > 0) parsed = maybeFormatRefusal(message, parsed) ?? parsed;
+      }
       const privileged = 'kind' in parsed ? undefined : privilegedOperationsOf(parsed);
       if (!('kind' in parsed) && privileged === undefined) {
         submissions.push(parsed);
@@ -393,6 +398,10 @@ function maybeInterruption(refusal: Refused): Refused | undefined {
     default:
       return undefined;
   }
+}
+
+function maybeFormatRefusal({ formatRefusals }: ReceivedMessage, { accounts }: Submission): Refused | undefined {
+  return formatRefusals.findLast((refusal, format) => refusal !== undefined && format <= requiredFormat(accounts));
 }
 
 /** Submits transactions with consecutive ids. `end` is the id after the last one. */

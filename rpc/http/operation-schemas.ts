@@ -35,6 +35,8 @@ function valueSchema(field: FieldDescription): z.ZodType {
       return described(z.boolean());
     case 'duration':
       return described(z.int().min(1).meta({ format: 'int64' }));
+    case 'time':
+      return described(z.iso.datetime({ offset: true })).transform((time) => new Date(time));
     case 'enum':
       return described(enumerationSchema(field.enumeration));
     case 'key':

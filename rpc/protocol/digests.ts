@@ -52,9 +52,9 @@ export type Content = Pick<ParsedTransaction, 'type' | 'header' | 'data' | 'delt
 
 /**
  * Distinguishes a retry from a different transaction under the same key. It is the first 16 bytes of SHA-256 over
- * u32 size of type | type | u32 header | u32 size of data | data | deltas | account operations.
- * Integers are little-endian. Deltas and operations are in their canonical encoding, each with its tag and length.
- * The operations are the bytes of `operations` from `operationsAt` on.
+ * u32 size of type | type | u32 header | u32 size of data | data | deltas | account operations | annotations.
+ * Integers are little-endian. The last three are in their canonical encoding, each with its tag and length.
+ * The operations and annotations are the bytes of `operations` from `operationsAt` on.
  */
 export function contentDigest(
   { type, header, data, deltaBytes }: Content,

@@ -4,10 +4,12 @@
 import { isUtf8 } from 'node:buffer';
 import {
   ACCOUNT_WRITE_TYPES,
+  AnnotationsReader,
   type ByteString,
   canonicalSubmission,
   copyLoggedFields,
   creationOffsetOf,
+  encodeAnnotations,
   encodeTransaction,
   latin1,
   maybeSkipTag,
@@ -25,6 +27,7 @@ import {
   type TransactionLimits,
   VOID_TYPE,
   type WireAccountOperation,
+  type WireAnnotations,
   WireError,
   type WireKey,
   type WireLock,
@@ -55,12 +58,24 @@ export interface EnvelopeHold {
   readonly digest: Uint8Array;
 }
 
-export type EnvelopeOperation = SubmittedOperation<EnvelopeHold, EnvelopeKey>;
+/** The key of another transaction. `bytes` is the key as the client sent it. */
+export type EnvelopeReference = EnvelopeKey & { readonly bytes: Uint8Array };
+
+export type EnvelopeOperation = SubmittedOperation<EnvelopeHold, EnvelopeReference>;
+
+/** The names of the caller and of its proxy. Either may be empty. */
+export interface EnvelopeCaller {
+  readonly name: ByteString;
+  readonly via: ByteString;
+}
 
 /** The server's `AccountRequest` has the same shape. */
 export interface EnvelopeAccounts {
-  /** At least one. */
+  /** At least one, unless there are annotations. */
   readonly operations: readonly EnvelopeOperation[];
+  readonly annotations?: WireAnnotations | undefined;
+  /** Set by the receiver of the transaction. */
+  caller?: EnvelopeCaller | undefined;
   /** The transaction's key as the client sent it. */
   readonly keyBytes: Uint8Array;
   /** The same operations, if all are legs that the fast parser accepts. */
@@ -133,7 +148,7 @@ export function parseEnvelope(submitted: Uint8Array, limits: EnvelopeLimits): En
 
 /**
  * The fast path. `undefined` unless the bytes are a canonical transaction within the limits, whose account operations,
- * if any, are plain legs.
+ * if any, are plain legs. It may have annotations only after such legs.
  */
 function maybeParseCanonical(submitted: Uint8Array, limits: EnvelopeLimits): Envelope | undefined {
   if (submitted.length > limits.transactionBytesMax) return undefined;
@@ -149,6 +164,7 @@ function maybeParseCanonical(submitted: Uint8Array, limits: EnvelopeLimits): Env
     const legs = maybeScanLegs(reader);
     if (legs === undefined) return undefined;
     const accounts = new PackedAccounts(submitted, legs, fields);
+    if (!reader.isAtEnd) accounts.annotations = readCanonicalAnnotations(reader);
     const logged = copyLoggedFields(submitted, fields);
     return withPipelining(accountEnvelope(fields, submitted, { accounts, operationBytes: submitted, operationsAt, logged }), pipelining);
   } catch (cause) {
@@ -157,12 +173,23 @@ function maybeParseCanonical(submitted: Uint8Array, limits: EnvelopeLimits): Env
   }
 }
 
+/** Throws WireError unless the rest of the reader's range is exactly the canonical encoding of annotations. */
+function readCanonicalAnnotations(reader: WireReader): WireAnnotations {
+  const rest = latin1(reader.bytes.subarray(reader.at, reader.end));
+  const found = new AnnotationsReader();
+  while (!reader.isAtEnd && found.maybeRead(reader, reader.varint()));
+  const annotations = found.finish();
+  if (annotations === undefined || encodeAnnotations(annotations) !== rest) throw new WireError('the annotations are not canonical');
+  return annotations;
+}
+
 function parseAnyEncoding(submitted: Uint8Array, limits: EnvelopeLimits): Envelope {
-  const { bytes, commitBefore, pipelining, operations, operationBytes } = canonicalSubmission(submitted, limits);
+  const { bytes, commitBefore, pipelining, operations, annotations, operationBytes } = canonicalSubmission(submitted, limits);
   const fields = scanTransaction(bytes, limits.locksMax);
-  const accounts = { operations: operations.map(envelopeOperation), keyBytes: bytes.subarray(fields.keyFrom, fields.keyTo) };
+  const accounts = { operations: operations.map(envelopeOperation), annotations, keyBytes: bytes.subarray(fields.keyFrom, fields.keyTo) };
+  if (operations.length === 0 && fields.type.startsWith(RESERVED_TYPE_PREFIX)) throw reservedType();
   const envelope =
-    operations.length === 0
+    operationBytes.length === 0
       ? checkedEnvelope(fields, bytes)
       : accountEnvelope(fields, bytes, { accounts, operationBytes, operationsAt: 0, logged: bytes });
   return withPipelining(commitBefore === undefined ? envelope : { ...envelope, commitBefore }, pipelining);
@@ -187,7 +214,7 @@ function reservedType(): EnvelopeError {
 
 interface AccountParts {
   readonly accounts: EnvelopeAccounts;
-  /** Ends with the canonical encoding of the operations, which begins at `operationsAt`. */
+  /** Ends with the canonical encoding of the operations and the annotations, which begins at `operationsAt`. */
   readonly operationBytes: Uint8Array;
   readonly operationsAt: number;
   /** The canonical transaction without the operations. */
@@ -217,7 +244,7 @@ function envelopeOperation(operation: WireAccountOperation): EnvelopeOperation {
   const converted: Record<string, unknown> = { ...operation };
   for (const { type, property } of OPERATION_FIELDS[operation.kind]) {
     const value = converted[property];
-    if (type === 'key' && value !== undefined) converted[property] = envelopeKey(value as WireKey);
+    if (type === 'key' && value !== undefined) converted[property] = { ...envelopeKey(value as WireKey), bytes: (value as WireKey).bytes };
     if (type === 'holdId' && typeof value === 'string')
       converted[property] = { id: value, digest: shortDigest(Buffer.from(value, 'latin1')) };
   }

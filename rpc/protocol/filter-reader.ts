@@ -1,21 +1,36 @@
 // Decodes the filter of a tail request, and enforces its limits.
 import { isUtf8 } from 'node:buffer';
-import { FILTER_VALUES_MAX, tag, WIRE_BYTES, WIRE_VARINT, WireError, type WireFilter, type WireReader } from '#protocol';
+import {
+  checkedTags,
+  FILTER_VALUES_MAX,
+  readTag,
+  tag,
+  WIRE_BYTES,
+  WIRE_VARINT,
+  WireError,
+  type WireFilter,
+  type WireReader,
+  type WireTag,
+} from '#protocol';
 
 const TYPES_TAG = tag(1, WIRE_BYTES);
 const HEADERS_TAG = tag(2, WIRE_VARINT);
 const PACKED_HEADERS_TAG = tag(2, WIRE_BYTES);
 const LOCK_PREFIXES_TAG = tag(3, WIRE_BYTES);
 const ACCOUNTS_TAG = tag(4, WIRE_BYTES);
+const TAGS_TAG = tag(5, WIRE_BYTES);
 
 /** Merges the occurrences of a TailFilter. Fails at the first value above the limit, before it decodes the rest. */
 export class FilterReader {
   #filter: { readonly types: string[]; readonly headers: number[]; readonly lockPrefixes: Uint8Array[] } | undefined;
   readonly #accounts: string[] = [];
+  readonly #tags: WireTag[] = [];
 
-  /** The merged filter, or `undefined` if the message had none. */
+  /** The merged filter, or `undefined` if the message had none. Throws WireError. */
   get merged(): WireFilter | undefined {
-    return this.#filter === undefined || this.#accounts.length === 0 ? this.#filter : { ...this.#filter, accounts: this.#accounts };
+    if (this.#filter === undefined) return undefined;
+    const filter = this.#accounts.length === 0 ? this.#filter : { ...this.#filter, accounts: this.#accounts };
+    return this.#tags.length === 0 ? filter : { ...filter, tags: checkedTags(this.#tags) };
   }
 
   /** Reads one occurrence. Throws WireError. */
@@ -29,6 +44,7 @@ export class FilterReader {
       else if (fieldTag === PACKED_HEADERS_TAG) for (const packed = reader.field(); !packed.isAtEnd; ) append(headers, packed.uint32());
       else if (fieldTag === LOCK_PREFIXES_TAG) append(lockPrefixes, reader.view());
       else if (fieldTag === ACCOUNTS_TAG) append(this.#accounts, textOf(reader.view(), 'an account'));
+      else if (fieldTag === TAGS_TAG) append(this.#tags, readTag(reader.field()));
       else reader.skip(fieldTag);
     }
   }

@@ -8,6 +8,7 @@ import {
   tag,
   WIRE_BYTES,
   WIRE_VARINT,
+  type WireAnnotations,
   type WireLeg,
   type WireReader,
 } from '#protocol';
@@ -33,6 +34,8 @@ export interface PackedLeg {
 /** The account operations of a transaction as packed legs. `operations` unpacks them on first use. */
 export class PackedAccounts {
   readonly packed: { readonly bytes: Uint8Array; readonly legs: readonly PackedLeg[] };
+  annotations: WireAnnotations | undefined;
+  caller: { readonly name: string; readonly via: string } | undefined;
   readonly #keyFrom: number;
   readonly #keyTo: number;
   #operations: readonly WireLeg[] | undefined;
@@ -62,15 +65,16 @@ export class PackedAccounts {
 }
 
 /**
- * Parses the rest of the reader's range if it consists only of valid legs in the canonical encoding, with ASCII ids
+ * Parses the consecutive operations at the reader if all are valid legs in the canonical encoding, with ASCII ids
  * and amounts of at most 15 digits. Otherwise it returns `undefined` or throws WireError. It therefore declines a leg
  * with any other field than those of `PackedLeg`.
  */
 export function maybeScanLegs(reader: WireReader): PackedLeg[] | undefined {
   const { bytes, end } = reader;
   let legs: PackedLeg[] | undefined;
-  while (reader.at < end) {
-    if (bytes[reader.at++] !== ACCOUNT_OPERATION_TAG || legs?.length === ACCOUNT_OPERATIONS_MAX) return undefined;
+  while (reader.at < end && bytes[reader.at] === ACCOUNT_OPERATION_TAG) {
+    reader.at++;
+    if (legs?.length === ACCOUNT_OPERATIONS_MAX) return undefined;
     const legEnd = reader.minimalFieldEnd();
     if (bytes[reader.at++] !== LEG_TAG || reader.minimalFieldEnd() !== legEnd) return undefined;
     const fromAt = skipAsciiId(reader, FROM_TAG);

@@ -1,14 +1,47 @@
-// Extracts what a statement line needs from a logged transaction and its `AccountOutcome`, without decoding the rest.
-import { type ByteString, latin1, scanTransaction, tag, WIRE_BYTES, WireError, type WireKey, WireReader } from '#protocol';
+// Extracts what a statement line or a search needs from a logged transaction and its `AccountOutcome`, without decoding the rest.
+import {
+  accountIdIn,
+  type ByteString,
+  decodeAnnotations,
+  latin1,
+  scanTransaction,
+  tag,
+  WIRE_BYTES,
+  WireError,
+  type WireKey,
+  WireReader,
+} from '#protocol';
 
 const ACCOUNTS_TAG = tag(1, WIRE_BYTES);
 const ID_TAG = tag(1, WIRE_BYTES);
 const BALANCE_TAG = tag(2, WIRE_BYTES);
 
-/** Returns the type and a copy of the key. `transaction` includes its tag and length. Throws WireError. */
-export function labelOf(transaction: Uint8Array): { readonly key: WireKey; readonly type: string } {
+/** `transaction` includes its tag and length. The result shares no memory with the arguments. Throws WireError. */
+export function labelOf(transaction: Uint8Array, outcome: Uint8Array) {
   const { type, keyKind, keyFrom, keyTo } = scanTransaction(transaction, Number.POSITIVE_INFINITY);
-  return { key: { kind: keyKind, bytes: Buffer.from(transaction.subarray(keyFrom, keyTo)) }, type };
+  const { effectiveAt, tags, reverses } = decodeAnnotations(outcome);
+  return {
+    key: copyOf({ kind: keyKind, bytes: transaction.subarray(keyFrom, keyTo) }),
+    type,
+    effectiveAt,
+    tags,
+    reverses: reverses.map(({ key, offset }) => ({ key: copyOf(key), offset })),
+  };
+}
+
+function copyOf({ kind, bytes }: WireKey): WireKey {
+  return { kind, bytes: Buffer.from(bytes) };
+}
+
+/** The ids of the accounts of an outcome. Throws WireError. */
+export function accountsOf(outcome: Uint8Array): ByteString[] {
+  const ids: ByteString[] = [];
+  for (const reader = new WireReader(outcome); !reader.isAtEnd; ) {
+    const fieldTag = reader.varint();
+    if (fieldTag === ACCOUNTS_TAG) ids.push(accountIdIn(reader.field()));
+    else reader.skip(fieldTag);
+  }
+  return ids;
 }
 
 /** The balance of `account` right after the transaction. Throws WireError. */

@@ -5,7 +5,7 @@ import type { Random } from '../../cmd/shared/random.ts';
 import type { AccountQuery, AccountScanQuery, AccountState, ScanPart } from '../../consensus/ports/account-reads.ts';
 import type { PartitionService } from '../../consensus/ports/service.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
-import { labelOf, balanceOf as loggedBalanceOf } from '../../rpc/protocol/statement-fields.ts';
+import { accountsOf, labelOf, balanceOf as loggedBalanceOf } from '../../rpc/protocol/statement-fields.ts';
 import { type Account, type AccountModel, balanceOf, openHoldsOf, totalsOf } from '../support/account-model.ts';
 import { show } from './account-checker.ts';
 import type { PartitionChecker } from './checkers.ts';
@@ -13,7 +13,7 @@ import type { Coverage } from './coverage.ts';
 import type { Report } from './violation.ts';
 
 const READ_MS = 300;
-const DECODER = { labelOf, balanceOf: loggedBalanceOf };
+const DECODER = { accountsOf, labelOf, balanceOf: loggedBalanceOf };
 
 export interface AccountReaderOptions {
   readonly checker: PartitionChecker;

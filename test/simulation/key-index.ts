@@ -3,7 +3,7 @@
 
 import type { Random } from '../../cmd/shared/random.ts';
 import type { Binding } from '../../consensus/ports/binding.ts';
-import type { KeyIndex, NamedKeysView } from '../../consensus/ports/key-index.ts';
+import type { KeyIndex, NamedKeysView, RangeRead, RangeRows } from '../../consensus/ports/key-index.ts';
 import { checkInteger } from '../../consensus/vocabulary/assert.ts';
 import type { KeyRows } from '../../consensus/vocabulary/key-rows.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
@@ -38,6 +38,10 @@ export class SimKeyIndex implements KeyIndex {
 
   getMany(partition: number, ids: readonly Uint8Array[]): Promise<(NamedKeyRecord | undefined)[]> {
     return this.#read(partition, (keys) => keys.getMany(ids));
+  }
+
+  range(partition: number, read: RangeRead): Promise<RangeRows> {
+    return this.#read(partition, (keys) => keys.range(read));
   }
 
   put(partition: number, rows: KeyRows, appliedOffset: number): Promise<void> {

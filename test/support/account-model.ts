@@ -21,6 +21,7 @@ export const REASONS = [
   'EXCEEDS_HOLD',
   'UNKNOWN_TRANSFER',
   'ALREADY_REVERSED',
+  'PERIOD_CLOSED',
 ] as const;
 
 export type Reason = (typeof REASONS)[number];

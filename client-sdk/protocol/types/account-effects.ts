@@ -40,7 +40,9 @@ export interface AccountEffects {
 
 /** The rule that a declined account operation would have broken. The rules are checked in this order. */
 export type AccountDeclineReason =
-  /** The account was already opened with another asset or other limits. */
+  /** The value date of a posting is in a period that `closePeriod` has closed. */
+  | 'PERIOD_CLOSED'
+  /** The account exists with another asset, or with other limits both now and when it was opened. */
   | 'ACCOUNT_EXISTS'
   /** The id of the hold is already used. */
   | 'HOLD_EXISTS'
@@ -80,8 +82,8 @@ export interface AccountDecline {
   /** The position of the failing leg, from 0, counted across all account operations of the transaction. */
   readonly leg: number;
   /**
-   * The id of the account that caused the decline. `undefined` if the cause is a hold or the transaction to be
-   * reversed.
+   * The id of the account that caused the decline. `undefined` if the cause is a hold, the transaction to be
+   * reversed or a closed period.
    */
   readonly account: string | undefined;
 }

@@ -24,6 +24,11 @@ export interface AccountLegInput {
    * `transact`. Default: false.
    */
   readonly upTo?: boolean | undefined;
+  /**
+   * Ignores `min`, `max` and the status `frozen`, for money that has already moved elsewhere. It needs the role that
+   * changes limits, and is recorded in the audit log.
+   */
+  readonly force?: boolean | undefined;
 }
 
 /** An account to open. */
@@ -94,4 +99,15 @@ export interface AccountRelease {
 export interface AccountReverse {
   /** The idempotency key of a transfer, capture or `transact` in the same partition. */
   readonly of: AccountKey;
+  /** Posts every leg of the reversal with `force`. */
+  readonly force?: boolean | undefined;
+}
+
+/** Closes the books: every later posting with an earlier value date is declined. It needs the role admin. */
+export interface AccountClosePeriod {
+  /**
+   * The end of the period, exclusive. It must not be after the cluster's time. If the books are already closed up to a
+   * later time, nothing changes.
+   */
+  readonly before: Date;
 }

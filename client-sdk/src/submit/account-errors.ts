@@ -8,6 +8,7 @@ import { type ErrorDetails, LedgerlineError } from '../api/errors.ts';
 type Explain = (account: string, partition: number) => readonly [message: string, advice: string];
 
 const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
+  PERIOD_CLOSED: () => ['the value date is in a closed period', 'post it with a later `effectiveAt`'],
   UNKNOWN_ACCOUNT: (account, partition) => [
     `account ${account} does not exist`,
     `partition ${partition} has no such account: open it there, or select its partition with \`ledger.accounts({ partition })\``,

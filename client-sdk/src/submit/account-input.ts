@@ -1,6 +1,7 @@
 // Validates the arguments of account writes against their description, and copies them into operations. Unlike
 // `submit`, it rejects unknown fields: ignoring a misspelled `amount` would capture a whole hold. It throws INVALID.
 import { isUtf8 } from 'node:buffer';
+import { types } from 'node:util';
 import {
   ACCOUNT_AMOUNT_MAX,
   ACCOUNT_ID_BYTES_MAX,
@@ -15,6 +16,7 @@ import {
   withTypesFirst,
 } from '../../protocol/account-fields.ts';
 import { byOperation, isPlainLeg, OPERATION_FIELDS, type OperationKind } from '../../protocol/account-operations.ts';
+import { TIME_MAX, TIME_MIN } from '../../protocol/account-tags.ts';
 import type { WireKey } from '../../protocol/messages.ts';
 import { type ByteString, byteStringOf, type WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import { latin1 } from '../../protocol/wire.ts';
@@ -105,8 +107,10 @@ function operationOf(kind: OperationKind, input: object, what: string, context: 
     const given: unknown = Reflect.get(input, field.name);
     operation[field.property] = given === undefined && !isRequired(field) ? absentValue(field) : checkValue(given, field, what, context);
   }
-  for (const { name, property, differsFrom, notBelow } of CHECKED_FIELDS[kind]) {
+  for (const { name, property, differsFrom, notBelow, excludes } of CHECKED_FIELDS[kind]) {
     const value = operation[property];
+    if (excludes !== undefined && value === true && operation[excludes] === true)
+      throw invalid(`${what}: \`${name}\` cannot be combined with \`${excludes}\``);
     if (differsFrom !== undefined && value === operation[differsFrom])
       throw sameAccount(Reflect.get(input, name), what, [differsFrom, name]);
     const bound = notBelow === undefined ? undefined : operation[notBelow];
@@ -137,6 +141,8 @@ function checkValue(value: unknown, field: Field, what: string, { key, partition
     case 'duration':
       if (typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= HOLD_EXPIRY_MS_MAX) return value;
       throw wrongValue(value, { what, name, expected: 'an integer from 0 to 2^52, or omit it for no expiry' });
+    case 'time':
+      return checkTime(value, what, name);
     case 'enum': {
       const { values } = field.enumeration;
       if (typeof value === 'string' && Object.hasOwn(values, value)) return value;
@@ -176,6 +182,12 @@ function checkText(text: unknown, what: string, name: string, bytesMax: number):
 
 function sameAccount(id: unknown, what: string, [first, second]: readonly [string, string]): Error {
   return invalid(`${what}: \`${first}\` and \`${second}\` are both ${shown(id)}: they must be different accounts`);
+}
+
+/** Converts a value date to milliseconds since 1970. */
+export function checkTime(date: unknown, what: string, name: string): number {
+  if (types.isDate(date) && date.getTime() >= TIME_MIN && date.getTime() <= TIME_MAX) return date.getTime();
+  throw wrongValue(date, { what, name, expected: 'a Date in the years 1 to 9999' });
 }
 
 function checkFlag(flag: unknown, what: string, name: string): boolean {

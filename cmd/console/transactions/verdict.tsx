@@ -9,6 +9,7 @@ import { AccountLink, Amount } from '../ui/values.tsx';
 
 /** Each text continues a sentence that begins with the account, if the decline names one. */
 const REASONS: Readonly<Record<AccountDeclineReason, string>> = {
+  PERIOD_CLOSED: 'The value date was in a closed period',
   INSUFFICIENT_FUNDS: 'had insufficient funds',
   LIMIT_EXCEEDED: 'would have exceeded its maximum balance',
   UNKNOWN_ACCOUNT: 'did not exist',

@@ -38,6 +38,7 @@ export function auditedOf(event: string, fields: Fields): Audited | undefined {
 }
 
 const CHANGES: readonly unknown[] = ['change-members', 'transfer-leadership', 'take-snapshot', 'finalize-upgrade'];
+const ACCOUNT_ACTS: readonly unknown[] = ['open-account', 'update-account', 'force-transfer', 'force-reversal', 'close-period'];
 /** With these outcomes an account operation has, or may have, an offset in the log. They are never aggregated. */
 const LOGGED_OUTCOMES: readonly unknown[] = ['done', 'declined', 'unknown'];
 
@@ -46,7 +47,7 @@ function auditedAction({ act, ...fields }: Fields): Audited {
   if (fields.outcome === 'done' && CHANGES.includes(act)) return { record };
   if (act === 'read-log' || act === 'read-state' || act === 'read-accounts')
     return { record, counted: { group: 'reads', cause: causeOf([act], fields) } };
-  if (act === 'open-account' || act === 'update-account') {
+  if (ACCOUNT_ACTS.includes(act)) {
     if (LOGGED_OUTCOMES.includes(fields.outcome)) return { record, isBulk: true };
     // A service may reopen its accounts at every startup. That must not crowd out the records of forbidden attempts.
     if (fields.outcome === 'unchanged') return { record, counted: { group: 'acts', cause: causeOf([act, fields.outcome], fields) } };

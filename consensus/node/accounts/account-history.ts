@@ -1,11 +1,14 @@
 // Reads the on-disk data of applied account transactions: their effects in the log, and their derived records in the
 // key index. It serves duplicate submissions, reversals and statements, on any node.
+
 import { declineOfParts, declinePartCount, declinePartId } from '../../accounts/derived-records.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
 import { DamagedEntriesError } from '../../ports/errors.ts';
+import type { RangeRead, RangeRows } from '../../ports/key-index.ts';
 import type { Decline } from '../../vocabulary/accounts.ts';
 import { defined } from '../../vocabulary/assert.ts';
 import { type BatchRow, batchRows, batchTransactions } from '../../vocabulary/batch.ts';
+import { orderedRowsIn } from '../../vocabulary/key-rows.ts';
 import type { Entry, NamedKeyRecord } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
 import type { ReplicaCore } from '../core/replica-core.ts';
@@ -23,6 +26,7 @@ export interface LoggedTransaction {
   readonly entry: Entry;
   /** The encoded transaction with its tag and length. */
   readonly bytes: Uint8Array;
+  readonly isVoid: boolean;
   /** `undefined` for a transaction without account operations. */
   readonly effects: Uint8Array | undefined;
 }
@@ -91,7 +95,7 @@ export class AccountHistory {
     const { entry, rows, transactions, starts } = parsed;
     const row = rows[offset - entry.firstOffset] as BatchRow;
     const start = starts[offset - entry.firstOffset] as number;
-    return { offset, entry, bytes: transactions.subarray(start, start + row.bytes), effects: row.effects };
+    return { offset, entry, bytes: transactions.subarray(start, start + row.bytes), isVoid: row.isVoid, effects: row.effects };
   }
 
   /** Reads derived records by id. It finds the records of all transactions that were applied before the call. */
@@ -103,6 +107,18 @@ export class AccountHistory {
       if (!recent.includes(undefined)) return recent;
       const indexed = await keyIndex.getMany(partition, ids);
       return recent.map((record, at) => record ?? indexed[at]);
+    });
+  }
+
+  /** Like `KeyIndex.range`, including the records of all transactions that were applied before the call. */
+  orderedRows(read: RangeRead): Promise<Available<RangeRows>> {
+    const { keyIndex, partition } = this.#context;
+    return this.#readIfAvailable(async () => {
+      const recent = this.#parts.ledger.recentOrderedRows(read);
+      const { parts, ...bounds } = await keyIndex.range(partition, read);
+      // A flush may have added the recent rows to the index meanwhile.
+      const indexed = parts.map((rows) => orderedRowsIn(rows, bounds, recent.indexedThrough));
+      return { ...bounds, parts: [...indexed, orderedRowsIn(recent.rows, bounds)] };
     });
   }
 

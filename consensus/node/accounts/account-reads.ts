@@ -1,18 +1,17 @@
 // Linearizable reads of the accounts, on any node. Each waits until the ledger has applied the leader's committed
-// offset, and then reads only applied state. Statements are in statements.ts, and large scans in scan-steps.ts.
+// offset, and then reads only applied state. history-queries.ts reads the history, and scan-steps.ts runs large scans.
 
-import type { Account } from '../../accounts/table-view.ts';
+import type { AccountBook } from '../../accounts/account-book.ts';
+import type { UndonePostings } from '../../accounts/undone-postings.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
 import type {
   AccountAnswer,
   AccountQuery,
   AccountScan,
   AccountScanQuery,
-  BalancesQuery,
-  LogBound,
+  HistoryQuery,
   LoggedDecoder,
-  PastBalance,
-  StatementQuery,
+  PastQuery,
 } from '../../ports/account-reads.ts';
 import { ArchiveUnavailableError } from '../../ports/archive.ts';
 import type { AccountReadOptions, PartitionService, ReleaseBudget } from '../../ports/service.ts';
@@ -27,12 +26,26 @@ import type { ArchiveWait } from '../log/archive-fetches.ts';
 import type { HistoryReader } from '../log/history-reader.ts';
 import { linearizableOffset } from '../state/read-index.ts';
 import type { AccountHistory } from './account-history.ts';
-import { HistoryError, LegChain } from './leg-chain.ts';
-import { type AppliedLog, firstOffsetAt } from './offset-at-time.ts';
-import { OpenScans } from './open-scans.ts';
+import { DatedStatements } from './dated-statements.ts';
+import { HistoryQueries, resolveAsOf } from './history-queries.ts';
+import { HistoryError } from './leg-chain.ts';
+import type { AppliedLog } from './offset-at-time.ts';
+import { OpenScans, type Steps } from './open-scans.ts';
+import { PastSteps } from './past-steps.ts';
 import { ReadPacer } from './read-pacer.ts';
 import { ScanSteps, stateOf } from './scan-steps.ts';
-import { balanceAt, EMPTY_PAGE, statementPage } from './statements.ts';
+
+type Kind = (AccountQuery | AccountScanQuery)['kind'];
+
+const FORMAT_3_KINDS: readonly Kind[] = ['datedBalances', 'datedStatement', 'transaction', 'transactions', 'past'];
+/** What needs the history, in the detail of COMPACTED. */
+const SUBJECTS: Partial<Record<Kind, string>> = {
+  balances: '`asOf`',
+  statement: 'the statement',
+  datedStatement: 'the statement',
+  transaction: 'the key is used, but its transaction',
+  transactions: 'the search',
+};
 
 const SHUTTING_DOWN: Refusal = { kind: 'refused', code: 'SHUTTING_DOWN', outcome: 'none' };
 const NOT_FINALIZED: Refusal = { kind: 'refused', code: 'NOT_FINALIZED', outcome: 'none' };
@@ -44,6 +57,8 @@ const UNREADABLE: Refusal = { ...OVERLOADED, detail: 'the node currently cannot 
 const ARCHIVE_CALL_MS = 1_200;
 /** How long the read behind such a call waits for one request. */
 const ARCHIVE_REQUEST_MS = 10_000;
+/** How long the sums of a report over past counters are kept for its next page. */
+const UNDONE_KEPT_MS = 120_000;
 
 export interface ReadReplica extends RunningReplica {
   readonly ledger: Ledger;
@@ -58,6 +73,8 @@ export class AccountReads {
   readonly #service: PartitionService;
   readonly #pacer: ReadPacer;
   readonly #scans: OpenScans;
+  readonly #datedStatements = new DatedStatements();
+  #kept: { readonly undone: UndonePostings; readonly cancel: Cancel } | undefined;
 
   constructor(context: PartitionContext, replica: ReadReplica, service: PartitionService) {
     this.#context = context;
@@ -69,7 +86,7 @@ export class AccountReads {
 
   /** See `PartitionService.readAccounts`. */
   async read(query: AccountQuery, { timeoutMs, schedule, decoder }: AccountReadOptions): Promise<AccountAnswer | Refusal> {
-    const refusal = await this.#catchUp(timeoutMs);
+    const refusal = await this.#catchUp(query.kind, timeoutMs);
     if (refusal !== undefined) return refusal;
     if (query.kind === 'get') {
       const get = () => this.#unavailability() ?? this.#get(query.ids);
@@ -78,35 +95,65 @@ export class AccountReads {
     try {
       return await schedule(async (release) => this.#unavailability() ?? this.#readHistory(query, decoder, release));
     } catch (error) {
-      if (error instanceof ArchiveUnavailableError) return this.#unavailability() ?? { ...OVERLOADED, detail: error.message };
-      if (!(error instanceof HistoryError)) throw error;
-      return this.#unavailability() ?? (error.reason === 'compacted' ? this.#compacted(query) : UNREADABLE);
+      return this.#refusalOf(error, query.kind);
     }
   }
 
   /** See `PartitionService.scanAccounts`. */
   async scan(query: AccountScanQuery, timeoutMs: number): Promise<AccountScan | Refusal> {
-    const refusal = await this.#catchUp(timeoutMs);
+    const refusal = await this.#catchUp(query.kind, timeoutMs);
     if (refusal !== undefined) return refusal;
     const { ledger } = this.#replica;
     const book = ledger.accounts;
-    const steps = new ScanSteps(query, book, () => ledger.appliedOffset);
+    const steps =
+      query.kind === 'past'
+        ? await this.#pastSteps(query, book).catch((error: unknown) => this.#refusalOf(error, query.kind))
+        : new ScanSteps(query, book, () => ledger.appliedOffset);
+    if ('kind' in steps) return steps;
     // Restoring a snapshot replaces the `AccountBook`.
     return this.#scans.open(steps, () => this.#unavailability() ?? (ledger.accounts === book ? undefined : RESTORING));
   }
 
   close(): void {
     this.#scans.close();
+    this.#keep(undefined);
+  }
+
+  async #pastSteps({ asOf, effectiveBefore = Number.POSITIVE_INFINITY, report }: PastQuery, book: AccountBook): Promise<Steps | Refusal> {
+    const appliedLog = (): AppliedLog => this.#appliedLog({ ms: ARCHIVE_REQUEST_MS });
+    // With `asOf`, the result ignores what commits from now on, so a later close does not make it final.
+    const wasClosed = effectiveBefore <= book.closedBefore;
+    const resolved = await resolveAsOf(asOf, appliedLog());
+    if ('kind' in resolved) return resolved;
+    const bounds = { asOf: asOf === undefined ? Number.POSITIVE_INFINITY : resolved.offset, effectiveBefore };
+    const isFinal = (): boolean => resolved.isFinal || (asOf === undefined ? effectiveBefore <= book.closedBefore : wasClosed);
+    const earlier = this.#kept?.undone.maybeReuseFor(bounds) ? this.#kept.undone : undefined;
+    if (earlier !== undefined) this.#keep(undefined);
+    const steps = new PastSteps(report, bounds, { book, appliedLog, isFinal, earlier, keep: (undone) => this.#keep(undone) });
+    return {
+      get memoryBytes() {
+        return steps.memoryBytes;
+      },
+      next: () => steps.next().catch((error: unknown) => this.#refusalOf(error, 'past')),
+      close: () => steps.close(),
+    };
+  }
+
+  #keep(undone: UndonePostings | undefined): void {
+    this.#kept?.cancel();
+    this.#kept = undefined;
+    if (undone === undefined || this.#unavailability() !== undefined) return;
+    this.#kept = { undone, cancel: this.#context.timers.after(UNDONE_KEPT_MS, () => this.#keep(undefined)) };
   }
 
   /** Waits until everything that was acknowledged before the call is applied here. */
-  async #catchUp(timeoutMs: number): Promise<Refusal | undefined> {
+  async #catchUp(kind: Kind, timeoutMs: number): Promise<Refusal | undefined> {
     const deadline = new Deadline(this.#context.timers, timeoutMs);
     try {
       const offset = await linearizableOffset({ context: this.#context, replica: this.#replica, service: this.#service }, deadline);
       if (typeof offset !== 'number') return offset;
       if (!(await this.#waitUntilApplied(offset, deadline))) return this.#unavailability() ?? OVERLOADED;
-      return this.#context.clusterFormat() === 1 ? NOT_FINALIZED : this.#unavailability();
+      return this.#context.clusterFormat() < (FORMAT_3_KINDS.includes(kind) ? 3 : 2) ? NOT_FINALIZED : this.#unavailability();
     } finally {
       deadline.cancel();
     }
@@ -132,7 +179,7 @@ export class AccountReads {
   }
 
   #get(ids: readonly ByteString[]): AccountAnswer {
-    const accounts = ids.map((id) => this.#find(id)).map((account) => account && stateOf(account));
+    const accounts = ids.map((id) => this.#replica.ledger.accounts.find(id)).map((account) => account && stateOf(account));
     return { kind: 'accounts', offset: this.#replica.ledger.appliedOffset, accounts };
   }
 
@@ -140,7 +187,7 @@ export class AccountReads {
    * If the archive takes too long, the call is rejected, but the read continues to its first line or balance. The links
    * that it has followed are remembered, so the client's retries make progress.
    */
-  #readHistory(query: BalancesQuery | StatementQuery, decoder: LoggedDecoder, release?: ReleaseBudget): Promise<AccountAnswer | Refusal> {
+  #readHistory(query: HistoryQuery, decoder: LoggedDecoder, release?: ReleaseBudget): Promise<AccountAnswer | Refusal> {
     return new Promise((resolve, reject) => {
       let cancel: Cancel | undefined;
       const onWait = (): void => {
@@ -148,52 +195,11 @@ export class AccountReads {
         cancel ??= this.#context.timers.after(ARCHIVE_CALL_MS, () => reject(this.#replica.historyReader.slowError()));
       };
       const log = this.#appliedLog({ ms: ARCHIVE_REQUEST_MS, onWait });
-      const read = query.kind === 'balances' ? this.#balances(query, log, decoder) : this.#statement(query, log, decoder);
+      const { ledger, history } = this.#replica;
+      const parts = { ledger, history, pacer: this.#pacer, datedStatements: this.#datedStatements, decoder, log };
+      const read = new HistoryQueries({ ...parts, isTimeUp: this.#startTimeBudget() }).run(query);
       void read.then(resolve, reject).then(() => cancel?.());
     });
-  }
-
-  async #balances({ ids, asOf }: BalancesQuery, log: AppliedLog, decoder: LoggedDecoder): Promise<AccountAnswer | Refusal> {
-    const isTimeUp = this.#startTimeBudget();
-    if (asOf.kind === 'offset' && asOf.offset > log.lastOffset) return beyondLog('asOf', asOf.offset, log);
-    const end = asOf.kind === 'offset' ? asOf.offset + 1 : await firstOffsetAt(log, asOf.time + 1);
-    if (end === undefined || end < log.reader.start.nextOffset) throw new HistoryError('compacted');
-    const offset = end - 1;
-    const balances: (PastBalance | undefined)[] = [];
-    for (const id of ids) {
-      const account = await this.#pacer.run(() => this.#find(id));
-      if (account === undefined || account.openedAt > offset) balances.push(undefined);
-      else balances.push({ asset: account.settings.asset, balance: await balanceAt(this.#chainOf(account, log), offset, decoder) });
-      if (isTimeUp()) break;
-    }
-    return { kind: 'balances', offset, balances };
-  }
-
-  async #statement(query: StatementQuery, log: AppliedLog, decoder: LoggedDecoder): Promise<AccountAnswer | Refusal> {
-    const { since, until, after, limit, newestFirst } = query;
-    const isTimeUp = this.#startTimeBudget();
-    const account = this.#find(query.account);
-    const { table } = this.#replica.ledger.accounts;
-    const next = log.lastOffset + 1;
-    if (since?.kind === 'offset' && since.offset > next) return beyondLog('since', since.offset, log);
-    if (until?.kind === 'offset' && until.offset > next) return beyondLog('until', until.offset, log);
-    if (after !== undefined && after.offset >= next) return foreignCursor(after.offset, log);
-    // A time in the compacted prefix has no known offset. Widen the range, so that any compacted line yields COMPACTED.
-    const from = Math.max(1, since === undefined ? 1 : ((await offsetOf(since, log)) ?? 1));
-    const end = until === undefined ? next : ((await offsetOf(until, log)) ?? log.reader.start.nextOffset);
-    if (account === undefined) return { kind: 'statement', untilOffset: end, ...EMPTY_PAGE };
-    const source = { chain: this.#chainOf(account, log), table, decoder, firstOffset: log.reader.start.nextOffset, isTimeUp };
-    return { kind: 'statement', untilOffset: end, ...(await statementPage(source, { from, end, after, limit, newestFirst })) };
-  }
-
-  #find(id: ByteString): Account | undefined {
-    const { table } = this.#replica.ledger.accounts;
-    const number = table.find(id);
-    return number === undefined ? undefined : table.read(number, id);
-  }
-
-  #chainOf(account: Account, { wait }: AppliedLog): LegChain {
-    return new LegChain(account, this.#replica.history, this.#pacer, wait);
   }
 
   #appliedLog(wait: ArchiveWait): AppliedLog {
@@ -214,23 +220,15 @@ export class AccountReads {
     return () => timers.monotonic() - startedAt >= ACCOUNT_HISTORY_CALL_MS;
   }
 
-  #compacted(query: BalancesQuery | StatementQuery): Refusal {
+  /** Rethrows an error that is not caused by missing history. */
+  #refusalOf(error: unknown, kind: Kind): Refusal {
+    if (error instanceof ArchiveUnavailableError) return this.#unavailability() ?? { ...OVERLOADED, detail: error.message };
+    if (!(error instanceof HistoryError)) throw error;
     const offset = this.#replica.history.firstOffset;
-    const detail = `${query.kind === 'statement' ? 'the statement' : '`asOf`'} needs history before offset ${offset}, where the retained log begins`;
-    return { kind: 'refused', code: 'COMPACTED', outcome: 'none', offset, detail };
+    const detail = `${SUBJECTS[kind] ?? 'the report'} needs history before offset ${offset}, where the retained log begins`;
+    return (
+      this.#unavailability() ??
+      (error.reason === 'compacted' ? { kind: 'refused', code: 'COMPACTED', outcome: 'none', offset, detail } : UNREADABLE)
+    );
   }
-}
-
-async function offsetOf(bound: LogBound, log: AppliedLog): Promise<number | undefined> {
-  return bound.kind === 'offset' ? bound.offset : firstOffsetAt(log, bound.time);
-}
-
-function beyondLog(name: string, offset: number, { lastOffset }: AppliedLog): Refusal {
-  const detail = `\`${name}\` is offset ${offset}, but the log ends at offset ${lastOffset}; a number is an offset, and a time is a Date`;
-  return { kind: 'refused', code: 'INVALID', outcome: 'none', offset: lastOffset, detail };
-}
-
-function foreignCursor(offset: number, { lastOffset }: AppliedLog): Refusal {
-  const detail = `the cursor is at offset ${offset}, but the log ends at offset ${lastOffset}: it is from another cluster or history`;
-  return { kind: 'refused', code: 'INVALID', outcome: 'none', offset: lastOffset, detail };
 }

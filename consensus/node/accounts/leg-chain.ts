@@ -1,7 +1,9 @@
 // The transactions with legs on one account. Each links to the previous one, and every 32nd is a checkpoint in the key
 // index, so any offset is reached by a binary search and at most 32 reads of the log (docs/internals/accounts.md).
+
 import { CHECKPOINT_TRANSACTIONS, checkpointId } from '../../accounts/derived-records.ts';
 import { KIND_LEG, KIND_REVERSAL_LEG, LEG_AT, LEG_BYTES, postingsReader, readPosting } from '../../accounts/effects.ts';
+import type { ChainHead } from '../../accounts/ordered-records.ts';
 import type { Account } from '../../accounts/table-view.ts';
 import { assert, defined } from '../../vocabulary/assert.ts';
 import { uint32At } from '../../vocabulary/batch.ts';
@@ -45,7 +47,7 @@ export interface Link {
  */
 export class LegChain {
   readonly account: Account;
-  readonly #history: AccountHistory;
+  readonly history: AccountHistory;
   readonly #pacer: ReadPacer;
   readonly #wait: ArchiveWait;
   /** The pseudo-checkpoint number of the newest link: one more than the last real checkpoint. */
@@ -53,10 +55,15 @@ export class LegChain {
 
   constructor(account: Account, history: AccountHistory, pacer: ReadPacer, wait: ArchiveWait) {
     this.account = account;
-    this.#history = history;
+    this.history = history;
     this.#pacer = pacer;
     this.#wait = wait;
     this.#head = Math.floor(account.transactions / CHECKPOINT_TRANSACTIONS) + 1;
+  }
+
+  /** The chain as it was earlier. Its account keeps the current counters. */
+  asOf(head: ChainHead): LegChain {
+    return new LegChain({ ...this.account, ...head }, this.history, this.#pacer, this.#wait);
   }
 
   /** The offsets of the checkpoints at or after `from`, ascending, and then that of the newest link. */
@@ -64,7 +71,8 @@ export class LegChain {
     if (this.account.lastOffset < from) return;
     let [low, high] = [1, this.#head];
     while (low < high && from > this.account.openedAt) {
-      const middle = Math.floor((low + high) / 2);
+      // The newest checkpoint is tried first, because many reads are of recent links.
+      const middle = high === this.#head ? high - 1 : Math.floor((low + high) / 2);
       if ((await this.#offsetOf(middle)) >= from) high = middle;
       else low = middle + 1;
     }
@@ -84,7 +92,7 @@ export class LegChain {
   /** Follows remembered links back from the one at `to`, without a read, and returns the last offset reached. */
   #skipKnown({ from, to }: { readonly from: number; readonly to: number }): number {
     for (let offset = to; ; ) {
-      const previous = this.#history.knownPrevious({ account: this.account.number, offset });
+      const previous = this.history.knownPrevious({ account: this.account.number, offset });
       if (previous === undefined || previous < from) return offset;
       offset = previous;
     }
@@ -92,7 +100,7 @@ export class LegChain {
 
   /** Whether links from this offset on may have to be read from the archive. */
   reachesArchive(from: number): boolean {
-    return this.#history.isArchived(Math.max(from, this.#history.firstOffset));
+    return this.history.isArchived(Math.max(from, this.history.firstOffset));
   }
 
   /** The offsets of the links from `from` to the link at `to`, ascending. */
@@ -100,7 +108,7 @@ export class LegChain {
     const offsets: number[] = [];
     for (let offset = to; offset >= from; ) {
       offsets.unshift(offset);
-      offset = this.#history.knownPrevious({ account: this.account.number, offset }) ?? (await this.linkAt(offset)).previous;
+      offset = this.history.knownPrevious({ account: this.account.number, offset }) ?? (await this.linkAt(offset)).previous;
     }
     return offsets;
   }
@@ -111,19 +119,19 @@ export class LegChain {
   }
 
   async linkAt(offset: number): Promise<Link> {
-    const transaction = await this.#pacer.run(() => this.#history.transactionAt(offset, this.#wait));
+    const transaction = await this.#pacer.run(() => this.history.transactionAt(offset, this.#wait));
     if (typeof transaction === 'string') throw new HistoryError(transaction);
     const effects = defined(transaction.effects, 'the effects of a linked transaction');
     const { legs, previous } = ownLegs(effects, this.account.number);
     assert(legs.length > 0, 'a linked transaction has a leg on its account');
     assert(previous < offset, 'a link points to an earlier offset');
-    this.#history.rememberLink({ account: this.account.number, offset, previous });
+    this.history.rememberLink({ account: this.account.number, offset, previous });
     return { transaction, effects, legs, previous };
   }
 
   async #offsetOf(checkpoint: number): Promise<number> {
     if (checkpoint === this.#head) return this.account.lastOffset;
-    const records = await this.#history.records([checkpointId(this.account.number, checkpoint)]);
+    const records = await this.history.records([checkpointId(this.account.number, checkpoint)]);
     if (records === UNAVAILABLE) throw new HistoryError(records);
     return defined(records[0], 'a statement checkpoint').offset;
   }

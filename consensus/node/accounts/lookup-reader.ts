@@ -1,5 +1,5 @@
 // Reads the key index records and log entries that the leader needs to decide holds, captures, releases and reversals.
-import { legsOf } from '../../accounts/effects.ts';
+import { postingsOf } from '../../accounts/effects.ts';
 import type { AccountLookup, RequiredLookups } from '../../ledger/account-lookup.ts';
 import { ArchiveUnavailableError } from '../../ports/archive.ts';
 import type { PartitionContext } from '../background/context.ts';
@@ -8,8 +8,8 @@ import type { AccountHistory } from './account-history.ts';
 
 /** The maximum number of reversal targets that one lookup round reads for a message. Bounds the client's delay. */
 const REVERSAL_TARGETS_MAX = 64;
-/** Once a message has this many legs cached, a round reads only one transaction. No reversal has that many legs. */
-const CACHED_LEGS_MAX = 32 * 1024;
+/** Once a message has this many postings cached, a round reads only one transaction. No reversal has that many. */
+const CACHED_POSTINGS_MAX = 32 * 1024;
 /**
  * How long a round waits for the archive. All later transactions of the client's stream wait too, so a reversal whose
  * target takes longer is refused. The fetch continues, and the client's retry finds the result.
@@ -27,17 +27,17 @@ export async function runAccountLookups(context: PartitionContext, history: Acco
   const { wanted, appliedOffset, into } = request;
   const records = await context.keyIndex.getMany(context.partition, [...wanted.ids.values()]);
   for (const [at, text] of [...wanted.ids.keys()].entries()) into.records.set(text, { record: records[at], appliedOffset });
-  let cachedLegs = 0;
-  for (const legs of into.legs.values()) if (typeof legs !== 'string') cachedLegs += legs.length;
+  let cached = 0;
+  for (const postings of into.postings.values()) if (typeof postings !== 'string') cached += postings.length;
   const wait = sharedWait(context.timers, ARCHIVE_WAIT_MS);
   for (const offset of [...wanted.offsets].slice(0, REVERSAL_TARGETS_MAX)) {
     const logged = await history.transactionAt(offset, wait).catch((error: unknown) => {
       if (error instanceof ArchiveUnavailableError) return 'archive-unavailable' as const;
       throw error;
     });
-    const legs = typeof logged === 'string' ? logged : legsOf(logged.effects);
-    into.legs.set(offset, legs);
-    if (typeof legs !== 'string') cachedLegs += legs.length;
-    if (cachedLegs >= CACHED_LEGS_MAX) return;
+    const postings = typeof logged === 'string' ? logged : postingsOf(logged.effects);
+    into.postings.set(offset, postings);
+    if (typeof postings !== 'string') cached += postings.length;
+    if (cached >= CACHED_POSTINGS_MAX) return;
   }
 }

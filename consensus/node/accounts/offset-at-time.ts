@@ -40,6 +40,12 @@ export async function firstOffsetAt(log: AppliedLog, time: number): Promise<numb
   return log.reader.firstOffsetUpTo(base, time, log.wait);
 }
 
+/** Whether an applied entry has a later timestamp, so that no transaction can get this time or an earlier one. */
+export async function hasPassed(log: AppliedLog, time: number): Promise<boolean> {
+  if (log.lastIndex > log.base.index) return (await entryAt(log, log.lastIndex)).timestamp > time;
+  return log.snapshots.some(({ index, timestamp }) => index <= log.lastIndex && timestamp > time);
+}
+
 async function entryAt({ reader, wait }: AppliedLog, index: number): Promise<Entry> {
   try {
     const [entry] = await reader.read({ from: index, to: index, bytesMax: 1 }, wait);

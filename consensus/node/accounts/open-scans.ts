@@ -12,7 +12,10 @@ const SHUTTING_DOWN: Refusal = { kind: 'refused', code: 'SHUTTING_DOWN', outcome
 const TOO_MANY = overloaded(`the node is already serving ${ACCOUNT_SCANS_MAX} long reads of accounts in this partition`);
 const TOO_LARGE = overloaded('too many accounts changed during a long read: read faster, or when there is less load');
 
-export type Steps = Pick<ScanSteps, 'next' | 'close' | 'memoryBytes'>;
+export interface Steps extends Pick<ScanSteps, 'close' | 'memoryBytes'> {
+  /** A refusal ends the scan. */
+  next(): ScanPart | Promise<ScanPart | Refusal>;
+}
 
 interface Scan {
   readonly steps: Steps;
@@ -48,10 +51,12 @@ export class OpenScans {
     for (const scan of this.#open) this.#end(scan, SHUTTING_DOWN);
   }
 
-  #step(scan: Scan, checkRefusal: Refusal | undefined): ScanPart | Refusal {
+  async #step(scan: Scan, checkRefusal: Refusal | undefined): Promise<ScanPart | Refusal> {
     if (checkRefusal !== undefined) this.#end(scan, checkRefusal);
     if (scan.end !== undefined) return scan.end;
-    const part = scan.steps.next();
+    const part = await scan.steps.next();
+    if (part.kind === 'refused') this.#end(scan, part);
+    if (part.kind === 'refused' || scan.end !== undefined) return scan.end ?? part;
     scan.steppedAt = this.#context.timers.monotonic();
     if (part.isLast) this.#end(scan, SHUTTING_DOWN);
     else if (!this.#open.has(scan) && !this.#maybeAdmit(scan)) return TOO_MANY;

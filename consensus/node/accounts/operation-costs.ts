@@ -37,6 +37,7 @@ export function iterationBytesOf(submission: Submission, decision: AdmissionDeci
 function operationsBytesOf({ accounts }: Submission): number {
   let bytes = 0;
   if (accounts === undefined) return bytes;
+  bytes += accounts.annotations?.tags.length ?? 0;
   if (accounts.packed === undefined) for (const operation of accounts.operations) bytes += OPERATION_BYTES + stringBytesOf(operation);
   else for (const { fromAt, fromEnd, toAt, toEnd } of accounts.packed.legs) bytes += OPERATION_BYTES + fromEnd - fromAt + toEnd - toAt;
   return bytes;
@@ -53,6 +54,7 @@ function stringBytesOf(operation: AccountOperation): number {
     case 'hold':
       return operation.hold.id.length + operation.from.length + operation.to.length;
     case 'reverse':
+    case 'closePeriod':
       return 0;
     default:
       return operation.hold.id.length;

@@ -4,7 +4,7 @@
 import type { AccountBook } from '../../accounts/account-book.ts';
 import type { Hold } from '../../accounts/holds.ts';
 import type { Account, TableView } from '../../accounts/table-view.ts';
-import type { AccountScanQuery, AccountState, ScanPart } from '../../ports/account-reads.ts';
+import type { AccountState, CurrentScanQuery, ScanPart } from '../../ports/account-reads.ts';
 import type { ByteString } from '../../vocabulary/accounts.ts';
 import { ACCOUNT_LIST_SELECTION_MAX, ACCOUNT_SCAN_PART_ITEMS, ACCOUNT_SCAN_STEP_ROWS } from '../../vocabulary/limits.ts';
 import { AssetSums } from './asset-sums.ts';
@@ -18,20 +18,35 @@ const LISTED_HOLD_BYTES = 64;
 /** The tree first samples one account in this many. */
 const TREE_SAMPLE_STRIDE = 64;
 
-const PROGRESS: ScanPart = { kind: 'part', offset: 0, accounts: [], holds: [], totals: [], children: [], isLast: false };
+export const PROGRESS: ScanPart = {
+  kind: 'part',
+  offset: 0,
+  accounts: [],
+  holds: [],
+  totals: [],
+  children: [],
+  isLast: false,
+  final: false,
+};
 
-type Query<Kind> = Extract<AccountScanQuery, { readonly kind: Kind }>;
+export type ScannedView = Pick<TableView, 'count' | 'memoryBytes' | 'read' | 'readPosted' | 'releaseBelow' | 'close'>;
+
+type Query<Kind> = Extract<CurrentScanQuery, { readonly kind: Kind }>;
 type Steps = Generator<ScanPart, void>;
 
 export class ScanSteps {
   readonly #book: AccountBook;
   readonly #appliedOffset: () => number;
   readonly #steps: Steps;
-  #view: TableView | undefined;
+  #view: ScannedView | undefined;
   #ownBytes: () => number = () => 0;
 
-  /** The result is consistent as of the applied offset at one of the steps, so it is never older than this call. */
-  constructor(query: AccountScanQuery, book: AccountBook, appliedOffset: () => number) {
+  /**
+   * The result is consistent as of the applied offset at one of the steps, so it is never older than this call. If a
+   * `view` is given, the scan reads that instead, and closes it.
+   */
+  constructor(query: CurrentScanQuery, book: AccountBook, appliedOffset: () => number, view?: ScannedView) {
+    this.#view = view;
     this.#book = book;
     this.#appliedOffset = appliedOffset;
     this.#steps = this.#stepsOf(query);
@@ -53,7 +68,7 @@ export class ScanSteps {
     this.#ownBytes = () => 0;
   }
 
-  #stepsOf(query: AccountScanQuery): Steps {
+  #stepsOf(query: CurrentScanQuery): Steps {
     switch (query.kind) {
       case 'get':
         return this.#get(query);
@@ -68,8 +83,12 @@ export class ScanSteps {
     }
   }
 
-  #openView(): { readonly view: TableView; readonly offset: number } {
-    this.#view = this.#book.table.openView();
+  get #accountCount(): number {
+    return (this.#view ?? this.#book.table).count;
+  }
+
+  #openView(): { readonly view: ScannedView; readonly offset: number } {
+    this.#view ??= this.#book.table.openView();
     return { view: this.#view, offset: this.#appliedOffset() };
   }
 
@@ -89,7 +108,7 @@ export class ScanSteps {
     const lowest = new LowestNames<number>(limit);
     this.#ownBytes = () => lowest.size * SELECTED_ID_BYTES;
     // Ids never change, so the view opens only after the pass, which includes the accounts that are opened meanwhile.
-    for (let number = 0; number < table.count; number++) {
+    for (let number = 0; number < this.#accountCount; number++) {
       if (number > 0 && number % ACCOUNT_SCAN_STEP_ROWS === 0) yield PROGRESS;
       const id = table.idOf(number);
       if (lowest.isCandidate(id) && id > after && id.startsWith(prefix)) lowest.add(id, number);
@@ -104,7 +123,8 @@ export class ScanSteps {
     const order = new IdOrder(table, (id) => id.startsWith(prefix) && id > after);
     this.#ownBytes = () => order.memoryBytes;
     // The view opens only once the sort has covered the whole table, so it keeps no before-images during the sort.
-    for (order.addRun(ACCOUNT_SCAN_STEP_ROWS); order.examined < table.count; order.addRun(ACCOUNT_SCAN_STEP_ROWS)) yield PROGRESS;
+    const addRun = (): void => order.addRun(Math.min(ACCOUNT_SCAN_STEP_ROWS, this.#accountCount - order.examined));
+    for (addRun(); order.examined < this.#accountCount; addRun()) yield PROGRESS;
     const { view, offset } = this.#openView();
     for (let left = limit, isLast = false; !isLast; ) {
       const accounts: AccountState[] = [];
@@ -161,7 +181,7 @@ export class ScanSteps {
   }
 
   /** Visits every account of the view, and closes it. */
-  *#visitAll(view: TableView, visit: (number: number, id: ByteString) => void): Steps {
+  *#visitAll(view: ScannedView, visit: (number: number, id: ByteString) => void): Steps {
     const { table } = this.#book;
     for (let number = 0; number < view.count; number++) {
       if (number > 0 && number % ACCOUNT_SCAN_STEP_ROWS === 0) {

@@ -10,8 +10,6 @@ export interface StatementSource {
   readonly chain: LegChain;
   readonly table: AccountTable;
   readonly decoder: LoggedDecoder;
-  /** The first offset that is retained. */
-  readonly firstOffset: number;
   /** Whether the call has used up its time budget. A page then ends as soon as it has a line. */
   readonly isTimeUp: () => boolean;
 }
@@ -48,7 +46,8 @@ export async function balanceAt(chain: LegChain, offset: number, decoder: Logged
 }
 
 async function newestFirstPage(source: StatementSource, query: PageQuery): Promise<Page> {
-  const { chain, firstOffset, isTimeUp } = source;
+  const { chain, isTimeUp } = source;
+  const { firstOffset } = chain.history;
   const { from, end, limit } = query;
   // Without a limit, the reader would eventually reach compacted lines, so fail before returning any line.
   if (limit === undefined && from < firstOffset && (await chain.lastBefore(Math.min(firstOffset, end))) >= from)
@@ -97,10 +96,15 @@ async function oldestFirstPage(source: StatementSource, query: PageQuery): Promi
 }
 
 /** The first `linesMax` lines of one transaction that follow the cursor, in the direction of the statement. */
-function linesOf({ chain, table, decoder }: StatementSource, link: Link, query: PageQuery, linesMax: number): StatementLine[] {
+export function linesOf(
+  { chain, table, decoder }: StatementSource,
+  link: Link,
+  query: Pick<PageQuery, 'after' | 'newestFirst'>,
+  linesMax: number,
+): StatementLine[] {
   const { after, newestFirst } = query;
   const { offset, entry, bytes } = link.transaction;
-  const common = { ...decoder.labelOf(bytes), offset, timestamp: entry.timestamp };
+  const common = { ...decoder.labelOf(bytes, outcomeOf(link.effects)), offset, timestamp: entry.timestamp };
   // A copy, because the digest may be a subarray of a large buffer.
   const entryPosition = { index: entry.index, digest: Uint8Array.from(entry.digest) };
   let running = decoder.balanceOf(outcomeOf(link.effects), chain.account.id);

@@ -37,7 +37,7 @@ export class TreeLevel {
   }
 
   /** Reads the account from `view` only if it can belong to the page. */
-  add(view: TableView, number: number, id: ByteString): void {
+  add(view: Pick<TableView, 'readPosted'>, number: number, id: ByteString): void {
     const { prefix, after } = this.#query;
     if (!id.startsWith(prefix)) return;
     let at = prefix.length;

@@ -4,7 +4,9 @@
 
 import { AccountLookup, needsAccountLookup, type RequiredLookups } from '../../ledger/account-lookup.ts';
 import type { AdmissionDecision, Ledger, NamedKeyLookup } from '../../ledger/ledger.ts';
+import type { ClusterFormat } from '../../ports/cluster-format.ts';
 import type { CommittedReply, SubmitReply, SubmitStream } from '../../ports/service.ts';
+import { requiredFormat } from '../../vocabulary/accounts.ts';
 import { assert } from '../../vocabulary/assert.ts';
 import { batchBytesOf, encodeBatch, outcomeOf } from '../../vocabulary/batch.ts';
 import {
@@ -46,10 +48,10 @@ interface WaitingMessage extends Message {
   /** The value of `next` when the key index and the log were last read for the message's account operations. */
   nextAtLastLookup: number;
   /**
-   * Set if the message was waiting during a flush that ran before `upgrade finalize`. Its account transactions are
-   * refused even after finalization, because they must not overtake earlier ones that the same flush refused.
+   * The cluster format at the first flush during which the message was waiting. Transactions that need a higher one are
+   * refused even after `upgrade finalize`, because they must not overtake earlier ones that the same flush refused.
    */
-  isBeforeFinalization: boolean;
+  format: ClusterFormat | undefined;
 }
 
 interface Stream {
@@ -67,16 +69,6 @@ export interface AdmissionParts {
   readonly spaceGuard: Pick<SpaceGuard, 'refusal'>;
 }
 
-const NOT_FINALIZED: AdmissionDecision = {
-  kind: 'answered',
-  isVoid: false,
-  result: {
-    kind: 'refused',
-    code: 'NOT_FINALIZED',
-    outcome: 'none',
-    detail: 'accounts are not enabled in this upgraded cluster until `ledgerline upgrade finalize` is run',
-  },
-};
 /** The reply target of an expiry transaction, which has no client. */
 const NO_CLIENT: ReplyTo = { reply: () => undefined, position: 0, isVoid: false };
 
@@ -176,7 +168,7 @@ export class Admission {
       isLookingUp: false,
       accountLookup: undefined,
       nextAtLastLookup: 0,
-      isBeforeFinalization: false,
+      format: undefined,
     };
     stream.messages.push(message);
     this.#arrived.push(message);
@@ -223,9 +215,10 @@ export class Admission {
     const noSpace = spaceGuard.refusal();
     if (noSpace !== undefined) this.#refuseAll(noSpace);
     if (core.leadership !== 'ready') return;
-    if (!this.#isFinalized) for (const { messages } of this.#streams) for (const message of messages) message.isBeforeFinalization = true;
+    const format = this.#context.clusterFormat();
+    for (const message of this.#arrived) message.format = format;
     const batches = new BatchBuilder({ hasAccounts: this.#parts.ledger.accounts.table.count > 0 });
-    if (noSpace === undefined && this.expiry.isWatching && this.#isFinalized) this.#admitExpiries(batches);
+    if (noSpace === undefined && this.expiry.isWatching && format >= 2) this.#admitExpiries(batches);
     this.#lookUp(this.#arrived.splice(0));
     const outdated: WaitingMessage[] = [];
     for (const stream of this.#streams) {
@@ -246,10 +239,6 @@ export class Admission {
     if (batches.batches.length > 0 || batches.hasLate) this.#propose(batches);
     this.#lookUp(outdated);
     if (outdated.some(({ isLookingUp }) => !isLookingUp)) this.schedule();
-  }
-
-  get #isFinalized(): boolean {
-    return this.#context.clusterFormat() >= 2;
   }
 
   /** Expiries are admitted first, so that the released funds are available to the transactions that follow. */
@@ -290,9 +279,10 @@ export class Admission {
       const lookup = message.lookups[message.next];
       const hasOperations = submission.accounts !== undefined;
       if (hasOperations || submission.commitBefore !== undefined) batches.timestamp ??= this.#parts.core.nextTimestamp();
+      const format = requiredFormat(submission.accounts);
       const admission =
-        hasOperations && message.isBeforeFinalization
-          ? NOT_FINALIZED
+        format > (message.format ?? this.#context.clusterFormat())
+          ? notFinalized(format)
           : this.#parts.ledger.admit(submission, lookup, batches.timestamp, message.accountLookup);
       if (admission.kind === 'lookup-needed') return false;
       // Advance before replying, because the reply may close the stream.
@@ -379,8 +369,8 @@ export class Admission {
   /** Starts the reads that the account operations of the message need. Returns `undefined` if they need none. */
   #runAccountLookups(message: WaitingMessage): Promise<void> | undefined {
     const { ledger, history } = this.#parts;
-    // Frees the legs that were loaded for reversals, if the message has advanced since the previous read.
-    if (message.next > message.nextAtLastLookup) message.accountLookup?.legs.clear();
+    // Frees the postings that were loaded, if the message has advanced since the previous read.
+    if (message.next > message.nextAtLastLookup) message.accountLookup?.postings.clear();
     message.nextAtLastLookup = message.next;
     let wanted: RequiredLookups | undefined;
     for (let at = message.next; at < message.submissions.length; at++) {
@@ -394,6 +384,16 @@ export class Admission {
     if (into === undefined || wanted === undefined || wanted.ids.size + wanted.offsets.size === 0) return undefined;
     return runAccountLookups(this.#context, history, { wanted, appliedOffset: ledger.appliedOffset, into }).catch(this.#context.fatal);
   }
+}
+
+function notFinalized(format: ClusterFormat): AdmissionDecision {
+  const features = format === 2 ? 'accounts' : 'tags, value dates, `force` and `closePeriod`';
+  const detail = `${features} are not enabled in this upgraded cluster until \`ledgerline upgrade finalize\` is run`;
+  return {
+    kind: 'answered',
+    isVoid: false,
+    result: { kind: 'refused', code: 'NOT_FINALIZED', outcome: 'none', detail, requiredFormat: format },
+  };
 }
 
 /** Splits admitted transactions into batches of bounded size, and tracks the budget of one event-loop iteration. */

@@ -30,12 +30,18 @@ function sampleOf(name: string, field: codec.FieldDescription): readonly [given:
       return [true, true, true];
     case 'duration':
       return [300, 300, 300];
+    case 'time':
+      return [new Date(-300), -300, -300];
     case 'enum': {
       const [first] = Object.keys(field.enumeration.values);
       return [first, 1, first];
     }
     case 'key':
-      return [name, { named: Buffer.from(name) }, envelopeKey({ kind: 'named', bytes: Buffer.from(name) })];
+      return [
+        name,
+        { named: Buffer.from(name) },
+        { ...envelopeKey({ kind: 'named', bytes: Buffer.from(name) }), bytes: Buffer.from(name) },
+      ];
   }
 }
 

@@ -100,7 +100,13 @@ function messageOf(one: Operation): Message {
   const fields = (): object => {
     switch (one.kind) {
       case 'leg':
-        return { from: utf8(one.from), to: utf8(one.to), amount: `${one.amount}`, upTo: one.upTo || undefined };
+        return {
+          from: utf8(one.from),
+          to: utf8(one.to),
+          amount: `${one.amount}`,
+          upTo: one.upTo || undefined,
+          force: one.force || undefined,
+        };
       case 'open': {
         const limits = { min: one.min === 0n ? undefined : limit(one.min), max: limit(one.max ?? undefined) };
         return { id: utf8(one.id), asset: utf8(one.asset), ...limits, metadata: one.metadata === '{}' ? undefined : utf8(one.metadata) };
@@ -116,7 +122,9 @@ function messageOf(one: Operation): Message {
       case 'release':
         return { hold: utf8(one.hold) };
       case 'reverse':
-        return { of: { [one.of.kind]: one.of.bytes } };
+        return { of: { [one.of.kind]: one.of.bytes }, force: one.force || undefined };
+      case 'closePeriod':
+        return { before: one.before };
     }
   };
   return { [one.kind]: fields() };
@@ -135,7 +143,7 @@ function shown(value: unknown): unknown {
 }
 
 function parsedOf(one: Operation): unknown {
-  if (one.kind === 'reverse') return { kind: 'reverse', of: envelopeKey(one.of) };
+  if (one.kind === 'reverse') return { ...one, of: { ...envelopeKey(one.of), bytes: one.of.bytes } };
   return 'hold' in one ? { ...one, hold: { id: one.hold, digest: digest(Buffer.from(one.hold, 'latin1')) } } : one;
 }
 

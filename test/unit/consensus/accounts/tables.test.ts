@@ -37,7 +37,16 @@ function move({ table }: AccountBook, from: number, to: number, amount: bigint):
 }
 
 function holdOf(number: number, expiresAt: number | undefined): Hold {
-  return { digest: String(number).padStart(16), id: `hold-${number}`, from: 0, to: 1 + (number % 2), amount: 10n, expiresAt, placedAt: 1 };
+  return {
+    digest: String(number).padStart(16),
+    id: `hold-${number}`,
+    from: 0,
+    to: 1 + (number % 2),
+    amount: 10n,
+    expiresAt,
+    placedAt: 1,
+    tags: '',
+  };
 }
 
 function restored(records: Iterable<Uint8Array>): AccountBook {
@@ -75,7 +84,7 @@ test('a view shows counters, settings and held amounts as of its opening', () =>
   const before = [0, 1, 2].map((number) => book.table.read(number));
   const view = book.table.openView();
   move(book, 0, 1, 5n);
-  book.addHold(holdOf(1, undefined), 2);
+  book.addHold(holdOf(1, undefined), { placedAt: 2, tags: '' });
   book.table.update(1, settingsOf({ ...EURO, status: 'closed' }).encoded);
   assert.deepEqual([view.read(0), view.read(1), view.read(2)], before);
   view.releaseBelow(2);
@@ -153,7 +162,8 @@ test('the holds that are due equal those of a plain list, while holds come and g
 test('a snapshot holds the accounts of its point although transfers continue, and restores to the same bytes', () => {
   const book = bookOf(2000);
   move(book, 1999, 0, 2n ** 100n);
-  for (let number = 1; number <= 1500; number++) book.addHold(holdOf(number, number % 2 === 0 ? number : undefined), number);
+  for (let number = 1; number <= 1500; number++)
+    book.addHold(holdOf(number, number % 2 === 0 ? number : undefined), { placedAt: number, tags: '' });
   const expected = [...encodeAccounts(copyAccounts(book))];
   const records: Uint8Array[] = [];
   for (const record of encodeAccounts(copyAccounts(book))) {

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { legsOf } from '../../../../consensus/accounts/effects.ts';
+import { legsIn, postingsOf } from '../../../../consensus/accounts/effects.ts';
 import { AccountLookup, type RequiredLookups } from '../../../../consensus/ledger/account-lookup.ts';
 import { Ledger, type LedgerOptions } from '../../../../consensus/ledger/ledger.ts';
 import type { AccountOperation } from '../../../../consensus/vocabulary/accounts.ts';
@@ -90,7 +90,7 @@ test('a decline is a void without the locks, deltas and earlier legs of its requ
   const declined = request(2, [leg('alice', 'shop', 100n), leg('alice', 'shop', 1n)], { locks: [lock('write', 1)], hasDeltas: true });
   assert.equal(leader.admit(declined), 'INSUFFICIENT_FUNDS');
   const [row] = rowsOf(...leader.pending);
-  assert.deepEqual([row?.isVoid, row?.hasDeltas, row?.lockIds, legsOf(row?.effects)], [true, false, [], []]);
+  assert.deepEqual([row?.isVoid, row?.hasDeltas, row?.lockIds, legsIn(postingsOf(row?.effects))], [true, false, [], []]);
   assert.equal(leader.admit(request(3, [leg('alice', 'shop', 100n)], { locks: [lock('write', 1)], seen: 1 })), 'accepted');
   assert.equal(leader.admit(declined), 'waits');
 });
@@ -111,7 +111,7 @@ test('an absent hold must be looked up again if the key index has advanced since
 
 test('a pending transfer is reversed once, and an applied one only after its legs were read', () => {
   const leader = new Leader();
-  const reverse = (key: number, of: number) => request(key, [{ kind: 'reverse', of: generated(of) }]);
+  const reverse = (key: number, of: number) => request(key, [{ kind: 'reverse', of: { ...generated(of), bytes: generated(of).id } }]);
   leader.admit(request(2, [leg('alice', 'shop', 60n)]));
   assert.deepEqual([leader.admit(reverse(3, 2)), leader.admit(reverse(4, 2))], ['accepted', 'ALREADY_REVERSED']);
   assert.deepEqual([leader.admit(reverse(5, 3)), leader.admit(reverse(6, 4))], ['UNKNOWN_TRANSFER', 'UNKNOWN_TRANSFER']);
@@ -119,7 +119,7 @@ test('a pending transfer is reversed once, and an applied one only after its leg
   assert.equal(leader.admit(reverse(7, 2)), 'ALREADY_REVERSED');
   assert.deepEqual([...leader.lookUp(reverse(8, 1)).offsets], [1]);
   assert.equal(leader.admit(reverse(8, 1)), 'lookup-needed');
-  leader.lookup.legs.set(1, 'compacted');
+  leader.lookup.postings.set(1, 'compacted');
   assert.equal(leader.admit(reverse(8, 1)), 'COMPACTED');
 });
 

@@ -94,6 +94,7 @@ function world(options: {
     keyIndex: {
       batching: { keysMax: 4096, delayMs: 50 },
       mayContain: () => true,
+      range: async (_, { from, to }) => ({ from, to, parts: [] }),
       getMany: async (_, ids) => ids.map(() => undefined),
       put: async () => undefined,
       binding: async () => ({ cluster: genesis.clusterId, index: 0, digest: new Uint8Array(32), offset: options.indexedThrough }),

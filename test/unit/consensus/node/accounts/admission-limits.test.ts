@@ -67,7 +67,9 @@ test('declined reversals count toward the limit of an admission round by the leg
   const payment = request([open('bank', null), open('shop', 0n), ...legs(count, 'bank', 'shop')]);
   await submit([payment]);
   await submit([request(legs(1, 'shop', 'bank'))]);
-  const codes = await submit(Array.from({ length: 12 }, () => request([{ kind: 'reverse', of: payment.key }])));
+  const codes = await submit(
+    Array.from({ length: 12 }, () => request([{ kind: 'reverse', of: { ...payment.key, bytes: payment.key.id } }])),
+  );
   assert.deepEqual(new Set(codes), new Set(['DECLINED']));
   assert.equal(largestEntry(), Math.ceil(ITERATION_BYTES_MAX / (count * LEG_BYTES)));
 });
@@ -80,10 +82,10 @@ test('a message of large reversals keeps few originals in memory, and all of the
   let cachedMax = 0;
   const { admit } = Ledger.prototype;
   t.mock.method(Ledger.prototype, 'admit', function (this: Ledger, ...parameters: Parameters<Ledger['admit']>) {
-    cachedMax = Math.max(cachedMax, parameters[3]?.legs.size ?? 0);
+    cachedMax = Math.max(cachedMax, parameters[3]?.postings.size ?? 0);
     return admit.apply(this, parameters);
   });
-  const codes = await submit(payments.map(({ key }) => request([{ kind: 'reverse', of: key }])));
+  const codes = await submit(payments.map(({ key }) => request([{ kind: 'reverse', of: { ...key, bytes: key.id } }])));
   assert.deepEqual(new Set(codes), new Set(['committed']));
   assert.equal(cachedMax, 4);
 });

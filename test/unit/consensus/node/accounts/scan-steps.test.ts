@@ -5,7 +5,7 @@ import { Random } from '../../../../../cmd/shared/random.ts';
 import { AccountBook } from '../../../../../consensus/accounts/account-book.ts';
 import { settingsOf } from '../../../../../consensus/accounts/settings.ts';
 import { ScanSteps } from '../../../../../consensus/node/accounts/scan-steps.ts';
-import type { AccountScanQuery, ScanPart, TreeQuery } from '../../../../../consensus/ports/account-reads.ts';
+import type { CurrentScanQuery, ScanPart, TreeQuery } from '../../../../../consensus/ports/account-reads.ts';
 import { ACCOUNT_LIST_SELECTION_MAX, ACCOUNT_SCAN_PART_ITEMS, ACCOUNT_SCAN_STEP_ROWS } from '../../../../../consensus/vocabulary/limits.ts';
 
 const FIELDS = { status: 'open', min: null, max: null, minAtOpening: null, maxAtOpening: null, metadata: '' } as const;
@@ -39,7 +39,7 @@ class World {
   }
 
   /** Returns the parts, the rows at the offset that the scan reports, and the peak of its memory. */
-  scan(query: AccountScanQuery, betweenSteps = (): void => undefined) {
+  scan(query: CurrentScanQuery, betweenSteps = (): void => undefined) {
     const steps = new ScanSteps(query, this.book, () => this.offset);
     const history = new Map<number, Row[]>();
     const parts: ScanPart[] = [];

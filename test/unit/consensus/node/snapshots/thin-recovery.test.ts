@@ -293,7 +293,7 @@ for (const start of ['entry 1', 'an older snapshot']) {
     const { key: payment } = await submit({ kind: 'leg', ...leg });
     const { leader, host, peer } = await withoutRecentSnapshots(site, async () => {
       assert.equal((await submit({ kind: 'capture', hold })).code, 'committed');
-      assert.equal((await submit({ kind: 'reverse', of: payment })).code, 'committed');
+      assert.equal((await submit({ kind: 'reverse', of: { ...payment, bytes: payment.id } })).code, 'committed');
       assert.equal((await submit({ kind: 'capture', hold })).code, 'DECLINED');
     });
     const older = peer.snapshots.thin.list()[0]?.index ?? assert.fail();
@@ -307,7 +307,7 @@ for (const start of ['entry 1', 'an older snapshot']) {
     await cluster.stop(host);
     assert.deepEqual(host.keyIndex.rows, leader.keyIndex.rows);
     await cluster.start(host);
-    assert.equal((await submit({ kind: 'reverse', of: payment })).code, 'DECLINED');
+    assert.equal((await submit({ kind: 'reverse', of: { ...payment, bytes: payment.id } })).code, 'DECLINED');
     assert.equal((await submit({ kind: 'hold', hold, ...leg })).code, 'DECLINED');
   });
 }

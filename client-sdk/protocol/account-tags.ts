@@ -1,0 +1,128 @@
+// The tags and the value date of a transaction: their limits and their canonical encoding (docs/protocol.md). They have
+// the same field numbers in a `Transaction` and in an `AccountOutcome`, so the leader copies them without decoding.
+import { isUtf8 } from 'node:buffer';
+import { type ByteString, textOfBytes } from './messages-accounts.ts';
+import { latin1, tag, unknownField, WIRE_BYTES, WIRE_VARINT, WireError, WireReader } from './wire.ts';
+
+/** The maximum number of tags in a request, a search or a filter. */
+export const TAGS_MAX = 8;
+export const TAG_NAME_BYTES_MAX = 32;
+export const TAG_VALUE_BYTES_MAX = 128;
+/** The range of a value date: the years 1 to 9999, in milliseconds since 1970. */
+export const TIME_MIN = -62_135_596_800_000;
+export const TIME_MAX = 253_402_300_799_999;
+
+export const EFFECTIVE_AT_TAG = tag(12, WIRE_VARINT);
+export const TAGS_TAG = tag(13, WIRE_BYTES);
+const NAME_TAG = tag(1, WIRE_BYTES);
+const VALUE_TAG = tag(2, WIRE_BYTES);
+
+export interface WireTag {
+  readonly name: ByteString;
+  readonly value: ByteString;
+}
+
+/** The occurrences of field 13, sorted by name, each with its protobuf tag and length. Empty if there are no tags. */
+export type EncodedTags = ByteString;
+
+/** What a caller adds to the operations of a transaction. At least one of the two is set. */
+export interface WireAnnotations {
+  readonly effectiveAt: number | undefined;
+  readonly tags: EncodedTags;
+}
+
+/** Validates the tags that a caller has given, in any order, and encodes them. Throws WireError. */
+export function checkedTags(tags: readonly WireTag[]): EncodedTags {
+  if (tags.length > TAGS_MAX) throw new WireError(`there are more than ${TAGS_MAX} tags`);
+  for (const [at, { name, value }] of tags.entries()) {
+    const fail = (problem: string): WireError => new WireError(`the tag ${JSON.stringify(textOfBytes(name.slice(0, 48)))} ${problem}`);
+    if (name.length < 1 || name.length > TAG_NAME_BYTES_MAX || /[:=]/.test(name))
+      throw fail(`needs a name of 1 to ${TAG_NAME_BYTES_MAX} bytes, without ':' or '='`);
+    if (value.length < 1 || value.length > TAG_VALUE_BYTES_MAX)
+      throw fail(`has a value of ${value.length} bytes: expected 1 to ${TAG_VALUE_BYTES_MAX}`);
+    if (tags.findIndex((other) => other.name === name) < at) throw fail('occurs twice');
+  }
+  return encodeTags(tags.toSorted((left, right) => (left.name < right.name ? -1 : 1)));
+}
+
+/** The tags must be valid and sorted by name. */
+export function encodeTags(tags: readonly WireTag[]): EncodedTags {
+  let encoded = '';
+  for (const { name, value } of tags) encoded += fieldOf(TAGS_TAG, fieldOf(NAME_TAG, name) + fieldOf(VALUE_TAG, value));
+  return encoded;
+}
+
+export function decodeTags(encoded: EncodedTags): WireTag[] {
+  const tags: WireTag[] = [];
+  for (const reader = new WireReader(Buffer.from(encoded, 'latin1')); !reader.isAtEnd; ) {
+    reader.varint();
+    tags.push(readTag(reader.field()));
+  }
+  return tags;
+}
+
+/** Parses a `Tag` in any valid encoding. Throws WireError. */
+export function readTag(reader: WireReader): WireTag {
+  let [name, value] = ['', ''];
+  while (!reader.isAtEnd) {
+    const fieldTag = reader.varint();
+    if (fieldTag !== NAME_TAG && fieldTag !== VALUE_TAG) throw unknownField('a tag', fieldTag);
+    const bytes = reader.view();
+    if (!isUtf8(bytes)) throw new WireError('a tag is not valid UTF-8');
+    if (fieldTag === NAME_TAG) name = latin1(bytes);
+    else value = latin1(bytes);
+  }
+  return { name, value };
+}
+
+/** The canonical encoding, which follows the account operations of a transaction. */
+export function encodeAnnotations({ effectiveAt, tags }: WireAnnotations): ByteString {
+  return effectiveAt === undefined ? tags : String.fromCharCode(EFFECTIVE_AT_TAG) + varintOf(zigzag(effectiveAt)) + tags;
+}
+
+/** Collects the tags and the value date of a submitted transaction, in any valid encoding. */
+export class AnnotationsReader {
+  readonly #tags: WireTag[] = [];
+  #effectiveAt: number | undefined;
+
+  /** Reads the field whose protobuf tag was just read, if it is one of the two. Throws WireError. */
+  maybeRead(reader: WireReader, fieldTag: number): boolean {
+    if (fieldTag === EFFECTIVE_AT_TAG) this.#effectiveAt = unzigzag(reader.varint());
+    else if (fieldTag !== TAGS_TAG) return false;
+    else if (this.#tags.push(readTag(reader.field())) > TAGS_MAX) checkedTags(this.#tags);
+    return true;
+  }
+
+  /** Throws WireError. */
+  finish(): WireAnnotations | undefined {
+    const effectiveAt = this.#effectiveAt;
+    if (effectiveAt === undefined && this.#tags.length === 0) return undefined;
+    return {
+      effectiveAt: effectiveAt === undefined ? undefined : checkedTime(effectiveAt, '`effective_at`'),
+      tags: checkedTags(this.#tags),
+    };
+  }
+}
+
+/** Throws WireError. */
+export function checkedTime(time: number, what: string): number {
+  if (time >= TIME_MIN && time <= TIME_MAX) return time;
+  throw new WireError(`${what} is ${time}: expected milliseconds since 1970, in the years 1 to 9999`);
+}
+
+/** The varint that encodes a `sint64`. */
+export function zigzag(value: number): number {
+  return value < 0 ? -2 * value - 1 : 2 * value;
+}
+
+export function unzigzag(varint: number): number {
+  return varint % 2 === 0 ? varint / 2 : -(varint + 1) / 2;
+}
+
+function fieldOf(fieldTag: number, content: ByteString): ByteString {
+  return String.fromCharCode(fieldTag) + varintOf(content.length) + content;
+}
+
+function varintOf(value: number): ByteString {
+  return value < 0x80 ? String.fromCharCode(value) : String.fromCharCode((value % 0x80) | 0x80) + varintOf(Math.floor(value / 0x80));
+}
