@@ -182,7 +182,9 @@ export class Applier {
       state.take(entry, { hasDeltas });
       if (entry.type === 'snapshot-point') onSnapshotPoint(entry);
     }
-    if (this.#context.clusterFormat() === 1 && this.#hasAccountData(entries)) this.#context.onUnmarkedData?.(2);
+    const { clusterFormat, onUnmarkedData } = this.#context;
+    if (clusterFormat() < 3 && ledger.accounts.hasFormat3Data) onUnmarkedData?.(3);
+    else if (clusterFormat() < 2 && this.#hasAccountData(entries)) onUnmarkedData?.(2);
     this.#scheduleFlush();
     onApplied(entries);
   }
