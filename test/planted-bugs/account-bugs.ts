@@ -154,7 +154,7 @@ export const ACCOUNT_BUGS = {
     file: 'consensus/accounts/holds.js',
     find: 'if (this.#expiryAt(at) > time)',
     replace: 'if (this.#expiryAt(at) > time + 1)',
-    also: [{ file: RULES, find: "=== 'object' && isDue(held, timestamp)", replace: "=== 'object'" }],
+    also: [{ file: RULES, find: "'id' in held && isDue(held, timestamp)", replace: "'id' in held" }],
     simulator: ['expiry'],
   },
   'hold-judged-by-another-timestamp': {
@@ -188,8 +188,8 @@ export const ACCOUNT_BUGS = {
   'read-sees-pending-effects': {
     story: 'The leader answers a read with the balances of transactions that may never commit.',
     file: 'consensus/node/accounts/account-reads.js',
-    find: 'table.read(number, id)',
-    replace: '{ ...table.read(number, id), ...this.#replica.ledger.pendingAccount(id) }',
+    find: 'account && stateOf(account)',
+    replace: 'account && stateOf({ ...account, ...this.#replica.ledger.pendingAccount(account.id) })',
     also: [
       {
         file: LEDGER,
@@ -204,7 +204,7 @@ export const ACCOUNT_BUGS = {
     file: LOADING,
     find: LOAD_KEYS,
     replace: loadKeysWithout(
-      'key.record.content[0] >= 2 && key.record.content[0] <= 4 && key.record.content.subarray(1).every((byte) => byte === 0)',
+      'key.record.content[0] >= 2 && key.record.content[0] <= 4 && key.record.content.subarray(1, 8).every((byte) => byte === 0)',
     ),
     simulator: ['accounts', 'state'],
   },

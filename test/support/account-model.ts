@@ -248,7 +248,7 @@ class Draft {
       const counters = { debits: 0n, credits: 0n, heldDebits: 0n, heldCredits: 0n };
       this.accounts.set(id, { id, asset, ...counters, min, max, status: 'open', metadata, openedWith: { min, max } });
       this.#created.push(id);
-    } else if (existing.asset !== asset || existing.openedWith.min !== min || existing.openedWith.max !== max) {
+    } else if (existing.asset !== asset || ![existing, existing.openedWith].some((limits) => limits.min === min && limits.max === max)) {
       this.#decline('ACCOUNT_EXISTS', id);
     }
     this.#touched.add(id);
