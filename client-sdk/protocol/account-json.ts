@@ -43,7 +43,7 @@ export function setBalance(balances: Record<string, bigint>, id: string, balance
  * Adds non-enumerable `toJSON` methods to the effects of a receipt or a transaction, and returns it. They are on the
  * fields, so they survive destructuring and `{ ...owner }`. The balances must come from `emptyBalances`. Idempotent.
  */
-export function withJsonAmounts<Owner extends AccountEffects>(owner: Owner): Owner {
+export function withJsonAmounts<Owner extends Omit<AccountEffects, 'created'>>(owner: Owner): Owner {
   if (owner.legs.length > 0) Object.defineProperty(owner.legs, 'toJSON', AMOUNTS_AS_JSON);
   if (owner.holds.length > 0) Object.defineProperty(owner.holds, 'toJSON', AMOUNTS_AS_JSON);
   const { toJSON } = owner.balances;
@@ -53,4 +53,13 @@ export function withJsonAmounts<Owner extends AccountEffects>(owner: Owner): Own
 
 function balancesJson(balances: AccountEffects['balances']): Record<string, string> {
   return Object.fromEntries(Object.entries(balances).map(([id, balance]) => [id, String(balance)]));
+}
+
+function toJSON(this: object): object {
+  return Object.fromEntries(Object.entries(this).map(([name, value]) => [name, typeof value === 'bigint' ? String(value) : value]));
+}
+
+/** Adds a `toJSON` method that serializes amounts as decimal strings. It is not enumerable, so comparisons skip it. */
+export function withJson<T extends object>(value: T): T {
+  return Object.defineProperty(value, 'toJSON', { value: toJSON, writable: true, configurable: true });
 }

@@ -252,6 +252,7 @@ const scan = oneof(
   'the query is missing',
 );
 export type WireAccountScan = ValueOf<typeof scan>;
+export type WireReport = Extract<WireAccountScan, { kind: keyof typeof reports }>;
 export type WireTreeQuery = Extract<WireAccountScan, { kind: 'tree' }>;
 
 export const scanAccountsRequestCodec = codec(v1, 'ScanAccountsRequest', request({ partition: uint32, timeoutMs: uint32, query: scan }));

@@ -6,7 +6,7 @@ import { decodeTags, type EncodedTags, encodeTags, TAGS_TAG } from './account-ta
 import type { WireFilter } from './messages.ts';
 import { type ByteString, byteStringOf } from './messages-accounts.ts';
 import { TRANSACTION_TAG } from './stream-codec.ts';
-import { HEADER_TAG, LOCK_TAG, TYPE_TAG } from './transaction.ts';
+import { ANSWER_TYPE, HEADER_TAG, LOCK_TAG, TYPE_TAG } from './transaction.ts';
 import { asBuffer, latin1, tag, WIRE_BYTES, WireError, WireReader } from './wire.ts';
 
 const v1 = ledgerline.client.v1;
@@ -37,14 +37,15 @@ export function filterPredicate(filter: WireFilter): FilterPredicate {
   const accounts = new Set(filter.accounts?.map(byteStringOf));
   const tags = decodeTags(filter.tags ?? '').map((one) => encodeTags([one]));
   if (accounts.size === 0 && tags.length === 0) return hasFields;
+  const isAnswer = fieldsPredicate({ types: [ANSWER_TYPE], headers: [], lockPrefixes: [] });
   return (transaction, outcome) =>
     outcome !== undefined &&
     (accounts.size === 0 || touchesAny(outcome, accounts)) &&
-    (tags.length === 0 || hasAllTags(outcome, tags)) &&
+    (tags.length === 0 || (hasAllTags(outcome, tags) && (filter.types.length > 0 || !isAnswer(transaction)))) &&
     hasFields(transaction);
 }
 
-/** A decline never matches, so that a reader cannot mistake it for the payment. */
+/** A decline never matches, so that a reader cannot mistake it for the payment. Nor does an unlisted answer. */
 function hasAllTags(outcome: Uint8Array, tags: readonly EncodedTags[]): boolean {
   let found = 0;
   for (const reader = new WireReader(outcome); !reader.isAtEnd; ) {

@@ -56,6 +56,8 @@ export const LOCK_NAME_BYTES_MAX = 256;
 export const RESERVED_TYPE_PREFIX = 'ledgerline.';
 /** The type of a void: a tombstone after which nothing else can commit under its key. */
 export const VOID_TYPE = 'ledgerline.void';
+/** The type of a transaction that holds only an answer, so that readers do not mistake a refusal for a payment. */
+export const ANSWER_TYPE = 'transact.answer';
 /** The reserved types that a client may give to a transaction with account operations. */
 export const ACCOUNT_WRITE_TYPES: ReadonlySet<string> = new Set(
   ['open', 'update', 'transfer', 'hold', 'capture', 'release', 'reverse', 'close-period'].map(

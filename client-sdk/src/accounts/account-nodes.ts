@@ -1,17 +1,28 @@
 // Chooses the node for each attempt of one account read. Any node can serve it, and the leader needs the fewest round
-// trips. Nodes retain different parts of the log and learn of a finalization at different times, so COMPACTED and
+// trips, but a past report goes to a follower first, so that it does not slow down writes. Nodes retain different parts of the log and learn of a finalization at different times, so COMPACTED and
 // NOT_FINALIZED fail a read only after every other reachable node has been tried.
 
+import type { WireAccountQuery, WireAccountScan } from '../../protocol/codec-account-reads.ts';
 import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { NodeConnection } from '../cluster/connection.ts';
 import { NodeChoice } from '../cluster/node-choice.ts';
 
-/** The response that is assumed for a node whose release does not support accounts. */
+/** The response that is assumed for a node whose release does not support the read. */
 export const EARLIER_RELEASE: WireRefusal = { kind: 'refused', code: 'NOT_FINALIZED', outcome: 'none' };
 
-const NOT_FINALIZED = 'accounts are not enabled on this cluster: upgrade every node, then run `ledgerline upgrade finalize`';
+type ReadKind = (WireAccountQuery | WireAccountScan)['kind'];
+
+interface Read {
+  readonly partition: number;
+  readonly kind: ReadKind;
+  /** The node that served the previous page. */
+  readonly preferred?: NodeConnection | undefined;
+}
+
+const FORMAT_3_KINDS: readonly ReadKind[] = ['datedBalances', 'datedStatement', 'transaction', 'transactions', 'past'];
+const NOT_FINALIZED = 'are not enabled on this cluster: upgrade every node, then run `ledgerline upgrade finalize`';
 const COMPACTED_HINT =
   'the retained log begins at `offset`: pass a later `since` or `asOf`, or restore a backup to read the earlier history';
 
@@ -19,6 +30,7 @@ export class AccountNodes {
   /** The node of the latest attempt. */
   latest: NodeConnection | undefined;
   readonly #cluster: Cluster;
+  readonly #read: Read;
   readonly #anyNode: NodeChoice;
   #first: NodeConnection | undefined;
   #attempts = 0;
@@ -27,11 +39,11 @@ export class AccountNodes {
   /** The nodes that remain to be tried after that rejection. */
   #others: NodeConnection[] | undefined;
 
-  /** `preferred` is the node that served the previous page. */
-  constructor(cluster: Cluster, partition: number, preferred?: NodeConnection) {
+  constructor(cluster: Cluster, read: Read) {
     this.#cluster = cluster;
+    this.#read = read;
     this.#anyNode = new NodeChoice(cluster, undefined);
-    this.#first = preferred ?? cluster.leader(partition);
+    this.#first = read.preferred ?? cluster.leader(read.partition);
   }
 
   /**
@@ -39,7 +51,7 @@ export class AccountNodes {
    * tried.
    */
   async next(): Promise<NodeConnection | undefined> {
-    const first = this.#first;
+    const first = this.#attempts === 0 && this.#read.kind === 'past' ? await this.#follower() : this.#first;
     this.#first = undefined;
     if (this.#refusal !== undefined) this.latest = await this.#nextOther(this.#refusal);
     else this.latest = first?.isFailing === false ? first : await this.#anyNode.next();
@@ -61,6 +73,12 @@ export class AccountNodes {
     this.#others = undefined;
   }
 
+  /** Always the same follower, because a node keeps the sums of its latest report for the next one. */
+  async #follower(): Promise<NodeConnection | undefined> {
+    const leader = await this.#cluster.findLeader(this.#read.partition);
+    return this.#cluster.nodes().find((node) => !node.isFailing && node !== leader);
+  }
+
   async #nextOther({ code, detail, offset }: WireRefusal): Promise<NodeConnection> {
     if (this.#others === undefined) {
       await this.#cluster.describeAll();
@@ -69,7 +87,8 @@ export class AccountNodes {
     const other = this.#others.shift();
     if (other !== undefined) return other;
     const attempts = this.#attempts;
-    if (code === 'NOT_FINALIZED') throw new LedgerlineError(code, NOT_FINALIZED, { attempts });
+    const features = FORMAT_3_KINDS.includes(this.#read.kind) ? 'transaction reads, value dates and past reports' : 'accounts';
+    if (code === 'NOT_FINALIZED') throw new LedgerlineError(code, `${features} ${NOT_FINALIZED}`, { attempts });
     throw new LedgerlineError('COMPACTED', detail ?? `the log begins at offset ${offset}`, { offset, attempts, hint: COMPACTED_HINT });
   }
 }

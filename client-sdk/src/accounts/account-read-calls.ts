@@ -1,6 +1,7 @@
 // Sends account reads to the nodes and retries them: a query is one call, and a scan is a stream that resumes after a
 // failure. account-reader.ts builds the public reads from these.
 
+import { decodeDigestAtResponse, encodeDigestAtRequest } from '../../protocol/codec.ts';
 import type { WireAccountAnswer, WireAccountQuery, WireAccountScan, WireScanPart } from '../../protocol/codec-account-reads.ts';
 import {
   decodeReadAccountsResponse,
@@ -13,7 +14,9 @@ import type { CallOptions } from '../api/api.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { type CallScope, type ClientContext, READ_RETRY, withScope } from '../cluster/call-scope.ts';
 import { type NodeConnection, transportError } from '../cluster/connection.ts';
-import { callNode } from '../cluster/leader-call.ts';
+import { callLeader, callNode } from '../cluster/leader-call.ts';
+import type { ParsedCursor } from '../input/cursor.ts';
+import { checkDigest } from '../read/history-mark.ts';
 import { type ResumableRead, readAll } from '../read/resumable-read.ts';
 import { refusalError } from '../submit/submit-call.ts';
 import { AccountNodes, EARLIER_RELEASE } from './account-nodes.ts';
@@ -27,6 +30,8 @@ const HISTORY_ATTEMPT_MS = 2_000;
  * deadline cannot bound these retries, because each response restarts it.
  */
 const EMPTY_ATTEMPTS_MAX = 5;
+/** A node keeps the sums of an aborted past report, so an attempt without an item usually still makes progress. */
+const EMPTY_PAST_ATTEMPTS_MAX = 100;
 const BUSY = 'has not applied all committed transactions yet';
 
 export interface AccountReadOptions extends CallOptions {
@@ -58,13 +63,27 @@ export function queryAccounts<Kind extends WireAccountAnswer['kind']>(
     ...(query.kind === 'get' ? {} : { attemptMs: HISTORY_ATTEMPT_MS }),
   } as const;
   return withScope(context, options, async (scope) => {
-    const nodes = new AccountNodes(cluster, partition, what.node);
+    const nodes = new AccountNodes(cluster, { partition, kind: query.kind, preferred: what.node });
     for (;;) {
       const answer = await callNode(cluster, scope, call, () => nodes.next());
       if (isKind(answer, kind)) return { answer, node: nodes.latest };
       if (answer.kind !== 'refused') throw unexpectedAnswer();
       if (!nodes.maybeTryOthers(answer)) throw refusalError(scope, answer);
     }
+  });
+}
+
+/** Rejects with OTHER_HISTORY unless the log contains the transaction of the cursor. */
+export function checkCursorHistory(context: ClientContext, mark: ParsedCursor, options: AccountReadOptions): Promise<void> {
+  const { cluster } = context;
+  const request = () => encodeDigestAtRequest({ hello: cluster.hello(), partition: mark.partition, index: mark.index });
+  const decode = (bytes: Buffer) => {
+    const { hello, digest } = decodeDigestAtResponse(bytes);
+    return { hello, answer: { kind: 'digest', digest } as const };
+  };
+  return withScope(context, options, async (scope) => {
+    const answer = await callLeader(cluster, scope, { method: 'digestAt', request, decode, writes: false });
+    if (answer.kind === 'digest') checkDigest(mark, answer.digest, cluster.id);
   });
 }
 
@@ -97,7 +116,8 @@ export function scanAccounts(
 ): AsyncGenerator<WireScanPart, void> {
   const { cluster } = context;
   const { partition } = options;
-  const nodes = new AccountNodes(cluster, partition);
+  const { kind } = nextQuery();
+  const nodes = new AccountNodes(cluster, { partition, kind });
   let isComplete = false;
   let latest: WireScanPart | undefined;
   let emptyAttempts = 0;
@@ -119,7 +139,7 @@ export function scanAccounts(
       if (!(cause instanceof ScanRefused)) return transportError('node', cause).isUnimplemented && nodes.maybeTryOthers(EARLIER_RELEASE);
       if (latest !== undefined) emptyAttempts = latest.accounts.length + latest.holds.length > 0 ? 0 : emptyAttempts + 1;
       latest = undefined;
-      if (emptyAttempts === EMPTY_ATTEMPTS_MAX) throw refusalError(scope, cause.refusal);
+      if (emptyAttempts === (kind === 'past' ? EMPTY_PAST_ATTEMPTS_MAX : EMPTY_ATTEMPTS_MAX)) throw refusalError(scope, cause.refusal);
       if (!nodes.maybeTryOthers(cause.refusal)) checkTemporary(cause.refusal, scope, nodes.latest?.node);
       return true;
     },

@@ -1,21 +1,31 @@
 // Validates the arguments of account reads, and defines the cursors of statements and holds. Failures throw INVALID.
 import { types } from 'node:util';
+import { TIME_MAX, TIME_MIN } from '../../protocol/account-tags.ts';
 import type {
+  WireAccountQuery,
   WireLinePosition,
   WireLogBound,
   WireOpenHold,
   WireStatementLine,
-  WireStatementQuery,
   WireTreeQuery,
 } from '../../protocol/codec-account-reads.ts';
 import { ACCOUNT_SCAN_IDS_MAX, ACCOUNT_TREE_CHILDREN_MAX, ACCOUNT_TREE_DELIMITERS } from '../../protocol/codec-account-reads.ts';
 import { type ByteString, byteStringOf } from '../../protocol/messages-accounts.ts';
 import type { CallOptions } from '../api/api.ts';
-import type { AccountStatementOptions, AccountTreeOptions } from '../api/api-account-reads.ts';
+import type {
+  AccountGetOptions,
+  AccountStatementOptions,
+  AccountTransactionsOptions,
+  AccountTreeOptions,
+} from '../api/api-account-reads.ts';
 import { invalid } from '../api/errors.ts';
 import { checkDeadline } from '../cluster/call-scope.ts';
+import { checkAnnotationNames, checkDateBound, checkTags } from '../input/annotations.ts';
 import { checkOptions, shown } from '../input/arguments.ts';
+import { checkAsOfSpelling } from '../input/as-of.ts';
+import { type ParsedCursor, parseCursor as parseLogCursor } from '../input/cursor.ts';
 import { checkOffset } from '../input/transaction-input.ts';
+import { checkFields } from '../submit/account-input.ts';
 import type { AccountReadOptions } from './account-read-calls.ts';
 
 const ID_BYTES_MAX = 256;
@@ -26,13 +36,29 @@ const IDS_BYTES_MAX = 8 * 1024 * 1024;
  * format must begin with something other than `s1`.
  */
 const CURSOR = /^s1-([1-9]\d{0,9})-([1-9]\d{0,14})-(\d{1,9})(-e)?$/;
+/** In the order of value dates: partition, offset, leg, and the value date in milliseconds since `TIME_MIN`. */
+const DATED_CURSOR = /^d1-([1-9]\d{0,9})-([1-9]\d{0,14})-(\d{1,9})-(\d{1,15})$/;
 const LEG_AFTER_ALL = 2 ** 32 - 1;
 /** Partition, offset of the placing transaction, and the hold's id in base64url. */
 const HOLD_CURSOR = /^h1-([1-9]\d{0,9})-([1-9]\d{0,14})-([\w-]{2,})$/;
 const TREE_DELIMITERS = ':/';
 const TREE_LIMIT = 100;
+const SEARCH_FIELDS = ['tags', 'since', 'until', 'after', 'limit', 'newestFirst', 'declined', 'deadlineMs', 'signal'];
 
 export type HoldPosition = Pick<WireOpenHold, 'placedAt' | 'id'>;
+
+export type StatementQuery = Extract<WireAccountQuery, { kind: 'statement' | 'datedStatement' }>;
+
+/** The bounds of a read of past balances. At least one is set. */
+export type PastBounds =
+  | { readonly asOf: WireLogBound; readonly effectiveBefore: undefined }
+  | { readonly asOf: WireLogBound | undefined; readonly effectiveBefore: number };
+
+export interface Search {
+  readonly query: Extract<WireAccountQuery, { kind: 'transactions' }>;
+  /** The cursor in `after`. */
+  readonly mark: ParsedCursor | undefined;
+}
 
 type Cursor = Pick<WireStatementLine, 'offset' | 'leg' | 'isLastOfTransaction'>;
 
@@ -85,7 +111,7 @@ function textBytes(text: unknown, what: string): ByteString {
   return byteStringOf(text);
 }
 
-export function checkBound(bound: unknown, what: string): WireLogBound | undefined {
+function checkBound(bound: unknown, what: string): WireLogBound | undefined {
   if (bound === undefined) return undefined;
   if (typeof bound === 'number') return { kind: 'offset', offset: checkOffset(bound, { min: 0, what }) };
   if (!types.isDate(bound) || Number.isNaN(bound.getTime()))
@@ -93,22 +119,65 @@ export function checkBound(bound: unknown, what: string): WireLogBound | undefin
   return { kind: 'time', time: Math.max(0, bound.getTime()) };
 }
 
-export function checkStatement(id: unknown, options: AccountStatementOptions, partition: number): WireStatementQuery {
-  const { since, until, after, limit, newestFirst = false } = options;
-  if (typeof newestFirst !== 'boolean') throw invalid(`newestFirst: expected true or false, found ${shown(newestFirst)}`);
-  for (const [wrong, right] of Object.entries({ from: 'since', to: 'until', cursor: 'after' })) {
+/** Returns `undefined` for a read of the current state. `list`, `totals` and `tree` treat an `asOf` of null as absent. */
+export function checkPast(options: AccountGetOptions, { allowsNull = false } = {}): PastBounds | undefined {
+  checkAsOfSpelling(options);
+  checkAnnotationNames(options, ['effectiveBefore']);
+  const asOf = allowsNull && options.asOf === null ? undefined : checkBound(options.asOf, 'asOf');
+  const effectiveBefore = checkDateBound(options.effectiveBefore, 'effectiveBefore');
+  return effectiveBefore === undefined ? asOf && { asOf, effectiveBefore } : { asOf, effectiveBefore };
+}
+
+export function checkStatement(id: unknown, options: AccountStatementOptions, partition: number): StatementQuery {
+  const { by, since, until, after } = options;
+  const newestFirst = checkSwitch(options.newestFirst, 'newestFirst');
+  const names = { from: 'since', to: 'until', cursor: 'after', effectiveBefore: 'until', orderBy: 'by', sortBy: 'by' };
+  for (const [wrong, right] of Object.entries(names)) {
     if (Reflect.get(options, wrong) !== undefined && Reflect.get(options, right) === undefined)
       throw invalid(`a statement has no option \`${wrong}\`: write \`${right}\``);
   }
+  checkAnnotationNames(options, []);
+  const shared = { account: checkAccountId(id), limit: checkLimit(options.limit), newestFirst };
+  if (by === undefined) {
+    const position = after === undefined ? undefined : positionAfter(parseCursor(after, partition), newestFirst);
+    return { kind: 'statement', ...shared, since: checkBound(since, 'since'), until: checkBound(until, 'until'), after: position };
+  }
+  if (by !== 'effectiveAt') throw invalid(`by is ${shown(by)}: expected 'effectiveAt', or omit it for the order of the log`);
   return {
-    kind: 'statement',
-    account: checkAccountId(id),
+    kind: 'datedStatement',
+    ...shared,
+    since: checkDateBound(since, "with `by: 'effectiveAt'`, since is a value date, not an offset. It"),
+    until: checkDateBound(until, "with `by: 'effectiveAt'`, until is a value date, not an offset. It"),
+    untilOffset: undefined,
+    after: after === undefined ? undefined : parseDatedCursor(after, partition),
+  };
+}
+
+/** Rejects unknown options, because a search that ignored a condition would return other transactions. */
+export function checkSearch(options: AccountTransactionsOptions, partition: number): Search {
+  const { tags, since, until, after, limit, newestFirst, declined } = checkFields(options, 'transactions', SEARCH_FIELDS, ['partition']);
+  const mark = after === undefined ? undefined : parseLogCursor(after);
+  if (mark !== undefined) checkCursorPartition(mark.partition, partition);
+  const query = {
+    kind: 'transactions',
+    tags: checkTags(tags, 'transactions'),
     since: checkBound(since, 'since'),
     until: checkBound(until, 'until'),
-    after: after === undefined ? undefined : positionAfter(parseCursor(after, partition), newestFirst),
+    afterOffset: mark?.offset,
     limit: checkLimit(limit),
-    newestFirst,
-  };
+    newestFirst: checkSwitch(newestFirst, 'newestFirst'),
+    declined: checkSwitch(declined, 'declined'),
+  } as const;
+  return { query, mark };
+}
+
+function checkSwitch(value: unknown, what: string): boolean {
+  if (value !== undefined && typeof value !== 'boolean') throw invalid(`${what}: expected true or false, found ${shown(value)}`);
+  return value === true;
+}
+
+export function datedCursorOf(partition: number, { offset, leg, timestamp, effectiveAt = timestamp }: WireStatementLine): string {
+  return `d1-${partition}-${offset}-${leg}-${effectiveAt - TIME_MIN}`;
 }
 
 export function cursorOf(partition: number, { offset, leg, isLastOfTransaction }: Cursor): string {
@@ -130,8 +199,13 @@ export function parseHoldCursor(cursor: unknown, partition: number): HoldPositio
 }
 
 function parseCursor(cursor: unknown, partition: number): Cursor {
-  const found = matchCursor(cursor, partition, { format: CURSOR, of: 'a statement line' });
+  const found = matchCursor(cursor, partition, { format: CURSOR, of: 'a statement line in log order' });
   return { offset: Number(found[2]), leg: Number(found[3]), isLastOfTransaction: found[4] !== undefined };
+}
+
+function parseDatedCursor(cursor: unknown, partition: number): WireLinePosition & { readonly effectiveAt: number } {
+  const found = matchCursor(cursor, partition, { format: DATED_CURSOR, of: "a line of a statement with `by: 'effectiveAt'`" });
+  return { effectiveAt: Math.min(Number(found[4]) + TIME_MIN, TIME_MAX), offset: Number(found[2]), leg: Number(found[3]) };
 }
 
 /** The first group of `format` is the partition. */
@@ -139,7 +213,10 @@ function matchCursor(cursor: unknown, partition: number, { format, of }: { reado
   // Some databases pad columns with spaces.
   const found = typeof cursor === 'string' ? format.exec(cursor.trim()) : null;
   if (found === null) throw invalid(`after is ${shown(cursor)}: expected the \`cursor\` of ${of}`);
-  if (Number(found[1]) !== partition)
-    throw invalid(`the cursor belongs to partition ${found[1]}, but this handle reads partition ${partition}`);
+  checkCursorPartition(Number(found[1]), partition);
   return found;
+}
+
+function checkCursorPartition(found: number, partition: number): void {
+  if (found !== partition) throw invalid(`the cursor belongs to partition ${found}, but this handle reads partition ${partition}`);
 }

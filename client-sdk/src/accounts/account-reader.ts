@@ -1,58 +1,73 @@
-// Implements the account reads of one partition: paginates them, and converts the responses to the public types.
-import { isUtf8 } from 'node:buffer';
+// Implements the account reads of one partition, and paginates them. account-results.ts converts the responses.
+import { withJson } from '../../protocol/account-json.ts';
 import type {
-  WireAccountState,
+  WireAccountScan,
   WireAssetTotal,
-  WireLogBound,
+  WireReport,
+  WireScanPart,
   WireStatementLine,
-  WireStatementQuery,
   WireTreeChild,
 } from '../../protocol/codec-account-reads.ts';
 import { ACCOUNT_READ_IDS_MAX } from '../../protocol/codec-account-reads.ts';
-import type { WireKey } from '../../protocol/messages.ts';
 import { type ByteString, textOfBytes } from '../../protocol/messages-accounts.ts';
-import type { CallOptions, KeyInput } from '../api/api.ts';
+import type { CallOptions } from '../api/api.ts';
+import type { AccountKey } from '../api/api-account-inputs.gen.ts';
 import type {
   Account,
-  AccountAsOfOptions,
-  AccountAssetTotals,
   AccountBalance,
   AccountGetOptions,
   AccountHold,
   AccountHoldsOptions,
   AccountListOptions,
   AccountPrefixOptions,
-  AccountReads,
   AccountStatementLine,
   AccountStatementOptions,
   AccountTotals,
+  AccountTransaction,
+  AccountTransactionsOptions,
   AccountTree,
   AccountTreeOptions,
 } from '../api/api-account-reads.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import type { ClientContext } from '../cluster/call-scope.ts';
 import type { NodeConnection } from '../cluster/connection.ts';
-import { checkAsOfSpelling, checkNoAsOf } from '../input/as-of.ts';
+import { checkAnnotationNames } from '../input/annotations.ts';
+import { checkNoAsOf } from '../input/as-of.ts';
 import { CursorFormatter } from '../input/cursor.ts';
-import { type AccountReadOptions, type Answered, queryAccounts, scanAccounts, unexpectedAnswer } from './account-read-calls.ts';
+import { isKeyHandle, partitionedKey } from '../input/keys.ts';
+import { namedKey } from '../input/transaction-input.ts';
+import { ANSWER_TYPE } from '../transact/first-answer.ts';
+import {
+  type AccountReadOptions,
+  type Answered,
+  checkCursorHistory,
+  queryAccounts,
+  scanAccounts,
+  unexpectedAnswer,
+} from './account-read-calls.ts';
 import {
   checkAccountId,
   checkAccountIds,
-  checkBound,
   checkIdPart,
   checkLimit,
+  checkPast,
   checkReadOptions,
+  checkSearch,
   checkStatement,
   checkTree,
   cursorOf,
+  datedCursorOf,
   type HoldPosition,
   holdCursorOf,
+  type PastBounds,
   parseHoldCursor,
   positionAfter,
+  type Search,
+  type StatementQuery,
 } from './account-read-input.ts';
+import { accountOf, assetsOf, lineOf, type PageSource, transactionOf } from './account-results.ts';
 
 const UINT32_MAX = 2 ** 32 - 1;
-const PAST_BALANCES = 'for past balances, pass the ids to `get` with `asOf`';
 
 type Found = Account | AccountBalance | undefined;
 
@@ -61,7 +76,8 @@ interface Page<Position> {
   readonly limit: number | undefined;
 }
 
-export class AccountReader implements AccountReads {
+/** `AccountReads` declares the overloads of `get` and `list`. */
+export class AccountReader {
   readonly #context: ClientContext;
   readonly #partition: number;
 
@@ -70,34 +86,28 @@ export class AccountReader implements AccountReads {
     this.#partition = partition;
   }
 
-  get(id: string, options?: CallOptions & { readonly asOf?: undefined }): Promise<Account | undefined>;
-  get(ids: readonly string[], options?: CallOptions & { readonly asOf?: undefined }): Promise<(Account | undefined)[]>;
-  get(id: string, options: AccountAsOfOptions): Promise<AccountBalance | undefined>;
-  get(ids: readonly string[], options: AccountAsOfOptions): Promise<(AccountBalance | undefined)[]>;
-  get(id: string, options?: AccountGetOptions): Promise<Found>;
-  get(ids: readonly string[], options?: AccountGetOptions): Promise<Found[]>;
   async get(idOrIds: string | readonly string[], options: AccountGetOptions = {}): Promise<Found | Found[]> {
     const call = checkReadOptions(options, this.#partition);
-    checkAsOfSpelling(options);
-    const asOf = checkBound(options.asOf, 'asOf');
+    const past = checkPast(options);
     const isList = Array.isArray(idOrIds);
     const ids = checkAccountIds(isList ? idOrIds : [idOrIds]);
-    const found = await (asOf === undefined ? this.#accounts(ids, call) : this.#balances(ids, asOf, call));
+    const found = await (past === undefined ? this.#accounts(ids, call) : this.#balances(ids, past, call));
     if (found.length !== ids.length) throw unexpectedAnswer();
     return isList ? found : found[0];
   }
 
-  list(options: AccountListOptions = {}): AsyncIterable<Account> {
+  list(options: AccountListOptions & AccountGetOptions = {}): AsyncIterable<Account | AccountBalance> {
     const call = checkReadOptions(options, this.#partition);
-    checkNoAsOf(options, PAST_BALANCES);
+    const past = checkPast(options, { allowsNull: true });
     const prefix = checkIdPart(options.prefix, 'prefix');
-    const page = { after: checkIdPart(options.after, 'after'), limit: checkLimit(options.limit) };
+    const page = { after: checkIdPart(options.after, 'after'), limit: checkLimit(options.limit), past };
     return { [Symbol.asyncIterator]: () => this.#list(prefix, page, call) };
   }
 
   holds(id: string, options: AccountHoldsOptions = {}): AsyncIterable<AccountHold> {
     const call = checkReadOptions(options, this.#partition);
     checkNoAsOf(options, 'it lists only the holds that are open now');
+    checkAnnotationNames(options, []);
     const account = checkAccountId(id);
     const after = options.after === undefined ? undefined : parseHoldCursor(options.after, this.#partition);
     const page = { after, limit: checkLimit(options.limit) };
@@ -111,35 +121,50 @@ export class AccountReader implements AccountReads {
     return { [Symbol.asyncIterator]: () => this.#statement(query, call) };
   }
 
-  async totals(options: AccountPrefixOptions = {}): Promise<AccountTotals> {
+  async transaction(key: AccountKey, options: CallOptions = {}): Promise<AccountTransaction | undefined> {
+    const partition = this.#partition;
+    const call = checkReadOptions(options, partition);
+    checkNoAsOf(options, 'compare the `offset` of the result instead');
+    const query = { kind: 'transaction', key: isKeyHandle(key) ? partitionedKey(key, partition, partition).wire : namedKey(key) } as const;
+    const [found] = (await queryAccounts(this.#context, { query, kind: 'transactions' }, call)).answer.transactions;
+    return found && transactionOf(found, this.#pageSource());
+  }
+
+  transactions(options: AccountTransactionsOptions = {}): AsyncIterable<AccountTransaction> {
     const call = checkReadOptions(options, this.#partition);
-    checkNoAsOf(options, PAST_BALANCES);
+    const search = checkSearch(options, this.#partition);
+    return { [Symbol.asyncIterator]: () => this.#transactions(search, call) };
+  }
+
+  async totals(options: AccountPrefixOptions & AccountGetOptions = {}): Promise<AccountTotals> {
+    const call = checkReadOptions(options, this.#partition);
+    const past = checkPast(options, { allowsNull: true });
     const prefix = checkIdPart(options.prefix, 'prefix');
     let totals: WireAssetTotal[] = [];
-    let offset = 0;
+    let end = { offset: 0 };
     const restart = () => {
       totals = [];
-      return { kind: 'totals', prefix } as const;
+      return reportOf({ kind: 'totals', prefix }, past);
     };
     for await (const part of scanAccounts(this.#context, restart, call)) {
-      offset = part.offset;
+      end = endOf(part, past);
       totals.push(...part.totals);
     }
-    return { offset, assets: assetsOf(totals) };
+    return { ...end, assets: assetsOf(totals) };
   }
 
   async tree(options: AccountTreeOptions = {}): Promise<AccountTree> {
     const call = checkReadOptions(options, this.#partition);
-    checkNoAsOf(options, PAST_BALANCES);
+    const past = checkPast(options, { allowsNull: true });
     const query = checkTree(options);
     let found: (WireTreeChild & { readonly totals: WireAssetTotal[] })[] = [];
-    let offset = 0;
+    let end = { offset: 0 };
     const restart = () => {
       found = [];
-      return query;
+      return reportOf(query, past);
     };
     for await (const part of scanAccounts(this.#context, restart, call)) {
-      offset = part.offset;
+      end = endOf(part, past);
       for (const child of part.children) {
         const previous = found.at(-1);
         if (previous?.name === child.name) previous.totals.push(...child.totals);
@@ -152,7 +177,7 @@ export class AccountReader implements AccountReads {
       accounts,
       assets: assetsOf(totals),
     }));
-    return { offset, children };
+    return { ...end, children };
   }
 
   async #accounts(ids: readonly ByteString[], call: AccountReadOptions): Promise<(Account | undefined)[]> {
@@ -172,35 +197,55 @@ export class AccountReader implements AccountReads {
     return accounts;
   }
 
-  async #balances(ids: readonly ByteString[], bound: WireLogBound, call: AccountReadOptions): Promise<(AccountBalance | undefined)[]> {
+  async #balances(ids: readonly ByteString[], past: PastBounds, call: AccountReadOptions): Promise<(AccountBalance | undefined)[]> {
     const balances: (AccountBalance | undefined)[] = [];
-    let asOf = bound;
+    let bounds = past;
+    let final: boolean | undefined;
     let node: NodeConnection | undefined;
     do {
-      const query = { kind: 'balances', ids: ids.slice(balances.length, balances.length + ACCOUNT_READ_IDS_MAX), asOf } as const;
+      const rest = ids.slice(balances.length, balances.length + ACCOUNT_READ_IDS_MAX);
+      const query =
+        bounds.effectiveBefore === undefined
+          ? ({ kind: 'balances', ids: rest, asOf: bounds.asOf } as const)
+          : ({ kind: 'datedBalances', ids: rest, ...bounds } as const);
       const page: Answered<'balances'> = await queryAccounts(this.#context, { query, kind: 'balances', node }, call);
       const { offset, balances: found } = page.answer;
-      if (found.length === 0 && query.ids.length > 0) throw unexpectedAnswer();
+      if (found.length === 0 && rest.length > 0) throw unexpectedAnswer();
+      // Nodes before version 0.3.0 do not report `final`.
+      final ??= page.answer.final || past.asOf?.kind === 'offset';
       for (const [at, one] of found.entries()) {
-        const id = textOfBytes(query.ids[at] ?? '');
-        balances.push(one && withJson({ id, asset: textOfBytes(one.asset), balance: one.balance, offset }));
+        const id = textOfBytes(rest[at] ?? '');
+        balances.push(one && withJson({ id, asset: textOfBytes(one.asset), balance: one.balance, offset, final }));
       }
-      asOf = { kind: 'offset', offset };
+      bounds = { ...past, asOf: { kind: 'offset', offset } };
       node = page.node;
     } while (balances.length < ids.length);
     return balances;
   }
 
-  async *#list(prefix: ByteString, page: Page<ByteString>, call: AccountReadOptions): AsyncGenerator<Account, void> {
-    let { after, limit: left = Number.POSITIVE_INFINITY } = page;
+  /** A past listing resumes at the offset of its first account, and keeps the `final` that was reported with it. */
+  async *#list(
+    prefix: ByteString,
+    page: Page<ByteString> & { readonly past: PastBounds | undefined },
+    call: AccountReadOptions,
+  ): AsyncGenerator<Account | AccountBalance, void> {
+    let { after, past, limit: left = Number.POSITIVE_INFINITY } = page;
+    let final: boolean | undefined;
     if (left === 0) return;
-    const rest = () => ({ kind: 'list', prefix, after, limit: left > UINT32_MAX ? undefined : left }) as const;
-    for await (const { accounts, offset } of scanAccounts(this.#context, rest, call)) {
-      for (const account of accounts) {
+    const rest = () => reportOf({ kind: 'list', prefix, after, limit: left > UINT32_MAX ? undefined : left }, past);
+    for await (const part of scanAccounts(this.#context, rest, call)) {
+      const { offset } = part;
+      for (const account of part.accounts) {
         if (account === undefined) throw unexpectedAnswer();
         checkNotAborted(call);
         after = account.id;
-        yield accountOf(account, offset);
+        if (past === undefined) yield accountOf(account, offset);
+        else {
+          past = { ...past, asOf: { kind: 'offset', offset } };
+          final ??= part.final;
+          const balance = account.credits - account.debits;
+          yield withJson({ id: textOfBytes(account.id), asset: textOfBytes(account.asset), balance, offset, final });
+        }
         if (--left === 0) return;
       }
     }
@@ -229,28 +274,71 @@ export class AccountReader implements AccountReads {
     }
   }
 
-  async *#statement(first: WireStatementQuery, call: AccountReadOptions): AsyncGenerator<AccountStatementLine, void> {
+  async *#statement(first: StatementQuery, call: AccountReadOptions): AsyncGenerator<AccountStatementLine, void> {
     let query = first;
     let node: NodeConnection | undefined;
+    const cursorAt = first.kind === 'statement' ? cursorOf : datedCursorOf;
     for (let left = first.limit ?? Number.POSITIVE_INFINITY; left > 0; ) {
       const limit = left > UINT32_MAX ? undefined : left;
       const page: Answered<'statement'> = await queryAccounts(this.#context, { query: { ...query, limit }, kind: 'statement', node }, call);
       const { lines, more, untilOffset } = page.answer;
-      const cursors = new CursorFormatter(this.#context.cluster.hello().cluster ?? '', this.#partition);
+      const source = this.#pageSource();
       for (const line of lines) {
         checkNotAborted(call);
-        yield lineOf(line, this.#partition, cursors);
+        yield lineOf(line, cursorAt(this.#partition, line), source);
       }
       if (!more) return;
       const last = lines.at(-1);
       if (last === undefined) throw unexpectedAnswer();
-      const after = positionAfter(last, query.newestFirst);
-      // In ascending order, the last line implies `since`. Omitting it saves the node a search by time.
-      query = { ...query, after, until: { kind: 'offset', offset: untilOffset }, since: query.newestFirst ? query.since : undefined };
+      query = statementAfter(query, last, untilOffset);
       left -= lines.length;
       node = page.node;
     }
   }
+
+  async *#transactions({ query: first, mark }: Search, call: AccountReadOptions): AsyncGenerator<AccountTransaction, void> {
+    if (mark !== undefined) await checkCursorHistory(this.#context, mark, call);
+    let query = first;
+    let node: NodeConnection | undefined;
+    for (let left = first.limit ?? Number.POSITIVE_INFINITY; left > 0; ) {
+      query = { ...query, limit: left > UINT32_MAX ? undefined : left };
+      const page: Answered<'transactions'> = await queryAccounts(this.#context, { query, kind: 'transactions', node }, call);
+      const { transactions, rest } = page.answer;
+      const source = this.#pageSource();
+      for (const logged of transactions) {
+        checkNotAborted(call);
+        const transaction = transactionOf(logged, source);
+        // Like a decline, a refused `transact` must not be mistaken for the payment.
+        if (transaction.type === ANSWER_TYPE && !query.declined) continue;
+        left--;
+        yield transaction;
+      }
+      if (rest === undefined) return;
+      query = { ...query, since: { kind: 'offset', offset: rest.since }, until: { kind: 'offset', offset: rest.until } };
+      node = page.node;
+    }
+  }
+
+  #pageSource(): PageSource {
+    return { partition: this.#partition, cursors: new CursorFormatter(this.#context.cluster.hello().cluster ?? '', this.#partition) };
+  }
+}
+
+/** The query for the page after the line `last`. It ignores the transactions from `untilOffset` on. */
+function statementAfter(query: StatementQuery, last: WireStatementLine, untilOffset: number): StatementQuery {
+  const { offset, leg, timestamp, effectiveAt = timestamp } = last;
+  if (query.kind === 'datedStatement') return { ...query, after: { effectiveAt, offset, leg }, untilOffset };
+  // In ascending order, the last line implies `since`. Omitting it saves the node a search by time.
+  const since = query.newestFirst ? query.since : undefined;
+  return { ...query, after: positionAfter(last, query.newestFirst), since, until: { kind: 'offset', offset: untilOffset } };
+}
+
+function reportOf(report: WireReport, past: PastBounds | undefined): WireAccountScan {
+  return past === undefined ? report : { kind: 'past', ...past, report };
+}
+
+function endOf({ offset, final }: WireScanPart, past: PastBounds | undefined): Pick<AccountTotals, 'offset' | 'final'> {
+  return past === undefined ? { offset } : { offset, final };
 }
 
 /** Checked before each item, so that an abort also stops iteration over a page that has already arrived. */
@@ -264,61 +352,4 @@ function checkNotAborted({ signal }: CallOptions): void {
  */
 function compareHolds(left: HoldPosition, right: HoldPosition): number {
   return left.placedAt - right.placedAt || Number(left.id > right.id) - Number(left.id < right.id);
-}
-
-function assetsOf(totals: readonly WireAssetTotal[]): Record<string, AccountAssetTotals> {
-  return Object.fromEntries(
-    totals.map(({ asset, debits, credits }) => [textOfBytes(asset), withJson({ debits, credits, balance: credits - debits })]),
-  );
-}
-
-function accountOf(state: WireAccountState, offset: number): Account {
-  const { debits, credits, heldDebits, heldCredits, min, max, status } = state;
-  const balance = credits - debits;
-  return withJson({
-    id: textOfBytes(state.id),
-    asset: textOfBytes(state.asset),
-    balance,
-    available: balance - heldDebits,
-    debits,
-    credits,
-    heldDebits,
-    heldCredits,
-    min,
-    max,
-    status,
-    metadata: state.metadata === '' ? {} : JSON.parse(textOfBytes(state.metadata)),
-    offset,
-  });
-}
-
-function lineOf(line: WireStatementLine, partition: number, cursors: CursorFormatter): AccountStatementLine {
-  const { offset, timestamp, type, amount, balance } = line;
-  return withJson({
-    offset,
-    place: cursors.cursorAt(offset, line.entry) ?? '',
-    cursor: cursorOf(partition, line),
-    timestamp,
-    key: keyOf(line.key, partition),
-    type,
-    counterparty: textOfBytes(line.counterparty),
-    amount,
-    balance,
-  });
-}
-
-/** Copies the bytes, so that a stored key does not keep its whole page in memory. */
-function keyOf({ kind, bytes }: WireKey, partition: number): string | KeyInput {
-  const copy = Buffer.from(bytes);
-  if (kind === 'generated') return { generated: copy, partition };
-  return isUtf8(copy) ? copy.toString() : { named: copy, partition };
-}
-
-function toJSON(this: object): object {
-  return Object.fromEntries(Object.entries(this).map(([name, value]) => [name, typeof value === 'bigint' ? String(value) : value]));
-}
-
-/** Adds a `toJSON` method that serializes amounts as decimal strings. It is not enumerable, so comparisons skip it. */
-function withJson<T extends object>(value: T): T {
-  return Object.defineProperty(value, 'toJSON', { value: toJSON, writable: true, configurable: true });
 }

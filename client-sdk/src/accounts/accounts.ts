@@ -3,9 +3,10 @@
 
 import type { OperationKind } from '../../protocol/account-operations.ts';
 import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
-import type { CallOptions, RetryInput, TransactionInput } from '../api/api.ts';
+import type { AnnotationOptions, CallOptions, RetryInput, TransactionInput } from '../api/api.ts';
 import type {
   AccountCapture,
+  AccountClosePeriod,
   AccountHoldInput,
   AccountKey,
   AccountOpen,
@@ -17,8 +18,9 @@ import type { AccountReads } from '../api/api-account-reads.ts';
 import type { AccountReceipt, AccountsOptions, AccountTransfer, AccountTransferResult } from '../api/api-accounts.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { type ClientContext, checkDeadline } from '../cluster/call-scope.ts';
+import { checkAnnotations } from '../input/annotations.ts';
 import { checkOptions, checkRecord, NO_OPTIONS, shown } from '../input/arguments.ts';
-import { ACCOUNT_OPERATIONS, copyInput } from '../input/copy-input.ts';
+import { ACCOUNT_OPERATIONS, ANNOTATIONS, copyInput } from '../input/copy-input.ts';
 import { isKeyHandle } from '../input/keys.ts';
 import { routed } from '../input/route.ts';
 import { checkPartition, checkType } from '../input/transaction-input.ts';
@@ -27,8 +29,8 @@ import { itemError, type OrderedItem, OrderedSubmit } from '../submit/submit-in-
 import type { Submits } from '../submit/submits.ts';
 import { AccountReader } from './account-reader.ts';
 
-/** The fields that every write takes in addition to those of its operation. */
-interface WriteFields extends CallOptions {
+/** The fields that every write takes in addition to those of its operation. Only postings take `effectiveAt`. */
+interface WriteFields extends CallOptions, AnnotationOptions {
   readonly key?: AccountKey | undefined;
   readonly type?: string | undefined;
   readonly data?: string | Uint8Array | undefined;
@@ -43,14 +45,15 @@ interface Write<Operation> {
 }
 
 const OPTION_FIELDS = ['deadlineMs', 'signal'];
-const WRITE_FIELDS = ['key', 'type', 'data', 'payload', ...OPTION_FIELDS];
+const WRITE_FIELDS = ['key', 'type', 'data', 'payload', 'tags', ...OPTION_FIELDS];
+const POSTING_FIELDS = [...WRITE_FIELDS, 'effectiveAt'];
 const NO_DATA = new Uint8Array(0);
 
 const OPEN = { name: 'open', type: 'ledgerline.account.open' };
 const TRANSFER: Write<AccountTransfer> = {
   name: 'transfer',
   type: 'ledgerline.account.transfer',
-  operations: (input) => transferOperations(input, WRITE_FIELDS),
+  operations: (input) => transferOperations(input, POSTING_FIELDS),
 };
 const HOLD: Write<AccountHoldInput> = {
   name: 'hold',
@@ -58,15 +61,16 @@ const HOLD: Write<AccountHoldInput> = {
   operations: (input) => singleOperation('hold', input, { others: WRITE_FIELDS, key: checkKey(input.key, 'hold') }),
 };
 const UPDATE = singleWrite('update');
-const CAPTURE = singleWrite('capture');
+const CAPTURE = singleWrite('capture', POSTING_FIELDS);
 const RELEASE = singleWrite('release');
-const REVERSE = singleWrite('reverse');
+const REVERSE = singleWrite('reverse', POSTING_FIELDS);
+const CLOSE_PERIOD = { ...singleWrite('closePeriod'), type: 'ledgerline.account.close-period' };
 
-function singleWrite(kind: OperationKind): Write<object> {
+function singleWrite(kind: OperationKind, others = WRITE_FIELDS): Write<object> {
   return {
     name: kind,
     type: `ledgerline.account.${kind}`,
-    operations: (input, partition) => singleOperation(kind, input, { others: WRITE_FIELDS, partition }),
+    operations: (input, partition) => singleOperation(kind, input, { others, partition }),
   };
 }
 
@@ -76,6 +80,8 @@ export class LedgerAccounts implements AccountReads {
   readonly list: AccountReads['list'];
   readonly holds: AccountReads['holds'];
   readonly statement: AccountReads['statement'];
+  readonly transaction: AccountReads['transaction'];
+  readonly transactions: AccountReads['transactions'];
   readonly totals: AccountReads['totals'];
   readonly tree: AccountReads['tree'];
   readonly #context: ClientContext;
@@ -86,10 +92,12 @@ export class LedgerAccounts implements AccountReads {
     this.#context = context;
     this.#submits = submits;
     const reader = new AccountReader(context, partition);
-    this.get = reader.get.bind(reader);
-    this.list = reader.list.bind(reader);
+    this.get = reader.get.bind(reader) as AccountReads['get'];
+    this.list = reader.list.bind(reader) as AccountReads['list'];
     this.holds = reader.holds.bind(reader);
     this.statement = reader.statement.bind(reader);
+    this.transaction = reader.transaction.bind(reader);
+    this.transactions = reader.transactions.bind(reader);
     this.totals = reader.totals.bind(reader);
     this.tree = reader.tree.bind(reader);
   }
@@ -132,6 +140,10 @@ export class LedgerAccounts implements AccountReads {
 
   reverse(input: AccountReverse & WriteFields, options?: CallOptions): Promise<AccountReceipt> {
     return this.#write(REVERSE, input, options);
+  }
+
+  closePeriod(input: AccountClosePeriod & WriteFields, options?: CallOptions): Promise<AccountReceipt> {
+    return this.#write(CLOSE_PERIOD, input, options);
   }
 
   async transferMany(list: readonly (AccountTransfer & WriteFields)[], options = NO_OPTIONS): Promise<AccountTransferResult[]> {
@@ -183,7 +195,14 @@ export class LedgerAccounts implements AccountReads {
         `${write.name}: the type ${type} has no schema for \`payload\`: pass one in \`connect(url, { types })\`, or use \`data\``,
       );
     const { partition } = this;
-    const transaction = { type, partition, key, data: data === undefined && !hasSchema ? NO_DATA : data, [ACCOUNT_OPERATIONS]: operations };
+    const transaction = {
+      type,
+      partition,
+      key,
+      data: data === undefined && !hasSchema ? NO_DATA : data,
+      [ACCOUNT_OPERATIONS]: operations,
+      [ANNOTATIONS]: checkAnnotations(fields, write.name),
+    };
     return (hasSchema ? { ...transaction, payload } : transaction) as TransactionInput | RetryInput;
   }
 

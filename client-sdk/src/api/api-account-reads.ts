@@ -1,7 +1,9 @@
-// The public types of account reads: balances, listings, open holds, statements, totals and the tree.
+// The public types of account reads: balances, listings, open holds, statements, transactions, totals and the tree.
 
+import type { AccountDecline, AccountEffects } from '../../protocol/types/account-effects.ts';
 import type { AccountStatus } from '../../protocol/types/account-operations.gen.ts';
-import type { CallOptions, KeyInput } from './api.ts';
+import type { AccountAnnotations, CallOptions, KeyInput, Tags, TransactionRef } from './api.ts';
+import type { AccountKey } from './api-account-inputs.gen.ts';
 
 /** An account as of `offset`. Amounts are in the smallest unit of the asset. */
 export interface Account {
@@ -33,7 +35,7 @@ export interface Account {
   readonly offset: number;
 }
 
-/** The balance of an account right after the transaction at `offset`. */
+/** A past balance of an account, as it was known right after the transaction at `offset`. */
 export interface AccountBalance {
   /** The id of the account. */
   readonly id: string;
@@ -43,6 +45,11 @@ export interface AccountBalance {
   readonly balance: bigint;
   /** The offset in the partition that corresponds to `asOf`. */
   readonly offset: number;
+  /**
+   * Whether the same read will always return this balance: the cluster has committed past `asOf`, or the period is
+   * closed up to `effectiveBefore`. It is always set, and optional only so that an `Account` is assignable to this type.
+   */
+  readonly final?: boolean;
 }
 
 /** A hold that is open as of `offset`. */
@@ -64,7 +71,7 @@ export interface AccountHold {
 }
 
 /** One posted leg, from the point of view of one of its two accounts. */
-export interface AccountStatementLine {
+export interface AccountStatementLine extends Pick<AccountAnnotations, 'effectiveAt' | 'tags' | 'reverses'> {
   /** The offset of the transaction. Several lines can have the same offset. */
   readonly offset: number;
   /** The cursor of the transaction in the log, as in `CommittedTransaction.place`. */
@@ -81,8 +88,42 @@ export interface AccountStatementLine {
   readonly counterparty: string;
   /** The amount of the leg, in the smallest unit of the asset. Negative for a debit. */
   readonly amount: bigint;
-  /** The balance of the account right after the leg. */
+  /** The balance of the account right after the leg, in the order of the statement. */
   readonly balance: bigint;
+}
+
+/** A transaction, a decline or a void, with everything that the log records about its effect on accounts. */
+export interface AccountTransaction extends AccountAnnotations, Omit<AccountEffects, 'created'> {
+  /**
+   * Only a `committed` transaction can have moved money. A `transact` that refused its request is also `committed`,
+   * with the type `transact.answer` and no legs.
+   */
+  readonly status: 'committed' | 'declined' | 'void';
+  /** The offset of the transaction. */
+  readonly offset: number;
+  /** The cursor of the transaction in the log. Pass it as `after` to continue a search or a tail. */
+  readonly cursor: string;
+  /** The idempotency key of the transaction. A named key that is valid UTF-8 is a string. */
+  readonly key: string | KeyInput;
+  /** The type of the transaction. That of a decline or a void is `ledgerline.void`. */
+  readonly type: string;
+  /** The timestamp of the transaction, in milliseconds since 1970. */
+  readonly timestamp: number;
+  /** The opaque content. Empty if there is none. */
+  readonly data: Uint8Array;
+  /** The asset of each account in `legs` and `holds`. */
+  readonly assets: Readonly<Record<string, string>>;
+  /** Set if the transaction has been reversed by the time of the read. */
+  readonly reversedBy?: TransactionRef;
+  /**
+   * Set for a decline. `from`, `to` and `amount` describe the failing leg or hold, or for PERIOD_CLOSED the first leg.
+   * They are `undefined` if they are unknown or do not apply.
+   */
+  readonly declined?: AccountDecline & {
+    readonly from: string | undefined;
+    readonly to: string | undefined;
+    readonly amount: bigint | undefined;
+  };
 }
 
 /** The totals of the selected accounts of one asset, in its smallest unit. */
@@ -99,6 +140,8 @@ export interface AccountAssetTotals {
 export interface AccountTotals {
   /** The log offset at which all accounts were read. */
   readonly offset: number;
+  /** Set with `asOf` or `effectiveBefore`: whether the result can never change. See `AccountBalance.final`. */
+  readonly final?: boolean;
   /** The totals by asset. Assets without a matching account are absent. */
   readonly assets: Readonly<Record<string, AccountAssetTotals>>;
 }
@@ -119,20 +162,30 @@ export interface AccountTreeChild {
 export interface AccountTree {
   /** The log offset at which all accounts were read. */
   readonly offset: number;
+  /** Set with `asOf` or `effectiveBefore`: whether the result can never change. See `AccountBalance.final`. */
+  readonly final?: boolean;
   /** Ordered by the UTF-8 bytes of their names. A page with fewer than `limit` children is the last. */
   readonly children: readonly AccountTreeChild[];
 }
 
 /** The options of `accounts.get()` for a past balance. */
-export interface AccountAsOfOptions extends CallOptions {
+export interface AccountAsOfOptions extends AccountGetOptions {
   /** The offset or time of the balance, inclusive. An offset beyond the end of the log fails with INVALID. */
   readonly asOf: number | Date;
 }
 
-/** The options of `accounts.get()`. */
+/** The options of a read by value date. */
+export interface AccountDatedOptions extends AccountGetOptions {
+  /** Counts only the postings with an earlier value date. */
+  readonly effectiveBefore: Date;
+}
+
+/** The options of `accounts.get()`, which `list()`, `totals()` and `tree()` also take. */
 export interface AccountGetOptions extends CallOptions {
   /** Reads the balance at this offset or time, inclusive. Default: the current state of the account. */
   readonly asOf?: number | Date | undefined;
+  /** Counts only the postings with an earlier value date, as they were known at `asOf`. Default: all postings. */
+  readonly effectiveBefore?: Date | undefined;
 }
 
 /** The options of `accounts.totals()`, which `list()` and `tree()` share. */
@@ -158,7 +211,7 @@ export interface AccountHoldsOptions extends CallOptions {
 }
 
 /** The options of `accounts.tree()`. */
-export interface AccountTreeOptions extends AccountPrefixOptions {
+export interface AccountTreeOptions extends AccountPrefixOptions, AccountGetOptions {
   /** 1 to 8 ASCII characters, each of which separates the levels of an id. Default: `:/`. */
   readonly delimiters?: string | undefined;
   /** Selects the names above this one. Pass the last name of the previous page. */
@@ -169,6 +222,11 @@ export interface AccountTreeOptions extends AccountPrefixOptions {
 
 /** The options of `accounts.statement()`. */
 export interface AccountStatementOptions extends CallOptions {
+  /**
+   * Orders the lines by value date and then by offset, with the running balance in that order. `since` and `until` are
+   * then value dates, and `after` needs a cursor from this order. Default: log order.
+   */
+  readonly by?: 'effectiveAt' | undefined;
   /** The start of the statement: a time or an offset, inclusive. Default: the opening of the account. */
   readonly since?: Date | number | undefined;
   /**
@@ -179,8 +237,29 @@ export interface AccountStatementOptions extends CallOptions {
   readonly after?: string | undefined;
   /** The maximum number of lines. Default: no limit. */
   readonly limit?: number | undefined;
-  /** Yields the lines in reverse log order. Default: false. */
+  /** Yields the lines in reverse order. Default: false. */
   readonly newestFirst?: boolean | undefined;
+}
+
+/** The options of `accounts.transactions()`. */
+export interface AccountTransactionsOptions extends CallOptions {
+  /** Selects the transactions that have all of these tags, at most 8. Default: every account transaction. */
+  readonly tags?: Tags | undefined;
+  /** The start of the search: a commit time or an offset, inclusive. Default: the start of the log. */
+  readonly since?: Date | number | undefined;
+  /** The end of the search: a commit time or an offset, exclusive. Default: the end of the log when it starts. */
+  readonly until?: Date | number | undefined;
+  /**
+   * The `cursor` of a transaction. The search continues with the next match, which is older if `newestFirst` is set. It
+   * fails with OTHER_HISTORY if the log does not contain that transaction.
+   */
+  readonly after?: string | undefined;
+  /** The maximum number of transactions. Default: no limit. */
+  readonly limit?: number | undefined;
+  /** Yields the transactions in reverse log order. Default: false. */
+  readonly newestFirst?: boolean | undefined;
+  /** Includes declines, and the requests that a `transact` function refused. Default: false. */
+  readonly declined?: boolean | undefined;
 }
 
 /**
@@ -191,22 +270,35 @@ export interface AccountStatementOptions extends CallOptions {
  */
 export interface AccountReads {
   /** Returns the account, or `undefined` if it does not exist. */
-  get(id: string, options?: CallOptions & { readonly asOf?: undefined }): Promise<Account | undefined>;
+  get(
+    id: string,
+    options?: CallOptions & { readonly asOf?: undefined; readonly effectiveBefore?: undefined },
+  ): Promise<Account | undefined>;
   /** Returns several accounts at one offset, in the order of `ids`, with `undefined` for each that does not exist. */
-  get(ids: readonly string[], options?: CallOptions & { readonly asOf?: undefined }): Promise<(Account | undefined)[]>;
+  get(
+    ids: readonly string[],
+    options?: CallOptions & { readonly asOf?: undefined; readonly effectiveBefore?: undefined },
+  ): Promise<(Account | undefined)[]>;
   /**
-   * Returns the balance at a past offset or time, or `undefined` if the account had not been opened then. Rejects with
-   * COMPACTED if the log after `asOf` is neither retained nor archived.
+   * Returns the balance at a past offset or time, or by value date. It is `undefined` if the account had not been opened
+   * at `asOf`. Rejects with COMPACTED if the log after the bound is neither retained nor archived.
    */
-  get(id: string, options: AccountAsOfOptions): Promise<AccountBalance | undefined>;
+  get(id: string, options: AccountAsOfOptions | AccountDatedOptions): Promise<AccountBalance | undefined>;
   /** Returns the past balances of several accounts at one offset, in the order of `ids`. */
-  get(ids: readonly string[], options: AccountAsOfOptions): Promise<(AccountBalance | undefined)[]>;
-  /** Returns the account, or its past balance if `asOf` is set. */
+  get(ids: readonly string[], options: AccountAsOfOptions | AccountDatedOptions): Promise<(AccountBalance | undefined)[]>;
+  /** Returns the account, or its past balance if `asOf` or `effectiveBefore` is set. */
   get(id: string, options?: AccountGetOptions): Promise<Account | AccountBalance | undefined>;
-  /** Returns several accounts, or their past balances if `asOf` is set. */
+  /** Returns several accounts, or their past balances if `asOf` or `effectiveBefore` is set. */
   get(ids: readonly string[], options?: AccountGetOptions): Promise<(Account | AccountBalance | undefined)[]>;
   /** Lists the accounts, ordered by the UTF-8 bytes of their ids. */
-  list(options?: AccountListOptions): AsyncIterable<Account>;
+  list(options?: AccountListOptions & { readonly asOf?: undefined; readonly effectiveBefore?: undefined }): AsyncIterable<Account>;
+  /**
+   * Lists past balances. Like `totals` and `tree` with these options, it reads the whole log since the earlier bound,
+   * and rejects with COMPACTED if that is neither retained nor archived.
+   */
+  list(options: AccountListOptions & (AccountAsOfOptions | AccountDatedOptions)): AsyncIterable<AccountBalance>;
+  /** Lists the accounts, or their past balances if `asOf` or `effectiveBefore` is set. */
+  list(options?: AccountListOptions & AccountGetOptions): AsyncIterable<Account | AccountBalance>;
   /**
    * Lists the open holds from or to the account, oldest first. The holds of one transaction are ordered by id. An
    * account that does not exist has none.
@@ -218,8 +310,18 @@ export interface AccountReads {
    * silently shortened.
    */
   statement(id: string, options?: AccountStatementOptions): AsyncIterable<AccountStatementLine>;
+  /**
+   * Returns the transaction, decline or void under an idempotency key. `undefined` means that the key is unused, which
+   * is not final: a request may be in flight. Rejects with COMPACTED if the transaction is neither retained nor archived.
+   */
+  transaction(key: AccountKey, options?: CallOptions): Promise<AccountTransaction | undefined>;
+  /**
+   * Yields the account transactions and tagged transactions that match, in log order. Rejects with COMPACTED if a match
+   * may be neither retained nor archived.
+   */
+  transactions(options?: AccountTransactionsOptions): AsyncIterable<AccountTransaction>;
   /** Sums the debits and credits by asset. Without a prefix this is the trial balance: every `balance` is zero. */
-  totals(options?: AccountPrefixOptions): Promise<AccountTotals>;
+  totals(options?: AccountPrefixOptions & AccountGetOptions): Promise<AccountTotals>;
   /**
    * Returns one level of the hierarchy below `prefix`, with the totals of each child. An account whose id has a
    * delimiter after the prefix belongs to the group whose name is the id up to and including the first such delimiter.

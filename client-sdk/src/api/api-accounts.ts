@@ -1,9 +1,10 @@
 // The public types of `ledger.accounts()` and of account writes. The types of their operations are generated.
 
 import type { AccountEffects } from '../../protocol/types/account-effects.ts';
-import type { CallOptions, SubmitReceipt } from './api.ts';
+import type { AnnotationOptions, CallOptions, SubmitReceipt } from './api.ts';
 import type {
   AccountCapture,
+  AccountClosePeriod,
   AccountHoldInput,
   AccountKey,
   AccountLegInput,
@@ -24,27 +25,38 @@ export interface AccountsOptions {
   readonly route?: string | Uint8Array | undefined;
 }
 
-/** A transfer: one leg, or several that apply atomically and in order. */
+/** A transfer: one leg, or several that apply atomically and in order. `force` beside `legs` forces them all. */
 export type AccountTransfer =
   | (AccountLegInput & { readonly legs?: undefined })
-  | { readonly legs: readonly AccountLegInput[]; readonly from?: undefined; readonly to?: undefined; readonly amount?: undefined };
+  | {
+      readonly legs: readonly AccountLegInput[];
+      readonly force?: boolean | undefined;
+      readonly from?: undefined;
+      readonly to?: undefined;
+      readonly amount?: undefined;
+    };
 
-/** The application's own content of a write: `data`, or a `payload` if `connect` was given a schema for the type. */
-export type AccountContent<Types = NoTypes> =
-  | {
-      /** The type of the transaction. Default: `ledgerline.account.<call>`, such as `ledgerline.account.hold`. */
-      readonly type?: string | undefined;
-      /** Opaque content for readers of the log. A string is encoded as UTF-8. Default: empty. */
-      readonly data?: string | Uint8Array | undefined;
-      readonly payload?: undefined;
-    }
-  | {
-      readonly [Type in keyof Types & string]: {
-        readonly type: Type;
-        readonly payload: PayloadInput<Types[Type]>;
-        readonly data?: undefined;
-      };
-    }[keyof Types & string];
+/**
+ * The application's own content of a write: `tags`, and `data` or a `payload` if `connect` was given a schema for the
+ * type.
+ */
+export type AccountContent<Types = NoTypes> = Pick<AnnotationOptions, 'tags'> &
+  (
+    | {
+        /** The type of the transaction. Default: `ledgerline.account.<call>`, such as `ledgerline.account.hold`. */
+        readonly type?: string | undefined;
+        /** Opaque content for readers of the log. A string is encoded as UTF-8. Default: empty. */
+        readonly data?: string | Uint8Array | undefined;
+        readonly payload?: undefined;
+      }
+    | {
+        readonly [Type in keyof Types & string]: {
+          readonly type: Type;
+          readonly payload: PayloadInput<Types[Type]>;
+          readonly data?: undefined;
+        };
+      }[keyof Types & string]
+  );
 
 /** The input of a write: the operation, its idempotency key and its content. */
 export type AccountWrite<Operation, Types = NoTypes> = Operation & { readonly key: AccountKey } & AccountContent<Types> & CallOptions;
@@ -71,8 +83,8 @@ export type AccountTransferResult =
  */
 export interface AccountWrites<Types = NoTypes> {
   /**
-   * Opens accounts. Idempotent: an account that was opened with the same `asset`, `min` and `max` is left as it is. If
-   * any of them differs, the call is declined with ACCOUNT_EXISTS. The receipt lists the ids that were `created`.
+   * Opens accounts. Idempotent: an account that has, or was opened with, the same `asset`, `min` and `max` is left as
+   * it is. Otherwise the call is declined with ACCOUNT_EXISTS. The receipt lists the ids that were `created`.
    */
   open(account: AccountOpen & AccountContent<Types> & CallOptions, options?: CallOptions): Promise<AccountReceipt>;
   /** Opens one or several accounts atomically. `options` also takes the type and content of the transaction. */
@@ -80,25 +92,33 @@ export interface AccountWrites<Types = NoTypes> {
   /** Changes the limits, status or metadata of an account. It commits even if it changes nothing. */
   update(input: AccountWrite<AccountUpdate, Types>, options?: CallOptions): Promise<AccountReceipt>;
   /** Moves money atomically. The legs apply in order, and each is checked against the result of the earlier ones. */
-  transfer(input: AccountWrite<AccountTransfer, Types>, options?: CallOptions): Promise<AccountReceipt>;
+  transfer(input: AccountWrite<AccountTransfer & AnnotationOptions, Types>, options?: CallOptions): Promise<AccountReceipt>;
   /** Reserves an amount on both accounts until it is captured, is released or expires. */
   hold(input: AccountWrite<AccountHoldInput, Types>, options?: CallOptions): Promise<AccountReceipt>;
   /** Posts a held amount. It succeeds regardless of account limits, and even if an account is frozen. */
-  capture(input: AccountWrite<AccountCapture, Types>, options?: CallOptions): Promise<AccountReceipt>;
+  capture(input: AccountWrite<AccountCapture & AnnotationOptions, Types>, options?: CallOptions): Promise<AccountReceipt>;
   /** Ends a hold and frees its remaining amount. */
   release(input: AccountWrite<AccountRelease, Types>, options?: CallOptions): Promise<AccountReceipt>;
   /**
    * Posts the legs of an earlier transaction in the opposite direction, last leg first. A transaction can be reversed
    * only once. Rejects with COMPACTED if the original is neither retained nor archived.
    */
-  reverse(input: AccountWrite<AccountReverse, Types>, options?: CallOptions): Promise<AccountReceipt>;
+  reverse(input: AccountWrite<AccountReverse & AnnotationOptions, Types>, options?: CallOptions): Promise<AccountReceipt>;
+  /**
+   * Closes the books: every later posting with a value date before `before` is declined with PERIOD_CLOSED. This cannot
+   * be undone, and needs the role admin. A `before` after the cluster's time is INVALID.
+   */
+  closePeriod(input: AccountWrite<AccountClosePeriod, Types>, options?: CallOptions): Promise<AccountReceipt>;
   /**
    * Commits transfers in list order, each under its own key, and resolves with one result for each. It is not atomic:
    * a declined or invalid item does not affect the others. After any other failure, such as a missed deadline, no
    * further item is sent: retry the list with the same keys. `deadlineMs` covers the whole list. By default, the
    * client's deadline applies to each batch of up to 1,024 items.
    */
-  transferMany(list: readonly AccountWrite<AccountTransfer, Types>[], options?: CallOptions): Promise<AccountTransferResult[]>;
+  transferMany(
+    list: readonly AccountWrite<AccountTransfer & AnnotationOptions, Types>[],
+    options?: CallOptions,
+  ): Promise<AccountTransferResult[]>;
 }
 
 /** The double-entry accounts of one partition, as returned by `ledger.accounts()`. */

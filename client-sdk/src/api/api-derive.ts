@@ -1,5 +1,5 @@
 // The public types of views and consumers: what a service derives from the log.
-import type { CallOptions, CommittedTransaction } from './api.ts';
+import type { CallOptions, CommittedTransaction, Tags } from './api.ts';
 import type { Store } from './api-store.ts';
 
 /** Options common to views and consumers. */
@@ -17,6 +17,8 @@ export interface FollowOptions<Db> {
   readonly types?: readonly string[] | undefined;
   /** Selects the transactions that touched one of up to 256 accounts; see `TailFilter.accounts`. Default: no filter. */
   readonly accounts?: readonly string[] | undefined;
+  /** Selects the transactions that have all of these tags; see `TailFilter.tags`. Default: no filter. */
+  readonly tags?: Tags | undefined;
   /**
    * The lease timeout in milliseconds, at least 100. Another instance takes over a lease that was not renewed for this
    * long. Default: 5,000.
@@ -66,7 +68,7 @@ export interface PartitionLag {
   readonly checkpoint: number;
   /** The latest committed offset. */
   readonly committed: number;
-  /** The lag in transactions: `committed - checkpoint`. It includes those that `types` or `accounts` filter out. */
+  /** The lag in transactions: `committed - checkpoint`. It includes those that the filter rejects. */
   readonly lag: number;
   /**
    * The age of the first transaction after the checkpoint, in milliseconds. 0 if there is no lag, and `undefined` if

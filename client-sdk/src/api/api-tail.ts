@@ -1,9 +1,9 @@
 // The public types of tails: their options, pages and states.
-import type { CommittedTransaction } from './api.ts';
+import type { CommittedTransaction, Tags } from './api.ts';
 
 /**
- * Selects the transactions of a tail. A transaction must meet every condition that is given, and each condition is a
- * list of 1 to 256 alternatives. The node applies the filter, so other transactions are not sent.
+ * Selects the transactions of a tail. A transaction must meet every condition that is given, and each list has 1 to
+ * 256 alternatives. The node applies the filter, so other transactions are not sent.
  */
 export interface TailFilter {
   /** Selects the transactions with one of these types. Default: any type. */
@@ -20,6 +20,11 @@ export interface TailFilter {
    * updated the account. Ids are compared exactly. A decline touches no account. Default: no condition on accounts.
    */
   readonly accounts?: readonly string[] | undefined;
+  /**
+   * Selects the transactions that have all of these tags, at most 8. A decline never matches. A request that `transact`
+   * refused matches only if `types` lists `transact.answer`. Default: no condition on tags.
+   */
+  readonly tags?: Tags | undefined;
 }
 
 /** The options of `ledger.tail()`. */

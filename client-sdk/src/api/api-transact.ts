@@ -1,10 +1,10 @@
 // The public types of `transact`: read-modify-write transactions with optimistic concurrency control.
-import type { CallOptions, KeyInput, SubmitReceipt, TransactionInput } from './api.ts';
+import type { AnnotationOptions, CallOptions, KeyInput, SubmitReceipt, TransactionInput } from './api.ts';
 import type { AccountOperations } from './api-accounts.ts';
 import type { View } from './api-derive.ts';
 
 /** The options of `ledger.transact()`. */
-export interface TransactOptions extends CallOptions, Pick<TransactionInput, 'type' | 'header' | 'partition'> {
+export interface TransactOptions extends CallOptions, AnnotationOptions, Pick<TransactionInput, 'type' | 'header' | 'partition'> {
   /** Instead of `partition`: a routing key, such as a customer id, which selects the partition `partitionOf(route)`. */
   readonly route?: string | Uint8Array | undefined;
   /**

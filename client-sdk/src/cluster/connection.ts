@@ -63,7 +63,7 @@ export class TransportError extends Error {
   readonly isInvalid: boolean;
   /** The connection failed, or the node is not serving. */
   readonly isUnavailable: boolean;
-  /** The node runs a release that lacks this call. */
+  /** The node runs a release that lacks this call, or the query in it. */
   readonly isUnimplemented: boolean;
 
   constructor(address: string, message: string, details: { readonly error?: unknown } = {}) {
@@ -78,9 +78,13 @@ export class TransportError extends Error {
     this.snapshot = isSnapshotPosition(snapshot) ? snapshot : undefined;
     this.isInvalid = isServiceError(error) && error.code === status.INVALID_ARGUMENT;
     this.isUnavailable = isServiceError(error) && error.code === status.UNAVAILABLE;
-    this.isUnimplemented = isServiceError(error) && error.code === status.UNIMPLEMENTED;
+    this.isUnimplemented =
+      isServiceError(error) && (error.code === status.UNIMPLEMENTED || (this.isInvalid && UNKNOWN_QUERY.test(error.details)));
   }
 }
+
+/** How a node reports a query that its release does not know. */
+const UNKNOWN_QUERY = /the query is missing$/;
 
 function numberIn(metadata: Metadata | undefined, trailer: string): number | undefined {
   const value = Number(metadata?.get(trailer)[0]);

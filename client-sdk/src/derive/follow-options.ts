@@ -1,10 +1,11 @@
 // Validates the options common to views and consumers. Every check throws INVALID.
-import type { CommittedTransaction } from '../api/api.ts';
+import type { CommittedTransaction, Tags } from '../api/api.ts';
 import type { ConsumeOptions, FollowOptions } from '../api/api-derive.ts';
 import { invalid } from '../api/errors.ts';
 import { checkList, checkRecord, shown } from '../input/arguments.ts';
-import { checkAccountFilter } from '../input/filter-input.ts';
+import { checkAccountFilter, checkTagFilter } from '../input/filter-input.ts';
 import { checkPartition } from '../input/transaction-input.ts';
+import { publicTags } from '../read/account-annotations.ts';
 import { ANSWER_TYPE } from '../transact/first-answer.ts';
 
 const NAME = /^[a-z0-9_]{1,40}$/;
@@ -27,6 +28,8 @@ export interface CheckedFollowOptions {
   readonly types: readonly string[] | undefined;
   /** Sorted, without duplicates. */
   readonly accounts: readonly string[] | undefined;
+  /** In a canonical order, and not empty. */
+  readonly tags: Tags | undefined;
   readonly takeoverMs: number;
   readonly slowMs: number;
   /** A transaction that fails becomes a dead letter instead of stopping the view or consumer. */
@@ -56,11 +59,13 @@ export function checkFollowOptions<Db>(
   const usesDeadLetters = onFailure === 'dead-letter' || onFailure === 'set aside';
   if (onFailure !== 'stop' && !usesDeadLetters) throw invalid(`onFailure: expected 'stop' or 'dead-letter', found ${shown(onFailure)}`);
   const accounts = options.accounts === undefined ? undefined : [...new Set(checkAccountFilter(options.accounts))].sort();
+  const tags = checkTagFilter(options);
   return {
     name,
     partitions: checkPartitions(options.partitions, partitions),
     types: checkTypes(types),
     accounts,
+    tags: tags === '' ? undefined : publicTags(tags),
     takeoverMs,
     slowMs,
     usesDeadLetters,

@@ -1,6 +1,7 @@
 // Copies transaction input that the SDK uses after the call has returned, when the caller may have reused its objects
 // and buffers. Invalid values pass through unchanged: transaction-input.ts rejects them.
 import { types } from 'node:util';
+import type { WireAnnotations } from '../../protocol/account-tags.ts';
 import type { WireDelta } from '../../protocol/deltas.ts';
 import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import type { WirePipelining } from '../../protocol/pipelining.ts';
@@ -9,6 +10,9 @@ import type { RetryInput, TransactionInput } from '../api/api.ts';
 
 /** The field for validated account operations. It is a symbol so that only the SDK can set it. */
 export const ACCOUNT_OPERATIONS = Symbol('accountOperations');
+
+/** The field for validated tags and a value date. */
+export const ANNOTATIONS = Symbol('annotations');
 
 /** The field for `Transaction.pipelining`, which only `transact` sets. */
 export const PIPELINING = Symbol('pipelining');
@@ -27,6 +31,7 @@ export interface WithPipelining {
 
 export interface WithAccountOperations {
   readonly [ACCOUNT_OPERATIONS]?: readonly WireAccountOperation[] | undefined;
+  readonly [ANNOTATIONS]?: WireAnnotations | undefined;
 }
 
 type Input = (TransactionInput | RetryInput) & WithAccountOperations;
@@ -42,7 +47,19 @@ export function copyBytes<T>(value: T): T {
 /** The fields of a transaction as a plain object. Unlike a spread, this also reads the getters of a class. */
 export function fieldsOf<T extends Partial<Input>>(input: T): T {
   const { type, header, partition, key, seen, commitBefore, locks, data, deltas, [ACCOUNT_OPERATIONS]: operations } = input;
-  return { type, header, partition, key, seen, commitBefore, locks, data, deltas, [ACCOUNT_OPERATIONS]: operations } as T;
+  return {
+    type,
+    header,
+    partition,
+    key,
+    seen,
+    commitBefore,
+    locks,
+    data,
+    deltas,
+    [ACCOUNT_OPERATIONS]: operations,
+    [ANNOTATIONS]: input[ANNOTATIONS],
+  } as T;
 }
 
 /** A transaction that shares no object or buffer with `input`. */
@@ -59,6 +76,7 @@ export function copyInput<T extends Partial<Input>>(input: T): T {
     data: copyBytes(data),
     deltas: Array.isArray(deltas) ? deltas.map((delta) => copyPart(delta, ['put', 'value', 'delete', 'record'])) : deltas,
     [ACCOUNT_OPERATIONS]: operations,
+    [ANNOTATIONS]: input[ANNOTATIONS],
   } as T;
 }
 

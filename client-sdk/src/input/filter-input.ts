@@ -1,23 +1,34 @@
 // Validates the filter of a tail. Failures throw INVALID.
 
+import type { EncodedTags } from '../../protocol/account-tags.ts';
 import { FILTER_VALUES_MAX } from '../../protocol/filter.ts';
 import type { WireFilter } from '../../protocol/messages.ts';
 import type { TailFilter } from '../api/api-tail.ts';
 import { invalid } from '../api/errors.ts';
+import { checkAnnotationNames, checkTags } from './annotations.ts';
 import { checkList, checkOptionalText, shown } from './arguments.ts';
 import { checkHeader, lockName } from './transaction-input.ts';
 
 const ACCOUNT_ID_BYTES_MAX = 256;
 
 /** `undefined` if there is no condition. */
-export function checkFilter({ types, headers, lockPrefixes, accounts }: TailFilter): WireFilter | undefined {
-  if (types === undefined && headers === undefined && lockPrefixes === undefined && accounts === undefined) return undefined;
+export function checkFilter(filter: TailFilter): WireFilter | undefined {
+  const { types, headers, lockPrefixes, accounts } = filter;
+  const tags = checkTagFilter(filter);
+  if (types === undefined && headers === undefined && lockPrefixes === undefined && accounts === undefined && tags === '') return undefined;
   return {
     types: checkValues(types, 'types', (type) => checkOptionalText(type, 'types') ?? ''),
     headers: checkValues(headers, 'headers', checkHeader),
     lockPrefixes: checkValues(lockPrefixes, 'lockPrefixes', lockName),
     accounts: checkAccountFilter(accounts),
+    tags,
   };
+}
+
+/** Empty if there is no condition. */
+export function checkTagFilter(options: Pick<TailFilter, 'tags'>): EncodedTags {
+  checkAnnotationNames(options, ['tags']);
+  return checkTags(options.tags, 'the filter');
 }
 
 /** Empty if there is no condition. */

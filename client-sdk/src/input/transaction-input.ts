@@ -23,6 +23,7 @@ import { invalid, LedgerlineError } from '../api/errors.ts';
 import { checkList, checkRecord, shown } from './arguments.ts';
 import {
   ACCOUNT_OPERATIONS,
+  ANNOTATIONS,
   CHECKED_CHANGES,
   copyBytes,
   PIPELINING,
@@ -74,7 +75,19 @@ export function checkInput(
   const type = (accountOperations && ACCOUNT_TYPES.get(input.type)) ?? types.bytesOf(input.type);
   const header = checkHeader(input.header ?? 0);
   const pipelining = input[PIPELINING];
-  const fields = { type, header, locks, key, seen, data, deltas, commitBefore, pipelining, accountOperations };
+  const fields = {
+    type,
+    header,
+    locks,
+    key,
+    seen,
+    data,
+    deltas,
+    commitBefore,
+    pipelining,
+    accountOperations,
+    annotations: input[ANNOTATIONS],
+  };
   const body = bodyBytes(fields);
   const bytes = bytesField(body - pipeliningBytes(pipelining));
   if (bytes > limits.transactionBytesMax) {

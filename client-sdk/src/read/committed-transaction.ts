@@ -2,17 +2,19 @@
 // derives its id and size.
 
 import { hash } from 'node:crypto';
+import { decodeAnnotations } from '../../protocol/account-annotations.ts';
 import { withJsonAmounts } from '../../protocol/account-json.ts';
 import { decodeAccountOutcome } from '../../protocol/account-outcome.ts';
 import { deltasAt } from '../../protocol/deltas.ts';
 import { scanRange, VOID_TYPE } from '../../protocol/transaction.ts';
 import { WireError, WireReader } from '../../protocol/wire.ts';
 import type { CommittedTransaction, KeyInput } from '../api/api.ts';
+import { publicAnnotations } from './account-annotations.ts';
 
 /** 128 bits, so ids are unique within a cluster. */
 const ID_DIGITS = 32;
 
-/** The approximate size of a leg, a hold or a balance. */
+/** The approximate size of a leg, a hold, a change, a tag or a balance. */
 const ITEM_BYTES = 150;
 
 /** The position of a transaction, and the metadata of its entry. */
@@ -31,6 +33,7 @@ export function committedRange(reader: WireReader, where: TransactionPosition, o
   if (outcome === undefined || outcome.length === 0) return transaction;
   const decoded = decodeAccountOutcome(outcome);
   if ('declined' in decoded !== transaction.isVoid) throw new WireError('an account outcome belongs to another transaction');
+  Object.assign(transaction, publicAnnotations(decodeAnnotations(outcome), where));
   return 'declined' in decoded ? Object.assign(transaction, decoded) : withJsonAmounts(Object.assign(transaction, decoded));
 }
 
@@ -60,8 +63,9 @@ function withoutOutcome(reader: WireReader, where: TransactionPosition): Committ
 }
 
 /** Estimates the memory of a transaction's account effects, for the read-ahead limits of views and consumers. */
-export function effectsBytes({ legs = [], holds, balances }: CommittedTransaction): number {
-  return balances === undefined ? 0 : (legs.length + (holds?.length ?? 0) + Object.keys(balances).length) * ITEM_BYTES;
+export function effectsBytes({ legs = [], holds = [], changed = [], tags = {}, balances }: CommittedTransaction): number {
+  if (balances === undefined) return 0;
+  return (legs.length + holds.length + changed.length + Object.keys(tags).length + Object.keys(balances).length) * ITEM_BYTES;
 }
 
 /**

@@ -41,7 +41,12 @@ export async function checkHistory(options: {
   const request = encodeDigestAtRequest({ hello: cluster.hello(), partition, index: mark.index });
   const { hello, digest } = decodeDigestAtResponse(await connection.unary('digestAt', request, { timeoutMs: ATTEMPT_MS, signal }));
   cluster.learnHello(connection, hello);
-  if (digest === undefined ? isOfCluster(mark, cluster.id) : shortenedDigest(digest) === mark.digest) return;
+  checkDigest(mark, digest, cluster.id);
+}
+
+/** `digest` is that of the entry at the index of the mark, if the node has it. Throws OTHER_HISTORY. */
+export function checkDigest(mark: HistoryMark, digest: Uint8Array | undefined, cluster: string): void {
+  if (digest === undefined ? isOfCluster(mark, cluster) : shortenedDigest(digest) === mark.digest) return;
   const why =
     digest === undefined ? 'it belongs to another cluster, and starts after that offset' : `its entry at index ${mark.index} differs`;
   throw historyMismatch(mark.offset, why);

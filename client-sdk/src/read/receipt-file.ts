@@ -15,7 +15,9 @@ import { committedTransaction } from './committed-transaction.ts';
 
 const HEADER_BYTES = 4;
 const ROW_BYTES = 40;
+/** The low 16 bits of a row's slot count, and its high 8 bits. */
 const SLOTS_AT = 6;
+const SLOTS_HIGH_AT = 5;
 const SLOT_BYTES = 17;
 /** The first byte of the slot where the account effects begin. A lock slot starts with 1 or 2. */
 const EFFECTS = 3;
@@ -247,7 +249,7 @@ function outcomeInBatch(payload: Uint8Array, position: number): Uint8Array | und
   const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.length);
   const rowsEnd = Math.min(HEADER_BYTES + bytes.readUInt32LE(0), bytes.length);
   const endOfRow = (at: number): number => {
-    const slots = at + ROW_BYTES > rowsEnd ? 0 : bytes.readUInt16LE(at + SLOTS_AT);
+    const slots = at + ROW_BYTES > rowsEnd ? 0 : bytes.readUInt16LE(at + SLOTS_AT) + bytes.readUInt8(at + SLOTS_HIGH_AT) * 2 ** 16;
     const end = at + ROW_BYTES + slots * SLOT_BYTES;
     if (end > rowsEnd) throw new WireError('a row is longer than its batch');
     return end;

@@ -1,6 +1,7 @@
 // The errors of transactions with account operations: declines, and rejections that write nothing.
 
 import type { WireRefusal } from '../../protocol/codec-parts.ts';
+import type { Writable } from '../../protocol/transaction.ts';
 import type { AccountDecline, AccountDeclineReason } from '../../protocol/types/account-effects.ts';
 import { type ErrorDetails, LedgerlineError } from '../api/errors.ts';
 
@@ -8,7 +9,10 @@ import { type ErrorDetails, LedgerlineError } from '../api/errors.ts';
 type Explain = (account: string, partition: number) => readonly [message: string, advice: string];
 
 const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
-  PERIOD_CLOSED: () => ['the value date is in a closed period', 'post it with a later `effectiveAt`'],
+  PERIOD_CLOSED: () => [
+    'the value date is in a closed period',
+    'a closed period cannot be reopened: omit `effectiveAt`, or pass one in the open period',
+  ],
   UNKNOWN_ACCOUNT: (account, partition) => [
     `account ${account} does not exist`,
     `partition ${partition} has no such account: open it there, or select its partition with \`ledger.accounts({ partition })\``,
@@ -29,8 +33,8 @@ const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
   ],
   LIMIT_EXCEEDED: (account) => [`account ${account} would exceed its \`max\``, 'raise the `max` of the account, or use a smaller amount'],
   ACCOUNT_EXISTS: (account) => [
-    `account ${account} was opened with another asset, \`min\` or \`max\``,
-    'open it with its original asset and limits, and change limits with `update`',
+    `account ${account} exists with another asset, \`min\` or \`max\``,
+    'open it with its asset and its current or original limits, and change limits with `update`',
   ],
   HOLD_EXISTS: () => [
     'the id of the hold is already used',
@@ -57,8 +61,8 @@ const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
   ],
 };
 
-/** The errors with which earlier releases reject account operations, or `commitBefore`, which is encoded first. */
-const UNKNOWN_FIELDS = ['field 10 is unknown', 'field 9 is unknown'];
+/** How earlier releases reject a field of a transaction or of an account operation: before 0.2.0, and since then. */
+const UNKNOWN_FIELD = /^field \d+ is unknown|^(?:the transaction|account operation \d+: [\w ]+) has the unknown field \d+/;
 
 interface DeclineDetails extends Pick<ErrorDetails, 'key' | 'offset' | 'attempts'> {
   readonly partition: number;
@@ -84,20 +88,26 @@ export function declinedKeyError(
   return new LedgerlineError(code, message, { ...details, declined, hint });
 }
 
+export function needsFormat3({ accountOperations = [], annotations }: Pick<Writable, 'accountOperations' | 'annotations'>): boolean {
+  return annotations !== undefined || accountOperations.some((one) => one.kind === 'closePeriod' || ('force' in one && one.force));
+}
+
 /**
- * The error for a rejection that depends on the node, the role or the state, and that writes nothing. An earlier
- * attempt or another process may commit, so these do not resolve the key. Returns `undefined` for any other rejection.
+ * The error for a rejection that depends on the node, the role, the time or the state, and that writes nothing. An
+ * earlier attempt or another process may commit, so these do not resolve the key. Returns `undefined` for any other
+ * rejection.
  */
 export function maybeAccountRefusal(
-  call: Pick<LedgerlineError, 'outcome' | 'attempts' | 'key'>,
+  call: Pick<LedgerlineError, 'outcome' | 'attempts' | 'key'> & Pick<Writable, 'accountOperations' | 'annotations'>,
   { code, detail, offset }: WireRefusal,
 ): LedgerlineError | undefined {
   const details = { outcome: call.outcome, attempts: call.attempts, key: call.key, offset };
-  const isOldLeader = code === 'INVALID' && UNKNOWN_FIELDS.some((start) => detail?.startsWith(start));
+  const isOldLeader = code === 'INVALID' && UNKNOWN_FIELD.test(detail ?? '');
   if (code === 'NOT_FINALIZED' || isOldLeader) {
     const why = isOldLeader ? 'the leader runs an earlier release' : 'the upgrade of the cluster is not finalized';
     const unknownHint = 'upgrade every node, run `ledgerline upgrade finalize`, then retry with the same key';
-    return new LedgerlineError('NOT_FINALIZED', `${why}: accounts require \`ledgerline upgrade finalize\``, { ...details, unknownHint });
+    const features = needsFormat3(call) ? 'tags, value dates, `force` and `closePeriod`' : 'accounts';
+    return new LedgerlineError('NOT_FINALIZED', `${why}: ${features} require \`ledgerline upgrade finalize\``, { ...details, unknownHint });
   }
   switch (code) {
     case 'ACCOUNTS_FULL':

@@ -1,7 +1,6 @@
 // Validates the arguments of account writes against their description, and copies them into operations. Unlike
 // `submit`, it rejects unknown fields: ignoring a misspelled `amount` would capture a whole hold. It throws INVALID.
 import { isUtf8 } from 'node:buffer';
-import { types } from 'node:util';
 import {
   ACCOUNT_AMOUNT_MAX,
   ACCOUNT_ID_BYTES_MAX,
@@ -16,13 +15,13 @@ import {
   withTypesFirst,
 } from '../../protocol/account-fields.ts';
 import { byOperation, isPlainLeg, OPERATION_FIELDS, type OperationKind } from '../../protocol/account-operations.ts';
-import { TIME_MAX, TIME_MIN } from '../../protocol/account-tags.ts';
 import type { WireKey } from '../../protocol/messages.ts';
 import { type ByteString, byteStringOf, type WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import { latin1 } from '../../protocol/wire.ts';
 import type { AccountKey, AccountLegInput, AccountOpen } from '../api/api-account-inputs.gen.ts';
 import type { AccountTransfer } from '../api/api-accounts.ts';
 import { invalid } from '../api/errors.ts';
+import { checkTime } from '../input/annotations.ts';
 import { checkList, checkRecord, shown } from '../input/arguments.ts';
 import { isKeyHandle, partitionedKey } from '../input/keys.ts';
 import { bytesOf, isAscii, namedKey } from '../input/transaction-input.ts';
@@ -77,11 +76,15 @@ export function transferOperations(input: AccountTransfer, others = NO_OTHER_FIE
 
 function legOperations(input: AccountTransfer, legs: readonly AccountLegInput[]): WireAccountOperation[] {
   for (const name of FIELD_NAMES.leg)
-    if (Reflect.get(input, name) !== undefined) throw invalid(`transfer: \`${name}\` cannot be combined with \`legs\`: put it in a leg`);
+    if (name !== 'force' && Reflect.get(input, name) !== undefined)
+      throw invalid(`transfer: \`${name}\` cannot be combined with \`legs\`: put it in a leg`);
   if (checkList(legs, 'transfer: `legs`').length === 0) throw invalid('transfer: `legs` is empty');
+  const force = checkFlag(input.force, 'transfer', 'force');
   return legs.map((leg, at) => {
     const what = `transfer: legs[${at}]`;
-    return legOperation(checkFields(leg, what, FIELD_NAMES.leg), what);
+    const operation = legOperation(checkFields(leg, what, FIELD_NAMES.leg), what);
+    if (force && leg.upTo) throw invalid(`${what}: \`force\` cannot be combined with \`upTo\``);
+    return force ? { ...operation, force } : operation;
   });
 }
 
@@ -182,12 +185,6 @@ function checkText(text: unknown, what: string, name: string, bytesMax: number):
 
 function sameAccount(id: unknown, what: string, [first, second]: readonly [string, string]): Error {
   return invalid(`${what}: \`${first}\` and \`${second}\` are both ${shown(id)}: they must be different accounts`);
-}
-
-/** Converts a value date to milliseconds since 1970. */
-export function checkTime(date: unknown, what: string, name: string): number {
-  if (types.isDate(date) && date.getTime() >= TIME_MIN && date.getTime() <= TIME_MAX) return date.getTime();
-  throw wrongValue(date, { what, name, expected: 'a Date in the years 1 to 9999' });
 }
 
 function checkFlag(flag: unknown, what: string, name: string): boolean {

@@ -2,7 +2,7 @@
 
 import { DELTAS_MAX } from '../../protocol/deltas.ts';
 import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
-import type { CallOptions, DeltaInput, LockMode, SubmitReceipt, TransactionInput } from '../api/api.ts';
+import type { AnnotationOptions, CallOptions, DeltaInput, LockMode, SubmitReceipt, TransactionInput } from '../api/api.ts';
 import type {
   AccountCapture,
   AccountHoldInput,
@@ -13,15 +13,16 @@ import type {
 } from '../api/api-account-inputs.gen.ts';
 import type { AccountOperations, AccountTransfer } from '../api/api-accounts.ts';
 import { invalid } from '../api/errors.ts';
+import { checkAnnotationNames, checkAnnotations } from '../input/annotations.ts';
 import { checkList } from '../input/arguments.ts';
-import { ACCOUNT_OPERATIONS, copyBytes, copyInput } from '../input/copy-input.ts';
+import { ACCOUNT_OPERATIONS, ANNOTATIONS, copyBytes, copyInput } from '../input/copy-input.ts';
 import { isKeyHandle } from '../input/keys.ts';
 import { checkDeltas } from '../input/transaction-input.ts';
 import { copyJson } from '../payload/json.ts';
 import { openOperations, singleOperation, transferOperations } from './account-input.ts';
 
-/** The options of `ledger.begin()`: all fields of a transaction except its content. */
-export type BeginOptions = Omit<TransactionInput, 'data' | 'deltas'>;
+/** The options of `ledger.begin()`: all fields of a transaction except its content, and its tags and value date. */
+export type BeginOptions = Omit<TransactionInput, 'data' | 'deltas'> & AnnotationOptions;
 
 /**
  * A transaction that is being built. Nothing is sent before `commit`, which is atomic. Every method copies its
@@ -36,7 +37,12 @@ export class OpenTransaction implements AccountOperations, AsyncDisposable {
   #isOpen = true;
 
   constructor(input: BeginOptions, submit: (input: TransactionInput, options: CallOptions | undefined) => Promise<SubmitReceipt>) {
-    const fields = { ...copyInput(input), payload: copyJson(Reflect.get(input, 'payload')) };
+    checkAnnotationNames(input, ['tags', 'effectiveAt']);
+    const fields = {
+      ...copyInput(input),
+      payload: copyJson(Reflect.get(input, 'payload')),
+      [ANNOTATIONS]: checkAnnotations(input, 'begin'),
+    };
     this.#input = fields;
     this.#submit = submit;
     if (Reflect.get(input, 'deltas') !== undefined)

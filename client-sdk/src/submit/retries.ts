@@ -16,7 +16,7 @@ import type {
   TransactionInput,
 } from '../api/api.ts';
 import { LedgerlineError } from '../api/errors.ts';
-import { ACCOUNT_OPERATIONS, type WithAccountOperations } from '../input/copy-input.ts';
+import { ACCOUNT_OPERATIONS, ANNOTATIONS, type WithAccountOperations } from '../input/copy-input.ts';
 import { operationOf } from '../input/type-version.ts';
 import type { Payloads } from '../payload/payloads.ts';
 import type { RetryCheck, SubmitCall } from './submit-call.ts';
@@ -48,7 +48,7 @@ export async function firstAttempt(calls: RetryCalls, call: SubmitCall, offset: 
     return compareAtLeader(calls, call, withPayload(sent, original));
   }
   if (stored === undefined || stored.isVoid || !isEquivalent(calls, { sent, original }, stored)) return undefined;
-  if (call.accountOperations === undefined) return stored.balances === undefined ? stored : undefined;
+  if (!call.usesAccounts) return stored.balances === undefined ? stored : undefined;
   // The log has the effects of account operations, not the operations. If all else matches, the operations differ.
   return stored.type === sent.type && isSameContent(sent, stored) ? undefined : compareAtLeader(calls, call, stored);
 }
@@ -61,14 +61,17 @@ function isEquivalent(calls: RetryCalls, { sent, original }: RetryCheck & { read
 }
 
 /**
- * Submits `content` with the key and the account operations of `call`, so that the leader compares them with its digest
- * of the first attempt. A named key never expires, so this submit cannot write.
+ * Submits `content` with the key, account operations and annotations of `call`, so that the leader compares them with
+ * its digest of the first attempt. A named key never expires, so this submit cannot write.
  */
 async function compareAtLeader(calls: RetryCalls, call: SubmitCall, content: Content): Promise<FirstAttempt | undefined> {
-  const { key, deadlineMs, signal, accountOperations } = call;
+  const { key, deadlineMs, signal, accountOperations, annotations } = call;
   if (!('named' in key)) return undefined;
   try {
-    return await calls.submit({ ...inputOf(content), key, [ACCOUNT_OPERATIONS]: accountOperations }, { deadlineMs, signal });
+    return await calls.submit(
+      { ...inputOf(content), key, [ACCOUNT_OPERATIONS]: accountOperations, [ANNOTATIONS]: annotations },
+      { deadlineMs, signal },
+    );
   } catch (error) {
     if (LedgerlineError.is(error) && error.code === 'KEY_REUSED') return undefined;
     throw error;

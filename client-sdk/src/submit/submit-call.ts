@@ -3,6 +3,7 @@
 
 import { AsyncResource } from 'node:async_hooks';
 import { publicDecline } from '../../protocol/account-outcome.ts';
+import type { WireAnnotations } from '../../protocol/account-tags.ts';
 import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import { GENERATED_KEY_BYTES } from '../../protocol/codec-parts.ts';
 import type { KeyGenerator } from '../../protocol/generated-key.ts';
@@ -54,6 +55,7 @@ export interface SubmitCallOptions {
   /** If absent, KEY_REUSED ends the call without a comparison. */
   readonly retry?: RetryCheck | undefined;
   readonly accountOperations?: readonly WireAccountOperation[] | undefined;
+  readonly annotations?: WireAnnotations | undefined;
   /** Set if the call must commit in order with others. */
   readonly sequence?: OrderedCalls | undefined;
   readonly resolve: (receipt: SubmitReceipt) => void;
@@ -137,6 +139,7 @@ export class SubmitCall implements Timed, Abortable {
   readonly signal: AbortSignal | undefined;
   readonly retry: RetryCheck | undefined;
   readonly accountOperations: readonly WireAccountOperation[] | undefined;
+  readonly annotations: WireAnnotations | undefined;
   readonly sequence: OrderedCalls | undefined;
   readonly #owner: SubmitCallOwner;
   readonly #span: SubmitSpan | undefined;
@@ -155,6 +158,7 @@ export class SubmitCall implements Timed, Abortable {
     this.signal = options.signal;
     this.retry = options.retry;
     this.accountOperations = options.accountOperations;
+    this.annotations = options.annotations;
     this.sequence = options.sequence;
     this.#span = options.span;
     this.#resolve = options.resolve;
@@ -249,6 +253,11 @@ export class SubmitCall implements Timed, Abortable {
     this.#owner.cancel(this, error);
   }
 
+  /** The leader applies the account rules to the transaction, and logs an outcome with it. */
+  get usesAccounts(): boolean {
+    return this.accountOperations !== undefined || this.annotations !== undefined;
+  }
+
   get isGenerated(): boolean {
     return this.givenKey === undefined || 'generated' in this.givenKey;
   }
@@ -296,7 +305,7 @@ export class SubmitCall implements Timed, Abortable {
    */
   refusalError(refusal: WireRefusal, isStable: boolean): LedgerlineError {
     if (refusal.decline !== undefined) return this.declineError(publicDecline(refusal.decline), refusal);
-    const refused = this.accountOperations === undefined ? undefined : maybeAccountRefusal(this, refusal);
+    const refused = this.usesAccounts ? maybeAccountRefusal(this, refusal) : undefined;
     if (refused !== undefined) return refused;
     const missed = this.timeLimit === undefined ? undefined : maybeTimeLimitError(this, this.timeLimit, refusal);
     if (missed !== undefined) return missed;

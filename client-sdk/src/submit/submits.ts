@@ -131,6 +131,7 @@ export class Submits {
       span: tracer === undefined ? undefined : new SubmitSpan(tracer, { partition, type: input.type }),
       retry,
       accountOperations: checked.fields.accountOperations,
+      annotations: checked.fields.annotations,
       sequence: completion.sequence,
       resolve: completion.resolve,
       reject: completion.reject,

@@ -2,12 +2,14 @@
 // transaction, so every retry returns it, on any instance and regardless of the current state. client.proto ("Answers")
 // defines the format.
 import { hash } from 'node:crypto';
+import { encodeAnnotations, type WireAnnotations } from '../../protocol/account-tags.ts';
+import { ANSWER_TYPE } from '../../protocol/transaction.ts';
 import type { CommittedTransaction } from '../api/api.ts';
 import { operationOf, versionOf } from '../input/type-version.ts';
 import { canonicalJson, decodeJson, encodeJson } from '../payload/json.ts';
 
-/** The type of a transaction that holds only an answer, so that readers do not mistake a refusal for a payment. */
-export const ANSWER_TYPE = 'transact.answer';
+export { ANSWER_TYPE };
+
 const MARK = '{"answer":1,';
 const REQUEST_DIGITS = 32;
 /** If an answer has no stored type, versions within this distance of 0 or of the caller's version are tried. */
@@ -59,17 +61,22 @@ export interface TransactRequest {
   readonly type: string;
   /** From `canonicalRequest`. */
   readonly request: string | undefined;
+  readonly annotations?: WireAnnotations | undefined;
 }
 
 /** The digest covers the type with its version, because earlier clients need it to recognize their retries. */
-export function digestOf({ type, request }: TransactRequest): string {
-  return hash('sha256', `[${JSON.stringify(type)}${request === undefined ? '' : `,${request}`}]`).slice(0, REQUEST_DIGITS);
+export function digestOf({ type, request, annotations }: TransactRequest): string {
+  const json = `[${JSON.stringify(type)}${request === undefined ? '' : `,${request}`}]`;
+  const content =
+    annotations === undefined ? json : Buffer.concat([Buffer.from(json), Buffer.from(encodeAnnotations(annotations), 'latin1')]);
+  return hash('sha256', content).slice(0, REQUEST_DIGITS);
 }
 
 /** Whether `answer`, stored in a transaction of `storedType`, is for the same request to any version of the type. */
 export function isAnswerTo(call: TransactRequest, answer: FirstAnswer, storedType: string): boolean {
-  const { request } = call;
-  const matches = (type: string): boolean => operationOf(type) === operationOf(call.type) && digestOf({ type, request }) === answer.request;
+  const { request, annotations } = call;
+  const matches = (type: string): boolean =>
+    operationOf(type) === operationOf(call.type) && digestOf({ type, request, annotations }) === answer.request;
   if (matches(call.type)) return true;
   const known = storedType === ANSWER_TYPE ? answer.type : storedType;
   if (known !== undefined) return matches(known);

@@ -1,9 +1,11 @@
 // The options of a call of `transact`, validated and copied before the first read, because the caller may change them.
 
+import type { WireAnnotations } from '../../protocol/account-tags.ts';
 import type { KeyInput } from '../api/api.ts';
 import type { TransactOptions } from '../api/api-transact.ts';
 import { invalid } from '../api/errors.ts';
 import { checkDeadline } from '../cluster/call-scope.ts';
+import { checkAnnotationNames, checkAnnotations } from '../input/annotations.ts';
 import { checkOptions, checkTransactionRecord, shown } from '../input/arguments.ts';
 import { isKeyHandle, submittedKey } from '../input/keys.ts';
 import { routed } from '../input/route.ts';
@@ -23,6 +25,7 @@ export interface TransactPlan {
   readonly isRetry: boolean;
   /** As canonical JSON. */
   readonly request: string | undefined;
+  readonly annotations: WireAnnotations | undefined;
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
   /** `undefined` if the function reads the state instead of a view. */
@@ -38,6 +41,7 @@ export function planOf(options: TransactOptions, client: { readonly partitions: 
   }
   if (Reflect.get(options, 'commitBefore') !== undefined)
     throw invalid('`commitBefore` is not an option of `transact`: call `decision.commitBefore(time)` in the function');
+  checkAnnotationNames(options, ['tags', 'effectiveAt']);
   const partition = routed(options, client.partitions);
   const submitted = submittedKey({ key, partition }, client.partitions);
   return {
@@ -47,6 +51,7 @@ export function planOf(options: TransactOptions, client: { readonly partitions: 
     key: submitted === undefined ? undefined : namedOf(submitted.handle),
     isRetry: isKeyHandle(key),
     request: canonicalRequest(request),
+    annotations: checkAnnotations(options, 'transact'),
     deadlineMs: checkDeadline(deadlineMs ?? client.deadlineMs),
     signal,
     rows: rowsOf(options),

@@ -8,7 +8,7 @@ import type { Decision, RowsDecision, TransactResult } from '../api/api-transact
 import { asUnknown, invalid, LedgerlineError } from '../api/errors.ts';
 import { backoffMs, sleep } from '../cluster/backoff.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
-import { ACCOUNT_OPERATIONS, CHECKED_CHANGES, PIPELINING } from '../input/copy-input.ts';
+import { ACCOUNT_OPERATIONS, ANNOTATIONS, CHECKED_CHANGES, PIPELINING } from '../input/copy-input.ts';
 import { checkDelta } from '../input/transaction-input.ts';
 import type { BatchedReads } from '../read/batched-reads.ts';
 import { declinedError } from '../submit/account-errors.ts';
@@ -32,7 +32,7 @@ const ACCOUNT_REFUSALS: readonly string[] = ['FORBIDDEN', 'NOT_FINALIZED'];
 const KEY_TAKEN: readonly string[] = ['KEY_REUSED', 'VOID', 'DECLINED'];
 /** The committed transaction may be a refusal, so the hint must not suggest that the payment was made. */
 const SAME_REQUEST =
-  'a retry needs the `type` and the `request` of the first call, and gets its result. Only a different request needs another key, and a new version of the type may differ only in a final `.vN`';
+  'a retry needs the `type`, `request`, `tags` and `effectiveAt` of the first call, and gets its result. Only a different request needs another key, and a new version of the type may differ only in a final `.vN`';
 /** The hint for an unknown outcome of a call with an idempotency key. */
 export const RETRY = 'the transaction may be in the log: call `transact` again with the same `key`, or call `resolve(error.key)`';
 const RESOLVE = 'the transaction may be in the log: `resolve(error.key)` reports whether it is. Do not call `transact` again before that';
@@ -298,7 +298,7 @@ export class Transact<T> {
   }
 
   async #commit(context: RunContext, decided: T): Promise<RunResult<T>> {
-    const { key, type, header, partition } = this.#plan;
+    const { key, type, header, partition, annotations } = this.#plan;
     const isAnswerOnly = !context.hasWrites;
     const value = key === undefined ? decided : (answerOf(decided) as T);
     const record = (): string => recordOf({ request: digestOf(this.#plan), type: isAnswerOnly ? type : undefined, value });
@@ -320,6 +320,7 @@ export class Transact<T> {
           deltas: [],
           [CHECKED_CHANGES]: { deltas, locks: context.locks },
           [ACCOUNT_OPERATIONS]: accountOperations,
+          [ANNOTATIONS]: annotations,
           [PIPELINING]: pipelining,
         };
         return this.#calls.submit(input, this.#options());
@@ -342,7 +343,7 @@ export class Transact<T> {
         return { reason: error, mode: READ_ONLY_IN_TURN, needsBackoff: true };
       }
       if (error.declined !== undefined && error.code !== 'DECLINED') throw this.#earlierDeclineError(error.declined, error);
-      const isKeyUnchecked = key !== undefined && accountOperations !== undefined && ACCOUNT_REFUSALS.includes(error.code);
+      const isKeyUnchecked = key !== undefined && (accountOperations ?? annotations) !== undefined && ACCOUNT_REFUSALS.includes(error.code);
       const first = isKeyUnchecked ? await this.#lookUpStoredResult(key) : undefined;
       if (first !== undefined) return first;
       if (error.code !== 'KEY_REUSED' || error.offset === undefined) throw error;

@@ -127,7 +127,14 @@ export class PartitionConsumer {
     const { ledger, partition, plan } = this.#options;
     const { signal } = this.#closing;
     const onState = (state: TailState): void => this.#state.onTail(state);
-    const tail = ledger.tail({ ...tailAfter(partition, this.#pending.read), types: plan.types, accounts: plan.accounts, signal, onState });
+    const tail = ledger.tail({
+      ...tailAfter(partition, this.#pending.read),
+      types: plan.types,
+      accounts: plan.accounts,
+      tags: plan.tags,
+      signal,
+      onState,
+    });
     this.#tail = tail;
     for await (const page of tail.pages()) {
       for (const transaction of page.transactions) {

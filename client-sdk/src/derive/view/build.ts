@@ -113,7 +113,7 @@ export class Build<Db> {
       const { offset, place } = this.#logCheckpoint(partition);
       return { partition, offset, place };
     });
-    const feed = new LogFeed({ ledger, starts, types: plan.types, accounts: plan.accounts, signal, onState });
+    const feed = new LogFeed({ ledger, starts, types: plan.types, accounts: plan.accounts, tags: plan.tags, signal, onState });
     try {
       for (;;) {
         const items = await feed.take();

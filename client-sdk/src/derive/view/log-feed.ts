@@ -49,12 +49,13 @@ export class LogFeed {
     /** `undefined` selects all types. */
     readonly types: readonly string[] | undefined;
     readonly accounts?: readonly string[] | undefined;
+    readonly tags?: ViewFilter['tags'];
     readonly signal: AbortSignal;
     readonly onState: (state: FollowState) => void;
   }) {
-    const { ledger, starts, types, accounts, signal, onState } = options;
+    const { ledger, starts, types, accounts, tags, signal, onState } = options;
     this.#ledger = ledger;
-    this.#filter = { types, accounts };
+    this.#filter = { types, accounts, tags };
     this.#onState = onState;
     this.#signal = AbortSignal.any([signal, this.#closing.signal]);
     for (const start of starts) this.#states.set(start.partition, { kind: 'connecting', attempt: 1 });

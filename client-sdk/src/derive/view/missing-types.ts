@@ -4,7 +4,7 @@
 import { LedgerlineError } from '../../api/errors.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
 import type { RequiredOffsets, Types } from './records.ts';
-import { includesAccounts, includesFilter, includesType, parseFilter, selects, type ViewFilter } from './stored-filter.ts';
+import { includesAccountsAndTags, includesFilter, includesType, parseFilter, selects, type ViewFilter } from './stored-filter.ts';
 
 /** The first transaction of a partition that a build may lack. */
 export interface Missing {
@@ -12,7 +12,7 @@ export interface Missing {
   readonly offset: number;
   /** `undefined`: the log is compacted there, so the type is unknown. */
   readonly type: string | undefined;
-  /** The build has the type, but not the transaction's accounts. */
+  /** The build has the type, but not the transaction's accounts or tags. */
   readonly isOfOtherAccounts?: boolean;
 }
 
@@ -64,8 +64,9 @@ export class MissingTypes {
       partition,
       from: search.searchedTo + 1,
       to,
-      types: includesAccounts(applied, needed) ? needed.types?.filter((type) => !includesType(applied, type)) : needed.types,
+      types: includesAccountsAndTags(applied, needed) ? needed.types?.filter((type) => !includesType(applied, type)) : needed.types,
       accounts: needed.accounts,
+      tags: needed.tags,
       signal: this.#signal,
     });
     try {
@@ -88,7 +89,7 @@ export class MissingTypes {
 /** Returns the rest of an error message that begins with "the tables". */
 export function describeMissing({ partition, offset, type, isOfOtherAccounts }: Missing): string {
   const where = `offset ${offset} of partition ${partition}`;
-  if (isOfOtherAccounts === true) return `may have been built with other \`accounts\`, without the transaction at ${where}`;
+  if (isOfOtherAccounts === true) return `may have been built with other \`accounts\` or \`tags\`, without the transaction at ${where}`;
   return type === undefined
     ? `may have been built with other \`types\`, and the log is compacted at ${where}`
     : `may have been built without the type ${type}, which occurs at ${where}`;

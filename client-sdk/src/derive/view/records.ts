@@ -22,7 +22,7 @@ const DEAD_LETTER = 'aside/';
 /** Offsets are padded so that their keys sort numerically. */
 const OFFSET_DIGITS = 16;
 
-/** Transaction types in ascending order; `undefined`: all. stored-filter.ts encodes `accounts` in this list. */
+/** Transaction types in ascending order; `undefined`: all. stored-filter.ts encodes other conditions in this list. */
 export type Types = readonly string[] | undefined;
 
 /** `build` contains at least the transactions of `types`. Valid until `ViewRecord.last` exceeds this `last`. */

@@ -4,7 +4,7 @@ import { invalid } from '../../api/errors.ts';
 import { shown } from '../../input/arguments.ts';
 import { checkFollowOptions } from '../follow-options.ts';
 
-export interface ViewPlan<Db> extends Pick<ViewOptions<Db>, 'name' | 'store' | 'clear' | 'apply' | 'applyState'> {
+export interface ViewPlan<Db> extends Pick<ViewOptions<Db>, 'name' | 'store' | 'clear' | 'apply' | 'applyState' | 'tags'> {
   /** For errors: `the view balances`. */
   readonly label: string;
   readonly partitions: readonly number[];
@@ -19,13 +19,13 @@ export interface ViewPlan<Db> extends Pick<ViewOptions<Db>, 'name' | 'store' | '
 
 /** Throws INVALID. */
 export function viewPlanOf<Db>(options: ViewOptions<Db>, partitionsOfCluster: number): ViewPlan<Db> {
-  const { name, partitions, types, accounts, takeoverMs, slowMs, usesDeadLetters } = checkFollowOptions(options, partitionsOfCluster);
+  const { name, partitions, types, accounts, tags, takeoverMs, slowMs, usesDeadLetters } = checkFollowOptions(options, partitionsOfCluster);
   const { store, clear, apply, applyState, onState } = options;
   checkFunction(clear, 'clear');
   checkFunction(apply, 'apply');
   if (applyState !== undefined) checkFunction(applyState, 'applyState');
   return {
-    ...{ name, store, clear, apply, applyState, partitions, types, accounts, takeoverMs, slowMs, usesDeadLetters, onState },
+    ...{ name, store, clear, apply, applyState, partitions, types, accounts, tags, takeoverMs, slowMs, usesDeadLetters, onState },
     label: `the view ${name}`,
   };
 }

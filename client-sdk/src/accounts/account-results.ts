@@ -1,0 +1,86 @@
+// Converts the responses of account reads to the public types.
+import { decodeAnnotations } from '../../protocol/account-annotations.ts';
+import { emptyBalances, withJson, withJsonAmounts } from '../../protocol/account-json.ts';
+import { decodeAccountOutcome } from '../../protocol/account-outcome.ts';
+import type { WireAccountState, WireAssetTotal, WireLoggedTransaction, WireStatementLine } from '../../protocol/codec-account-reads.ts';
+import { textOfBytes } from '../../protocol/messages-accounts.ts';
+import { parseTransaction, VOID_TYPE } from '../../protocol/transaction.ts';
+import type { Account, AccountAssetTotals, AccountStatementLine, AccountTransaction } from '../api/api-account-reads.ts';
+import type { CursorFormatter } from '../input/cursor.ts';
+import { publicAnnotations, publicKey, publicRef, publicTags } from '../read/account-annotations.ts';
+
+/** The partition of a page, and the formatter of its cursors. */
+export interface PageSource {
+  readonly partition: number;
+  readonly cursors: CursorFormatter;
+}
+
+export function assetsOf(totals: readonly WireAssetTotal[]): Record<string, AccountAssetTotals> {
+  return Object.fromEntries(
+    totals.map(({ asset, debits, credits }) => [textOfBytes(asset), withJson({ debits, credits, balance: credits - debits })]),
+  );
+}
+
+export function accountOf(state: WireAccountState, offset: number): Account {
+  const { debits, credits, heldDebits, heldCredits, min, max, status } = state;
+  const balance = credits - debits;
+  return withJson({
+    id: textOfBytes(state.id),
+    asset: textOfBytes(state.asset),
+    balance,
+    available: balance - heldDebits,
+    debits,
+    credits,
+    heldDebits,
+    heldCredits,
+    min,
+    max,
+    status,
+    metadata: state.metadata === '' ? {} : JSON.parse(textOfBytes(state.metadata)),
+    offset,
+  });
+}
+
+export function lineOf(line: WireStatementLine, cursor: string, { partition, cursors }: PageSource): AccountStatementLine {
+  const { offset, timestamp, effectiveAt = timestamp, type, amount, balance } = line;
+  return withJson({
+    offset,
+    place: cursors.cursorAt(offset, line.entry) ?? '',
+    cursor,
+    timestamp,
+    effectiveAt,
+    key: publicKey(line.key, partition),
+    type,
+    tags: publicTags(line.tags),
+    reverses: line.reverses.map((original) => publicRef(original, partition)),
+    counterparty: textOfBytes(line.counterparty),
+    amount,
+    balance,
+  });
+}
+
+/** Throws WireError. */
+export function transactionOf(logged: WireLoggedTransaction, { partition, cursors }: PageSource): AccountTransaction {
+  const { offset, timestamp, entry, outcome, reversedBy } = logged;
+  const { key, type, data } = parseTransaction(logged.transaction);
+  const decoded = decodeAccountOutcome(outcome);
+  const annotations = decodeAnnotations(outcome);
+  const { from, to, amount } = annotations.attempted ?? {};
+  const { legs, holds, balances } = 'declined' in decoded ? { legs: [], holds: [], balances: emptyBalances() } : decoded;
+  return withJsonAmounts({
+    status: 'declined' in decoded ? 'declined' : type === VOID_TYPE ? 'void' : 'committed',
+    offset,
+    cursor: cursors.cursorAt(offset, entry) ?? '',
+    key: publicKey(key, partition),
+    type,
+    timestamp,
+    data: Buffer.from(data),
+    ...publicAnnotations(annotations, { partition, timestamp }),
+    legs,
+    holds,
+    balances,
+    assets: Object.fromEntries(logged.assets.map(({ id, asset }) => [textOfBytes(id), textOfBytes(asset)])),
+    ...(reversedBy && { reversedBy: publicRef(reversedBy, partition) }),
+    ...('declined' in decoded && { declined: withJson({ ...decoded.declined, from, to, amount }) }),
+  });
+}
