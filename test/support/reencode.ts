@@ -88,7 +88,7 @@ class Reencoder {
 }
 
 function isVarint(field: protobuf.Field): boolean {
-  return field.resolvedType instanceof protobuf.Enum || ['uint32', 'uint64', 'bool'].includes(field.type);
+  return field.resolvedType instanceof protobuf.Enum || ['uint32', 'uint64', 'sint64', 'bool'].includes(field.type);
 }
 
 /** The values of each field by its number, with packed numbers unpacked. */

@@ -2,10 +2,14 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { decodeAnnotations, decodeTags, encodeTags } from '#protocol';
+import { byteString } from '../../../../consensus/accounts/bytes.ts';
+import { endedHoldId } from '../../../../consensus/accounts/derived-records.ts';
 import { legsIn, postingsOf } from '../../../../consensus/accounts/effects.ts';
 import { AccountLookup, type RequiredLookups } from '../../../../consensus/ledger/account-lookup.ts';
 import { Ledger, type LedgerOptions } from '../../../../consensus/ledger/ledger.ts';
 import type { AccountOperation } from '../../../../consensus/vocabulary/accounts.ts';
+import { defined } from '../../../../consensus/vocabulary/assert.ts';
 import { batchOutcomes, batchPrefix, batchRows, encodeBatch, isBatch, outcomeOf } from '../../../../consensus/vocabulary/batch.ts';
 import type { Submission } from '../../../../consensus/vocabulary/types.ts';
 import { unpackKeys } from '../../../support/key-rows.ts';
@@ -116,6 +120,9 @@ test('a pending transfer is reversed once, and an applied one only after its leg
   assert.deepEqual([leader.admit(reverse(3, 2)), leader.admit(reverse(4, 2))], ['accepted', 'ALREADY_REVERSED']);
   assert.deepEqual([leader.admit(reverse(5, 3)), leader.admit(reverse(6, 4))], ['UNKNOWN_TRANSFER', 'UNKNOWN_TRANSFER']);
   leader.commit();
+  assert.equal(leader.admit(reverse(7, 2)), 'lookup-needed');
+  assert.deepEqual([...leader.lookUp(reverse(7, 2)).offsets], [2]);
+  leader.lookup.postings.set(2, 'archive-unavailable');
   assert.equal(leader.admit(reverse(7, 2)), 'ALREADY_REVERSED');
   assert.deepEqual([...leader.lookUp(reverse(8, 1)).offsets], [1]);
   assert.equal(leader.admit(reverse(8, 1)), 'lookup-needed');
@@ -146,6 +153,63 @@ test('effects that do not fit a row are refused, and change nothing', () => {
   const leader = new Leader();
   assert.equal(leader.admit(request(2, new Array(22_000).fill(leg('bank', 'alice', 1n)))), 'TOO_LARGE');
   assert.equal(leader.admit(request(2, [leg('alice', 'shop', 101n)])), 'INSUFFICIENT_FUNDS');
+});
+
+test('the largest request of cluster format 2 fits in format 3, although its row has more than 65,535 slots', () => {
+  const metadata = JSON.stringify({ note: 'x'.repeat(1000) });
+  const opens = (count: number) =>
+    request(
+      2,
+      Array.from({ length: count }, (_, at) => ({ ...open(`a${at}`), metadata }) as AccountOperation),
+    );
+  let largest = 1065;
+  while (new Leader({ clusterFormat: () => 2 }).admit(opens(largest)) === 'TOO_LARGE') largest--;
+  for (const clusterFormat of [() => 2, () => 3]) {
+    const leader = new Leader({ clusterFormat });
+    assert.deepEqual([leader.admit(opens(largest + 1)), leader.admit(opens(largest))], ['TOO_LARGE', 'accepted']);
+    leader.admit(request(3, [leg('alice', 'a0', 1n)]));
+    const payload = encodeBatch(leader.pending);
+    assert.equal(payload.length > 2 * 1024 * 1024, clusterFormat() === 3);
+    assert.ok(isBatch(payload, 2));
+    assert.deepEqual(batchPrefix(payload, 1), encodeBatch(leader.pending.slice(0, 1)));
+    leader.commit();
+    assert.equal(leader.balanceOf('a0'), 1n);
+  }
+});
+
+test('in cluster format 2, neither the effects nor the records have anything of format 3', () => {
+  const leader = new Leader({ clusterFormat: () => 2 });
+  const hold = request(2, [{ kind: 'hold', hold: HOLD, from: 'alice', to: 'shop', amount: 5n }]);
+  const requests = [hold, request(3, [{ kind: 'release', hold: HOLD }, open('bob')]), request(4, [leg('alice', 'shop', 101n)])];
+  leader.lookUp(hold);
+  for (const one of requests)
+    leader.admit({ ...one, accounts: { ...defined(one.accounts, 'operations'), caller: { name: 'ann', via: '' } } });
+  const none = decodeAnnotations(new Uint8Array(0));
+  assert.deepEqual(batchOutcomes(encodeBatch(leader.pending), 3)?.map(decodeAnnotations), [none, none, none]);
+  leader.commit();
+  assert.equal(leader.ledger.accounts.hasFormat3Data, false);
+  assert.deepEqual([...(leader.ledger.recentRecord(endedHoldId(byteString(HOLD.digest)))?.content ?? [])], [3, ...new Array(15).fill(0)]);
+});
+
+test('a transaction may inherit 256 tags, and no more', () => {
+  const leader = new Leader();
+  const holdOf = (at: number) => ({ id: `hold-${at}`, digest: idOf(100 + at) });
+  for (let at = 0; at < 257; at++) {
+    const operations = [{ kind: 'hold', hold: holdOf(at), from: 'bank', to: 'shop', amount: 1n }] as const;
+    const annotations = { effectiveAt: undefined, tags: encodeTags([{ name: `${at}`.padEnd(32, 'n'), value: 'v'.repeat(128) }]) };
+    const hold = request(10 + at, [], { accounts: { operations, annotations, keyBytes: generated(10 + at).id } });
+    leader.lookUp(hold);
+    assert.equal(leader.admit(hold), 'accepted');
+  }
+  const releases = (count: number) =>
+    request(
+      2,
+      Array.from({ length: count }, (_, at) => ({ kind: 'release', hold: holdOf(at) })),
+    );
+  assert.deepEqual([leader.admit(releases(257)), leader.admit(releases(256))], ['TOO_LARGE', 'accepted']);
+  const { tags } = decodeAnnotations(outcomeOf(defined(leader.pending.at(-1)?.effects, 'effects')));
+  assert.equal(decodeTags(tags).length, 256);
+  leader.commit();
 });
 
 test('a node halts if its balance differs from the one that the leader computed', () => {

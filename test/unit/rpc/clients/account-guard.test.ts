@@ -42,7 +42,10 @@ const PRIVILEGED: readonly Operation[] = [
   MINT,
   { ...OPEN, min: -1n },
   ...[{ min: 0n }, { min: null }, { max: 0n }, { max: null }, { status: 'open' as const }].map((change) => ({ ...UPDATE, ...change })),
+  { ...LEG, force: true },
+  { kind: 'reverse', of: { kind: 'named', bytes: Buffer.from('k') }, force: true },
 ];
+const CLOSE = { kind: 'closePeriod', before: 1000 } as const;
 
 const cleanups = new Cleanups();
 const certificates = new Map<string, TlsOptions>();
@@ -171,6 +174,30 @@ test('an admin, a node, a client without TLS and, if configured, a writer may us
     );
     assert.equal(actsOf(world).length, PRIVILEGED.length);
   }
+});
+
+test('closing a period needs an admin even if writers may change limits, and is reported with its time', async (t) => {
+  const [writer, admin] = await Promise.all([tlsWorldOf(t, 'writer', { limitsRole: 'writer' }), tlsWorldOf(t, 'admin')]);
+  assert.deepEqual(codesOf(await submit(writer, [withOperations(MINT, CLOSE)])), ['FORBIDDEN']);
+  assert.deepEqual(codesOf(await submit(admin, [withOperations(CLOSE, { ...LEG, force: true })])), ['committed']);
+  const common = { who: 'operator', role: 'admin', partition: 1, outcome: 'done', offset: 1 };
+  assert.deepEqual(actsOf(admin), [
+    { act: 'close-period', before: '1970-01-01T00:00:01.000Z', ...common },
+    { act: 'force-transfer', account: 'bank', to: 'alice', amount: '1', ...common },
+  ]);
+});
+
+test('a submission carries the name of its certificate, or that of the declared caller with its proxy', async (t) => {
+  const worlds = [tlsWorldOf(t, 'writer'), tlsWorldOf(t, 'writer', {}, { name: 'ann', role: 'writer' }), worldOf(t)];
+  const callers: unknown[] = [];
+  for (const world of await Promise.all(worlds)) {
+    world.partition.answer = ({ accounts }) => {
+      callers.push(accounts?.caller);
+      return { kind: 'committed', offset: 1, duplicate: false };
+    };
+    await submit(world, [withOperations(LEG)]);
+  }
+  assert.deepEqual(callers, [{ name: 'shop', via: '' }, { name: 'ann', via: 'shop' }, undefined]);
 });
 
 test('each privileged operation is reported with its new values and its outcome, without metadata', async (t) => {

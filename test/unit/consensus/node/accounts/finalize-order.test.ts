@@ -33,3 +33,26 @@ test('after NOT_FINALIZED, account transactions that were already waiting are re
   assert.deepEqual(new Set(codes.slice(0, -2)), new Set(['NOT_FINALIZED']));
   assert.deepEqual(codes.slice(-2), ['committed', 'DECLINED']);
 });
+
+test('in cluster format 2, only the transactions that need format 3 are refused', async (t) => {
+  const open = Node.open.bind(Node);
+  t.mock.method(Node, 'open', (options: Parameters<typeof open>[0]) => open({ ...options, clusterFormat: () => 2 }));
+  const cluster = await TestCluster.started(1, {}, { limits: DEFAULT_CLUSTER_LIMITS });
+  t.after(() => cluster.close());
+  const leg = { kind: 'leg', from: 'a', to: 'b', amount: 1n } as const;
+  const requests = [
+    { operations: [leg], annotations: { effectiveAt: 0, tags: '' } },
+    { operations: [leg, { ...leg, force: true }] },
+    { operations: [{ kind: 'closePeriod', before: 0 }] },
+    { operations: [{ ...leg, force: false }] },
+  ] as const;
+  const submissions = requests.map((request): Submission => {
+    const submission = cluster.submission();
+    return { ...submission, accounts: { ...request, keyBytes: submission.key.id } };
+  });
+  const codes: string[] = [];
+  const stream = cluster.partition(await cluster.leading()).openSubmitStream();
+  stream.submit(submissions, (_, result) => void codes.push(result.kind === 'refused' ? result.code : result.kind));
+  await cluster.time.until(() => codes.length === requests.length);
+  assert.deepEqual(codes, ['NOT_FINALIZED', 'NOT_FINALIZED', 'NOT_FINALIZED', 'DECLINED']);
+});
