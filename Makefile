@@ -174,9 +174,9 @@ bench-archive: build
 
 # Compares a large ledger with one of a million transfers: make bench-growth TRANSFERS=100000000 NODES=1 RETENTION=1GiB
 # SHORT=1 is a smoke test. DIR=PATH keeps the large ledger. STEP=fill only fills it, and can be interrupted and resumed.
-# STEP=measure only measures it.
+# STEP=measure only measures it. ONLY=size omits the second part, on tags and value dates, and ONLY=books the first.
 bench-growth: build
-	@$(NODE) build/test/bench/growth/main.js $(if $(SHORT),--short) $(if $(TRANSFERS),--transfers $(TRANSFERS)) $(if $(NODES),--nodes $(NODES)) $(if $(RETENTION),--retention $(RETENTION)) $(if $(DIR),--directory '$(DIR)') $(if $(STEP),--step $(STEP))
+	@$(NODE) build/test/bench/growth/main.js $(if $(SHORT),--short) $(if $(TRANSFERS),--transfers $(TRANSFERS)) $(if $(NODES),--nodes $(NODES)) $(if $(RETENTION),--retention $(RETENTION)) $(if $(DIR),--directory '$(DIR)') $(if $(STEP),--step $(STEP)) $(if $(ONLY),--only $(ONLY))
 
 # The log engine alone: make bench-log GIB=2.
 bench-log: build

@@ -1,5 +1,6 @@
 // `make bench-growth`: compares a large ledger with one of a million transfers, in alternating rounds. The large one
 // can be kept and filled separately. The small one is created for each measurement, because measuring adds transfers.
+// It then runs books.ts on a ledger of tagged transfers.
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
@@ -8,6 +9,8 @@ import { Cleanups, temporaryDirectory } from '../../support/processes.ts';
 import { figure, markdownTable } from '../markdown-table.ts';
 import { MiB, median, whole } from '../measure.ts';
 import { machineText } from '../server-usage.ts';
+import { type BooksPlan, measureBooks } from './books.ts';
+import { BooksLedger } from './books-ledger.ts';
 import { diskMiB, IN_FLIGHT, loadRound, restartRound, snapshotRound } from './measurements.ts';
 import { NumberedLedger } from './numbered-ledger.ts';
 
@@ -19,12 +22,16 @@ const { values } = parseArgs({
     retention: { type: 'string' },
     directory: { type: 'string' },
     step: { type: 'string' },
+    only: { type: 'string' },
   },
 });
 /** `changed` is the number of transfers before each restart. */
 const PLAN = values.short
   ? { small: 5000, large: 20_000, changed: 1000, samples: 50, loads: 1, repeats: 1, warmUpSeconds: 0.1, seconds: 0.3 }
   : { small: 1_000_000, large: 100_000_000, changed: 50_000, samples: 2000, loads: 7, repeats: 3, warmUpSeconds: 3, seconds: 2 };
+const BOOKS: BooksPlan = values.short
+  ? { accounts: 2000, transfers: 40_000, samples: 50, seconds: 0.2 }
+  : { accounts: 1_000_000, transfers: 10_000_000, samples: 2000, seconds: 5 };
 /** The progress of a fill is saved and printed after this many transfers. */
 const FILL_STEP = 1_000_000;
 
@@ -102,17 +109,18 @@ async function compare(small: NumberedLedger, large: NumberedLedger): Promise<st
   ]);
 }
 
-const { step, retention } = values;
+const { step, retention, only } = values;
 const nodes = positive(values.nodes, 'NODES');
 const options = { nodes, retention, snapshotInterval: values.short ? '1MiB' : undefined };
 const transfers = positive(values.transfers ?? `${PLAN.large}`, 'TRANSFERS');
+if (only !== undefined && only !== 'size' && only !== 'books') throw new Error(`ONLY must be size or books, not '${only}'`);
 if (step !== undefined && step !== 'fill' && step !== 'measure') throw new Error(`STEP must be fill or measure, not '${step}'`);
 if (step !== undefined && values.directory === undefined) throw new Error(`STEP=${step} needs DIR, the directory of the large ledger`);
 // The nodes exit with this process.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
-const cleanups = new Cleanups();
-try {
-  const directory = resolve(values.directory ?? (await temporaryDirectory(cleanups)));
+const [cleanups, directories] = [new Cleanups(), new Cleanups()];
+
+async function runSize(directory: string): Promise<void> {
   if (step === 'measure' && !existsSync(join(directory, 'large'))) throw new Error(`${directory} has no ledger: run STEP=fill first`);
   const large = await NumberedLedger.open(join(directory, 'large'), options);
   cleanups.after(() => large.close());
@@ -128,6 +136,22 @@ try {
     console.log(`Medians of ${PLAN.loads} rounds of ${PLAN.seconds} s, and of ${PLAN.repeats} restarts and snapshots.\n\n${table}\n`);
     console.log(`In each ledger, ${whole(PLAN.samples)} keys of every age were answered as duplicates, and every balance matched.`);
   }
+  await cleanups.run();
+}
+
+async function runBooks(directory: string): Promise<void> {
+  const plan = only === 'books' && values.transfers !== undefined ? { ...BOOKS, transfers } : BOOKS;
+  const ledger = await BooksLedger.open(join(directory, 'books'));
+  cleanups.after(() => ledger.close());
+  await ledger.fill(plan);
+  if (step !== 'fill') console.log(`\n${machineText()}; one node\n\n${await measureBooks(ledger, plan)}`);
+}
+
+try {
+  const directory = resolve(values.directory ?? (await temporaryDirectory(directories)));
+  if (only !== 'books') await runSize(directory);
+  if (only !== 'size') await runBooks(directory);
 } finally {
   await cleanups.run();
+  await directories.run();
 }

@@ -150,7 +150,7 @@ function legsOf(number: number): Leg[] {
 }
 
 /** The finalizer of MurmurHash3. */
-function hashOf(number: number): number {
+export function hashOf(number: number): number {
   const first = Math.imul(number ^ (number >>> 16), 0x85ebca6b);
   const second = Math.imul(first ^ (first >>> 13), 0xc2b2ae35);
   return (second ^ (second >>> 16)) >>> 0;

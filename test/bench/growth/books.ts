@@ -1,0 +1,138 @@
+// The second part of `make bench-growth`: searches, statements by value date and a past balance sheet in a large ledger
+// of tagged transfers. Every result is compared with the one that the numbers of the transfers imply.
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import type { AccountStatementOptions } from '@ledgerline/client';
+import { figure, markdownTable } from '../markdown-table.ts';
+import { callWhile, median, rssMiB, whole } from '../measure.ts';
+import { untilIdle } from '../server-usage.ts';
+import { steadyState } from '../steady-state.ts';
+import { AMOUNT, type BooksLedger, MERCHANT, paymentOf } from './books-ledger.ts';
+import { IN_FLIGHT } from './measurements.ts';
+import { hashOf } from './numbered-ledger.ts';
+
+export interface BooksPlan {
+  readonly accounts: number;
+  readonly transfers: number;
+  readonly samples: number;
+  /** How long the writers run alone, before and after each balance sheet. */
+  readonly seconds: number;
+}
+
+const PAGE_LINES = 100;
+const PAGES = 20;
+const SETTLE_MS_MAX = 120_000;
+/** Each differs from the previous one, so that the node cannot reuse its sums. */
+const MONTH_ENDS = [3, 6, 9].map((month) => new Date(Date.UTC(2024, month, 1)));
+
+async function timed<T>(work: () => Promise<T>): Promise<readonly [result: T, ms: number]> {
+  const began = performance.now();
+  return [await work(), performance.now() - began];
+}
+
+async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
+  const found: T[] = [];
+  for await (const item of items) found.push(item);
+  return found;
+}
+
+/** The sorted times of searches for orders of every age. */
+async function searchMs({ accounts }: BooksLedger, plan: BooksPlan): Promise<number[]> {
+  const times: number[] = [];
+  for (let sample = 0; sample < plan.samples; sample++) {
+    const { key, tags } = paymentOf(hashOf(sample) % plan.transfers, plan.accounts);
+    const [found, ms] = await timed(() => all(accounts.transactions({ tags: { order: tags.order } })));
+    assert.deepEqual(
+      found.map((transaction) => transaction.key),
+      [key],
+    );
+    times.push(ms);
+  }
+  return times.sort((left, right) => left - right);
+}
+
+/** The time of the first page, and the median time of the later ones. Each is a call of its own, with a cursor. */
+async function pageMs({ accounts }: BooksLedger, options: AccountStatementOptions): Promise<{ first: number; later: number }> {
+  const times: number[] = [];
+  let previous: { readonly cursor: string; readonly balance: bigint } | undefined;
+  for (let page = 0; page < PAGES; page++) {
+    const [lines, ms] = await timed(() => all(accounts.statement(MERCHANT, { ...options, after: previous?.cursor, limit: PAGE_LINES })));
+    if (lines.length < PAGE_LINES && page > 1) break;
+    if (previous !== undefined && lines[0] !== undefined) assert.equal(lines[0].balance, previous.balance + AMOUNT);
+    previous = lines.at(-1) ?? previous;
+    times.push(ms);
+  }
+  return { first: times[0] as number, later: median(times.slice(1)) };
+}
+
+/** Untagged, undated transfers run before, during and after the report. */
+async function balanceSheet({ accounts, pids }: BooksLedger, plan: BooksPlan, effectiveBefore: Date) {
+  let sent = 0;
+  const transfer = async (): Promise<number> => {
+    const { from } = paymentOf(sent++, plan.accounts);
+    await accounts.transfer({ key: randomUUID(), from, to: from === 'wallets:0' ? 'wallets:1' : 'wallets:0', amount: 1n });
+    return 1;
+  };
+  const alone = () => steadyState(transfer, { leadInSeconds: plan.seconds / 4, seconds: plan.seconds, inFlight: IN_FLIGHT });
+  const before = await alone();
+  let isRunning = true;
+  let completed = 0;
+  const writers = callWhile({ outstanding: IN_FLIGHT, condition: () => isRunning, call: transfer, onResult: () => void completed++ });
+  const [tree, ms] = await timed(() => accounts.tree({ effectiveBefore }));
+  const perSecond = (completed / ms) * 1000;
+  isRunning = false;
+  await writers;
+  const after = await alone();
+  await untilIdle(pids, SETTLE_MS_MAX);
+  const expected = { all: 0n, merchant: 0n };
+  for (let number = 0; number < plan.transfers; number += 11) {
+    const { effectiveAt = effectiveBefore, to } = paymentOf(number, plan.accounts);
+    if (effectiveAt >= effectiveBefore) continue;
+    expected.all += AMOUNT;
+    if (to === MERCHANT) expected.merchant += AMOUNT;
+  }
+  const [merchant, wallets] = tree.children.map(({ assets }) => assets['EUR/2']);
+  assert.deepEqual({ all: wallets?.debits, merchant: merchant?.balance }, expected);
+  return { seconds: ms / 1000, kept: perSecond / ((before.perSecond + after.perSecond) / 2) };
+}
+
+export async function measureBooks(ledger: BooksLedger, plan: BooksPlan): Promise<string> {
+  await untilIdle(ledger.pids, SETTLE_MS_MAX);
+  const bytesPerRecord = (await ledger.metric('ledgerline_key_index_memory_bytes')) / (await ledger.metric('ledgerline_key_index_keys'));
+  const resident = await rssMiB(ledger.pids[0] as number);
+  console.error('searches and statements');
+  await searchMs(ledger, { ...plan, samples: plan.samples / 10 });
+  const searches = await searchMs(ledger, plan);
+  const [p50, p99] = [median(searches), searches[Math.floor(0.99 * searches.length)] as number];
+  const firstUndated = (await ledger.accounts.transaction(paymentOf(100, plan.accounts).key))?.timestamp ?? assert.fail();
+  await pageMs(ledger, {});
+  const inLogOrder = await pageMs(ledger, {});
+  const dated = await pageMs(ledger, { by: 'effectiveAt', since: MONTH_ENDS[1] });
+  const undated = await pageMs(ledger, { by: 'effectiveAt', since: new Date(firstUndated) });
+  const sheets = [];
+  for (const date of MONTH_ENDS) {
+    console.error(`balance sheet before ${date.toISOString()}`);
+    sheets.push(await balanceSheet(ledger, plan, date));
+  }
+  const [seconds, kept] = [median(sheets.map((sheet) => sheet.seconds)), median(sheets.map((sheet) => sheet.kept))];
+  const row = (title: string, value: number, goal?: string, isMet?: boolean) => [
+    title,
+    figure(value),
+    goal ?? '',
+    goal ? (isMet ? 'yes' : 'no') : '',
+  ];
+  const ratioRow = (title: string, ms: number) => row(title, ms / inLogOrder.later, '<= 2', ms <= 2 * inLogOrder.later);
+  return markdownTable([
+    [`${whole(plan.transfers)} tagged transfers, ${whole(plan.accounts)} accounts`, 'result', 'goal', 'met'],
+    row('search for one order, median, ms', p50, '<= 10', p50 <= 10),
+    row('the same, p99, ms', p99),
+    row('index memory for each tag, bytes', bytesPerRecord, '<= 2', bytesPerRecord <= 2),
+    row('resident memory of the node, MiB', resident),
+    row(`${PAGE_LINES} statement lines in log order, ms`, inLogOrder.later),
+    ratioRow('by value date, backdated lines, ratio', dated.later),
+    ratioRow('by value date, undated lines, ratio', undated.later),
+    row('by value date, slower first page, ms', Math.max(dated.first, undated.first)),
+    row('balance sheet that reads the whole log, s', seconds, '<= 30', seconds <= 30),
+    row('rate of the writers meanwhile, ratio', kept, '>= 0.7', kept >= 0.7),
+  ]);
+}
