@@ -23,13 +23,16 @@ export function statementColumns(asset: string): readonly StatementColumn[] {
   return [
     { name: 'offset', isNumber: true, cell: ({ offset }) => String(offset) },
     { name: 'timestamp', cell: ({ timestamp }) => new Date(timestamp).toISOString() },
-    { name: 'key', cell: ({ key }) => (typeof key === 'string' ? key : keyText(key)) },
+    { name: 'key', cell: ({ key }) => keyText(key) },
     { name: 'type', cell: ({ type }) => type },
     { name: 'counterparty', cell: ({ counterparty }) => counterparty },
     { name: 'amount', isNumber: true, cell: ({ amount }) => decimalText(amount, asset) },
     { name: 'balance', isNumber: true, cell: ({ balance }) => decimalText(balance, asset) },
     { name: 'asset', cell: () => asset },
     { name: 'cursor', cell: ({ cursor }) => cursor },
+    { name: 'effectiveAt', cell: ({ effectiveAt }) => new Date(effectiveAt).toISOString() },
+    { name: 'tags', cell: ({ tags }) => (Object.keys(tags).length === 0 ? '' : JSON.stringify(tags)) },
+    { name: 'reverses', cell: ({ reverses }) => reverses.map(({ key }) => keyText(key)).join(', ') },
   ];
 }
 

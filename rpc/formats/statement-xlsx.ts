@@ -11,6 +11,9 @@ const EXACT_DIGITS = 15;
 const DECIMALS_MAX = 30;
 /** In characters. It fits a timestamp, and an exact number with its sign and point. */
 const COLUMN_WIDTH = 24;
+const TIME_COLUMNS = ['timestamp', 'effectiveAt'];
+/** Spreadsheets disagree about earlier dates, or cannot show them, so these are written as text. */
+const FIRST_DATE = '1900-03-01';
 /** What the library leaves unescaped: characters that XML forbids, and text that resembles an escape (`_x0041_`). */
 const UNESCAPED = /_(?=x[\da-f]{4})|[\ufffe\uffff]/gi;
 
@@ -53,8 +56,8 @@ export async function* statementXlsx(lines: AsyncIterable<AccountStatementLine>,
 }
 
 function cellOf(line: AccountStatementLine, { name, isNumber, cell }: StatementColumn): Cell {
-  if (name === 'timestamp') return new Date(line.timestamp);
   const text = cell(line);
+  if (TIME_COLUMNS.includes(name)) return text < FIRST_DATE ? text : new Date(text);
   if (!isNumber) return text.replace(UNESCAPED, (found) => `_x${found.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}_`);
   const [whole = '', fraction = ''] = text.split('.');
   const significant = (whole + fraction).replace(/^-?0*|0*$/g, '');
@@ -62,7 +65,7 @@ function cellOf(line: AccountStatementLine, { name, isNumber, cell }: StatementC
 }
 
 function formatOf({ name, isNumber }: StatementColumn, asset: string): string {
-  if (name === 'timestamp') return 'yyyy-mm-dd hh:mm:ss.000';
+  if (TIME_COLUMNS.includes(name)) return 'yyyy-mm-dd hh:mm:ss.000';
   if (!isNumber) return '@';
   const decimals = name === 'offset' ? 0 : Math.min(decimalsOf(asset), DECIMALS_MAX);
   return decimals === 0 ? '0' : `0.${'0'.repeat(decimals)}`;

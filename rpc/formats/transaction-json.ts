@@ -1,5 +1,5 @@
-// The JSON form of a committed transaction, shared by the commands and the HTTP API, and the text form of a key.
-import type { CommittedTransaction, KeyInput, Lock } from '@ledgerline/client';
+// The JSON forms of transactions and statement lines, shared by the commands and the HTTP API, and the text form of a key.
+import type { AccountStatementLine, AccountTransaction, CommittedTransaction, KeyInput, Lock } from '@ledgerline/client';
 import { maybeText } from './bytes-text.ts';
 import { deltaJson } from './delta-json.ts';
 import { escapedLine } from './printable.ts';
@@ -30,14 +30,15 @@ export interface TransactionJson {
   readonly locks: readonly LockJson[];
 }
 
-export function keyJson(key: KeyInput): KeyJson {
+export function keyJson(key: string | KeyInput): KeyJson {
+  if (typeof key === 'string') return key;
   if ('generated' in key) return { generated: Buffer.from(key.generated).toString('hex') };
   if (typeof key.named === 'string') return key.named;
   return maybeText(key.named) ?? { base64: Buffer.from(key.named).toString('base64') };
 }
 
 /** A key for a table cell. */
-export function keyText(key: KeyInput): string {
+export function keyText(key: string | KeyInput): string {
   const json = keyJson(key);
   if (typeof json === 'string') return json;
   return 'generated' in json ? `generated ${json.generated}` : `base64 ${json.base64}`;
@@ -64,10 +65,31 @@ export function transactionFields(transaction: CommittedTransaction): Transactio
   return { ...where, timestamp, type, header, key: keyJson(transaction.key), locks };
 }
 
-/** With a leading comma; empty for a transaction without account operations. Amounts are strings of digits. */
-function accountMembers({ legs, balances, holds, created, declined }: CommittedTransaction): string {
-  if (balances === undefined && declined === undefined) return '';
-  return `,${jsonText({ legs, balances, holds, created, declined }).slice(1, -1)}`;
+/** With a leading comma; empty if the transaction has no account operations, tags or value date. */
+function accountMembers(transaction: CommittedTransaction): string {
+  const { legs, balances, holds, created, declined } = transaction;
+  const effects = balances === undefined && declined === undefined ? {} : { legs, balances, holds, created, declined };
+  const members = jsonText({ ...effects, ...annotationFields(transaction) }).slice(1, -1);
+  return members === '' ? '' : `,${members}`;
+}
+
+/** The fields that cluster format 3 records, for `jsonText`. */
+export function annotationFields({ effectiveAt, tags, caller, via, changed, reverses, closedBefore }: CommittedTransaction): object {
+  return { effectiveAt, tags, caller, via, changed, reverses: reverses?.map(withKeyJson), closedBefore };
+}
+
+/** The fields of an account transaction except `data`, for `jsonText`. */
+export function accountTransactionFields({ data: _, reversedBy, ...fields }: AccountTransaction): object {
+  return { ...withKeyJson(fields), reverses: fields.reverses.map(withKeyJson), reversedBy: reversedBy && withKeyJson(reversedBy) };
+}
+
+/** For `jsonText`. */
+export function statementLineFields(line: AccountStatementLine): object {
+  return { ...withKeyJson(line), reverses: line.reverses.map(withKeyJson) };
+}
+
+function withKeyJson(owner: { readonly key: string | KeyInput }): object {
+  return { ...owner, key: keyJson(owner.key) };
 }
 
 /** JSON in which each `bigint` is a string of digits. */

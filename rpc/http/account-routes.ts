@@ -1,14 +1,15 @@
 // The routes that read accounts: balances, lists, open holds, statements and totals.
 
-import type { Account, AccountStatementLine, Accounts, CallOptions } from '@ledgerline/client';
+import type { Account, Accounts, CallOptions } from '@ledgerline/client';
 import { z } from 'zod';
 import { ACCOUNT_TREE_CHILDREN_MAX } from '#protocol';
 import { XLSX_TYPE } from '../formats/statement-xlsx.ts';
-import { jsonText, keyJson } from '../formats/transaction-json.ts';
+import { jsonText, statementLineFields } from '../formats/transaction-json.ts';
 import {
   accountId,
   booleanParameter,
   idParameter,
+  instant,
   numberOrTimeParameter,
   pageParameters,
   partitionParameter as partition,
@@ -18,13 +19,42 @@ import {
 import { Problem } from './problem.ts';
 import { nameCursor, nameOfCursor, Page } from './response-json.ts';
 import * as schemas from './response-schemas.ts';
-import { json, type Route, route } from './route.ts';
+import { type Call, json, type Route, route, untilDisconnected } from './route.ts';
 import { sendStatement } from './statement-export.ts';
 
-const COMPACTED = 'the retained log begins at `offset`: pass a later `since` or `asOf`, or restore a backup to read the earlier history';
+const COMPACTED =
+  'the retained log begins at `offset`: pass a later `since`, `asOf` or `effectiveBefore`, or restore a backup to read the earlier history';
 const READ = { method: 'GET', role: 'reader', tag: 'Accounts', hints: { COMPACTED } } as const;
 const ONE_ACCOUNT = { ...READ, params: z.object({ id: accountId }) } as const;
 const prefix = z.string().optional().describe('Selects the accounts whose ids start with this text. Default: all accounts.');
+const past = {
+  asOf: numberOrTimeParameter('an offset', 'Ignores the transactions that were committed later.').optional(),
+  effectiveBefore: instant.optional().describe('Counts only the postings with an earlier value date.'),
+};
+const ListQuery = z.strictObject({ prefix, ...pageParameters, partition, ...past });
+/** The position in a past list: a name, and the `offset` and `final` of the first page. */
+const PAST_POSITION = /^(.*)\.(\d{1,15})\.(true|false)$/;
+
+interface ReadAt {
+  readonly offset: number;
+  readonly final?: boolean | undefined;
+}
+
+/** One page of a list that is ordered by name. All pages of a past list are read as of the offset of the first. */
+function listPage(call: Call<unknown, z.infer<typeof ListQuery>>) {
+  const { prefix, cursor, limit, asOf, effectiveBefore } = call.query;
+  const [, name = cursor, offset, firstFinal] = PAST_POSITION.exec(cursor ?? '') ?? [];
+  const after = name === undefined ? undefined : nameOfCursor(name).toString();
+  const page = new Page(call.request, limit);
+  // A read as of an offset is always final, but the list that the caller asked for may not be.
+  const readAt = ({ offset, final }: ReadAt): ReadAt => ({ offset, final: final && firstFinal !== 'false' });
+  const text = (last: string | undefined, read: ReadAt | undefined): string => {
+    const pin = read?.final === undefined ? '' : `.${read.offset}.${read.final}`;
+    return page.text(last === undefined ? undefined : nameCursor(last) + pin, read);
+  };
+  const options = { ...untilDisconnected(call), prefix, after, effectiveBefore, asOf: offset === undefined ? asOf : Number(offset) };
+  return { page, options, readAt, text };
+}
 
 function notFound(id: string, { partition }: Accounts, verb = 'has'): Problem {
   return new Problem('NOT_FOUND', `partition ${partition} ${verb} no account ${shown(id)}`);
@@ -36,27 +66,19 @@ async function existingAccount(accounts: Accounts, id: string, { deadlineMs, sig
   return account;
 }
 
-function lineText(line: AccountStatementLine): string {
-  return jsonText({ ...line, key: typeof line.key === 'string' ? line.key : keyJson(line.key) });
-}
-
 export const ACCOUNT_ROUTES: readonly Route[] = [
   route({
     ...ONE_ACCOUNT,
     path: '/v1/accounts/{id}',
     operationId: 'getAccount',
     summary: 'Get an account',
-    description: 'Returns the account, or with `asOf` its past balance. The read is linearizable.',
-    query: z.strictObject({
-      asOf: numberOrTimeParameter('an offset', 'Reads a past balance, inclusive.').optional(),
-      id: idParameter,
-      partition,
-    }),
+    description: 'Returns the account, or with `asOf` or `effectiveBefore` its past balance. The read is linearizable.',
+    query: z.strictObject({ asOf: past.asOf, id: idParameter, partition, effectiveBefore: past.effectiveBefore }),
     responses: json(schemas.Account),
     handle: async (ledger, { params, query, options }) => {
       const id = segmentOr(params.id, [query.id]);
       const accounts = ledger.accounts({ partition: query.partition });
-      const account = await accounts.get(id, { ...options, asOf: query.asOf });
+      const account = await accounts.get(id, { ...options, asOf: query.asOf, effectiveBefore: query.effectiveBefore });
       if (account === undefined) throw notFound(id, accounts, query.asOf === undefined ? 'has' : 'then had');
       return jsonText(account);
     },
@@ -66,14 +88,18 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
     path: '/v1/accounts',
     operationId: 'listAccounts',
     summary: 'List accounts',
-    description: 'Lists accounts, ordered by the UTF-8 bytes of their ids.',
-    query: z.strictObject({ prefix, ...pageParameters, partition }),
+    description: 'Lists accounts, ordered by the UTF-8 bytes of their ids. All pages of a past list have the same `offset`.',
+    query: ListQuery,
     responses: json(schemas.AccountPage),
-    handle: async (ledger, { query: { prefix, cursor, limit, partition }, options, request }) => {
-      const after = cursor === undefined ? undefined : nameOfCursor(cursor).toString();
-      const page = new Page(request, limit);
-      const last = await page.fill(ledger.accounts({ partition }).list({ ...options, prefix, after, limit: limit + 1 }), jsonText);
-      return page.text(last && nameCursor(last.id));
+    handle: async (ledger, call) => {
+      const { limit, partition } = call.query;
+      const { page, options, readAt, text } = listPage(call);
+      let read: ReadAt | undefined;
+      const last = await page.fill(ledger.accounts({ partition }).list({ ...options, limit: limit + 1 }), (account) => {
+        if ('final' in account) read = readAt(account);
+        return jsonText({ ...account, ...read });
+      });
+      return text(last?.id, read);
     },
   }),
   route({
@@ -108,23 +134,26 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
       ...pageParameters,
       id: idParameter,
       partition,
+      by: z.enum(['effectiveAt']).optional().describe('Orders by value date, which `since` and `until` then refer to. Default: log order.'),
     }),
     responses: { ...json(schemas.StatementPage), 'text/csv': z.string(), [XLSX_TYPE]: z.string().meta({ format: 'binary' }) },
     handle: async (ledger, { params, query, options, request, stream }) => {
       const id = segmentOr(params.id, [query.id]);
       const accounts = ledger.accounts({ partition: query.partition });
-      const range = { ...options, since: query.since, until: query.until, newestFirst: query.newestFirst, after: query.cursor };
-      const { format = 'json' } = query;
+      const { by, since, until, newestFirst, format = 'json' } = query;
+      const range = { ...options, by, since, until, newestFirst, after: query.cursor };
       if (format !== 'json') {
         return stream(async (out) => {
           const call = { ...range, signal: out.signal };
           const account = await existingAccount(accounts, id, call);
-          const { httpVersion } = request.raw;
-          await sendStatement(out, { account, format, httpVersion, read: (end) => accounts.statement(id, { ...call, ...end }) });
+          const file = { account, format, httpVersion: request.raw.httpVersion, isRepeatable: by === undefined };
+          await sendStatement(out, { ...file, read: (end) => accounts.statement(id, { ...call, ...end }) });
         });
       }
       const page = new Page(request, query.limit);
-      const last = await page.fill(accounts.statement(id, { ...range, limit: query.limit + 1 }), lineText);
+      const last = await page.fill(accounts.statement(id, { ...range, limit: query.limit + 1 }), (line) =>
+        jsonText(statementLineFields(line)),
+      );
       if (page.isEmpty) await existingAccount(accounts, id, options);
       return page.text(last?.cursor);
     },
@@ -135,10 +164,12 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
     operationId: 'getTotals',
     summary: 'Sum accounts by asset',
     description: 'Without a prefix this is the trial balance, in which every `balance` is zero.',
-    query: z.strictObject({ prefix, partition }),
+    query: z.strictObject({ prefix, partition, ...past }),
     responses: json(schemas.Totals),
-    handle: async (ledger, { query: { prefix, partition }, options }) =>
-      jsonText(await ledger.accounts({ partition }).totals({ ...options, prefix })),
+    handle: async (ledger, call) => {
+      const { partition, ...selection } = call.query;
+      return jsonText(await ledger.accounts({ partition }).totals({ ...untilDisconnected(call), ...selection }));
+    },
   }),
   route({
     ...READ,
@@ -151,16 +182,17 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
       delimiters: z.string().optional().describe('The characters that end a group. Default: `:/`.'),
       ...pageParameters,
       partition,
+      ...past,
     }),
     responses: json(schemas.TreePage),
-    handle: async (ledger, { query: { prefix, delimiters, cursor, limit, partition }, options, request }) => {
-      const after = cursor === undefined ? undefined : nameOfCursor(cursor).toString();
+    handle: async (ledger, call) => {
+      const { delimiters, limit, partition } = call.query;
+      const { page, options, readAt, text } = listPage(call);
       // An extra child shows whether more follow. The largest page has no room for one, and may precede an empty page.
       const asked = Math.min(limit + 1, ACCOUNT_TREE_CHILDREN_MAX);
-      const { offset, children } = await ledger.accounts({ partition }).tree({ ...options, prefix, delimiters, after, limit: asked });
-      const page = new Page(request, limit);
-      const last = (await page.fill(children, jsonText)) ?? children[asked - 1];
-      return page.text(last && nameCursor(last.name), { offset });
+      const tree = await ledger.accounts({ partition }).tree({ ...options, delimiters, limit: asked });
+      const last = (await page.fill(tree.children, jsonText)) ?? tree.children[asked - 1];
+      return text(last?.name, readAt(tree));
     },
   }),
 ];

@@ -7,6 +7,7 @@ import { type FastifyHttpOptions, type FastifyInstance, type FastifyReply, type 
 import { z } from 'zod';
 import { ROLES } from '../roles.ts';
 import { ACCOUNT_ROUTES } from './account-routes.ts';
+import { ACCOUNT_TRANSACTION_ROUTES } from './account-transaction-routes.ts';
 import { findAmbiguity } from './ambiguous-values.ts';
 import type { ApiContext, HttpCaller } from './api-context.ts';
 import { CLUSTER_ROUTES } from './cluster-routes.ts';
@@ -25,7 +26,14 @@ import type { Call, Route } from './route.ts';
 import { EVENTS_TYPE, sendRetryableProblemAsEvent } from './server-events.ts';
 import { WRITE_ROUTES } from './write-routes.ts';
 
-export const ROUTES: readonly Route[] = [...WRITE_ROUTES, ...ACCOUNT_ROUTES, ...LOOKUP_ROUTES, ...LOG_ROUTES, ...CLUSTER_ROUTES];
+export const ROUTES: readonly Route[] = [
+  ...WRITE_ROUTES,
+  ...ACCOUNT_ROUTES,
+  ...ACCOUNT_TRANSACTION_ROUTES,
+  ...LOOKUP_ROUTES,
+  ...LOG_ROUTES,
+  ...CLUSTER_ROUTES,
+];
 
 const JSON_TYPE = 'application/json; charset=utf-8';
 /** Above the 768 characters of a percent-encoded id, so that an id that is slightly too long gets a precise error. */

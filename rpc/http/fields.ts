@@ -12,6 +12,7 @@ const SHOWN_CHARACTERS_MAX = 80;
 /** A list up to this length is validated in one pass. */
 const SHORT_LIST_MAX = 16;
 const RFC_3339 = z.iso.datetime({ offset: true });
+const TIME_EXAMPLE = 'a time such as 2025-01-31T23:00:00Z';
 
 export const text = z.string().refine((value) => !/\p{Surrogate}/u.test(value), 'contains an unpaired surrogate');
 export const base64 = z
@@ -21,6 +22,10 @@ export const base64 = z
 export const generatedKey = z.string().regex(/^[0-9a-fA-F]{32}$/, 'is not 32 hexadecimal digits');
 export const accountId = z.string().describe('The id of an account: 1 to 256 bytes of UTF-8.');
 export const uint32 = z.int().min(0).max(UINT32_MAX);
+
+function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
 
 function isInteger(value: unknown, pattern: RegExp): boolean {
   return (typeof value === 'string' || Number.isSafeInteger(value)) && pattern.test(String(value));
@@ -55,8 +60,25 @@ export function balanceLimit(description: string) {
 
 /** Passed through unchanged: a copy would lose a member named `__proto__`. */
 export const metadata = z
-  .custom<object>((value) => typeof value === 'object' && value !== null && !Array.isArray(value), 'is not an object')
+  .custom<object>(isObject, 'is not an object')
   .meta({ type: 'object', additionalProperties: true, description: "The application's own data: a JSON object of at most 1 KiB." });
+
+/** Passed through unchanged, like `metadata`. */
+export const tags = z
+  .custom<Record<string, string>>(
+    (value) => isObject(value) && Object.values(value).every((one) => typeof one === 'string'),
+    'is not an object of strings, such as {"order": "17"}',
+  )
+  .meta({
+    type: 'object',
+    additionalProperties: { type: 'string' },
+    description: 'At most 8 references: names of 1 to 32 bytes without `:` or `=`, and values of 1 to 128 bytes. They cannot be erased.',
+  });
+
+export const instant = z
+  .custom<string>(isTime, { error: ({ input }) => `is ${shown(input)}: expected ${TIME_EXAMPLE} (in a URL, write + as %2B)` })
+  .transform((time) => new Date(time))
+  .meta({ type: 'string', format: 'date-time' });
 
 export const partitionField = uint32.min(1).optional().describe('The partition, numbered from 1. Default: the query parameter, or 1.');
 
@@ -81,7 +103,7 @@ export function numberOrTimeParameter(number: string, description: string) {
   return z
     .string()
     .refine((value) => isNumber(value) || isTime(value), {
-      error: ({ input }) => `is ${shown(input)}: expected ${number}, or a time such as 2025-01-31T23:00:00Z (write + as %2B)`,
+      error: ({ input }) => `is ${shown(input)}: expected ${number}, or ${TIME_EXAMPLE} (write + as %2B)`,
     })
     .transform((value) => (isNumber(value) ? Number(value) : new Date(value)))
     .describe(`${description} It is ${number}, or an RFC 3339 time.`);
@@ -117,6 +139,24 @@ export function repeatedParameter<Item extends z.ZodType>(item: Item, descriptio
     .preprocess((value) => (Array.isArray(value) ? untilInvalid(item, value) : [value]), z.array(item))
     .optional()
     .describe(`${description} It can be repeated.`);
+}
+
+export const tagParameter = repeatedParameter(z.string(), 'Selects the transactions that have this tag, written as `NAME:VALUE`.');
+
+/** Converts the values of `tagParameter`. A name cannot contain a colon, but a value can. Throws INVALID. */
+export function tagsOf(parameters: readonly string[] | undefined): Record<string, string> | undefined {
+  const found = new Map<string, string>();
+  for (const parameter of parameters ?? []) {
+    const [, name, value] = /^([^:]*):(.*)$/s.exec(parameter) ?? [];
+    if (name === undefined || value === undefined)
+      throw new Problem('INVALID', `the parameter \`tag\` is ${shown(parameter)}: expected NAME:VALUE, such as order:17`);
+    if ((found.get(name) ?? value) !== value)
+      throw new Problem('INVALID', `the tag ${shown(name)} has two values`, {
+        hint: 'all tags must match: send one request for each value',
+      });
+    found.set(name, value);
+  }
+  return parameters && Object.fromEntries(found);
 }
 
 export const partitionParameter = integerParameter('The partition, numbered from 1. Default: 1.', { min: 1, max: UINT32_MAX }).optional();

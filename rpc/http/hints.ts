@@ -27,6 +27,8 @@ const TRANSFER = '`POST /v1/transfers`';
 
 function declineAdvice(reason: AccountDeclineReason | undefined, partition: number): string | undefined {
   switch (reason) {
+    case 'PERIOD_CLOSED':
+      return 'a closed period cannot be reopened: post with a later `effectiveAt`, or without one';
     case 'UNKNOWN_ACCOUNT':
       return `partition ${partition} has no such account: open it there, or select its partition with \`partition\``;
     case 'ACCOUNT_CLOSED':
@@ -34,7 +36,7 @@ function declineAdvice(reason: AccountDeclineReason | undefined, partition: numb
     case 'ACCOUNT_FROZEN':
       return `unfreeze the account with ${UPDATE} and {"status": "open"}`;
     case 'ACCOUNT_EXISTS':
-      return `open it with its original asset and limits, and change limits with ${UPDATE}`;
+      return `open it with its asset and its current limits, and change limits with ${UPDATE}`;
     case 'UNKNOWN_HOLD':
       return `partition ${partition} has no such hold: pass its \`id\`, which defaults to the key of the request that placed it`;
     case 'HOLD_CAPTURED':

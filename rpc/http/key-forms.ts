@@ -1,7 +1,7 @@
 // Looks up and resolves a key that a URL names. The `Idempotency-Key` header drops quotes and outer white space, and
 // the SDK keeps them, so one text can stand for two keys. The URL does not show which was used, so both are covered.
 import { isUtf8 } from 'node:buffer';
-import type { KeyInput, Ledgerline, LookupAnswer, ResolveAnswer } from '@ledgerline/client';
+import type { Accounts, AccountTransaction, CallOptions, KeyInput, Ledgerline, LookupAnswer, ResolveAnswer } from '@ledgerline/client';
 import { headerForm, KEY_BYTES_MAX } from './idempotency-key.ts';
 
 const [SPACE, TAB, DELETE] = [0x20, 0x09, 0x7f];
@@ -35,6 +35,12 @@ export async function lookupKey(ledger: Ledgerline, key: Key, options: KeyOption
   const answers = await Promise.all([lookup(first), lookup(second)]);
   const commits = answers.filter((answer) => answer.kind === 'committed');
   return commits.find(({ isVoid }) => !isVoid) ?? commits.find(({ declined }) => declined !== undefined) ?? answers[0];
+}
+
+/** With the same precedence as `lookupKey`. */
+export async function transactionOfKey(accounts: Accounts, key: Key, options: CallOptions): Promise<AccountTransaction | undefined> {
+  const found = await Promise.all(formsOf(key).map((form) => accounts.transaction(form, options)));
+  return found.find((one) => one?.status === 'committed') ?? found.find((one) => one?.status === 'declined') ?? found[0];
 }
 
 /** Returns `void` only if nothing can commit under either form. Writes nothing if one of them is already paid. */

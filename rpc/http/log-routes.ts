@@ -2,7 +2,15 @@
 import { type Ledgerline, LedgerlineError, type Tail, type TailFilter, type TailPage, type TailState } from '@ledgerline/client';
 import { TailOverload } from '@ledgerline/client/internal';
 import { z } from 'zod';
-import { integerParameter, numberOrTimeParameter, pageParameters, partitionParameter, repeatedParameter } from './fields.ts';
+import {
+  integerParameter,
+  numberOrTimeParameter,
+  pageParameters,
+  partitionParameter,
+  repeatedParameter,
+  tagParameter,
+  tagsOf,
+} from './fields.ts';
 import { type LogRange, logRange, placeAt } from './log-range.ts';
 import { problemResponse } from './problem.ts';
 import { Page, transactionText } from './response-json.ts';
@@ -22,14 +30,15 @@ const EventsQuery = z.strictObject({
   lockPrefix: repeatedParameter(z.string(), 'Selects the transactions with a write or append lock that has this prefix.'),
   account: repeatedParameter(z.string(), 'Selects the transactions that touched this account.'),
   partition: partitionParameter,
+  tag: tagParameter,
 });
 const PageQuery = EventsQuery.extend({
   to: integerParameter('The last offset, inclusive. Default: the last committed transaction.').optional(),
   ...pageParameters,
 });
 
-function filterOf({ type, header, lockPrefix, account }: z.infer<typeof EventsQuery>): TailFilter {
-  return { types: type, headers: header, lockPrefixes: lockPrefix, accounts: account };
+function filterOf({ type, header, lockPrefix, account, tag }: z.infer<typeof EventsQuery>): TailFilter {
+  return { types: type, headers: header, lockPrefixes: lockPrefix, accounts: account, tags: tagsOf(tag) };
 }
 
 /** A tail retries indefinitely, so the gateway bounds each wait for transactions that it knows to be committed. */
@@ -81,6 +90,7 @@ async function sendEvents(ledger: Ledgerline, call: Call<unknown, z.infer<typeof
   const { query, options, request } = call;
   const { signal } = stream;
   const lastEventId = request.headers['last-event-id'];
+  const filter = filterOf(query);
   const range = await logRange(ledger, query, lastEventId ? String(lastEventId) : undefined, { ...options, signal });
   try {
     if (range.first > range.committed) {
@@ -90,7 +100,7 @@ async function sendEvents(ledger: Ledgerline, call: Call<unknown, z.infer<typeof
     }
     for (let start: LogRange['start'] | undefined = range.start; start !== undefined; ) {
       if (stream.hasBegun) await stream.flush();
-      start = await sendUntilPause(ledger, stream, { start, filter: filterOf(query), deadlineMs: options.deadlineMs });
+      start = await sendUntilPause(ledger, stream, { start, filter, deadlineMs: options.deadlineMs });
     }
     stream.end();
   } catch (error) {

@@ -18,7 +18,7 @@ import { KEY_HINTS } from './hints.ts';
 import { lookupKey } from './key-forms.ts';
 import { parsePlace } from './log-range.ts';
 import { Problem } from './problem.ts';
-import { nameCursor, nameOfCursor, Page, transactionText } from './response-json.ts';
+import { keyAnswerText, nameCursor, nameOfCursor, Page, transactionText } from './response-json.ts';
 import * as schemas from './response-schemas.ts';
 import { json, type Route, route } from './route.ts';
 
@@ -61,14 +61,15 @@ export const LOOKUP_ROUTES: readonly Route[] = [
     tag: 'Keys',
     operationId: 'lookupKey',
     summary: 'Look up an idempotency key',
-    description: 'Reports whether a transaction is committed under the key. The read is linearizable.',
+    description:
+      'Reports whether the key is used, even by a decline. The read is linearizable. For a payment, use `getAccountTransaction`.',
     params: z.object({ key: z.string().describe('The idempotency key.') }),
     query: keyQuery,
     responses: json(schemas.KeyLookup),
     hints: KEY_HINTS,
     handle: async (ledger, { params, query, options }) => {
       const answer = await lookupKey(ledger, keyOfUrl(params.key, query), { ...options, partition: query.partition });
-      return JSON.stringify(answer.kind === 'committed' ? { ...answer, partition: answer.partition ?? query.partition ?? 1 } : answer);
+      return keyAnswerText(answer, query.partition);
     },
   }),
   route({

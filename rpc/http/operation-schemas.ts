@@ -2,7 +2,7 @@
 import type { AccountKey } from '@ledgerline/client';
 import { z } from 'zod';
 import { type FieldDescription, isRequired, OPERATIONS, type OperationKind } from '#protocol';
-import { accountId, amount, balanceLimit, base64, generatedKey, metadata, text } from './fields.ts';
+import { accountId, amount, balanceLimit, base64, generatedKey, instant, metadata, text } from './fields.ts';
 import { enumerationSchema } from './response-schemas.ts';
 
 type Shape<Input> = {
@@ -36,7 +36,7 @@ function valueSchema(field: FieldDescription): z.ZodType {
     case 'duration':
       return described(z.int().min(1).meta({ format: 'int64' }));
     case 'time':
-      return described(z.iso.datetime({ offset: true })).transform((time) => new Date(time));
+      return described(instant);
     case 'enum':
       return described(enumerationSchema(field.enumeration));
     case 'key':

@@ -4,7 +4,7 @@ import { type ErrorCode, LedgerlineError } from '@ledgerline/client';
 import type { z } from 'zod';
 import { bytesMember } from '../formats/bytes-text.ts';
 import { CORRECT_REQUEST, type FailedRequest, httpHint, RETRY_READ, RETRY_WRITE } from './hints.ts';
-import type { ProblemDocument } from './response-schemas.ts';
+import { declineFields, type ProblemDocument } from './response-schemas.ts';
 
 export const PROBLEM_TYPE = 'application/problem+json';
 const RETRY_AFTER_SECONDS = '1';
@@ -134,5 +134,6 @@ function sdkStatus({ code, outcome }: LedgerlineError): number {
 }
 
 function sdkMembers({ reason, leg, account, lock, duplicate, declined }: LedgerlineError) {
-  return { reason: reason ?? null, leg, account, ...(lock === undefined ? {} : bytesMember('lock', lock)), duplicate, declined };
+  const lockMember = lock === undefined ? {} : bytesMember('lock', lock);
+  return { reason: reason ?? null, leg, account, ...lockMember, duplicate, declined: declined && declineFields(declined) };
 }

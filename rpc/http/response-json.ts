@@ -1,10 +1,11 @@
 // Serializes the results of the SDK for responses, and collects the items of a list into a bounded page.
-import type { CommittedTransaction, SubmitReceipt } from '@ledgerline/client';
+import type { CommittedTransaction, LookupAnswer, ResolveAnswer, SubmitReceipt } from '@ledgerline/client';
 import type { FastifyRequest } from 'fastify';
 import { bytesMember } from '../formats/bytes-text.ts';
 import { deltaJson } from '../formats/delta-json.ts';
-import { jsonText, keyJson, transactionFields } from '../formats/transaction-json.ts';
+import { annotationFields, jsonText, keyJson, transactionFields } from '../formats/transaction-json.ts';
 import { badCursor, nextCursor } from './page-cursor.ts';
+import { declineFields } from './response-schemas.ts';
 
 /** A page ends with the item that reaches this size, which bounds the memory of a request. */
 const PAGE_BYTES = 1024 * 1024;
@@ -31,7 +32,15 @@ export function receiptText({ partition, offset, duplicate, durable, key, place,
 export function transactionText(transaction: CommittedTransaction): string {
   const { seen, isVoid, legs, balances, holds, created, declined, data, deltas } = transaction;
   const content = deltas.length > 0 ? { deltas: deltas.map(deltaJson) } : bytesMember('data', data);
-  return jsonText({ ...transactionFields(transaction), seen, isVoid, legs, balances, holds, created, declined, ...content });
+  const effects = { legs, balances, holds, created, declined: declined && declineFields(declined) };
+  return jsonText({ ...transactionFields(transaction), seen, isVoid, ...effects, ...annotationFields(transaction), ...content });
+}
+
+/** `partition` is the one that the request names. */
+export function keyAnswerText(answer: LookupAnswer | ResolveAnswer, partition = 1): string {
+  const declined = 'declined' in answer ? answer.declined : undefined;
+  const where = answer.kind === 'committed' ? { partition: answer.partition ?? partition } : {};
+  return JSON.stringify({ ...answer, ...where, declined: declined && declineFields(declined) });
 }
 
 /** The items of one page, as JSON. */
@@ -39,7 +48,7 @@ export class Page {
   readonly #items: string[] = [];
   readonly #request: FastifyRequest;
   readonly #limit: number;
-  readonly #endsAt = performance.now() + PAGE_MS;
+  #endsAt = performance.now() + PAGE_MS;
   #bytes = 0;
 
   constructor(request: FastifyRequest, limit: number) {
@@ -64,7 +73,9 @@ export class Page {
   async fill<Item>(items: AsyncIterable<Item> | Iterable<Item>, textOf: (item: Item) => string): Promise<Item | undefined> {
     let last: Item | undefined;
     for await (const item of items) {
-      if (last !== undefined && this.isFull) return last;
+      // A report can take long to yield its first item, and then yields the others quickly.
+      if (last === undefined) this.#endsAt = performance.now() + PAGE_MS;
+      else if (this.isFull) return last;
       this.add(textOf(item));
       last = item;
     }

@@ -1,6 +1,7 @@
 // The schemas of the ledger's responses. They document the API and are checked by tests, but not at run time: a failed
 // check could only turn a committed write into an error. Each `id` names a component of /openapi.json.
 
+import type { AccountDecline } from '@ledgerline/client';
 import { z } from 'zod';
 import { ACCOUNT_STATUS, DECLINE_REASONS, type Enumeration, HOLD_STATES, LOCK_MODES, OPERATIONS } from '#protocol';
 import { defined } from '../../consensus/vocabulary/assert.ts';
@@ -38,13 +39,24 @@ export const LockMode = wireEnum(LOCK_MODES).meta({
   description: 'A `read` lock is checked for writes after `seen`, an `append` lock counts as a write, and a `write` lock does both.',
 });
 
+/** Version 0.2.0 published this enumeration, and generated clients reject any other value. It must never grow. */
+const PUBLISHED_REASONS = DECLINE_REASONS.slice(0, DECLINE_REASONS.indexOf('ALREADY_REVERSED') + 1);
+const reason = z.string().describe('The rule that would have been broken, such as `INSUFFICIENT_FUNDS` or `PERIOD_CLOSED`.');
+const failingLeg = {
+  leg: integer.describe('The position of the failing leg, from 0.'),
+  account: z.string().optional().describe('The account that caused the decline.'),
+};
 const Decline = z
   .object({
-    reason: wireEnum(DECLINE_REASONS),
-    leg: integer.describe('The position of the failing leg, from 0.'),
-    account: z.string().optional().describe('The account that caused the decline.'),
+    reason: wireEnum(PUBLISHED_REASONS).describe('`LIMIT_EXCEEDED` if `exactReason` is present.'),
+    exactReason: z.string().optional().describe('A reason that `reason` cannot express, such as `PERIOD_CLOSED`.'),
+    ...failingLeg,
   })
   .meta({ id: 'Decline', description: 'The rule that an account operation would have broken. No money moved.' });
+
+export function declineFields({ reason, leg, account }: AccountDecline): z.infer<typeof Decline> {
+  return PUBLISHED_REASONS.includes(reason) ? { reason, leg, account } : { reason: 'LIMIT_EXCEEDED', exactReason: reason, leg, account };
+}
 
 const Key = z
   .union([z.string(), z.object({ base64: z.base64() }), z.object({ generated: z.string() })])
@@ -64,6 +76,31 @@ const effects = {
   balances: z.record(z.string(), amount).optional().describe('The resulting balance of each account that was touched, by id.'),
   holds: z.array(HoldChange).optional(),
   created: z.array(z.string()).optional().describe('The ids of the accounts that were created.'),
+};
+
+const final = z.boolean().optional().describe('With `asOf` or `effectiveBefore`: true if the result can never change.');
+const effectiveAt = integer.describe('The value date, in milliseconds since 1970.');
+const tags = z.record(z.string(), z.string()).describe('The tags, including those inherited from a hold or an original.');
+const TransactionRef = z.object({ key: Key, offset: integer }).meta({ id: 'TransactionRef', description: 'Another transaction.' });
+const reverses = z.array(TransactionRef).describe('The transactions that this one reverses.');
+const settings = {
+  min: amount.nullable().optional().describe('The lowest allowed available balance, or null.'),
+  max: amount.nullable().optional().describe('The highest allowed balance, or null.'),
+  status: enumerationSchema(ACCOUNT_STATUS).optional(),
+  metadata: z.record(z.string(), z.unknown()).optional(),
+};
+const AccountChange = z
+  .object({ id: z.string(), asset: z.string(), ...settings })
+  .meta({ id: 'AccountChange', description: 'The settings of an account after it was opened or updated.' });
+
+const annotations = {
+  effectiveAt: effectiveAt.optional(),
+  tags: tags.optional(),
+  caller: z.string().optional().describe('The name of the token or certificate that wrote it. Absent without authentication.'),
+  via: z.string().optional().describe('The name in the certificate of the gateway or proxy that acted for `caller`.'),
+  changed: z.array(AccountChange).optional(),
+  reverses: reverses.optional(),
+  closedBefore: time.optional().describe('After a period close: the end of the closed period, in milliseconds since 1970.'),
 };
 
 export const Receipt = z
@@ -88,15 +125,13 @@ export const Account = z
     credits: amount.optional(),
     heldDebits: amount.optional(),
     heldCredits: amount.optional(),
-    min: amount.nullable().optional().describe('The lowest allowed available balance, or null.'),
-    max: amount.nullable().optional().describe('The highest allowed balance, or null.'),
-    status: enumerationSchema(ACCOUNT_STATUS).optional(),
-    metadata: z.record(z.string(), z.unknown()).optional(),
+    ...settings,
     offset: readAt,
+    final,
   })
   .meta({
     id: 'Account',
-    description: 'An account. A read with `asOf` has only `id`, `asset`, `balance` and `offset`; others have all fields.',
+    description: 'An account. A read with `asOf` or `effectiveBefore` has only `id`, `asset`, `balance`, `offset` and `final`.',
   });
 
 const Hold = z
@@ -114,6 +149,9 @@ const StatementLine = z
     counterparty: z.string(),
     amount: amount.describe('Negative for a debit.'),
     balance: amount.describe('The balance after this leg.'),
+    effectiveAt,
+    tags,
+    reverses,
   })
   .meta({ id: 'StatementLine', description: 'One posted leg of an account.' });
 
@@ -121,7 +159,9 @@ const AssetTotals = z
   .object({ debits: amount, credits: amount, balance: amount })
   .meta({ id: 'AssetTotals', description: 'The sums of one asset.' });
 const assets = z.record(z.string(), AssetTotals).describe('The totals by asset.');
-export const Totals = z.object({ offset: readAt, assets }).meta({ id: 'Totals', description: 'The totals of the selected accounts.' });
+export const Totals = z
+  .object({ offset: readAt, assets, final })
+  .meta({ id: 'Totals', description: 'The totals of the selected accounts.' });
 const TreeItem = z
   .object({ name: z.string(), isGroup: z.boolean(), accounts: integer.describe('The number of accounts.'), assets })
   .meta({ id: 'TreeItem', description: 'An account, or the group of the accounts whose ids start with `name`.' });
@@ -156,11 +196,38 @@ export const Transaction = z
     isVoid: z.boolean().describe('True for the tombstone of a key that was declined or resolved.'),
     ...effects,
     declined: Decline.optional(),
+    ...annotations,
     data: bytes,
     dataBase64: base64,
     deltas: z.array(Delta).optional(),
   })
   .meta({ id: 'Transaction', description: 'A committed transaction. It has either `deltas` or data.' });
+
+const DeclinedAttempt = z
+  .object({ reason, ...failingLeg, from: z.string().optional(), to: z.string().optional(), amount: amount.optional() })
+  .meta({ id: 'DeclinedAttempt', description: 'Why a transaction was declined, with its failing leg or hold if that is known.' });
+
+export const AccountTransaction = z
+  .object({
+    status: z.enum(['committed', 'declined', 'void']).describe('Only `committed` has taken effect.'),
+    offset: integer,
+    cursor: z.string().describe('Pass it as `cursor` to continue a search after this transaction.'),
+    key: Key,
+    type: z.string(),
+    timestamp: time,
+    legs: effects.legs.unwrap(),
+    holds: effects.holds.unwrap(),
+    balances: effects.balances.unwrap(),
+    ...annotations,
+    effectiveAt,
+    tags,
+    assets: z.record(z.string(), z.string()).describe('The asset of each account in `legs` and `holds`, by id.'),
+    reversedBy: TransactionRef.optional(),
+    declined: DeclinedAttempt.optional(),
+    data: bytes,
+    dataBase64: base64,
+  })
+  .meta({ id: 'AccountTransaction', description: 'The outcome of a key. It lacks what the cluster did not record before format 3.' });
 
 export const StateEntry = z
   .object({ key: bytes, keyBase64: base64, value: bytes, valueBase64: base64, offset: readAt })
@@ -179,10 +246,11 @@ function page(id: string, item: z.ZodType, fields: z.ZodRawShape = {}) {
   return z.object({ items: z.array(item), next, ...fields }).meta({ id, description: 'A page. It can be short without being the last.' });
 }
 
-export const AccountPage = page('AccountPage', Account);
+export const AccountPage = page('AccountPage', Account, { offset: readAt.optional(), final });
+export const AccountTransactionPage = page('AccountTransactionPage', AccountTransaction);
 export const HoldPage = page('HoldPage', Hold);
 export const StatementPage = page('StatementPage', StatementLine);
-export const TreePage = page('TreePage', TreeItem, { offset: readAt });
+export const TreePage = page('TreePage', TreeItem, { offset: readAt, final });
 export const StatePage = page('StatePage', StateEntry);
 export const LogPage = page('LogPage', Transaction, {
   offset: integer.describe('The last offset that the page covers, whether or not it matches the filters.'),

@@ -1,8 +1,8 @@
 // The description of a route, from which api.ts serves it and openapi.ts documents it.
-import type { Ledgerline } from '@ledgerline/client';
+import type { CallOptions, Ledgerline } from '@ledgerline/client';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { z } from 'zod';
-import type { HttpCaller } from './api-context.ts';
+import type { CallerRole, HttpCaller } from './api-context.ts';
 import type { RouteHints } from './hints.ts';
 import type { ResponseStream } from './response-stream.ts';
 
@@ -26,7 +26,7 @@ interface RouteFields<Params, Query, Body> {
   readonly method: 'GET' | 'POST' | 'PATCH';
   /** In OpenAPI's notation: `/v1/accounts/{id}`. */
   readonly path: string;
-  readonly role: 'reader' | 'writer';
+  readonly role: CallerRole;
   readonly operationId: string;
   readonly tag: 'Accounts' | 'Payments' | 'Keys' | 'Log' | 'State' | 'Cluster';
   readonly summary: string;
@@ -59,4 +59,11 @@ export function route<Params, Query, Body>(definition: Route<Params, Query, Body
 
 export function json(schema: z.ZodType): Route['responses'] {
   return { 'application/json': schema };
+}
+
+/** The options of a read that can take long. The nodes stop working on it when the caller disconnects. */
+export function untilDisconnected({ options, reply }: Call): CallOptions {
+  const abort = new AbortController();
+  reply.raw.once('close', () => abort.abort());
+  return { ...options, signal: abort.signal };
 }

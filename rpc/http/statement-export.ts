@@ -11,6 +11,7 @@ const FORMATS = {
 
 /** How long measuring a file may delay its headers. Proxies commonly wait 60 s for them. */
 const MEASURE_MS = 20_000;
+const CHUNKED = { 'transfer-encoding': 'chunked' };
 
 type Lines = AsyncIterable<AccountStatementLine>;
 
@@ -18,6 +19,8 @@ export interface StatementExport {
   readonly account: Account;
   readonly format: keyof typeof FORMATS;
   readonly httpVersion: string;
+  /** False if `until` cannot exclude later postings, as in a statement by value date. */
+  readonly isRepeatable: boolean;
   /** Reads the statement. `until` replaces the end of its range. */
   read(range?: { readonly until: number }): Lines;
 }
@@ -38,9 +41,15 @@ export async function sendStatement(stream: ResponseStream, file: StatementExpor
 /**
  * In HTTP/1.0, which nginx uses by default, a body without a length ends with its connection, so a crash looks like
  * the end of the file. This reads the statement once for its length, and returns the same lines again. If that takes
- * too long, it selects chunks, which HTTP/1.0 does not define but proxies accept.
+ * too long or is impossible, it selects chunks, which HTTP/1.0 does not define but proxies accept.
  */
-async function measure({ account, format, read }: StatementExport): Promise<{ framing: Record<string, string>; lines: Lines }> {
+async function measure({
+  account,
+  format,
+  isRepeatable,
+  read,
+}: StatementExport): Promise<{ framing: Record<string, string>; lines: Lines }> {
+  if (!isRepeatable) return { framing: CHUNKED, lines: read() };
   const deadline = performance.now() + MEASURE_MS;
   let lastOffset = 0;
   async function* observed(): Lines {
@@ -51,7 +60,7 @@ async function measure({ account, format, read }: StatementExport): Promise<{ fr
   }
   let bytes = 0;
   for await (const part of FORMATS[format].encode(observed(), account.asset)) {
-    if (performance.now() > deadline) return { framing: { 'transfer-encoding': 'chunked' }, lines: read() };
+    if (performance.now() > deadline) return { framing: CHUNKED, lines: read() };
     bytes += Buffer.byteLength(part);
   }
   return { framing: { 'content-length': String(bytes) }, lines: lastOffset === 0 ? noLines() : read({ until: lastOffset + 1 }) };

@@ -2,6 +2,7 @@
 // no error of the gateway's own can follow a commit.
 import type {
   AccountCapture,
+  AccountClosePeriod,
   AccountHoldInput,
   AccountLegInput,
   AccountOpen,
@@ -11,9 +12,12 @@ import type {
   AccountTransfer,
   AccountUpdate,
   AccountWrite,
+  AnnotationOptions,
   DeltaInput,
   Ledgerline,
   Lock,
+  OpenTransaction,
+  TransactionInput,
 } from '@ledgerline/client';
 import { z } from 'zod';
 import { DELTAS_MAX } from '#protocol';
@@ -24,6 +28,7 @@ import {
   base64,
   bytesField,
   idParameter,
+  instant,
   isTime,
   keyOfUrl,
   keyQuery,
@@ -32,6 +37,7 @@ import {
   partitionParameter,
   partitionQuery,
   segmentOr,
+  tags,
   text,
   uint32,
 } from './fields.ts';
@@ -39,7 +45,7 @@ import { KEY_HINTS } from './hints.ts';
 import { resolveKey } from './key-forms.ts';
 import { operationShape } from './operation-schemas.ts';
 import { Problem } from './problem.ts';
-import { receiptText } from './response-json.ts';
+import { keyAnswerText, receiptText } from './response-json.ts';
 import { KeyResolution, LockMode, Receipt } from './response-schemas.ts';
 import { type Call, json, type Route, route } from './route.ts';
 
@@ -54,6 +60,11 @@ const content = {
   data: text.optional().describe('Opaque content for readers of the log.'),
   dataBase64: base64.optional().describe('Instead of `data`, for bytes that are not UTF-8.'),
   partition: partitionField,
+  tags: tags.optional(),
+};
+const datedContent = {
+  ...content,
+  effectiveAt: instant.optional().describe("The value date, at most a minute after the cluster's time. Default: the timestamp."),
 };
 
 type Content = z.infer<z.ZodObject<typeof content>>;
@@ -79,21 +90,24 @@ const LegRequest = z
   .strictObject(operationShape<AccountLegInput>('leg'))
   .meta({ id: 'LegRequest', description: 'A movement between two accounts with the same asset.' });
 const TransferRequest = z
-  .strictObject({ ...LegRequest.partial().shape, legs: list(LegRequest, COUNT_MAX).optional(), ...content })
+  .strictObject({ ...LegRequest.partial().shape, legs: list(LegRequest, COUNT_MAX).optional(), ...datedContent })
   .meta({ id: 'TransferRequest', description: 'Either `from`, `to` and `amount`, or `legs`, which apply atomically and in order.' });
 
 const HoldRequest = z
   .strictObject({ ...operationShape<AccountHoldInput>('hold'), ...content })
   .meta({ id: 'HoldRequest', description: 'An amount to reserve.' });
 const CaptureRequest = z
-  .strictObject({ ...operationShape<AccountCapture>('capture'), ...content })
+  .strictObject({ ...operationShape<AccountCapture>('capture'), ...datedContent })
   .meta({ id: 'CaptureRequest', description: 'Without `amount`, the whole remaining amount is posted.' });
 const ReleaseRequest = z
   .strictObject({ ...operationShape<AccountRelease>('release'), ...content })
   .meta({ id: 'ReleaseRequest', description: 'A hold to release.' });
 const ReversalRequest = z
-  .strictObject({ ...operationShape<AccountReverse>('reverse'), ...content })
+  .strictObject({ ...operationShape<AccountReverse>('reverse'), ...datedContent })
   .meta({ id: 'ReversalRequest', description: 'A transaction to reverse.' });
+const PeriodCloseRequest = z
+  .strictObject({ ...operationShape<AccountClosePeriod>('closePeriod'), ...content })
+  .meta({ id: 'PeriodCloseRequest', description: 'A period to close.' });
 
 const bytes = text.optional();
 const encoded = base64.optional();
@@ -114,7 +128,7 @@ const DeltaRequest = z
   .meta({ id: 'DeltaRequest', description: 'Exactly one of `put` with `value`, `delete`, and `record`.' });
 const TransactionRequest = z
   .strictObject({
-    ...content,
+    ...datedContent,
     type: z.string().describe('The type of the transaction, 1 to 64 bytes, such as `order.v1`.'),
     deltas: list(DeltaRequest, DELTAS_MAX).optional().describe('Changes to the state, applied atomically and in order.'),
     locks: list(LockRequest, COUNT_MAX).optional().describe('Each key that a delta writes gets a write lock automatically.'),
@@ -161,7 +175,8 @@ function inputOf<Body extends Content>({ body, key }: Call<unknown, unknown, Bod
   return Object.assign(fieldsOf(body), { key });
 }
 
-const LEG_FIELDS = LegRequest.keyof().options;
+/** `force` beside `legs` applies to all of them. */
+const LEG_FIELDS = LegRequest.keyof().exclude(['force']).options;
 
 function checkTransfer(body: z.infer<typeof TransferRequest>): void {
   const { from, to, amount, legs } = body;
@@ -184,6 +199,17 @@ function deltasOf(deltas: unknown): DeltaInput[] {
   } catch (cause) {
     throw new Problem('INVALID', messageOf(cause));
   }
+}
+
+/** `submit` takes neither tags nor a value date. */
+function begun(ledger: Ledgerline, { deltas = [], ...input }: TransactionInput & AnnotationOptions): OpenTransaction {
+  const transaction = ledger.begin(input);
+  for (const delta of deltas) {
+    if ('put' in delta) transaction.put(delta.put, delta.value);
+    else if ('delete' in delta) transaction.delete(delta.delete);
+    else transaction.log(delta.record);
+  }
+  return transaction;
 }
 
 export const WRITE_ROUTES: readonly Route[] = [
@@ -285,6 +311,17 @@ export const WRITE_ROUTES: readonly Route[] = [
   }),
   route({
     ...PAYMENT,
+    role: 'admin',
+    path: '/v1/period-closes',
+    tag: 'Accounts',
+    operationId: 'closePeriod',
+    summary: 'Close a period',
+    description: 'Every later posting with a value date before `before` is declined with `PERIOD_CLOSED`. It cannot be undone.',
+    body: PeriodCloseRequest,
+    handle: async (ledger, call) => receiptText(await accountsOf(ledger, call).closePeriod(inputOf(call), call.options)),
+  }),
+  route({
+    ...PAYMENT,
     path: '/v1/transactions',
     tag: 'Log',
     operationId: 'submit',
@@ -292,10 +329,12 @@ export const WRITE_ROUTES: readonly Route[] = [
     description: 'Appends a transaction with opaque data, or with deltas that change the key-value state.',
     body: TransactionRequest,
     handle: async (ledger, { query, body, key, options }) => {
-      const { type, seen, header, commitBefore: time } = body;
+      const { type, seen, header, tags, effectiveAt, commitBefore: time } = body;
       const commitBefore = typeof time === 'string' ? new Date(time) : time;
       const parts = { data: bytesField(body, 'data'), deltas: body.deltas && deltasOf(body.deltas), locks: body.locks?.map(lockOf) };
-      return receiptText(await ledger.submit({ type, seen, header, commitBefore, key, ...parts, ...partitionOf(query, body) }, options));
+      const input = { type, seen, header, commitBefore, key, ...parts, ...partitionOf(query, body) };
+      if ((tags ?? effectiveAt) === undefined) return receiptText(await ledger.submit(input, options));
+      return receiptText(await begun(ledger, { ...input, tags, effectiveAt }).commit(options));
     },
   }),
   route({
@@ -314,8 +353,7 @@ export const WRITE_ROUTES: readonly Route[] = [
     hints: KEY_HINTS,
     handle: async (ledger, { params, query, body = {}, options }) => {
       const { partition } = partitionOf(query, body);
-      const answer = await resolveKey(ledger, keyOfUrl(params.key, query), { ...options, partition });
-      return JSON.stringify(answer.kind === 'committed' ? { ...answer, partition: answer.partition ?? partition ?? 1 } : answer);
+      return keyAnswerText(await resolveKey(ledger, keyOfUrl(params.key, query), { ...options, partition }), partition);
     },
   }),
 ];

@@ -87,6 +87,12 @@ test('responses have security headers, and the console is compressed and revalid
   assert.equal((await local.get('/console.js', { 'if-none-match': String(plain.headers.etag) })).status, 304);
 });
 
+test('without authentication, the log records no caller', async () => {
+  const { offset } = (await local.post('/v1/accounts', { id: 'anonymous', asset: 'X' })).json;
+  const { created, caller, via } = (await local.get(`/v1/transactions/${offset}`)).json;
+  assert.deepEqual([created, caller, via], [['anonymous'], undefined, undefined]);
+});
+
 test('a body of the maximum size is accepted, and one more byte is not', async () => {
   const headers = { 'content-type': 'application/json', 'idempotency-key': 'size' };
   const send = (bytes: number) => local.send('POST', '/v1/transactions', { body: '{"type":"pay.v1","data":"x"}'.padEnd(bytes), headers });

@@ -100,6 +100,11 @@ test('a caller has the role of its credentials, and both logs name it', async ()
   assert.equal((await pay(reader)).status, 403);
   assert.equal((await reader.get('/v1/keys/roles')).json.kind, 'not-yet');
   assert.equal((await pay(writer)).status, 200);
+  const { caller, via } = (await reader.get('/v1/account-transactions/roles')).json;
+  assert.deepEqual({ caller, via }, { caller: 'billing', via: 'gateway' });
+  const force = (client: HttpClient) =>
+    client.post('/v1/transfers', { from: 'bank', to: 'alice', amount: '0', force: true }, { 'idempotency-key': 'forced' });
+  assert.deepEqual([(await force(writer)).status, (await force(admin)).status], [403, 200]);
   // Only the nodes check this rule, although the gateway's own certificate is an admin's.
   const mint = { id: 'mint', asset: 'EUR/2', min: null };
   assert.equal((await writer.post('/v1/accounts', mint)).status, 403);

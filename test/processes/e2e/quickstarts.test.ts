@@ -145,12 +145,12 @@ test('the commands of curl.md pay once despite a lost response and a rerun, and 
   const script = [...read('curl.md').matchAll(/^```sh\n([\s\S]+?)^```/gm)].map(([, block]) => block).join('');
   const { first, second } = await exercise(context, script);
   const outcomes = (out: string): unknown[] => {
-    const [, topUp, invoice, decline, message, account] = out
+    const [, topUp, invoice, decline, message, account, payment] = out
       .trim()
       .split('\n')
       .map((line) => (/^[[{]/.test(line) ? JSON.parse(line) : line));
-    return [topUp.duplicate, invoice.duplicate, decline.reason, message, account.balance];
+    return [topUp.duplicate, invoice.duplicate, decline.reason, message, account.balance, payment.status];
   };
-  assert.deepEqual(outcomes(first), [false, true, 'INSUFFICIENT_FUNDS', 'invoice-4712: declined', '3800']);
-  assert.deepEqual(outcomes(second), [true, true, 'INSUFFICIENT_FUNDS', 'invoice-4712: declined', '3800']);
+  assert.deepEqual(outcomes(first), [false, true, 'INSUFFICIENT_FUNDS', 'invoice-4712: declined', '3800', 'committed']);
+  assert.deepEqual(outcomes(second), [true, true, 'INSUFFICIENT_FUNDS', 'invoice-4712: declined', '3800', 'committed']);
 });

@@ -70,8 +70,8 @@ test('the OpenAPI document passes the recommended rules of Redocly, which detect
   assert.notDeepEqual(await lint(source.replace('schemas/Receipt"', 'schemas/Missing"')), []);
 });
 
-test("the OpenAPI document lists the SDK's decline reasons", () => {
-  assert.deepEqual(document.components.schemas.Decline.properties.reason.enum, DECLINE_REASONS.slice(1));
+test('the OpenAPI document lists the decline reasons of version 0.2.0, because generated clients reject others', () => {
+  assert.deepEqual(document.components.schemas.Decline.properties.reason.enum, DECLINE_REASONS.slice(1, 17));
 });
 
 test('the OpenAPI document describes a transfer with named components and typed parameters', () => {
@@ -123,6 +123,7 @@ const VALID_BODIES: Readonly<Record<string, object>> = {
   capture: { hold: 'a' },
   release: { hold: 'a' },
   reverse: { of: 'a' },
+  closePeriod: { before: '1970-01-01T00:00:00Z' },
   submit: { type: 't', data: '' },
 };
 const TEXTS = [
@@ -154,6 +155,9 @@ const MORE_TEXTS = [
   'n1-_w',
   's1-1-99-0',
   'ledgerline.x',
+  'a:b',
+  'effectiveAt',
+  'n1-.99.true',
 ];
 const VALUES = [
   null,
@@ -196,7 +200,7 @@ test('no mutation of a request causes a 5xx', async () => {
     const fields = Object.keys(document.components.schemas[name]?.properties ?? {}).filter(() => random() < 0.15);
     const changes = Object.fromEntries(fields.map((field) => [field, pick(pick<readonly unknown[]>([texts, VALUES, LISTS]))]));
     const body = requestBody && JSON.stringify(random() < 0.05 ? pick(VALUES) : { ...VALID_BODIES[operationId], ...changes });
-    const { status, text } = await api.send(method, url, { key: `fuzz-${round}`, body });
+    const { status, text } = await api.send(method, url, { key: `fuzz-${round}`, body, headers: { authorization: 'Bearer finance' } });
     assert.ok(status < 500, `${method} ${url} ${body}: ${text}`);
     statuses.add(status);
   }

@@ -41,7 +41,7 @@ test('an account is read now, at an offset and at a time', async () => {
 
 test('`asOf` is INVALID on a route that cannot return the past, and when it is misspelled', async () => {
   const account = 'accounts/user:a';
-  for (const path of ['accounts', 'totals', 'account-tree', `${account}/statement`, `${account}/holds`, 'state', 'state/j', 'log'])
+  for (const path of ['account-transactions', `${account}/statement`, `${account}/holds`, 'state', 'state/j', 'log'])
     assertProblem(await api.get(`/v1/${path}?asOf=3`), INVALID, /asOf/);
   for (const name of ['asof', 'as_of', 'as-of']) assertProblem(await api.get(`/v1/${account}?${name}=3`), INVALID, new RegExp(name));
 });
@@ -56,7 +56,15 @@ test('each list continues from its cursor, and a full last page has no `next`', 
   assert.deepEqual(await column('/v1/state?prefix=k&limit=2', 'key'), [['k1', 'k2'], [undefined]]);
   assert.deepEqual(await column('/v1/state?from=k2&limit=1', 'key'), [['k2'], [undefined], ['l']]);
   assert.deepEqual(await column('/v1/log?from=2&to=6&limit=2', 'offset'), [[2, 3], [4, 5], [6]]);
-  for (const path of ['accounts', 'state', 'account-tree', 'log', 'accounts/user:a/statement', 'accounts/user:b/holds']) {
+  for (const path of [
+    'accounts',
+    'state',
+    'account-tree',
+    'account-transactions',
+    'log',
+    'accounts/user:a/statement',
+    'accounts/user:b/holds',
+  ]) {
     for (const query of ['cursor=x', 'limit=0', 'limit=1001', 'limit=1&limit=2', 'limt=1'])
       assertProblem(await api.get(`/v1/${path}?${query}`), INVALID);
     assert.equal((await api.get(`/v1/${path}?limit=1000`)).status, 200);
@@ -149,7 +157,7 @@ test('the CSV export has every line, with text that a spreadsheet does not evalu
   assert.equal(headers['content-disposition'], 'attachment; filename="statement-user_a.csv"');
   const rows = text.split('\r\n');
   assert.equal(rows.length, 5);
-  assert.equal(rows[1], `2,${START},t1,ledgerline.account.transfer,'=bank,0.01,0.01,EUR/2,s1-1-2-0-e`);
+  assert.equal(rows[1], `2,${START},t1,ledgerline.account.transfer,'=bank,0.01,0.01,EUR/2,s1-1-2-0-e,${START},,`);
   assert.equal((await api.get('/v1/accounts/user:c/statement?format=csv')).text, `${rows[0]}\r\n`);
 });
 

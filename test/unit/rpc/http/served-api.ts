@@ -34,6 +34,7 @@ export async function serveApi(memory: MemoryLedger, overrides: Partial<ApiConte
   const roles = new Map<string, CallerRole>([
     ['service', 'writer'],
     ['support', 'reader'],
+    ['finance', 'admin'],
   ]);
   const authenticate: ApiContext['authenticate'] = ({ headers }) => {
     const name = headers.authorization?.replace('Bearer ', '') ?? 'service';

@@ -36,13 +36,37 @@ async function firstLine(): Promise<AccountStatementLine> {
 
 test('a workbook keeps ids and keys as text, and has numbers and times as such', async () => {
   const [header, ...rows] = await rowsOf(await download('shop'));
-  assert.deepEqual(header, ['offset', 'timestamp', 'key', 'type', 'counterparty', 'amount', 'balance', 'asset', 'cursor']);
+  assert.deepEqual(header, [
+    'offset',
+    'timestamp',
+    'key',
+    'type',
+    'counterparty',
+    'amount',
+    'balance',
+    'asset',
+    'cursor',
+    'effectiveAt',
+    'tags',
+    'reverses',
+  ]);
   assert.deepEqual(
     rows.map((row) => row.slice(2, 8)),
     IDS.map((id, at) => [id, 'ledgerline.account.transfer', id, 12.5, 12.5 * (at + 1), 'EUR/2']),
   );
   const { offset, timestamp } = await firstLine();
   assert.deepEqual(rows[0]?.slice(0, 2), [offset, new Date(timestamp)]);
+});
+
+test('a value date is a time, or text if a spreadsheet cannot show it', async () => {
+  await accounts.open(['old', 'older'].map((id) => ({ id, asset: 'X', min: null })));
+  const dates = ['1900-03-01T00:00:00.000Z', '1900-02-28T23:59:59.999Z'] as const;
+  for (const key of dates) await accounts.transfer({ key, from: 'old', to: 'older', amount: 1, effectiveAt: new Date(key) });
+  const [, ...rows] = await rowsOf(await download('old'));
+  assert.deepEqual(
+    rows.map((row) => row[9]),
+    [new Date(dates[0]), dates[1]],
+  );
 });
 
 test('an amount that a spreadsheet would round is text', async () => {

@@ -224,7 +224,10 @@ test('a CSV statement has a byte-order mark, CRLF, no formulas and negative numb
   const { accounts, out } = await openBank(context);
   const id = '=HYPERLINK("x","é")';
   await accounts.open({ id, asset: 'EUR/2' });
-  assert.equal(await out('accounts statement bank -o csv'), '\ufeffoffset,timestamp,key,type,counterparty,amount,balance,asset,cursor\r\n');
+  assert.equal(
+    await out('accounts statement bank -o csv'),
+    '\ufeffoffset,timestamp,key,type,counterparty,amount,balance,asset,cursor,effectiveAt,tags,reverses\r\n',
+  );
   await accounts.transfer({ key: '-2+3', type: '@type', from: 'bank', to: id, amount: 1250n });
   const csv = await out('accounts statement bank -o csv');
   const [{ key, type, counterparty, amount, balance } = {}] = parse<Record<string, string>>(csv, { bom: true, columns: true });

@@ -1,0 +1,73 @@
+// The routes that return account transactions: the outcome of one key, and a search by tags.
+import type { AccountTransaction } from '@ledgerline/client';
+import { z } from 'zod';
+import { bytesMember } from '../formats/bytes-text.ts';
+import { accountTransactionFields, jsonText } from '../formats/transaction-json.ts';
+import {
+  booleanParameter,
+  keyOfUrl,
+  keyQuery,
+  numberOrTimeParameter,
+  pageParameters,
+  partitionParameter as partition,
+  tagParameter,
+  tagsOf,
+} from './fields.ts';
+import { transactionOfKey } from './key-forms.ts';
+import { Problem } from './problem.ts';
+import { Page } from './response-json.ts';
+import * as schemas from './response-schemas.ts';
+import { json, type Route, route, untilDisconnected } from './route.ts';
+
+const READ = { method: 'GET', role: 'reader', tag: 'Payments' } as const;
+const NOT_FINAL =
+  'this is not final: a write in flight can still commit. Check the partition, and repeat the write with the same Idempotency-Key, or call `POST /v1/keys/-/resolve?key=KEY`';
+
+function accountTransactionText(transaction: AccountTransaction): string {
+  return jsonText({ ...accountTransactionFields(transaction), ...bytesMember('data', transaction.data) });
+}
+
+export const ACCOUNT_TRANSACTION_ROUTES: readonly Route[] = [
+  route({
+    ...READ,
+    path: '/v1/account-transactions/{key}',
+    operationId: 'getAccountTransaction',
+    summary: 'Get the outcome of a payment',
+    description: 'The payment was made if `status` is `committed`. The read is linearizable. The 404 for an unused key is not final.',
+    params: z.object({ key: z.string().describe('The idempotency key.') }),
+    query: keyQuery.extend({ partition }),
+    responses: json(schemas.AccountTransaction),
+    hints: { COMPACTED: 'the key is used, but its transaction is no longer retained: `GET /v1/keys/-?key=KEY` has its outcome' },
+    handle: async (ledger, { params, query, options }) => {
+      const accounts = ledger.accounts({ partition: query.partition });
+      const transaction = await transactionOfKey(accounts, keyOfUrl(params.key, query), options);
+      if (transaction !== undefined) return accountTransactionText(transaction);
+      throw new Problem('NOT_FOUND', `partition ${accounts.partition} has no transaction with this key so far`, { hint: NOT_FINAL });
+    },
+  }),
+  route({
+    ...READ,
+    path: '/v1/account-transactions',
+    operationId: 'listAccountTransactions',
+    summary: 'Search by tags',
+    description: 'Lists the account transactions that have all the given tags, in log order. The read is linearizable.',
+    query: z.strictObject({
+      tag: tagParameter,
+      since: numberOrTimeParameter('an offset', 'The start of the search in the log, inclusive.').optional(),
+      until: numberOrTimeParameter('an offset', 'The end of the search in the log, exclusive.').optional(),
+      newestFirst: booleanParameter('Reverses the order. Default: false.').optional(),
+      declined: booleanParameter('Includes declines. Default: false.').optional(),
+      ...pageParameters,
+      partition,
+    }),
+    responses: json(schemas.AccountTransactionPage),
+    hints: { COMPACTED: 'the retained log begins at `offset`: pass it as `since`, or restore a backup to search the earlier history' },
+    handle: async (ledger, call) => {
+      const { tag, cursor, limit, partition, ...range } = call.query;
+      const search = { ...untilDisconnected(call), ...range, tags: tagsOf(tag), after: cursor, limit: limit + 1 };
+      const page = new Page(call.request, limit);
+      const last = await page.fill(ledger.accounts({ partition }).transactions(search), accountTransactionText);
+      return page.text(last?.cursor);
+    },
+  }),
+];
