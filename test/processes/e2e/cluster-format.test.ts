@@ -1,11 +1,13 @@
 // What `upgrade finalize` refuses and changes, and what the released builds can still do afterwards. upgrade.test.ts
 // runs the whole procedure under load.
+
 import assert from 'node:assert/strict';
 import { appendFile, cp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { listOf } from '../../support/account-history.ts';
 import { linesSinceStart } from '../../support/file-damage.ts';
 import { needs } from '../../support/prerequisites.ts';
 import {
@@ -20,9 +22,9 @@ import {
   temporaryDirectory,
   until,
 } from '../../support/processes.ts';
-import { RELEASES, releasedVersion } from '../../support/released.ts';
+import { ALL_RELEASES, releasedVersion } from '../../support/released.ts';
 import { digestsIn, runProgram } from '../../support/released-programs.ts';
-import { startUpgradedCluster } from '../../support/upgraded-cluster.ts';
+import { startUpgradedCluster, type UpgradedCluster } from '../../support/upgraded-cluster.ts';
 
 const ACCOUNTS = [
   { id: 'bank', asset: 'EUR/2', min: null },
@@ -41,17 +43,67 @@ function untilLogged(cluster: DevCluster, id: string, words: RegExp): Promise<vo
   return until(`${id} logs ${words}`, async () => words.test(JSON.stringify(await linesSinceStart(cluster, id))), READY_MS);
 }
 
+/** The partition that gets accounts in format 2. The others stay empty until format 3. */
+const EARLIER = { partition: 3 };
+const DEPOSIT = { from: 'bank', to: 'alice', amount: 5n };
+const BACKDATED = { ...DEPOSIT, key: 'backdated', amount: 100n, effectiveAt: new Date('2024-01-10T00:00Z'), tags: { order: '1' } };
+
+interface Format2Steps extends Pick<UpgradedCluster, 'cluster' | 'restart'> {
+  readonly ledger: Ledgerline;
+  /** The command of version 0.2.0. */
+  readonly previous: string;
+  readonly blocked: (why: string, format: number) => Promise<void>;
+}
+
+/** Raises the cluster to format 2, rolls it back to 0.2.0, and upgrades it again. Commits three deposits. */
+async function checkFormat2({ cluster, ledger, restart, previous, blocked }: Format2Steps): Promise<void> {
+  const accounts = ledger.accounts(EARLIER);
+  for (const changed of [true, false]) {
+    const { text } = await runProgram(previous, 'upgrade', 'finalize', '--url', cluster.url, '-o', 'json');
+    assert.deepEqual([JSON.parse(text), await ledger.clusterFormat()], [{ format: 2, changed, pending: [] }, 2]);
+  }
+  assert.match((await commandsOf(cluster).run('status')).out, /^upgrade not finalized: rollback is possible, and tags, /m);
+  await accounts.open(ACCOUNTS);
+  const deposit = async (key: string): Promise<void> => {
+    await ready(cluster, { everyNode: true });
+    await accounts.transfer({ key, ...DEPOSIT });
+    await assert.rejects(accounts.transfer(BACKDATED), { code: 'NOT_FINALIZED', outcome: 'none' });
+  };
+  await deposit('upgraded');
+  await Promise.all(cluster.ids().map((id) => restart(id, previous)));
+  await deposit('rolled-back');
+  assert.deepEqual(await ledger.finalizeUpgrade(), { format: 2, changed: false, pending: [] });
+  await Promise.all(['n1', 'n2'].map((id) => restart(id, MAIN)));
+  await deposit('mixed');
+  await blocked('n3 runs an earlier version', 2);
+  await restart('n3', MAIN);
+  await ready(cluster, { everyNode: true });
+}
+
+async function checkEarlierTransfers(ledger: Ledgerline): Promise<void> {
+  const accounts = ledger.accounts(EARLIER);
+  await accounts.transfer(BACKDATED);
+  const lines = await listOf(accounts.statement('alice', { by: 'effectiveAt' }));
+  assert.deepEqual(
+    lines.map(({ balance }) => balance),
+    [100n, 105n, 110n, 115n],
+  );
+  const totalBefore = async (time: number | undefined) =>
+    (await accounts.totals({ prefix: 'alice', effectiveBefore: new Date(time ?? assert.fail()) })).assets['EUR/2']?.balance;
+  assert.deepEqual([await totalBefore(lines[1]?.timestamp), await totalBefore(lines[3]?.timestamp)], [100n, 110n]);
+}
+
 test('finalize needs every member, survives failover, and locks out a release', { skip: needs('the release history') }, async (context) => {
   const released = await releasedVersion('3da0ee5');
-  const { cluster, install, restart } = await startUpgradedCluster(context, released.main, { partitions: 2 });
+  const { cluster, install, restart } = await startUpgradedCluster(context, released.main, { partitions: 3 });
   const commands = commandsOf(cluster);
   const scratch = await temporaryDirectory(context);
   await using ledger = await connect(cluster);
-  const blocked = async (why: string): Promise<void> => {
+  const blocked = async (why: string, format = 1): Promise<void> => {
     const { code, err } = await commands.run('upgrade', 'finalize');
     assert.equal(code, 1, err);
     assert.match(err, new RegExp(`UPGRADE_BLOCKED: the upgrade cannot be finalized: ${why}\n`));
-    assert.equal(await ledger.clusterFormat(), 1);
+    assert.equal(await ledger.clusterFormat(), format);
   };
 
   await context.test('until then, account calls and status name the step', async () => {
@@ -83,6 +135,11 @@ test('finalize needs every member, survives failover, and locks out a release', 
     cluster.forget('n4');
   });
 
+  const previous = (await releasedVersion('568f56a')).main;
+  await context.test('0.2.0 enables only format 2, with which its nodes can run', () =>
+    checkFormat2({ cluster, ledger, restart, previous, blocked }),
+  );
+
   await context.test('it uses no offset, is audited, and can be repeated', async () => {
     assert.deepEqual(await commands.json('upgrade', 'finalize'), { format: 3, changed: true, pending: [] });
     assert.deepEqual(await ledger.finalizeUpgrade(), { format: 3, changed: false, pending: [] });
@@ -90,6 +147,8 @@ test('finalize needs every member, survives failover, and locks out a release', 
     const audits = () => Promise.all(cluster.ids().map((id) => readFile(join(scratch, `${id}.audit`), 'utf8')));
     await until('it is audited', async () => /"event":"finalize-upgrade".*"outcome":"done"/.test((await audits()).join()));
   });
+
+  await context.test('reports by value date cover the transfers from before format 3', () => checkEarlierTransfers(ledger));
 
   await context.test('accounts work in every partition, and after a failover', async () => {
     for (const partition of [1, 2]) await ledger.accounts({ partition }).open(ACCOUNTS);
@@ -102,6 +161,7 @@ test('finalize needs every member, survives failover, and locks out a release', 
   });
 
   await context.test('an empty node of a release cannot be added, and one of this version gets the format', async () => {
+    install('n5', previous);
     const { peer, client } = await cluster.startJoining('n5');
     await untilLogged(cluster, 'n5', /the cluster has format 3, which needs version 0\.3\.0 or later/);
     const add = ['members', 'add', 'n5', '--peer', peer, '--client', client];
@@ -158,8 +218,8 @@ async function restored(context: TestContext, backup: string, restore?: (config:
 test('released programs refuse data of a later format by version, and never report damage', {
   skip: needs('the release history'),
 }, async (context) => {
-  const releases = await Promise.all(RELEASES.map((commit) => releasedVersion(commit)));
-  const [first = '', second = ''] = releases.map(({ main }) => main);
+  const releases = await Promise.all(ALL_RELEASES.map((commit) => releasedVersion(commit)));
+  const [first = '', second = '', third = ''] = releases.map(({ main }) => main);
   const { cluster } = await startUpgradedCluster(context, first, { nodes: 1 });
   const commands = commandsOf(cluster);
   const scratch = await temporaryDirectory(context);
@@ -182,7 +242,7 @@ test('released programs refuse data of a later format by version, and never repo
     const { code, text } = await runProgram(main, ...args);
     assert.deepEqual([code, /VERSION: .* has format 3/.test(text), /corrupt|damage/i.test(text)], [1, true, false], `${args}: ${text}`);
   };
-  for (const main of [first, second]) {
+  for (const main of [first, second, third]) {
     await Promise.all([
       refuses(main, 'backup', 'save', backup, '--url', cluster.url),
       refuses(main, 'backup', 'verify', backup),
@@ -193,15 +253,17 @@ test('released programs refuse data of a later format by version, and never repo
 
   await cluster.stop();
   const digestsOfNode = await digestsIn(data);
-  await refuses(second, 'backup', 'save', fromData, '--from-data', data);
-  for (const main of [first, second]) {
+  for (const main of [second, third]) await refuses(main, 'backup', 'save', fromData, '--from-data', data);
+  for (const main of [first, second, third]) {
     await refuses(main, 'serve', '--config', config);
+    if (main === third) continue;
     for (const { code, text } of await Promise.all(
       [data, join(backup, 'data-0001')].map((path) => runProgram(main, 'log', 'verify', path)),
     )) {
       assert.deepEqual([code, /corrupt|damage/i.test(text)], [0, false], text);
     }
   }
+  await Promise.all([refuses(third, 'log', 'verify', data), refuses(third, 'log', 'repair', data, '--from', cluster.url)]);
   assert.deepEqual(await digestsIn(data), digestsOfNode);
 
   assert.equal((await commandInProcess(['backup', 'save', fromData, '--from-data', data])).code, 0);

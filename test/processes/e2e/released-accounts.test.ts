@@ -1,5 +1,6 @@
 // The released clients and commands keep working in a partition with account transactions, and none of them sees a
 // decline as a payment.
+
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
@@ -10,9 +11,11 @@ import { type CommittedTransaction, Ledgerline, type SubmitReceipt, verifyReceip
 import type { MemoryTable, memoryStore } from '@ledgerline/client/memory';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { checkHistory, listOf, writeHistory } from '../../support/account-history.ts';
+import { ALICE, BANK, checkFormat3History, SHOP, writeFormat3History } from '../../support/format-3-history.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandInProcess, READY_MS, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
 import { RELEASES, type Released, releasedVersion } from '../../support/released.ts';
+import { runProgram } from '../../support/released-programs.ts';
 
 const DECLINED = { named: 'late:declined' };
 const ORDER = { type: 'order.v1', from: 'shared:bank', to: 'shared:shop', data: 'goods' };
@@ -47,6 +50,7 @@ before(async () => {
     return 'paid';
   });
   await assert.rejects(declined, { code: 'DECLINED' });
+  await writeFormat3History(ledger);
 });
 after(() => cleanups.run());
 
@@ -121,10 +125,12 @@ for (const commit of RELEASES) {
       assert.match(await succeeds('backup', 'verify', backup), /^sound: /m);
       await using copy = await restored(context, (config) => succeeds('restore', backup, '--config', config));
       for (const name of ['early', 'late']) await checkHistory(copy, name);
+      await until('the node has format 3', async () => (await copy.clusterFormat()) === 3);
+      await checkFormat3History(copy);
       if (!isSecond) return;
       await using cut = await restored(context, (config) => run('restore', backup, '--config', config, '--to', String(shared.offset)));
-      // The released command writes a data directory of format 1. The node raises it when it finds the accounts.
-      await until('the node has format 2', async () => (await cut.clusterFormat()) === 2);
+      // The released command writes a data directory of format 1. The node raises it when it applies the log.
+      await until('the node has format 3', async () => (await cut.clusterFormat()) === 3);
       assert.equal((await cut.accounts().get(ORDER.to))?.balance, 1n);
       await checkHistory(cut, 'late');
     });
@@ -179,3 +185,36 @@ for (const commit of RELEASES) {
     });
   });
 }
+
+describe('the release 568f56a, in a partition with data of cluster format 3', { skip: needs('the release history') }, () => {
+  test('tails the same legs and balances, and reads accounts and statements', async () => {
+    await using old = await (await releasedVersion('568f56a')).Ledgerline.connect(cluster.url, { deadlineMs: READY_MS });
+    const to = await ledger.committedOffset();
+    const tail = async (client: Ledgerline) =>
+      (await listOf(client.tail({ to }))).map((one) => ({ ...common(one), legs: one.legs, holds: one.holds, balances: one.balances }));
+    assert.deepEqual(await tail(old), await tail(ledger));
+    const accounts = old.accounts();
+    const balances = (await accounts.get([BANK, ALICE, SHOP])).map((account) => account?.balance);
+    assert.deepEqual(balances, [-850n, 893n, -43n]);
+    assert.deepEqual(
+      (await listOf(accounts.statement(SHOP))).map(({ balance }) => balance),
+      [100n, -50n, -43n],
+    );
+    const declined = { reason: 'LIMIT_EXCEEDED', leg: 0, account: undefined };
+    assert.deepEqual(await old.resolve({ named: 'dated:too-late' }), { kind: 'void', declined });
+  });
+
+  test('saves a complete backup, which its own node never serves, and from which this version adopts format 3', async (context) => {
+    const { main } = await releasedVersion('568f56a');
+    const backup = join(await temporaryDirectory(context), 'backup');
+    assert.equal((await runProgram(main, 'backup', 'save', backup, '--url', cluster.url)).code, 0);
+    assert.match(await succeeds('backup', 'verify', backup), /^sound: /m);
+    await using copy = await restored(context, async (config) => {
+      assert.equal((await runProgram(main, 'restore', backup, '--config', config)).code, 0);
+      const { code, text } = await runProgram(main, 'serve', '--config', config);
+      assert.equal(code, 1, text);
+    });
+    await until('the node has format 3', async () => (await copy.clusterFormat()) === 3);
+    await checkFormat3History(copy);
+  });
+});

@@ -1,0 +1,50 @@
+// Writes a history with every kind of data of cluster format 3, and checks that a cluster has retained all of it.
+import assert from 'node:assert/strict';
+import type { Ledgerline } from '@ledgerline/client';
+import { listOf } from './account-history.ts';
+import { until } from './processes.ts';
+
+export const [BANK, ALICE, SHOP] = ['dated:bank', 'dated:alice', 'dated:shop'] as const;
+const on = (day: string): Date => new Date(`2024-${day}T00:00Z`);
+const CLOSED_BEFORE = on('02-01');
+const TOO_LATE = { key: 'dated:too-late', from: ALICE, to: SHOP, amount: 1n, effectiveAt: on('01-31'), tags: { order: '4' } };
+
+/** Commits tags, value dates, a tagged hold, a forced leg, a closed period and its decline, around a snapshot. */
+export async function writeFormat3History(ledger: Ledgerline): Promise<void> {
+  const accounts = ledger.accounts();
+  await accounts.open([
+    { id: BANK, asset: 'EUR/2', min: null },
+    { id: ALICE, asset: 'EUR/2' },
+    { id: SHOP, asset: 'EUR/2' },
+  ]);
+  await accounts.transfer({ key: 'dated:deposit', from: BANK, to: ALICE, amount: 1000n, effectiveAt: on('01-10') });
+  await accounts.transfer({ key: 'dated:order', from: ALICE, to: SHOP, amount: 100n, effectiveAt: on('02-10'), tags: { order: '1' } });
+  await accounts.hold({ key: 'dated:hold', from: ALICE, to: SHOP, amount: 200n, tags: { order: '2' } });
+  await accounts.transfer({ key: 'dated:chargeback', from: SHOP, to: BANK, amount: 150n, force: true });
+  await accounts.closePeriod({ key: 'dated:close', before: CLOSED_BEFORE });
+  await assert.rejects(accounts.transfer(TOO_LATE), { reason: 'PERIOD_CLOSED', duplicate: false });
+  const index = await ledger.snapshots().take();
+  const isTaken = async () => (await ledger.snapshots().list()).every(({ snapshots }) => snapshots?.some((one) => one.index === index));
+  await until('the snapshot is complete', isTaken);
+  await accounts.transfer({ key: 'dated:late', from: ALICE, to: SHOP, amount: 7n, effectiveAt: on('02-05'), tags: { order: '1' } });
+}
+
+/** Also captures the hold, so call it only once for a cluster. */
+export async function checkFormat3History(ledger: Ledgerline): Promise<void> {
+  const accounts = ledger.accounts();
+  const [bank, alice, shop] = await accounts.get([BANK, ALICE, SHOP]);
+  assert.deepEqual([bank?.balance, alice?.balance, alice?.available, shop?.balance], [-850n, 893n, 693n, -43n]);
+  assert.equal((await accounts.get(ALICE, { effectiveBefore: on('02-06') }))?.balance, 993n);
+  const lines = await listOf(accounts.statement(ALICE, { by: 'effectiveAt' }));
+  assert.deepEqual(
+    lines.map(({ amount }) => amount),
+    [1000n, -7n, -100n],
+  );
+  const amountsOf = async (order: string) =>
+    (await listOf(accounts.transactions({ tags: { order } }))).flatMap(({ legs }) => legs.map(({ amount }) => amount));
+  assert.deepEqual(await amountsOf('1'), [100n, 7n]);
+  await assert.rejects(accounts.transfer(TOO_LATE), { reason: 'PERIOD_CLOSED', duplicate: true });
+  await assert.rejects(accounts.transfer({ ...TOO_LATE, key: 'dated:still-closed' }), { reason: 'PERIOD_CLOSED', duplicate: false });
+  await accounts.capture({ key: 'dated:capture', hold: 'dated:hold' });
+  assert.deepEqual(await amountsOf('2'), [200n], 'the capture inherits the tags of its hold');
+}
