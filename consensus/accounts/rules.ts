@@ -215,7 +215,7 @@ function usableHold(operation: { readonly hold: HoldId; readonly amount?: bigint
   const digest = byteString(operation.hold.digest);
   const held = draft.hold(digest) ?? lookups.endedHold(digest);
   if (held === LOOKUP_NEEDED) return held;
-  const placed = held !== undefined && 'state' in held ? placementOf(digest, held, lookups) : held;
+  const placed = held !== undefined && 'state' in held ? placementOf(digest, held, context) : held;
   if (placed === LOOKUP_NEEDED) return placed;
   const accounts = placed && { from: draft.accountAt(placed.from).id, to: draft.accountAt(placed.to).id };
   draft.attempts.push({ ...accounts, amount: operation.amount ?? placed?.amount });
@@ -226,8 +226,9 @@ function usableHold(operation: { readonly hold: HoldId; readonly amount?: bigint
 }
 
 /** An ended hold as it was placed, for the details of a decline. `undefined` if that transaction is unreadable. */
-function placementOf(digest: ByteString, { placedAt }: EndedHold, lookups: RuleLookups): LookupOutcome<Hold | undefined> {
-  const postings = placedAt === 0 ? [] : lookups.postingsAt(placedAt);
+function placementOf(digest: ByteString, { placedAt }: EndedHold, { draft, lookups }: RuleContext): LookupOutcome<Hold | undefined> {
+  if (placedAt === 0) return undefined;
+  const postings: ReturnType<RuleLookups['postingsAt']> = placedAt === draft.offset ? draft.postings : lookups.postingsAt(placedAt);
   if (typeof postings === 'string') return postings === LOOKUP_NEEDED ? postings : undefined;
   const placement = postings.filter((posting) => posting.kind === 'hold').find(({ hold }) => hold.digest === digest);
   return placement && { ...placement.hold, placedAt, tags: tagsIn(postings) };

@@ -239,3 +239,13 @@ test('a batch keeps locks and effects apart, also when it is cut', () => {
   payload[(batchRows(payload, 3)[1]?.effectsAt ?? 0) + 1] = 1;
   assert.ok(!isBatch(payload, 3));
 });
+
+test('a decline describes a hold that its own transaction has placed and ended', () => {
+  const leader = new Leader();
+  const release: AccountOperation = { kind: 'release', hold: HOLD };
+  const twice = request(2, [{ kind: 'hold', hold: HOLD, from: 'alice', to: 'shop', amount: 30n }, release, release]);
+  leader.lookUp(twice);
+  assert.equal(leader.admit(twice), 'HOLD_RELEASED');
+  const { attempted } = decodeAnnotations(outcomeOf(defined(leader.pending[0]?.effects, 'the effects of the decline')));
+  assert.deepEqual(attempted, { from: 'alice', to: 'shop', amount: 30n });
+});
