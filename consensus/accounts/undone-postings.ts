@@ -19,6 +19,7 @@ export class UndonePostings {
   /** The debits and the credits of each account. What a `number` cannot hold exactly is in `#large`. */
   #sums = new Float64Array(0);
   readonly #large = new Map<number, bigint>();
+  #isEmpty = true;
 
   /** No posting before `firstOffset` may be excluded. */
   constructor(bounds: PastBounds, firstOffset: number) {
@@ -30,11 +31,14 @@ export class UndonePostings {
     return this.#sums.byteLength + 64 * this.#large.size;
   }
 
-  /** Continues with other bounds, if they exclude the same postings so far. */
+  /**
+   * Continues with other bounds, if they exclude the same postings so far. Empty sums are not reused for another
+   * `asOf`, whose first excluded posting may be far later: the log before it may have been compacted.
+   */
   maybeReuseFor(bounds: PastBounds): boolean {
     const { asOf, effectiveBefore } = this.#bounds;
-    const isSame =
-      effectiveBefore === bounds.effectiveBefore && (asOf === bounds.asOf || this.nextOffset <= Math.min(asOf, bounds.asOf) + 1);
+    const isBeforeBoth = !this.#isEmpty && this.nextOffset <= Math.min(asOf, bounds.asOf) + 1;
+    const isSame = effectiveBefore === bounds.effectiveBefore && (asOf === bounds.asOf || isBeforeBoth);
     if (isSame) this.#bounds = bounds;
     return isSame;
   }
@@ -73,6 +77,7 @@ export class UndonePostings {
         continue;
       }
       if (this.nextOffset <= asOf && effectiveAt < effectiveBefore) return;
+      this.#isEmpty = false;
       this.#addAmount(2 * uint32At(bytes, at + LEG_AT.from), bytes, at + LEG_AT.amount);
       this.#addAmount(2 * uint32At(bytes, at + LEG_AT.to) + 1, bytes, at + LEG_AT.amount);
       at += LEG_BYTES;

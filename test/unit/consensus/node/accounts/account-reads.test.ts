@@ -104,6 +104,21 @@ test('a statement or asOf that reaches below the retained log is COMPACTED befor
   assert.equal((await run(accounts.get('late', { asOf: new Date(late?.timestamp ?? 0) })))?.balance, 5n);
 });
 
+test('a past report within the retained log succeeds after an earlier one whose offset has been compacted', async (t) => {
+  const { cluster, leader, accounts, journal, run, pay, load } = await worldOf(t, COMPACTING);
+  const early = await pay('b');
+  await run(accounts.totals({ asOf: early }));
+  for (const count of [120, 60]) {
+    await load(count);
+    await cluster.snapshot();
+  }
+  assert.ok(cluster.partition(leader).firstOffset() > early + 1);
+  const asOf = await pay('b');
+  await pay('b');
+  const [account] = await run(collect(accounts.list({ prefix: 'b', asOf })));
+  assert.equal(account?.balance, journal.balanceAt('b', asOf));
+});
+
 test('a node that installed a snapshot serves the lines after it, and the client gets earlier ones from another', async (t) => {
   const { cluster, leader, follower, journal, run, connect, load, lines } = await worldOf(t, COMPACTING);
   await cluster.stop(follower);
