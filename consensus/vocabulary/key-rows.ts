@@ -82,7 +82,9 @@ export function orderedRowsIn(rows: KeyRows, { from, to }: IdBounds, lastOffset 
     if (isWithin && keyOffsetAt(rows, at) <= lastOffset) found.push(at);
   }
   const copy = new Uint8Array(found.length * KEY_ROW_BYTES);
-  for (const [row, at] of found.entries()) copy.set(rows.subarray(at, at + KEY_ROW_BYTES), row * KEY_ROW_BYTES);
+  let length = 0;
+  // `subarray` would allocate an object for each row.
+  for (const at of found) for (let byte = 0; byte < KEY_ROW_BYTES; byte++) copy[length++] = rows[at + byte] as number;
   return copy;
 }
 

@@ -7,8 +7,8 @@ import { DamagedEntriesError } from '../../ports/errors.ts';
 import type { RangeRead, RangeRows } from '../../ports/key-index.ts';
 import type { Decline } from '../../vocabulary/accounts.ts';
 import { defined } from '../../vocabulary/assert.ts';
-import { type BatchRow, batchRows, batchTransactions } from '../../vocabulary/batch.ts';
-import { orderedRowsIn } from '../../vocabulary/key-rows.ts';
+import { type BatchRow, batchRows, batchTransactions, ID_BYTES } from '../../vocabulary/batch.ts';
+import { compareIds, KEY_ROW_BYTES, type KeyRows, orderedRowsIn } from '../../vocabulary/key-rows.ts';
 import type { Entry, NamedKeyRecord } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
 import type { ReplicaCore } from '../core/replica-core.ts';
@@ -50,6 +50,8 @@ interface ParsedEntry {
 const PARSED_ENTRIES_MAX = 2;
 /** Enough for 500 concurrent statements, each between two checkpoints. About 1 MiB. */
 const ARCHIVED_LINKS_MAX = 16 * 1024;
+/** A slice has about this number squared of the records in the memtable, which take a few milliseconds to sort. */
+const SAMPLE_ROWS = 64;
 
 export class AccountHistory {
   readonly #context: PartitionContext;
@@ -115,7 +117,7 @@ export class AccountHistory {
     const { keyIndex, partition } = this.#context;
     return this.#readIfAvailable(async () => {
       const recent = this.#parts.ledger.recentOrderedRows(read);
-      const { parts, ...bounds } = await keyIndex.range(partition, read);
+      const { parts, ...bounds } = await keyIndex.range(partition, narrowed(read, recent.rows));
       // A flush may have added the recent rows to the index meanwhile.
       const indexed = parts.map((rows) => orderedRowsIn(rows, bounds, recent.indexedThrough));
       return { ...bounds, parts: [...indexed, orderedRowsIn(recent.rows, bounds)] };
@@ -159,6 +161,15 @@ export class AccountHistory {
       throw error;
     }
   }
+}
+
+/** Shortens a read, if it has many of these unsorted rows, at an id that it chooses from a sample. */
+function narrowed(read: RangeRead, rows: KeyRows): RangeRead {
+  const sample: Uint8Array[] = [];
+  for (let at = 0; at < rows.length; at += SAMPLE_ROWS * KEY_ROW_BYTES) sample.push(rows.subarray(at, at + ID_BYTES));
+  const id = sample.sort((left, right) => compareIds(left, 0, right, 0)).at(read.isDescending ? -1 - SAMPLE_ROWS : SAMPLE_ROWS);
+  if (id === undefined) return read;
+  return read.isDescending ? { ...read, from: id } : { ...read, to: id };
 }
 
 function holds({ firstOffset, count }: Entry, offset: number): boolean {

@@ -1,0 +1,32 @@
+// Slices of ordered records that are still in the memtable, which is not sorted.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { datePrefix, dateRecord, EARLIEST, LATEST, orderedId } from '../../../../../consensus/accounts/ordered-records.ts';
+import { NamedKeys } from '../../../../../consensus/ledger/named-keys.ts';
+import { AccountHistory, type AccountHistoryParts } from '../../../../../consensus/node/accounts/account-history.ts';
+import { recordsIn } from '../../../../../consensus/node/accounts/ordered-reads.ts';
+import type { PartitionContext } from '../../../../../consensus/node/background/context.ts';
+import type { IdBounds } from '../../../../../consensus/vocabulary/key-rows.ts';
+import { memoryKeyIndex } from '../../../../../log/memory/memory-key-index.ts';
+
+test('a large memtable is read in bounded slices, which return each record once and in order', async () => {
+  const count = 20_000;
+  const memtable = new NamedKeys({ indexedThrough: 0, isNewIndex: false });
+  const records = Array.from({ length: count }, (_, at) => dateRecord({ account: 1, offset: at + 1, effectiveAt: (at * 7919) % 5003 }, 1n));
+  for (const record of records) memtable.addOrdered(record);
+  const ledger = { recentOrderedRows: (bounds: IdBounds) => memtable.orderedRows(bounds) };
+  const history = new AccountHistory(
+    { keyIndex: memoryKeyIndex(), partition: 1 } as PartitionContext,
+    { core: { isHalted: false }, ledger, isRestoring: () => false } as AccountHistoryParts,
+  );
+  const sorted = records.map(({ id }) => id).sort();
+  for (const isDescending of [false, true]) {
+    const range = { from: orderedId(datePrefix(1, EARLIEST), 0), to: orderedId(datePrefix(1, LATEST), 0), isDescending };
+    const ids: string[] = [];
+    for await (const slice of recordsIn(history, range, count + 1)) {
+      assert.ok(slice.length < count / 3, `a slice has ${slice.length} records`);
+      ids.push(...slice.map(({ id }) => id));
+    }
+    assert.deepEqual(ids, isDescending ? sorted.toReversed() : sorted);
+  }
+});
