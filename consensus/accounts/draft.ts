@@ -82,6 +82,8 @@ export class Draft {
   readonly inheritedTags = new Set<EncodedTags>();
   /** The attempts of the latest operation. The last one is the failing one. */
   attempts: Attempt[] = [];
+  /** The number of postings of earlier transactions that the operations have examined. */
+  postingsRead = 0;
   /** Set if the transaction closes a period. */
   closedBefore: number | undefined;
   readonly #base: DraftBase;

@@ -54,6 +54,8 @@ export type UnreadableLegs = 'compacted' | 'unavailable' | 'archive-unavailable'
 type Failure = Decline | Undecided;
 type OperationOf<Kind> = Extract<AccountOperation, { readonly kind: Kind }>;
 
+/** A decline examines about this many earlier postings for its details. In a closed period, many operations can fail. */
+const DETAIL_POSTINGS_MAX = 32 * 1024;
 const POSTING_KINDS: readonly AccountOperation['kind'][] = ['leg', 'capture', 'reverse'];
 const ENDED_REASONS = { captured: 'HOLD_CAPTURED', released: 'HOLD_RELEASED', expired: 'HOLD_EXPIRED' } as const;
 
@@ -194,6 +196,7 @@ function reverse(operation: OperationOf<'reverse'>, { draft, lookups }: RuleCont
   const postings = lookups.postingsAt(offset);
   // A decline lacks its details rather than wait for history that is unreadable.
   if (typeof postings === 'string') return isReversed && postings !== LOOKUP_NEEDED ? declined('ALREADY_REVERSED') : postings;
+  draft.postingsRead += postings.length;
   draft.inheritedTags.add(tagsIn(postings));
   const legs = legsIn(postings);
   if (legs.every(({ isReversal }) => isReversal)) return declined('UNKNOWN_TRANSFER');
@@ -227,9 +230,10 @@ function usableHold(operation: { readonly hold: HoldId; readonly amount?: bigint
 
 /** An ended hold as it was placed, for the details of a decline. `undefined` if that transaction is unreadable. */
 function placementOf(digest: ByteString, { placedAt }: EndedHold, { draft, lookups }: RuleContext): LookupOutcome<Hold | undefined> {
-  if (placedAt === 0) return undefined;
+  if (placedAt === 0 || draft.postingsRead >= DETAIL_POSTINGS_MAX) return undefined;
   const postings: ReturnType<RuleLookups['postingsAt']> = placedAt === draft.offset ? draft.postings : lookups.postingsAt(placedAt);
   if (typeof postings === 'string') return postings === LOOKUP_NEEDED ? postings : undefined;
+  draft.postingsRead += postings.length;
   const placement = postings.filter((posting) => posting.kind === 'hold').find(({ hold }) => hold.digest === digest);
   return placement && { ...placement.hold, placedAt, tags: tagsIn(postings) };
 }

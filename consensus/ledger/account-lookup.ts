@@ -10,7 +10,7 @@ export class AccountLookup {
   readonly records = new Map<string, NamedKeyLookup>();
   /** Keyed by the offset of a transaction to be reversed, or of one that placed a hold. */
   readonly postings = new Map<number, readonly Posting[] | UnreadableLegs>();
-  /** Offsets whose postings the rules have missed. Those that only a decline needs are read on demand. */
+  /** Offsets whose postings the rules have missed. A probe cannot foresee a hold that ends in the same request. */
   readonly missed = new Set<number>();
 }
 

@@ -27,6 +27,8 @@ export type AdmissionDecision =
       readonly offset: number;
       readonly logged: Submission & { readonly effects: Uint8Array };
       readonly decline: Decline | undefined;
+      /** The number of postings of earlier transactions that the rules have examined. */
+      readonly postingsRead?: number;
     }
   /** Decided from committed state alone, so the response can be sent immediately. */
   | { readonly kind: 'answered'; readonly result: SubmitResult; readonly isVoid: boolean }

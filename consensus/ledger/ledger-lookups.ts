@@ -35,13 +35,19 @@ export class LedgerLookups implements RuleLookups {
   probe(operation: AccountOperation): void {
     if (operation.kind === 'reverse') {
       const offset = this.offsetOf(operation.of);
-      // A pending transaction needs no lookup.
-      if (typeof offset === 'number' && offset <= this.#sources.appliedOffset() && this.isReversed(offset) !== true)
-        this.postingsAt(offset);
+      if (typeof offset !== 'number') return;
+      this.isReversed(offset);
+      this.#probePostings(offset);
     } else if ('hold' in operation) {
       const digest = byteString(operation.hold.digest);
-      if (this.#sources.pending().hold(digest) === undefined) this.endedHold(digest);
+      const hold = this.#sources.pending().hold(digest) ?? this.endedHold(digest);
+      if (operation.kind !== 'hold' && typeof hold === 'object' && 'state' in hold) this.#probePostings(hold.placedAt);
     }
+  }
+
+  /** A pending transaction needs no lookup. Offset 0 is unknown. */
+  #probePostings(offset: number): void {
+    if (offset > 0 && offset <= this.#sources.appliedOffset()) this.postingsAt(offset);
   }
 
   endedHold(digest: ByteString): LookupOutcome<EndedHold | undefined> {

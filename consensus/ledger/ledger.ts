@@ -298,7 +298,7 @@ export class Ledger {
       if (memoryBytes > 0 && !this.#hasAccountsCapacity(memoryBytes)) return ACCOUNTS_FULL;
       this.#pendingAccounts.add(draft, { effects: logged.effects, tags, memoryBytes });
     }
-    return { kind: 'decided', offset: this.#addPending(logged, submission.pipelining), logged, decline };
+    return { kind: 'decided', offset: this.#addPending(logged, submission.pipelining), logged, decline, postingsRead: draft.postingsRead };
   }
 
   /** A node that has applied data of format 3 may not have adopted that format yet, but must not drop inherited tags. */

@@ -45,11 +45,12 @@ export class HoldExpiry {
     });
   }
 
-  /** Returns the expiry transactions of the next round, which must be admitted immediately with this timestamp. */
-  takeDue(timestamp: number): Submission[] {
-    const holds = this.#ledger.dueHolds(timestamp, EXPIRY_ROUND_HOLDS);
-    if (holds.length > 0) this.#roundEnd = this.#ledger.lastOffset + holds.length;
-    return holds.map((hold) => expiryRequest(hold, this.#nextKey()));
+  /** Yields the expiry transactions of the next round. Each must be admitted immediately with this timestamp. */
+  *takeDue(timestamp: number): Generator<Submission, void> {
+    for (const hold of this.#ledger.dueHolds(timestamp, EXPIRY_ROUND_HOLDS)) {
+      this.#roundEnd = this.#ledger.lastOffset + 1;
+      yield expiryRequest(hold, this.#nextKey());
+    }
   }
 
   /** Called when leadership is lost or the partition closes. */

@@ -35,7 +35,8 @@ export async function runAccountLookups(context: PartitionContext, history: Acco
       if (error instanceof ArchiveUnavailableError) return 'archive-unavailable' as const;
       throw error;
     });
-    const postings = typeof logged === 'string' ? logged : postingsOf(logged.effects);
+    // The rules do not read settings, which may be large.
+    const postings = typeof logged === 'string' ? logged : postingsOf(logged.effects).filter((posting) => !('settings' in posting));
     into.postings.set(offset, postings);
     if (typeof postings !== 'string') cached += postings.length;
     if (cached >= CACHED_POSTINGS_MAX) return;

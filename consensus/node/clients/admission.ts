@@ -251,6 +251,7 @@ export class Admission {
       replies.addAppended(admission.offset, NO_CLIENT);
       batches.count(iterationBytesOf(submission, admission));
       batches.add(admission.logged);
+      if (batches.isBudgetSpent) return;
     }
   }
 

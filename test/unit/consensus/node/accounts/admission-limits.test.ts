@@ -1,9 +1,13 @@
 // Account operations count toward the limits of admission, although they are not part of a transaction's bytes.
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { type TestContext, test } from 'node:test';
+import { encodeTags } from '#protocol';
 import { LEG_BYTES } from '../../../../../consensus/accounts/effects.ts';
+import { PendingAccounts } from '../../../../../consensus/accounts/pending-accounts.ts';
 import { Ledger } from '../../../../../consensus/ledger/ledger.ts';
-import type { AccountOperation } from '../../../../../consensus/vocabulary/accounts.ts';
+import { ReplicaCore } from '../../../../../consensus/node/core/replica-core.ts';
+import type { AccountOperation, AccountRequest, HoldId } from '../../../../../consensus/vocabulary/accounts.ts';
 import { DEFAULT_CLUSTER_LIMITS, ITERATION_BYTES_MAX, PENDING_BYTES_MAX } from '../../../../../consensus/vocabulary/limits.ts';
 import type { Submission, SubmitResult } from '../../../../../consensus/vocabulary/types.ts';
 import { TestCluster } from '../../../../support/node-cluster.ts';
@@ -16,13 +20,29 @@ function legs(count: number, from: string, to: string): AccountOperation[] {
   return new Array(count).fill({ kind: 'leg', from, to, amount: 1n, upTo: false });
 }
 
+function holdId(number: number): HoldId {
+  return { id: `${number}`, digest: createHash('sha256').update(`${number}`).digest().subarray(0, 16) };
+}
+
+function hold(number: number, expiresInMs?: number): AccountOperation {
+  return { kind: 'hold', hold: holdId(number), from: 'bank', to: 'shop', amount: 1n, expiresInMs };
+}
+
+function release(number: number): AccountOperation {
+  return { kind: 'release', hold: holdId(number) };
+}
+
+function times<T>(length: number, make: (at: number) => T): T[] {
+  return Array.from({ length }, (_, at) => make(at));
+}
+
 async function leaderOf(t: TestContext) {
   const cluster = await TestCluster.started(1, {}, { limits: DEFAULT_CLUSTER_LIMITS });
   t.after(() => cluster.close());
   const host = await cluster.leading();
-  const request = (operations: readonly AccountOperation[]): Submission => {
+  const request = (operations: readonly AccountOperation[], annotations?: AccountRequest['annotations']): Submission => {
     const submission = cluster.submission();
-    return { ...submission, accounts: { operations, keyBytes: submission.key.id } };
+    return { ...submission, accounts: { operations, annotations, keyBytes: submission.key.id } };
   };
   /** Submits all messages in one event-loop iteration. Returns the code of each refusal, or `committed`. */
   const submit = async (...messages: readonly (readonly Submission[])[]): Promise<string[]> => {
@@ -34,7 +54,7 @@ async function leaderOf(t: TestContext) {
   };
   /** The largest transaction count of an entry. One entry holds all small transactions of an event-loop iteration. */
   const largestEntry = (): number => Math.max(...host.log.entries.map(({ count }) => count));
-  return { request, submit, largestEntry };
+  return { cluster, host, request, submit, largestEntry };
 }
 
 /** More than 512 KiB of operations, which are declined at the first one. */
@@ -88,4 +108,60 @@ test('a message of large reversals keeps few originals in memory, and all of the
   const codes = await submit(payments.map(({ key }) => request([{ kind: 'reverse', of: { ...key, bytes: key.id } }])));
   assert.deepEqual(new Set(codes), new Set(['committed']));
   assert.equal(cachedMax, 4);
+});
+
+test('the settings in the original of a reversal are not kept in memory', async (t) => {
+  const { request, submit } = await leaderOf(t);
+  const payment = request([open('bank', null), open('shop', 0n), ...legs(1, 'bank', 'shop')]);
+  await submit([payment]);
+  const { mock } = t.mock.method(Ledger.prototype, 'admit');
+  assert.deepEqual(await submit([request([{ kind: 'reverse', of: { ...payment.key, bytes: payment.key.id } }])]), ['committed']);
+  assert.equal(mock.calls.at(-1)?.arguments[3]?.postings.get(1)?.length, 1);
+});
+
+const CLOSED = { effectiveAt: -1, tags: '' };
+const OPEN_AND_CLOSE: AccountOperation[] = [open('bank', null), open('shop', 0n), { kind: 'closePeriod', before: 0 }];
+
+test('a reversal in a closed period counts toward the limit of an admission round by the legs of its original', async (t) => {
+  const { request, submit, largestEntry } = await leaderOf(t);
+  const count = 4096;
+  const payment = request([...OPEN_AND_CLOSE, ...legs(count, 'bank', 'shop')]);
+  await submit([payment]);
+  const codes = await submit(times(12, () => request([{ kind: 'reverse', of: { ...payment.key, bytes: payment.key.id } }], CLOSED)));
+  assert.deepEqual(new Set(codes), new Set(['DECLINED']));
+  assert.equal(largestEntry(), Math.ceil(ITERATION_BYTES_MAX / (count * LEG_BYTES)));
+});
+
+test('a decline in a closed period decodes a bounded number of postings for its details', async (t) => {
+  const { request, submit } = await leaderOf(t);
+  const decoded = t.mock.method(PendingAccounts.prototype, 'postingsAt');
+  const placement = request([...OPEN_AND_CLOSE, ...times(4096, (at) => hold(at)), release(0)]);
+  const repeated = request([...times(100, () => release(0)), ...legs(1, 'bank', 'shop')], CLOSED);
+  assert.deepEqual((await submit([placement, repeated])).sort(), ['DECLINED', 'committed']);
+  assert.equal(decoded.mock.callCount(), 8);
+});
+
+test('declines for ended holds and repeated reversals share their reads of the log', async (t) => {
+  const { request, submit } = await leaderOf(t);
+  await submit([request(OPEN_AND_CLOSE)]);
+  const payments = times(32, () => request(legs(1, 'bank', 'shop')));
+  await submit([...payments, ...times(32, (at) => request([hold(at)]))]);
+  const undo = () =>
+    payments.flatMap(({ key }, at) => [request([release(at)]), request([{ kind: 'reverse', of: { ...key, bytes: key.id } }])]);
+  assert.deepEqual(new Set(await submit(undo())), new Set(['committed']));
+  const { mock } = t.mock.method(Ledger.prototype, 'admit');
+  assert.deepEqual(new Set(await submit(undo())), new Set(['DECLINED']));
+  assert.ok(mock.calls.filter(({ result }) => result?.kind === 'lookup-needed').length <= 1);
+});
+
+test('the tags that expiries and declines inherit count toward the limit of an admission round', async (t) => {
+  const { cluster, host, request, submit } = await leaderOf(t);
+  const tags = encodeTags(times(256, (at) => ({ name: `${1000 + at}`, value: 'x'.repeat(128) })));
+  const count = 48;
+  await submit([request([...OPEN_AND_CLOSE, ...times(count, (at) => hold(at, 100))], { effectiveAt: undefined, tags })]);
+  const rounds = t.mock.method(ReplicaCore.prototype, 'propose');
+  await cluster.time.until(() => cluster.partition(host).status().appliedOffset === 1 + count);
+  assert.deepEqual(new Set(await submit(times(count, (at) => request([release(at)])))), new Set(['DECLINED']));
+  const sizes = rounds.mock.calls.map(({ arguments: [proposals] }) => proposals.reduce((sum, { payload }) => sum + payload.length, 0));
+  assert.ok(Math.max(...sizes) < ITERATION_BYTES_MAX + 3 * tags.length, `the rounds have ${sizes} bytes`);
 });
