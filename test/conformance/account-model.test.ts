@@ -2,16 +2,17 @@
 // checked in log order. PROPERTY_RUNS=10 runs ten times as many histories, and PROPERTY_SEED selects others.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { inspect } from 'node:util';
+import { inspect, isDeepStrictEqual } from 'node:util';
 import { type CommittedTransaction, LedgerlineError, type SubmitReceipt } from '@ledgerline/client';
 import { type MemoryLedger, memoryLedger } from '@ledgerline/client/testing';
 import { Random } from '../../cmd/shared/random.ts';
 import { orderKeyOf, type SdkCall, submitCall, usesTransact } from '../support/account-calls.ts';
 import { brokenInvariant } from '../support/account-invariants.ts';
-import { AccountModel, type Operation, type Outcome, REASONS } from '../support/account-model.ts';
+import { AccountModel, AHEAD_MS_MAX, isPremature, type Operation, type Outcome, REASONS } from '../support/account-model.ts';
 import { AccountRequests } from '../support/account-requests.ts';
 import { runsOf } from '../support/property-runs.ts';
 import { compareReads } from './account-reads.ts';
+import { BookkeepingReads } from './bookkeeping-reads.ts';
 
 const HISTORIES = runsOf(3);
 const FIRST_SEED = Number(process.env.PROPERTY_SEED ?? 1) * 10_000;
@@ -20,6 +21,8 @@ const CALLS_MAX = 12;
 const START_TIME = Date.UTC(2030, 0, 1);
 /** The clock advances by the same steps, so it often stops at an expiry time, or one millisecond before it. */
 const EXPIRIES_MS = [0, 1, 2, 3, 5, 20];
+/** The fraction of rounds after which the clock passes the latest value dates. */
+const LONG_PAUSE_SHARE = 0.03;
 
 type Answer = SubmitReceipt | LedgerlineError;
 
@@ -45,19 +48,24 @@ class History {
     this.#testing = testing;
     this.#random = random;
     this.#seen = seen;
-    this.#requests = new AccountRequests(random.fork('requests'), { books: () => this.model.books, expiriesMs: EXPIRIES_MS });
+    this.#requests = new AccountRequests(random.fork('requests'), {
+      books: () => this.model.books,
+      now: () => testing.clock.now(),
+      expiriesMs: EXPIRIES_MS,
+    });
   }
 
   async round(): Promise<void> {
     const { ledger, clock } = this.#testing;
     const random = this.#random;
     const calls = Array.from({ length: this.log.length === 0 ? 1 : random.integer(1, CALLS_MAX) }, () => this.#nextCall());
+    const startedAt = clock.now();
     const answering = Promise.all(calls.map((call) => submitCall(ledger, call)));
     // The clock moves while the calls are in flight, or after them.
     if (random.chance(0.5)) await answering;
     await clock.advance(random.chance(0.5) ? 0 : random.pick(EXPIRIES_MS));
     const answers = await answering;
-    await clock.advance(0);
+    await clock.advance(random.chance(LONG_PAUSE_SHARE) ? AHEAD_MS_MAX : 0);
     const firsts = new Map<number | undefined, SdkCall | undefined>();
     for (const [at, answer] of answers.entries()) if (isFirst(answer)) firsts.set(answer.offset, calls[at]);
     const to = await ledger.committedOffset();
@@ -65,7 +73,7 @@ class History {
       for await (const logged of ledger.tail({ from: this.log.length + 1, to })) this.#replay(logged, firsts.get(logged.offset));
     assert.equal(answers.filter(isFirst).length, firsts.size, 'only one call gets a non-duplicate result for a transaction');
     assert.deepEqual(this.model.dueAt(clock.now()), [], 'every hold that is due has expired');
-    for (const [at, call] of calls.entries()) this.#checkAnswer(call, answers[at] as Answer);
+    for (const [at, call] of calls.entries()) this.#checkAnswer(call, answers[at] as Answer, startedAt);
   }
 
   /** Checks each call's result against key lookups and the state. */
@@ -83,7 +91,9 @@ class History {
       const isApplied = committed?.call === call && !('declined' in committed.outcome);
       assert.equal((await ledger.state().get(orderKeyOf(call))).value !== undefined, isApplied, `the put of ${show(call)}`);
     });
-    await Promise.all([...checks, ...orders]);
+    const unused = this.#calls.filter(({ key }) => !this.#byKey.has(key));
+    const absences = unused.map(async ({ key }) => assert.equal(await ledger.accounts().transaction(key), undefined));
+    await Promise.all([...checks, ...orders, ...absences]);
   }
 
   /** Returns a new call, or a retry of an earlier one. `open` has no key, so it is not retried. */
@@ -107,7 +117,11 @@ class History {
     const key = call?.key ?? `expiry-${offset}`;
     assert.ok(!this.#byKey.has(key), `${key} commits once`);
     const before = this.model.books;
-    const outcome = this.model.apply({ key, offset, timestamp, operations });
+    const request = { operations, tags: call?.tags, effectiveAt: call?.effectiveAt };
+    assert.ok(!isPremature(request, timestamp), `${show(request)} commits at ${timestamp}`);
+    const version = this.model.decide({ ...request, key, offset, timestamp });
+    this.model.add(version);
+    const { outcome } = version;
     assertOutcome(logged, outcome, `offset ${offset}: ${show(operations)}`);
     assert.equal(brokenInvariant(before, this.model.books, operations), undefined);
     assert.equal(logged.isVoid, 'declined' in outcome);
@@ -115,15 +129,27 @@ class History {
     if ('declined' in outcome) {
       assert.deepEqual([logged.data.length, logged.deltas, logged.locks], [0, [], []]);
       this.#seen.add(outcome.declined.reason);
-    } else for (const { kind } of operations) this.#seen.add(kind);
+      return;
+    }
+    for (const field of ['effectiveAt', 'tags', 'changed', 'reverses'] as const)
+      assert.deepEqual({ request, [field]: logged[field] }, { request, [field]: version[field] });
+    for (const operation of operations) this.#seen.add('force' in operation && operation.force ? 'forced' : operation.kind);
+    if (version.legs.length > 0 && version.effectiveAt < 0) this.#seen.add('dated before 1970');
+    if (version.legs.length > 0 && version.effectiveAt > timestamp) this.#seen.add('dated ahead');
+    if (isExpiry && Object.keys(version.tags).length > 0) this.#seen.add('expiry with tags');
   }
 
-  #checkAnswer(call: SdkCall, answer: Answer): void {
+  #checkAnswer(call: SdkCall, answer: Answer, startedAt: number): void {
     const what = `${show(call)} got ${LedgerlineError.is(answer) ? answer.message : show(answer)}`;
+    const code = LedgerlineError.is(answer) ? answer.code : undefined;
+    if (code === 'INVALID') {
+      assert.ok(isPremature(call, startedAt), what);
+      this.#seen.add('too early');
+      return;
+    }
     const committed = this.#byKey.get(call.key);
     assert.ok(committed !== undefined, what);
     const { offset, outcome } = committed;
-    const code = LedgerlineError.is(answer) ? answer.code : undefined;
     // A decline stores no `request`, so `transact` treats every call with its key as a retry.
     const repeatsDecline = usesTransact(call) && 'declined' in outcome;
     if (!repeatsDecline && !isSameRequest(call, committed.call)) {
@@ -146,7 +172,8 @@ function isFirst(answer: Answer): boolean {
 
 /** Two calls under one key can have the same operations by chance. */
 function isSameRequest(one: SdkCall, other: SdkCall): boolean {
-  return one === other || (one.call !== 'mixed' && show([one.call, one.operations]) === show([other.call, other.operations]));
+  const contentOf = ({ call, operations, tags = {}, effectiveAt }: SdkCall) => [call, operations, tags, effectiveAt];
+  return one === other || (one.call !== 'mixed' && isDeepStrictEqual(contentOf(one), contentOf(other)));
 }
 
 function assertOutcome(found: SubmitReceipt | CommittedTransaction, expected: Outcome, what: string): void {
@@ -166,8 +193,13 @@ test(`accounts behave as the model in ${HISTORIES} random histories, which reach
     await using testing = await memoryLedger({ startTime: START_TIME });
     const random = new Random(seed);
     const history = new History(testing, random, seen);
+    const reads = new BookkeepingReads(testing, history, { random: random.fork('reads'), seen });
     try {
-      for (let round = 0; round < ROUNDS; round++) await history.round();
+      for (let round = 0; round < ROUNDS; round++) {
+        await history.round();
+        if (random.chance(0.6)) await reads.compareSome();
+      }
+      await reads.compareAll();
       await history.checkKeys();
       await compareReads(testing.ledger.accounts(), history, random);
     } catch (error) {
@@ -175,8 +207,9 @@ test(`accounts behave as the model in ${HISTORIES} random histories, which reach
       throw error;
     }
   }
-  const operations = ['open', 'update', 'leg', 'hold', 'capture', 'release', 'reverse', 'expire'];
-  const wanted = [...REASONS, ...operations, 'repeat', 'repeat of a decline', 'reused key'];
+  const operations = ['open', 'update', 'leg', 'hold', 'capture', 'release', 'reverse', 'expire', 'closePeriod', 'forced'];
+  const bookkeeping = ['dated before 1970', 'dated ahead', 'too early', 'expiry with tags', ...BookkeepingReads.CASES];
+  const wanted = [...REASONS, ...operations, ...bookkeeping, 'repeat', 'repeat of a decline', 'reused key'];
   assert.deepEqual(
     wanted.filter((what) => !seen.has(what)),
     [],

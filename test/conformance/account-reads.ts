@@ -1,8 +1,11 @@
-// Compares every read of accounts with the model, after a history that both have applied.
+// Compares the reads of the current accounts and of statements in log order with the model, after a history that both
+// have applied. bookkeeping-reads.ts compares the other reads.
 import assert from 'node:assert/strict';
-import type { AccountReads, CommittedTransaction } from '@ledgerline/client';
+import type { AccountReads, AccountStatementLine, CommittedTransaction } from '@ledgerline/client';
 import type { Random } from '../../cmd/shared/random.ts';
+import { collect } from '../support/account-journal.ts';
 import { type Account, type AccountModel, availableOf, balanceOf, openHoldsOf, totalsOf } from '../support/account-model.ts';
+import { compareBytes, type StatementLine, statementOf } from '../support/account-reports.ts';
 
 export interface ReplayedHistory {
   readonly model: AccountModel;
@@ -10,10 +13,9 @@ export interface ReplayedHistory {
   readonly log: readonly CommittedTransaction[];
 }
 
-const PREFIXES = ['', 'users:', 'users:a', 'zoë', '口', 'none'];
-const PAST_READS = 20;
+export const PREFIXES = ['', 'users:', 'users:a', 'zoë', '口', 'none'];
 
-const byId = (one: { id: string }, other: { id: string }): number => Buffer.compare(Buffer.from(one.id), Buffer.from(other.id));
+const byId = (one: { id: string }, other: { id: string }): number => compareBytes(one.id, other.id);
 
 export async function compareReads(accounts: AccountReads, history: ReplayedHistory, random: Random): Promise<void> {
   const { books } = history.model;
@@ -36,23 +38,6 @@ export async function compareReads(accounts: AccountReads, history: ReplayedHist
     assert.deepEqual(listed.map(({ cursor: _, ...hold }) => hold).sort(byId), holds.sort(byId));
     await compareStatement(accounts, { ...history, id }, random);
   }
-  for (let count = 0; count < PAST_READS; count++) await comparePast(accounts, { ...history, ids }, random);
-}
-
-async function comparePast(
-  accounts: AccountReads,
-  { model, log, ids }: ReplayedHistory & { ids: string[] },
-  random: Random,
-): Promise<void> {
-  const { offset, timestamp } = random.pick(log);
-  const balancesAt = (at: number) =>
-    ids.map((id) => {
-      const account = model.booksAt(at).accounts.get(id);
-      return account && { id, asset: account.asset, balance: balanceOf(account), offset: at };
-    });
-  assert.deepEqual(await accounts.get(ids, { asOf: offset }), balancesAt(offset));
-  const lastOfTime = log.findLastIndex((logged) => logged.timestamp <= timestamp) + 1;
-  assert.deepEqual(await accounts.get(ids, { asOf: new Date(timestamp) }), balancesAt(lastOfTime));
 }
 
 async function compareStatement(
@@ -61,10 +46,9 @@ async function compareStatement(
   random: Random,
 ): Promise<void> {
   const lines = await collect(accounts.statement(id));
-  const expected = model.statement(id).map((line) => ({ ...line, place: log[line.offset - 1]?.place, type: log[line.offset - 1]?.type }));
   assert.deepEqual(
-    lines.map(({ cursor: _, key, ...line }) => ({ ...line, key: typeof key === 'object' && 'named' in key ? key.named : key })),
-    expected,
+    lines.map(comparableLine),
+    statementOf(model, id).map((line) => expectedLine(line, log)),
   );
   if (lines.length === 0) return;
   const newestFirst = random.chance(0.5);
@@ -80,8 +64,10 @@ async function compareStatement(
   );
 }
 
-async function collect<T>(items: AsyncIterable<T>): Promise<T[]> {
-  const list: T[] = [];
-  for await (const item of items) list.push(item);
-  return list;
+export function comparableLine({ cursor: _, key, ...line }: AccountStatementLine) {
+  return { ...line, key: typeof key === 'object' && 'named' in key ? key.named : key };
+}
+
+export function expectedLine({ leg: _, ...line }: StatementLine, log: ReplayedHistory['log']) {
+  return { ...line, place: log[line.offset - 1]?.place, type: log[line.offset - 1]?.type };
 }

@@ -1,11 +1,14 @@
 // Compares the accounts that a node has applied with the model at the same offset.
 import { textOfBytes } from '@ledgerline/client/internal';
 import type { AccountBook } from '../../consensus/accounts/account-book.ts';
-import type { Account, Books, Hold } from '../support/account-model.ts';
+import type { Account, AccountModel, Hold } from '../support/account-model.ts';
 import { show } from './account-checker.ts';
+import { encodedTagsOf } from './account-wire.ts';
 
 /** Describes the first difference. Both sides list accounts and holds in creation order. */
-export function differenceOf({ table, holds }: AccountBook, books: Books): string | undefined {
+export function differenceOf({ table, holds, closedBefore }: AccountBook, model: AccountModel, offset: number): string | undefined {
+  const books = model.booksAt(offset);
+  if (closedBefore !== books.closedBefore) return `a period closed before ${closedBefore}, not ${books.closedBefore}`;
   if (table.count !== books.accounts.size) return `${table.count} accounts, not ${books.accounts.size}`;
   for (const [number, expected] of [...books.accounts.values()].entries()) {
     const { id, settings, debits, credits, heldDebits, heldCredits } = table.read(number);
@@ -24,6 +27,10 @@ export function differenceOf({ table, holds }: AccountBook, books: Books): strin
       openedWith: { min: minAtOpening, max: maxAtOpening },
     };
     if (!isSame(found, expected) || table.find(id) !== number) return `${show(found)}, not ${show(expected)}`;
+  }
+  for (const { id, tags } of holds.all()) {
+    const expected = model.placementOf(textOfBytes(id))?.tags ?? {};
+    if (tags !== encodedTagsOf(expected)) return `the hold ${textOfBytes(id)} with the tags ${show(tags)}, not ${show(expected)}`;
   }
   const idOf = (account: number) => textOfBytes(table.idOf(account));
   const found = holds.all().map(

@@ -1,11 +1,12 @@
 // Turns random account requests into the transactions of simulated clients, and registers them with the checker.
 import { byteStringOf, type WireAccountOperation } from '@ledgerline/client/internal';
 import type { Random } from '../../cmd/shared/random.ts';
-import { envelopeKey } from '../../rpc/protocol/envelope.ts';
 import type { Operation } from '../support/account-model.ts';
 import { AccountRequests } from '../support/account-requests.ts';
 import type { AccountChecker } from './account-checker.ts';
-import { keyText, textOf } from './committed-log.ts';
+import { encodedTagsOf, keyOf } from './account-wire.ts';
+import { type CommittedLog, textOf } from './committed-log.ts';
+import { EPOCH_MS } from './timers.ts';
 import type { PreparedTransaction, TransactionFields } from './workload.ts';
 
 type WireKey = TransactionFields['key'];
@@ -28,25 +29,37 @@ export class AccountWorkload {
   readonly #keys = new Map<string, WireKey>();
   readonly #composed: PreparedTransaction[] = [];
 
-  constructor(checker: AccountChecker, random: Random) {
+  constructor(committed: CommittedLog, random: Random) {
+    const checker = committed.accounts;
+    const now = () => committed.timestamp || EPOCH_MS;
     this.#random = random;
     this.#checker = checker;
-    this.#requests = new AccountRequests(random.fork('requests'), { books: () => checker.model.books, expiriesMs: EXPIRIES_MS });
+    this.#requests = new AccountRequests(random.fork('requests'), { books: () => checker.model.books, now, expiriesMs: EXPIRIES_MS });
   }
 
   /** Returns a new request, or a retry of any earlier one, whose entry may have been compacted since. */
   compose({ fields, prepare }: OrdinaryParts): PreparedTransaction {
     const random = this.#random;
     if (this.#composed.length > 0 && random.chance(0.1)) return random.pick(this.#composed);
-    const { key: name, call, operations } = this.#requests.next();
+    const { key: name, call, operations, tags = {}, effectiveAt } = this.#requests.next();
     // The ordinary workload's key is either generated, or a named key that other transactions compete for.
     const key = random.chance(0.15) ? fields.key : namedKey(name);
-    const content =
-      call === 'mixed' ? fields : { type: `ledgerline.account.${call}`, header: 0, locks: [], seen: undefined, data: new Uint8Array(0) };
-    const transaction = prepare({ ...content, key, accountOperations: operations.map((operation) => this.#encode(operation)) });
+    const type = `ledgerline.account.${call === 'closePeriod' ? 'close-period' : call}`;
+    const content = call === 'mixed' ? fields : { type, header: 0, locks: [], seen: undefined, data: new Uint8Array(0) };
+    const encoded = encodedTagsOf(tags);
+    const annotations = encoded === '' && effectiveAt === undefined ? undefined : { effectiveAt, tags: encoded };
+    const transaction = prepare({
+      ...content,
+      key,
+      annotations,
+      accountOperations: operations.map((operation) => this.#encode(operation)),
+    });
+    const withKeys = operations.map((operation) =>
+      operation.kind === 'reverse' ? { ...operation, of: keyOf(this.#key(operation.of)) } : operation,
+    );
     this.#checker.register(
       { key: transaction.key, content: textOf(transaction.submission.content) },
-      operations.map((operation) => (operation.kind === 'reverse' ? { ...operation, of: this.#keyText(operation.of) } : operation)),
+      { operations: withKeys, tags, effectiveAt },
     );
     this.#keys.set(name, key);
     this.#composed.push(transaction);
@@ -55,11 +68,6 @@ export class AccountWorkload {
 
   #key(name: string): WireKey {
     return this.#keys.get(name) ?? namedKey(name);
-  }
-
-  #keyText(name: string): string {
-    const { kind, id } = envelopeKey(this.#key(name));
-    return keyText(kind, id);
   }
 
   #encode(operation: Operation): WireAccountOperation {
@@ -80,8 +88,8 @@ export class AccountWorkload {
         return { kind, id: byteStringOf(id), min, max, status, metadata: metadata && byteStringOf(JSON.stringify(metadata)) };
       }
       case 'leg': {
-        const { kind, from, to, amount, upTo = false } = operation;
-        return { kind, from: byteStringOf(from), to: byteStringOf(to), amount, upTo };
+        const { kind, from, to, amount, upTo = false, force } = operation;
+        return { kind, from: byteStringOf(from), to: byteStringOf(to), amount, upTo, force };
       }
       case 'hold': {
         const { kind, id, from, to, amount, expiresInMs } = operation;
@@ -92,7 +100,9 @@ export class AccountWorkload {
       case 'release':
         return { kind: 'release', hold: byteStringOf(operation.hold) };
       case 'reverse':
-        return { kind: 'reverse', of: this.#key(operation.of) };
+        return { kind: 'reverse', of: this.#key(operation.of), force: operation.force };
+      case 'closePeriod':
+        return operation;
       case 'expire':
         throw new Error('clients do not expire holds');
     }

@@ -24,6 +24,6 @@ function checkAccounts(node: Node, partition: number, { id, checkers, report }: 
   const committed = checkers.get(partition)?.committed;
   if (replica === undefined || committed === undefined || replica.restorer.isActive) return;
   const { accounts, appliedOffset } = replica.ledger;
-  const difference = differenceOf(accounts, committed.accounts.model.booksAt(appliedOffset));
+  const difference = differenceOf(accounts, committed.accounts.model, appliedOffset);
   if (difference !== undefined) report('accounts', `at offset ${appliedOffset} ${id} has ${difference}`);
 }

@@ -233,9 +233,11 @@ const MUST_HAPPEN: readonly string[] = [
 
 /** Events that must occur at least once in the account workloads. */
 export const MUST_HAPPEN_TO_ACCOUNTS: readonly string[] = [
-  ...['open', 'update', 'leg', 'hold', 'capture', 'release', 'reverse', 'expire'].map((kind) => `accounts: ${kind}`),
+  ...['open', 'update', 'leg', 'hold', 'capture', 'release', 'reverse', 'expire', 'closePeriod'].map((kind) => `accounts: ${kind}`),
+  ...['forced', 'backdated', 'dated ahead', 'inherited tags', 'decline without its history'].map((what) => `accounts: ${what}`),
   ...REASONS.map((reason) => `accounts: declined ${reason}`),
   ...['get', 'asOf', 'statement', 'holds', 'totals', 'below retention'].map((kind) => `accounts: read ${kind}`),
+  ...['dated balances', 'dated statement', 'later page', 'past report', 'search', 'transaction'].map((kind) => `accounts: read ${kind}`),
   'accounts: repeat',
   'accounts: repeat after retention',
   'accounts: repeat of a decline',
@@ -244,6 +246,7 @@ export const MUST_HAPPEN_TO_ACCOUNTS: readonly string[] = [
   'driver: installed',
   'log: recovered after a base',
   'refused: COMPACTED, none',
+  'refused: INVALID, none',
   'refused: KEY_REUSED, none',
   'refused: LEADERSHIP_LOST, unknown',
 ];

@@ -5,13 +5,17 @@ import type { Random } from '../../cmd/shared/random.ts';
 import type { Binding } from '../../consensus/ports/binding.ts';
 import type { KeyIndex, NamedKeysView, RangeRead, RangeRows } from '../../consensus/ports/key-index.ts';
 import { checkInteger } from '../../consensus/vocabulary/assert.ts';
-import type { KeyRows } from '../../consensus/vocabulary/key-rows.ts';
+import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
+import { compareIds, type KeyRows } from '../../consensus/vocabulary/key-rows.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
 import { RunKeyIndex, type RunKeyIndexOptions } from '../../log/keys/run-key-index.ts';
 import { collectAscendingRows, MEMORY_KEY_BATCHING } from '../../log/memory/memory-key-index.ts';
 import { TestKeys } from '../support/memory-stores.ts';
 import { type LevelDelays, LevelImage, OpenLevel } from './level-image.ts';
 import type { SimProcess } from './process.ts';
+
+/** Far fewer than in a real block, so that a short history has ranges of several slices. */
+const BLOCK_ROWS = 2;
 
 export function keyIndexImage(random: Random, delays: LevelDelays): LevelImage<TestKeys> {
   return new LevelImage(() => new TestKeys(), random, delays);
@@ -40,8 +44,17 @@ export class SimKeyIndex implements KeyIndex {
     return this.#read(partition, (keys) => keys.getMany(ids));
   }
 
+  /** Like the real index, it covers only the start of a long range. */
   range(partition: number, read: RangeRead): Promise<RangeRows> {
-    return this.#read(partition, (keys) => keys.range(read));
+    return this.#read(partition, (keys) => {
+      const rows = keys.range(read).parts.toSorted((left, right) => compareIds(left, 0, right, 0));
+      const { from, to, isDescending } = read;
+      const count = read.blocks * BLOCK_ROWS;
+      if (rows.length <= count) return { from, to, parts: rows };
+      const cut = isDescending ? rows.length - count : count;
+      const fence = (rows[cut] as KeyRows).slice(0, ID_BYTES);
+      return isDescending ? { from: fence, to, parts: rows.slice(cut) } : { from, to: fence, parts: rows.slice(0, cut) };
+    });
   }
 
   put(partition: number, rows: KeyRows, appliedOffset: number): Promise<void> {

@@ -401,6 +401,14 @@ export class Oracle {
         if (offset > committed.evictedOffset) fail(`the newest evicted key is ${committed.evictedOffset}`);
         if (submission.key.kind === 'named' || submission.key.creationOffset >= offset) fail('the key is not that old');
         return;
+      case 'INVALID': {
+        this.#advance(node, status);
+        // The node's time is at least that of the entries that it has applied.
+        const time = committed.entries[status.appliedIndex]?.timestamp ?? 0;
+        if (!committed.accounts.isPremature({ key: transaction.key, content: textOf(submission.content) }, time))
+          fail(`the request is valid at ${time}`);
+        return;
+      }
       case 'SEEN_AHEAD': {
         const creationOffset = submission.key.kind === 'generated' ? submission.key.creationOffset : 0;
         if (Math.max(creationOffset, submission.seen ?? 0) <= offset)

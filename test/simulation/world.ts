@@ -216,7 +216,7 @@ export class World {
     const { plan, report, scheduler, coverage } = this;
     const crashes = () => this.cluster.all.reduce((sum, node) => sum + node.crashes, 0);
     const oracle = new Oracle({ checker, report, coverage, crashes });
-    const accounts = plan.hasAccounts ? new AccountWorkload(checker.committed.accounts, random.fork('accounts')) : undefined;
+    const accounts = plan.hasAccounts ? new AccountWorkload(checker.committed, random.fork('accounts')) : undefined;
     const workload = new Workload(plan, random.fork('workload'), accounts);
     const links: ClientLink[] = [];
     const clients = Array.from({ length: plan.clientsPerPartition }, (_, position) => {

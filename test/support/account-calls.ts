@@ -28,30 +28,33 @@ export async function submitCall(ledger: Ledgerline, call: SdkCall): Promise<Sub
   }
 }
 
-async function alone(ledger: Ledgerline, { key, operations, form }: SdkCall): Promise<SubmitReceipt> {
+async function alone(ledger: Ledgerline, call: SdkCall): Promise<SubmitReceipt> {
+  const { key, operations, tags, form } = call;
   const accounts = ledger.accounts();
   const [first] = operations;
   switch (first?.kind) {
     case 'open':
-      return accounts.open(operations.filter((operation) => operation.kind === 'open').map(inputOf));
+      return accounts.open(operations.filter((operation) => operation.kind === 'open').map(inputOf), { tags });
     case 'leg': {
       const legs = operations.filter((operation) => operation.kind === 'leg').map(inputOf);
-      const input = legs.length === 1 && form % 2 === 0 ? { key, ...inputOf(first) } : { key, legs };
+      const input = { key, ...annotationsOf(call), ...(legs.length === 1 && form % 2 === 0 ? inputOf(first) : { legs }) };
       if (form % 3 !== 0) return accounts.transfer(input);
       const [result] = await accounts.transferMany([input]);
       if (result?.ok !== true) throw result?.error;
       return result.receipt;
     }
     case 'update':
-      return accounts.update({ key, ...inputOf(first) });
+      return accounts.update({ key, tags, ...inputOf(first) });
     case 'hold':
-      return accounts.hold({ key, ...inputOf(first) });
+      return accounts.hold({ key, tags, ...inputOf(first) });
     case 'capture':
-      return accounts.capture({ key, ...inputOf(first) });
+      return accounts.capture({ key, ...annotationsOf(call), ...inputOf(first) });
     case 'release':
-      return accounts.release({ key, ...inputOf(first) });
+      return accounts.release({ key, tags, ...inputOf(first) });
     case 'reverse':
-      return accounts.reverse({ key, ...inputOf(first) });
+      return accounts.reverse({ key, ...annotationsOf(call), ...inputOf(first) });
+    case 'closePeriod':
+      return accounts.closePeriod({ key, tags, before: new Date(first.before) });
     default:
       return assert.fail(`no call submits ${first?.kind}`);
   }
@@ -60,11 +63,11 @@ async function alone(ledger: Ledgerline, { key, operations, form }: SdkCall): Pr
 async function withOrder(ledger: Ledgerline, call: SdkCall): Promise<SubmitReceipt> {
   const { key, operations, serial } = call;
   if (!usesTransact(call)) {
-    const transaction = ledger.begin({ type: 'order.v1', key }).put(orderKeyOf(call), `${serial}`);
+    const transaction = ledger.begin({ type: 'order.v1', key, ...annotationsOf(call) }).put(orderKeyOf(call), `${serial}`);
     for (const operation of operations) add(transaction, operation);
     return transaction.commit();
   }
-  const { value, receipt } = await ledger.transact({ type: 'order.v1', key, request: serial }, (decision) => {
+  const { value, receipt } = await ledger.transact({ type: 'order.v1', key, request: serial, ...annotationsOf(call) }, (decision) => {
     for (const operation of operations) add(decision, operation);
     decision.put(orderKeyOf(call), `${serial}`);
     return serial;
@@ -77,11 +80,16 @@ async function withOrder(ledger: Ledgerline, call: SdkCall): Promise<SubmitRecei
 function add(transaction: AccountOperations, operation: Operation): void {
   if (operation.kind === 'open') transaction.open(inputOf(operation));
   else if (operation.kind === 'update') transaction.update(inputOf(operation));
-  else if (operation.kind === 'leg') transaction.transfer({ from: operation.from, to: operation.to, amount: operation.amount });
+  else if (operation.kind === 'leg')
+    transaction.transfer({ from: operation.from, to: operation.to, amount: operation.amount, force: operation.force });
   else if (operation.kind === 'hold') transaction.hold(inputOf(operation));
   else if (operation.kind === 'capture') transaction.capture(inputOf(operation));
   else if (operation.kind === 'release') transaction.release(inputOf(operation));
   else if (operation.kind === 'reverse') transaction.reverse(inputOf(operation));
+}
+
+function annotationsOf({ tags, effectiveAt }: SdkCall) {
+  return { tags, effectiveAt: effectiveAt === undefined ? undefined : new Date(effectiveAt) };
 }
 
 function inputOf<T extends Operation>({ kind: _, ...input }: T): Omit<T, 'kind'> {

@@ -17,10 +17,16 @@ export function brokenInvariant(before: Books, after: Books, operations: readonl
     if (debits < earlier.debits || credits < earlier.credits) return `a posted counter of ${id} decreases`;
     // A new limit may leave an account beyond it. After that, it may only move toward the limit.
     if (operations.some((operation) => operation.kind === 'update' && operation.id === id)) continue;
+    if (operations.some((operation) => isForcedOn(id, operation))) continue;
     if (min !== null && availableOf(account) < min && availableOf(account) < availableOf(earlier)) return `${id} falls below its min`;
     if (max !== null && highestOf(account) > max && highestOf(account) > highestOf(earlier)) return `${id} rises above its max`;
   }
   return undefined;
+}
+
+function isForcedOn(id: string, operation: Operation): boolean {
+  if (operation.kind === 'leg') return operation.force === true && (operation.from === id || operation.to === id);
+  return operation.kind === 'reverse' && operation.force === true;
 }
 
 /** The balance if all holds to the account are captured. */

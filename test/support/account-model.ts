@@ -1,8 +1,10 @@
 // A naive model of accounts, written from the public API without the code of consensus/accounts. It copies its Maps
 // for every transaction and keeps each version, so "all or nothing" and past balances need no logic of their own.
-// Idempotency is left to the caller, which applies each key at most once.
+// Idempotency is left to the caller, which applies each key at most once. account-reports.ts has the model's reads.
 
 export const COUNTER_MAX = 2n ** 128n - 1n;
+/** How far a value date may be ahead of the cluster's time. */
+export const AHEAD_MS_MAX = 60_000;
 
 export const REASONS = [
   'UNKNOWN_ACCOUNT',
@@ -27,6 +29,7 @@ export const REASONS = [
 export type Reason = (typeof REASONS)[number];
 export type Status = 'open' | 'frozen' | 'closed';
 export type Metadata = Readonly<Record<string, string | number>>;
+export type Tags = Readonly<Record<string, string>>;
 type Limit = bigint | null;
 
 export interface Leg {
@@ -38,11 +41,12 @@ export interface Leg {
 export type Operation =
   | { readonly kind: 'open'; readonly id: string; readonly asset: string; min?: Limit; max?: Limit; metadata?: Metadata }
   | { readonly kind: 'update'; readonly id: string; min?: Limit; max?: Limit; status?: Status; metadata?: Metadata }
-  | ({ readonly kind: 'leg'; upTo?: boolean } & Leg)
+  | ({ readonly kind: 'leg'; upTo?: boolean; force?: boolean } & Leg)
   | ({ readonly kind: 'hold'; readonly id: string; expiresInMs?: number } & Leg)
   | { readonly kind: 'capture'; readonly hold: string; amount?: bigint; keepRest?: boolean }
   | { readonly kind: 'release'; readonly hold: string }
-  | { readonly kind: 'reverse'; readonly of: string }
+  | { readonly kind: 'reverse'; readonly of: string; force?: boolean }
+  | { readonly kind: 'closePeriod'; readonly before: number }
   /** Only the cluster submits this operation. */
   | { readonly kind: 'expire'; readonly hold: string };
 
@@ -82,20 +86,40 @@ export interface Effects {
 
 export type Outcome = Effects | { readonly declined: Decline };
 
-export interface Transaction {
-  readonly key: string;
-  readonly offset: number;
-  readonly timestamp: number;
+export interface Request {
   readonly operations: readonly Operation[];
+  readonly tags?: Tags | undefined;
+  readonly effectiveAt?: number | undefined;
 }
 
-export interface StatementLine {
+export interface Transaction extends Request {
+  readonly key: string;
   readonly offset: number;
   readonly timestamp: number;
-  readonly key: string;
-  readonly counterparty: string;
-  readonly amount: bigint;
-  readonly balance: bigint;
+}
+
+export type Reference = Pick<Transaction, 'key' | 'offset'>;
+
+/** The failing leg or hold of a decline, as far as it is known. */
+export type Attempt = { readonly [Field in keyof Leg]: Leg[Field] | undefined };
+
+/** What the log records about a transaction besides its outcome. */
+export interface Details {
+  readonly effectiveAt: number;
+  /** Including the inherited ones. */
+  readonly tags: Tags;
+  readonly changed: readonly Pick<Account, 'id' | 'asset' | 'min' | 'max' | 'status' | 'metadata'>[];
+  readonly reverses: readonly Reference[];
+  readonly attempt: Attempt;
+}
+
+/** A committed or declined transaction, with the books right after it. */
+export interface Version extends Details, Omit<Transaction, 'tags' | 'effectiveAt'> {
+  readonly outcome: Outcome;
+  readonly legs: readonly Leg[];
+  readonly books: Books;
+  /** The offsets of the originals and ended holds that it refers to, whose details are only in the log. */
+  readonly consulted: readonly number[];
 }
 
 export interface Books {
@@ -104,9 +128,11 @@ export interface Books {
   readonly holds: ReadonlyMap<string, Hold>;
   /** The keys of the transactions that were reversed. */
   readonly reversed: ReadonlySet<string>;
+  readonly closedBefore: number;
 }
 
-const NO_BOOKS: Books = { accounts: new Map(), holds: new Map(), reversed: new Set() };
+const NO_BOOKS: Books = { accounts: new Map(), holds: new Map(), reversed: new Set(), closedBefore: Number.NEGATIVE_INFINITY };
+export const NO_ATTEMPT: Attempt = { from: undefined, to: undefined, amount: undefined };
 
 export function balanceOf(account: Account): bigint {
   return account.credits - account.debits;
@@ -116,61 +142,60 @@ export function availableOf(account: Account): bigint {
   return balanceOf(account) - account.heldDebits;
 }
 
+/** Whether the request is `INVALID` at this time of the cluster. */
+export function isPremature({ operations, effectiveAt }: Request, time: number): boolean {
+  if (effectiveAt !== undefined && effectiveAt > time + AHEAD_MS_MAX) return true;
+  return operations.some((operation) => operation.kind === 'closePeriod' && operation.before > time);
+}
+
 export class AccountModel {
-  readonly #versions: { readonly transaction: Transaction; readonly effects: Effects; readonly books: Books }[] = [];
-  /** The legs of each transaction that `reverse` may name, by key. */
-  readonly #reversible = new Map<string, readonly Leg[]>();
+  /** In log order. */
+  readonly versions: Version[] = [];
+  /** The transactions that were not declined, by key. */
+  readonly #committed = new Map<string, Version>();
+  readonly #placements = new Map<string, Version>();
 
   get books(): Books {
-    return this.#versions.at(-1)?.books ?? NO_BOOKS;
+    return this.versions.at(-1)?.books ?? NO_BOOKS;
   }
 
   /** The books right after this offset. */
   booksAt(offset: number): Books {
-    return this.#versions.findLast(({ transaction }) => transaction.offset <= offset)?.books ?? NO_BOOKS;
+    return this.versions.findLast((version) => version.offset <= offset)?.books ?? NO_BOOKS;
   }
 
-  /** Transactions must be applied in log order. Throws if a hold is expired that is not open and due. */
-  apply(transaction: Transaction): Outcome {
-    const draft = new Draft(this.books, this.#reversible, transaction.timestamp);
-    try {
-      for (const operation of transaction.operations) draft.run(operation);
-    } catch (error) {
-      if (error instanceof Declined) return { declined: error.decline };
-      throw error;
-    }
-    const { accounts, holds, reversed } = draft;
-    const effects = draft.effects();
-    this.#versions.push({ transaction, effects, books: { accounts, holds, reversed } });
-    if (transaction.operations.some(({ kind }) => kind === 'leg' || kind === 'capture'))
-      this.#reversible.set(transaction.key, effects.legs);
-    return effects;
+  /** The transaction that placed a hold. */
+  placementOf(hold: string): Version | undefined {
+    return this.#placements.get(hold);
+  }
+
+  /**
+   * Runs the next transaction of the log, and changes nothing. A decline lacks the details that are at the `unreadable`
+   * offsets. Throws if a hold is expired that is not open and due.
+   */
+  decide(transaction: Transaction, unreadable: readonly number[] = []): Version {
+    const history = { committed: this.#committed, placements: this.#placements, unreadable };
+    return new Draft(this.books, history, transaction).decide();
+  }
+
+  add(version: Version): void {
+    this.versions.push(version);
+    if ('declined' in version.outcome) return;
+    this.#committed.set(version.key, version);
+    for (const operation of version.operations) if (operation.kind === 'hold') this.#placements.set(operation.id, version);
   }
 
   /** The open holds that are due to expire. */
   dueAt(timestamp: number): Hold[] {
     return [...this.books.holds.values()].filter((hold) => hold.state === 'open' && isDue(hold, timestamp));
   }
-
-  /** One line for each posted leg of the account, oldest first. */
-  statement(id: string): StatementLine[] {
-    const lines: StatementLine[] = [];
-    let balance = 0n;
-    for (const { transaction, effects } of this.#versions) {
-      const { offset, timestamp, key } = transaction;
-      for (const leg of effects.legs) {
-        if (leg.from !== id && leg.to !== id) continue;
-        const amount = leg.from === id ? -leg.amount : leg.amount;
-        balance += amount;
-        lines.push({ offset, timestamp, key, counterparty: leg.from === id ? leg.to : leg.from, amount, balance });
-      }
-    }
-    return lines;
-  }
 }
 
 /** The posted counters of the accounts whose id begins with the prefix, summed by asset. */
-export function totalsOf({ accounts }: Books, prefix = ''): Record<string, { debits: bigint; credits: bigint; balance: bigint }> {
+export function totalsOf(
+  { accounts }: Pick<Books, 'accounts'>,
+  prefix = '',
+): Record<string, { debits: bigint; credits: bigint; balance: bigint }> {
   const assets: ReturnType<typeof totalsOf> = {};
   for (const account of accounts.values()) {
     if (!account.id.startsWith(prefix)) continue;
@@ -200,46 +225,95 @@ class Declined {
 
 type Counter = 'debits' | 'credits' | 'heldDebits' | 'heldCredits';
 
+interface History {
+  readonly committed: ReadonlyMap<string, Version>;
+  readonly placements: ReadonlyMap<string, Version>;
+  readonly unreadable: readonly number[];
+}
+
 /** Runs one transaction on a copy of the books. */
 class Draft {
   readonly accounts: Map<string, Account>;
   readonly holds: Map<string, Hold>;
   readonly reversed: Set<string>;
-  readonly #reversible: ReadonlyMap<string, readonly Leg[]>;
+  closedBefore: number;
+  readonly #before: Books;
+  readonly #history: History;
+  readonly #transaction: Transaction;
   readonly #timestamp: number;
   readonly #touched = new Set<string>();
   readonly #legs: Leg[] = [];
   readonly #changedHolds: Hold[] = [];
   readonly #created: string[] = [];
+  readonly #changed: Details['changed'][number][] = [];
+  readonly #reverses: Reference[] = [];
+  readonly #consulted: number[] = [];
+  #tags: Tags;
+  /** The legs or the hold that the current operation has tried so far. */
+  #attempts: Attempt[] = [];
   /** The `leg` that a decline of the current operation reports. */
   #position = 0;
 
-  constructor(books: Books, reversible: ReadonlyMap<string, readonly Leg[]>, timestamp: number) {
+  constructor(books: Books, history: History, transaction: Transaction) {
     this.accounts = new Map(books.accounts);
     this.holds = new Map(books.holds);
     this.reversed = new Set(books.reversed);
-    this.#reversible = reversible;
-    this.#timestamp = timestamp;
+    this.closedBefore = books.closedBefore;
+    this.#before = books;
+    this.#history = history;
+    this.#transaction = transaction;
+    this.#timestamp = transaction.timestamp;
+    this.#tags = transaction.tags ?? {};
   }
 
-  run(operation: Operation): void {
+  decide(): Version {
+    const { key, offset, timestamp, operations, effectiveAt = timestamp } = this.#transaction;
+    const firstPosting = operations.findIndex(({ kind }) => kind === 'leg' || kind === 'capture' || kind === 'reverse');
+    const isClosed = firstPosting >= 0 && effectiveAt < this.closedBefore;
+    let declined: Decline | undefined;
+    if (isClosed) {
+      // This reason precedes all others, so the operations run only to find the first leg and the inherited tags.
+      for (const operation of operations.slice(0, firstPosting + 1)) this.#try(operation);
+      declined = { reason: 'PERIOD_CLOSED', leg: firstPosting, account: undefined };
+    } else for (const operation of operations) declined ??= this.#try(operation);
+    const common = { key, offset, timestamp, operations, effectiveAt, tags: this.#tags, consulted: this.#consulted };
+    if (declined !== undefined) {
+      const attempt = this.#attempts.at(isClosed ? 0 : -1) ?? NO_ATTEMPT;
+      return { ...common, outcome: { declined }, legs: [], changed: [], reverses: [], attempt, books: this.#before };
+    }
+    const { accounts, holds, reversed, closedBefore } = this;
+    const balances = Object.fromEntries([...this.#touched].map((id) => [id, balanceOf(this.#account(id))]));
+    const outcome = { legs: this.#legs, balances, holds: this.#changedHolds, created: this.#created };
+    const books = { accounts, holds, reversed, closedBefore };
+    return { ...common, outcome, legs: this.#legs, changed: this.#changed, reverses: this.#reverses, attempt: NO_ATTEMPT, books };
+  }
+
+  #try(operation: Operation): Decline | undefined {
+    this.#attempts = [];
+    try {
+      this.#run(operation);
+      return undefined;
+    } catch (error) {
+      if (error instanceof Declined) return error.decline;
+      throw error;
+    }
+  }
+
+  #run(operation: Operation): void {
     if (operation.kind === 'reverse') {
-      this.#reverse(operation.of);
+      this.#reverse(operation);
       return;
     }
+    if ('from' in operation) this.#attempts.push({ from: operation.from, to: operation.to, amount: operation.amount });
     if (operation.kind === 'open') this.#open(operation);
     else if (operation.kind === 'update') this.#update(operation);
     else if (operation.kind === 'leg') this.#post({ ...operation, amount: this.#check(operation) });
     else if (operation.kind === 'hold') this.#hold(operation);
     else if (operation.kind === 'capture') this.#capture(operation);
-    else if (operation.kind === 'release') this.#end(this.#openHold(operation.hold), 'released');
+    else if (operation.kind === 'release') this.#end(this.#openHold(operation), 'released');
+    else if (operation.kind === 'closePeriod') this.closedBefore = Math.max(this.closedBefore, operation.before);
     else this.#expire(operation.hold);
     this.#position++;
-  }
-
-  effects(): Effects {
-    const balances = Object.fromEntries([...this.#touched].map((id) => [id, balanceOf(this.#account(id))]));
-    return { legs: this.#legs, balances, holds: this.#changedHolds, created: this.#created };
   }
 
   #open({ id, asset, min = 0n, max = null, metadata = {} }: Extract<Operation, { kind: 'open' }>): void {
@@ -248,6 +322,7 @@ class Draft {
       const counters = { debits: 0n, credits: 0n, heldDebits: 0n, heldCredits: 0n };
       this.accounts.set(id, { id, asset, ...counters, min, max, status: 'open', metadata, openedWith: { min, max } });
       this.#created.push(id);
+      this.#changed.push({ id, asset, min, max, status: 'open', metadata });
     } else if (existing.asset !== asset || ![existing, existing.openedWith].some((limits) => limits.min === min && limits.max === max)) {
       this.#decline('ACCOUNT_EXISTS', id);
     }
@@ -258,16 +333,17 @@ class Draft {
     const account = this.#account(update.id);
     const { min = account.min, max = account.max, status = account.status, metadata = account.metadata } = update;
     this.accounts.set(account.id, { ...account, min, max, status, metadata });
+    this.#changed.push({ id: account.id, asset: account.asset, min, max, status, metadata });
     this.#touched.add(account.id);
   }
 
   /** Checks a leg or a new hold, in the documented order of reasons. Returns the amount that moves. */
-  #check(leg: Leg & { readonly upTo?: boolean }): bigint {
+  #check(leg: Leg & { readonly upTo?: boolean; readonly force?: boolean }): bigint {
     const from = this.#account(leg.from);
     const to = this.#account(leg.to);
     if (from.asset !== to.asset) this.#decline('ASSET_MISMATCH', from.id);
     this.#checkNotClosed(leg);
-    if (from.status === 'frozen') this.#decline('ACCOUNT_FROZEN', from.id);
+    if (from.status === 'frozen' && leg.force !== true) this.#decline('ACCOUNT_FROZEN', from.id);
     const mayDebit = from.min === null ? undefined : availableOf(from) - from.min;
     const mayCredit = to.max === null ? undefined : to.max - balanceOf(to) - to.heldCredits;
     let { amount } = leg;
@@ -278,7 +354,7 @@ class Draft {
     }
     if (from.debits + from.heldDebits + amount > COUNTER_MAX) this.#decline('OVERFLOW', from.id);
     if (to.credits + to.heldCredits + amount > COUNTER_MAX) this.#decline('OVERFLOW', to.id);
-    if (amount === 0n) return amount;
+    if (amount === 0n || leg.force === true) return amount;
     if (mayDebit !== undefined && amount > mayDebit) this.#decline('INSUFFICIENT_FUNDS', from.id);
     if (mayCredit !== undefined && amount > mayCredit) this.#decline('LIMIT_EXCEEDED', to.id);
     return amount;
@@ -309,7 +385,7 @@ class Draft {
   }
 
   #capture(capture: Extract<Operation, { kind: 'capture' }>): void {
-    const hold = this.#openHold(capture.hold);
+    const hold = this.#openHold(capture);
     const { amount = hold.amount, keepRest = false } = capture;
     if (amount > hold.amount) this.#decline('EXCEEDS_HOLD');
     this.#checkNotClosed(hold);
@@ -324,19 +400,47 @@ class Draft {
     const hold = this.holds.get(id);
     if (hold?.state !== 'open') throw new Error(`hold ${id} expires, but it is ${hold?.state ?? 'unknown'}`);
     if (!isDue(hold, this.#timestamp)) throw new Error(`hold ${id} expires at ${this.#timestamp}, but it is due at ${hold.expiresAt}`);
+    this.#inherit(this.#history.placements.get(id));
     this.#end(hold, 'expired');
   }
 
-  #reverse(key: string): void {
-    const legs = this.#reversible.get(key);
-    if (legs === undefined) this.#decline('UNKNOWN_TRANSFER');
-    if (this.reversed.has(key)) this.#decline('ALREADY_REVERSED');
-    for (const { from, to, amount } of legs.toReversed()) this.run({ kind: 'leg', from: to, to: from, amount });
+  #reverse({ of: key, force = false }: Extract<Operation, { kind: 'reverse' }>): void {
+    const original = this.#history.committed.get(key);
+    if (original === undefined) this.#decline('UNKNOWN_TRANSFER');
+    const isReadable = this.#consult(original);
+    if (isReadable) this.#inherit(original);
+    if (!original.operations.some(({ kind }) => kind === 'leg' || kind === 'capture')) this.#decline('UNKNOWN_TRANSFER');
+    const legs = isReadable ? original.legs.toReversed().map(({ from, to, amount }) => ({ from: to, to: from, amount })) : [];
+    if (this.reversed.has(key)) {
+      this.#attempts = legs.slice(0, 1);
+      this.#decline('ALREADY_REVERSED');
+    }
+    for (const leg of legs) this.#run({ kind: 'leg', ...leg, force });
     this.reversed.add(key);
+    this.#reverses.push({ key, offset: original.offset });
   }
 
-  #openHold(id: string): Hold {
+  /** Earlier values take precedence, and the request's own come first. */
+  #inherit(source: Version | undefined): void {
+    this.#tags = { ...source?.tags, ...this.#tags };
+  }
+
+  /** Returns whether the transaction can be read from the log. */
+  #consult({ offset }: Version): boolean {
+    this.#consulted.push(offset);
+    return !this.#history.unreadable.includes(offset);
+  }
+
+  /** Without an `amount`, the attempt is of what is still held or, for an ended hold, of what was placed. */
+  #openHold({ hold: id, amount }: { readonly hold: string; readonly amount?: bigint }): Hold {
     const hold = this.holds.get(id);
+    const placement = this.#history.placements.get(id);
+    const isEnded = hold !== undefined && hold.state !== 'open';
+    const isReadable = !isEnded || placement === undefined || this.#consult(placement);
+    const placed = (placement ?? this.#transaction).operations.find((operation) => operation.kind === 'hold' && operation.id === id);
+    const known = isEnded ? (placed as Leg) : hold;
+    if (isReadable) this.#inherit(placement);
+    this.#attempts.push(isReadable ? { from: known?.from, to: known?.to, amount: amount ?? known?.amount } : { ...NO_ATTEMPT, amount });
     if (hold === undefined) this.#decline('UNKNOWN_HOLD');
     if (hold.state === 'captured') this.#decline('HOLD_CAPTURED');
     if (hold.state === 'released') this.#decline('HOLD_RELEASED');

@@ -2,20 +2,32 @@
 // cases: exactly the available amount, one more than a hold, a carry between the words of a counter.
 
 import type { Random } from '../../cmd/shared/random.ts';
-import { type Account, availableOf, type Books, balanceOf, COUNTER_MAX, type Leg, type Metadata, type Operation } from './account-model.ts';
+import { AccountLabels } from './account-labels.ts';
+import {
+  type Account,
+  availableOf,
+  type Books,
+  balanceOf,
+  COUNTER_MAX,
+  type Leg,
+  type Metadata,
+  type Operation,
+  type Request,
+} from './account-model.ts';
 
 /** `mixed` needs `transact` or `begin()`, and so has no `upTo`. The others are one call of `ledger.accounts()`. */
-export type Call = 'open' | 'update' | 'transfer' | 'hold' | 'capture' | 'release' | 'reverse' | 'mixed';
+export type Call = 'open' | 'update' | 'transfer' | 'hold' | 'capture' | 'release' | 'reverse' | 'closePeriod' | 'mixed';
 
-export interface AccountRequest {
+export interface AccountRequest extends Request {
   readonly key: string;
   readonly call: Call;
-  readonly operations: readonly Operation[];
 }
 
 export interface AccountRequestsOptions {
   /** The latest known books. They may lag behind the submitted requests. */
   readonly books: () => Books;
+  /** The latest known time of the cluster. */
+  readonly now: () => number;
   /** Holds expire after one of these times, or never. */
   readonly expiriesMs: readonly number[];
 }
@@ -38,9 +50,12 @@ const WEIGHTS: Readonly<Record<Call, number>> = {
   reverse: 10,
   update: 7,
   open: 5,
+  closePeriod: 3,
   mixed: 12,
 };
 const CALLS = Object.entries(WEIGHTS).flatMap(([call, weight]) => Array<Call>(weight).fill(call as Call));
+const PARTS = CALLS.filter((call) => call !== 'mixed' && call !== 'closePeriod');
+const DATED_CALLS: readonly Call[] = ['transfer', 'capture', 'reverse', 'mixed'];
 
 /** Money enters through the accounts without a lower limit. */
 const FIRST_ACCOUNTS: readonly Operation[] = [
@@ -54,6 +69,7 @@ const FIRST_ACCOUNTS: readonly Operation[] = [
 export class AccountRequests {
   readonly #random: Random;
   readonly #options: AccountRequestsOptions;
+  readonly #labels: AccountLabels;
   readonly #keys: string[] = [];
   /** The keys of transfers and captures. A key is added again whenever a reversal names it. */
   readonly #payments: string[] = [];
@@ -62,6 +78,7 @@ export class AccountRequests {
   constructor(random: Random, options: AccountRequestsOptions) {
     this.#random = random;
     this.#options = options;
+    this.#labels = new AccountLabels(random.fork('labels'), options);
   }
 
   /** Returns a well-formed request, which occasionally reuses the key of an earlier one. */
@@ -73,7 +90,9 @@ export class AccountRequests {
     const operations = hasAccounts ? this.#operations(call) : FIRST_ACCOUNTS;
     this.#keys.push(key);
     if (operations.some(({ kind }) => kind === 'leg' || kind === 'capture')) this.#payments.push(key);
-    return { key, call, operations };
+    // Without operations, only its tags make a transaction an account transaction.
+    const tags = operations.length === 0 ? { order: key } : this.#labels.tags();
+    return { key, call, operations, tags, effectiveAt: DATED_CALLS.includes(call) ? this.#labels.valueDate() : undefined };
   }
 
   #operations(call: Call): Operation[] {
@@ -85,7 +104,11 @@ export class AccountRequests {
       case 'update':
         return [this.#update()];
       case 'transfer':
-        return this.#legs().map((leg) => ({ kind: 'leg', ...leg, upTo: random.chance(0.2) }));
+        return this.#legs().map((leg) => ({
+          kind: 'leg',
+          ...leg,
+          ...(random.chance(0.15) ? { force: true } : { upTo: random.chance(0.2) }),
+        }));
       case 'hold':
         return [this.#hold()];
       case 'capture':
@@ -93,10 +116,13 @@ export class AccountRequests {
       case 'release':
         return [{ kind: 'release', hold: this.#holdId() }];
       case 'reverse':
-        return [this.#reverse()];
+        return [{ ...this.#reverse(), force: random.chance(0.25) }];
+      case 'closePeriod':
+        return [{ kind: 'closePeriod', before: this.#labels.periodEnd() }];
       case 'mixed':
-        if (random.chance(0.15)) return [this.#hold(), this.#capture(this.#holds.at(-1))];
-        return Array.from({ length: random.integer(1, 3) }, () => random.pick(CALLS.filter((other) => other !== 'mixed')))
+        if (random.chance(0.03)) return [];
+        if (random.chance(0.15)) return [this.#hold(), ...some(() => this.#capture(this.#holds.at(-1)))];
+        return Array.from({ length: random.integer(1, 3) }, () => random.pick(PARTS))
           .flatMap((part) => this.#operations(part))
           .map((operation) => (operation.kind === 'leg' ? { ...operation, upTo: false } : operation));
     }
@@ -179,7 +205,7 @@ export class AccountRequests {
     return { kind: 'capture', hold, ...(random.chance(0.7) && { amount }), keepRest: random.chance(0.5) };
   }
 
-  #reverse(): Operation {
+  #reverse(): Extract<Operation, { kind: 'reverse' }> {
     const random = this.#random;
     if (this.#payments.length === 0 || random.chance(0.15))
       return { kind: 'reverse', of: random.pick(['key-unused', this.#oneOf(this.#keys)]) };

@@ -1,0 +1,84 @@
+// The account reads of one simulated call to a node, and the check of their refusals. The callers check the responses.
+import type { AccountAnswer, AccountQuery, AccountScanQuery, ScanPart } from '../../consensus/ports/account-reads.ts';
+import type { PartitionService } from '../../consensus/ports/service.ts';
+import type { Refusal } from '../../consensus/vocabulary/types.ts';
+import { accountsOf, balanceOf, labelOf } from '../../rpc/protocol/statement-fields.ts';
+import type { AccountModel } from '../support/account-model.ts';
+import { show } from './account-checker.ts';
+import type { Coverage } from './coverage.ts';
+import type { Report } from './violation.ts';
+
+const READ_MS = 300;
+const DECODER = { accountsOf, labelOf, balanceOf };
+
+/** A node's response, and the model's value at the same offset. */
+export interface Read {
+  readonly kind: string;
+  /** The newest offset that the response reflects. `undefined` for a historical read. */
+  readonly offset: number | undefined;
+  readonly found: unknown;
+  /** Called once the model has everything that the node has committed. */
+  readonly expected: (model: AccountModel) => unknown;
+}
+
+/** Returns the first offset that a read needs from the log. COMPACTED is valid only if that offset was compacted. */
+export type FirstNeeded = () => number;
+
+export interface AccountQueriesOptions {
+  readonly service: PartitionService;
+  /** The committed offset when the call arrived. */
+  readonly floor: number;
+  readonly report: Report;
+  readonly coverage: Coverage;
+}
+
+/** Each method returns `undefined` if the node refuses. */
+export class AccountQueries {
+  readonly floor: number;
+  /** The latest query, for the report of a violation. */
+  asked: AccountQuery | AccountScanQuery | undefined;
+  readonly #options: AccountQueriesOptions;
+
+  constructor(options: AccountQueriesOptions) {
+    this.floor = options.floor;
+    this.#options = options;
+  }
+
+  /** The first offset that the node retains. */
+  get firstOffset(): number {
+    return this.#options.service.firstOffset();
+  }
+
+  async query(query: AccountQuery, firstNeeded?: FirstNeeded): Promise<AccountAnswer | undefined> {
+    this.asked = query;
+    const answer = await this.#options.service.readAccounts(query, { timeoutMs: READ_MS, schedule: (read) => read(), decoder: DECODER });
+    return answer.kind === 'refused' ? this.#check(answer, firstNeeded) : answer;
+  }
+
+  /** Returns all parts as one. */
+  async scan(query: AccountScanQuery, firstNeeded?: FirstNeeded): Promise<ScanPart | undefined> {
+    this.asked = query;
+    const scan = await this.#options.service.scanAccounts(query, READ_MS);
+    if (scan.kind === 'refused') return this.#check(scan, firstNeeded);
+    for (const parts: ScanPart[] = []; ; ) {
+      const part = await scan.next();
+      if (part.kind === 'refused') return this.#check(part, firstNeeded);
+      parts.push(part);
+      if (!part.isLast) continue;
+      return {
+        ...part,
+        accounts: parts.flatMap(({ accounts }) => accounts),
+        holds: parts.flatMap(({ holds }) => holds),
+        totals: parts.flatMap(({ totals }) => totals),
+        children: parts.flatMap(({ children }) => children),
+      };
+    }
+  }
+
+  #check(refusal: Refusal, firstNeeded: FirstNeeded = () => Number.POSITIVE_INFINITY): undefined {
+    const { code, offset = 0 } = refusal;
+    const isWrong = code === 'INVALID' || code === 'NOT_FINALIZED' || (code === 'COMPACTED' && Math.max(1, firstNeeded()) >= offset);
+    if (isWrong) this.#options.report('answer', `${show(this.asked)} is refused with ${show(refusal)}`);
+    if (code === 'COMPACTED') this.#options.coverage.hit('accounts: read below retention');
+  }
+}

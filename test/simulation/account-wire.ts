@@ -1,0 +1,36 @@
+// Converts the keys, tags and details of account transactions between the client protocol and the model.
+import { byteStringOf, decodeAnnotations, decodeTags, encodeTags, latin1, textOfBytes, type WireKey } from '@ledgerline/client/internal';
+import { envelopeKey } from '../../rpc/protocol/envelope.ts';
+import { type Details, NO_ATTEMPT, type Reference, type Tags } from '../support/account-model.ts';
+
+/** The same text as `CommittedTransaction.key`. */
+export function keyOf(key: WireKey): string {
+  const { kind, id } = envelopeKey(key);
+  return `${kind}:${latin1(id)}`;
+}
+
+export function referenceOf({ key, offset }: { readonly key: WireKey; readonly offset: number }): Reference {
+  return { key: keyOf(key), offset };
+}
+
+export function encodedTagsOf(tags: Tags): string {
+  const list = Object.entries(tags).map(([name, value]) => ({ name: byteStringOf(name), value: byteStringOf(value) }));
+  return encodeTags(list.sort((one, other) => (one.name < other.name ? -1 : 1)));
+}
+
+export function tagsOf(encoded: string): Tags {
+  return Object.fromEntries(decodeTags(encoded).map(({ name, value }) => [textOfBytes(name), textOfBytes(value)]));
+}
+
+/** Decodes the details of an `AccountOutcome`. */
+export function detailsOf(outcome: Uint8Array, timestamp: number): Details & { readonly closedBefore: number | undefined } {
+  const { effectiveAt = timestamp, tags, changed, reverses, attempted, closedBefore } = decodeAnnotations(outcome);
+  return {
+    effectiveAt,
+    tags: tagsOf(tags),
+    changed: changed.map((change) => ({ ...change, metadata: JSON.parse(change.metadata || '{}') })),
+    reverses: reverses.map(referenceOf),
+    attempt: { ...NO_ATTEMPT, ...attempted },
+    closedBefore,
+  };
+}
