@@ -2,7 +2,14 @@
 // client.proto, the service definition, and the wire primitives on which rpc/protocol builds the node's side.
 
 export { accountChangeCodec, attemptedLegCodec, decodeAnnotations, transactionRefCodec } from './account-annotations.ts';
-export { ACCOUNT_ID_BYTES_MAX, type Enumeration, type FieldDescription, isRequired } from './account-fields.ts';
+export {
+  ACCOUNT_ID_BYTES_MAX,
+  ACCOUNT_METADATA_BYTES_MAX,
+  ASSET_BYTES_MAX,
+  type Enumeration,
+  type FieldDescription,
+  isRequired,
+} from './account-fields.ts';
 export { ACCOUNT_OPERATION_TAG, ACCOUNT_OPERATIONS_MAX } from './account-operation-writer.ts';
 export { ACCOUNT_STATUS, OPERATION_FIELDS, OPERATIONS, type OperationKind } from './account-operations.ts';
 export * from './account-outcome.ts';

@@ -25,6 +25,11 @@ export function decimalsOf(asset: string): number {
   return Number(/\/(\d{1,2})$/.exec(asset)?.[1] ?? 0);
 }
 
+/** An asset without its number of decimals: `EUR` for `EUR/2`. */
+export function assetCode(asset: string): string {
+  return asset.replace(/(?<=.)\/\d{1,2}$/, '');
+}
+
 /** False for an asset such as `EUR/100`, whose suffix is not understood. A pair such as `BTC/USD` has no suffix. */
 export function hasKnownDecimals(asset: string): boolean {
   return !asset.normalize('NFKC').includes('/') || /\/(?:\d{1,2}|[A-Z]{3,})$/.test(asset);

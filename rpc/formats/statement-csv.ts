@@ -5,13 +5,15 @@ import { decimalText } from './amounts.ts';
 import { keyText } from './transaction-json.ts';
 
 /** Without it, Excel decodes the file with the system code page instead of UTF-8. */
-const BYTE_ORDER_MARK = '\ufeff';
+export const BYTE_ORDER_MARK = '\ufeff';
 
 /**
  * A position at which a spreadsheet could start a formula. That includes the positions after a semicolon, a tab or a
  * line break: where the list separator is not a comma, the spreadsheet splits cells there, even inside quotes.
  */
 const FORMULA_START = /(?<=^|[;\t\r\n])(?=[\s"\p{C}]*[=+\-@＝＋－＠])|^(?=[\t\r])/gu;
+/** An apostrophe at such a position. Further apostrophes may follow it. */
+const FORMULA_GUARD = /(?<=^|[;\t\r\n])'(?=['\s"\p{C}]*[=+\-@＝＋－＠])|^'(?='*[\t\r])/gu;
 
 export interface StatementColumn {
   readonly name: string;
@@ -59,4 +61,14 @@ export async function* statementCsv(lines: AsyncIterable<AccountStatementLine>, 
 export function textCell(text: string): string {
   const escaped = text.replace(FORMULA_START, "'");
   return /[",;\t\r\n]|^\s|\s$/.test(escaped) ? `"${escaped.replaceAll('"', '""')}"` : escaped;
+}
+
+/** Like `textCell`, but adds to an apostrophe that looks like an inserted one, so that `originalText` can undo it. */
+export function reversibleCell(text: string): string {
+  return textCell(text.replace(FORMULA_GUARD, "''"));
+}
+
+/** The text from which `reversibleCell` made a cell with this content. */
+export function originalText(cell: string): string {
+  return cell.replace(FORMULA_GUARD, '');
 }

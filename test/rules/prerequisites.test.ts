@@ -13,7 +13,13 @@ const HELPER_PROGRAMS = ['openssl', 'promtool', 'setpriv', 'ldd', 'umount', 'pyt
 const SPAWN = /(?<![.#\w])(?:spawn|spawnSync|execFile|execFileSync|execute|promisify\(execFile\))\(\s*'([\w./-]+)'/g;
 
 /** The programs that a test may start itself, with their prerequisites. */
-const PROGRAMS: Readonly<Record<string, Prerequisite>> = { promtool: 'promtool', protoc: 'protoc', openssl: 'OpenSSL', curl: 'curl' };
+const PROGRAMS: Readonly<Record<string, Prerequisite>> = {
+  promtool: 'promtool',
+  protoc: 'protoc',
+  openssl: 'OpenSSL',
+  curl: 'curl',
+  hledger: 'hledger',
+};
 /** The helpers that a test may call, with a part of the name of their prerequisites. */
 const USES: readonly (readonly [RegExp, string])[] = [
   [/\bPki\.make\(/, 'OpenSSL'],

@@ -21,9 +21,9 @@ const PREFIX = text('Only accounts whose id begins with this text');
 
 export function addAccountCommands(parser: Argv, host: CommandHost): Argv {
   const withAccounts = parser.command('accounts', 'Open, change and read accounts', (command) =>
-    addReadCommands(addChangeCommands(command, host), host).demandCommand(
+    addExportCommand(addReadCommands(addChangeCommands(command, host), host), host).demandCommand(
       1,
-      'name a command: open, update, show, list, statement or totals',
+      'name a command: open, update, show, list, statement, totals or export',
     ),
   );
   return addHoldCommands(addTransferCommands(withAccounts, host), host);
@@ -115,6 +115,23 @@ function addReadCommands(parser: Argv, { context, done }: CommandHost): Argv {
       (command) => command.option('prefix', PREFIX).options(CONNECTION),
       handler(done, [], async (argv) => (await import('./reads.ts')).runTotals(argv, context)),
     );
+}
+
+function addExportCommand(parser: Argv, { context, done }: CommandHost): Argv {
+  return parser.command(
+    'export',
+    'Print every posting with its value date, key, tags and asset',
+    (command) =>
+      command.options({
+        since: text('First value date, inclusive, e.g. 2026-01-01'),
+        until: text('Last value date, exclusive'),
+        tag: texts('NAME=VALUE: only transactions with this tag; repeatable'),
+        'time-zone': text('Time zone of --since, --until and the days of a journal, e.g. Europe/Berlin (default: UTC)'),
+        ...CONNECTION,
+        output: { ...SHARED.output, describe: 'Output format', choices: ['csv', 'ndjson', 'hledger'], default: 'csv' } as const,
+      }),
+    handler(done, ['tag'], async (argv) => (await import('./export.ts')).runExport(argv, context)),
+  );
 }
 
 function addTransferCommands(parser: Argv, host: CommandHost): Argv {

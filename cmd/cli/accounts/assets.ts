@@ -27,6 +27,11 @@ export class Assets {
     }
   }
 
+  /** Records the asset of an account that the command is going to open. */
+  assume(id: string, asset: string): void {
+    this.#byAccount.set(id, asset);
+  }
+
   /** The asset of a loaded account, or `undefined` if the account does not exist. */
   of(id: string): string | undefined {
     return this.#byAccount.get(id);

@@ -6,15 +6,24 @@ import { literalsIn } from '../common/literals.ts';
 
 /** Does not default to partition 1, because a key would appear unused in the wrong partition. */
 const KEY_PARTITION = text('Partition that the key was submitted to (default: all partitions)');
-/** The single-valued flags that only `import` has. */
+/** The flags that only `import` has. */
 const IMPORT = {
   transfers: {
     type: 'boolean',
     describe:
       'Commit the rows as transfers, in file order; columns: id, from, to, and amount or units; --no-transfers commits such rows as plain records without asking',
   },
-  'decimal-separator': text('With --transfers: point or comma; also allows 12 for 12.00'),
-  'dry-run': { type: 'boolean', describe: 'With --transfers: validate the file and its accounts, and send nothing' },
+  postings: { type: 'boolean', describe: 'Commit the rows of each id as one transfer; columns: id, date, account, amount, asset' },
+  accounts: { type: 'boolean', describe: 'Open the rows as accounts; columns: id, asset, min, max, metadata' },
+  column: texts('NAME=HEADER: read a column from another header, or ignore it if HEADER is empty; repeatable'),
+  tag: texts('NAME=HEADER: tag each transaction with the value of a column; repeatable'),
+  force: { type: 'boolean', describe: 'Post regardless of limits and frozen accounts, as for history that has already happened' },
+  'open-accounts': { type: 'boolean', describe: 'With --postings: open the accounts that do not exist, without limits' },
+  'key-prefix': text('Text to put before each id, so that the ids of several files differ'),
+  'time-zone': text('Time zone of dates that have none, e.g. Europe/Berlin or +01:00 (default: UTC)'),
+  'date-order': text('How to read a date such as 01/02/2026: dmy or mdy'),
+  'decimal-separator': text('With --transfers, --postings or --accounts: point or comma; also allows 12 for 12.00'),
+  'dry-run': { type: 'boolean', describe: 'With --transfers, --postings or --accounts: validate the file, and send nothing' },
   'equal-rows': text('How to treat identical rows: count (separate payments) or once (duplicates of one payment)'),
   format: text('File format: csv, ndjson or json (default: detected)'),
   encoding: text('Text encoding, e.g. windows-1252 (default: detected)'),
@@ -30,10 +39,18 @@ const IMPORT = {
   window: { ...text('Maximum number of transactions in flight'), default: '1024' },
   'skip-bad': toggle('Report and skip bad lines instead of stopping at the first'),
 } as const;
+const IMPORT_KINDS = ['transfers', 'postings', 'accounts'] as const;
+/** The flags of `import` that apply only to some kinds of file. `records` is a file without any of `IMPORT_KINDS`. */
+const FLAGS_BY_KINDS: readonly (readonly [kinds: readonly string[], flags: readonly string[]])[] = [
+  [['records'], ['lock-field', 'deltas-field', 'header', 'summary-rows']],
+  [IMPORT_KINDS, ['dry-run', 'decimal-separator', 'column', 'tag', 'force', 'time-zone', 'date-order']],
+  [['transfers', 'postings'], ['key-prefix']],
+  [['postings'], ['open-accounts']],
+];
 
 const AFTER = text('Instead of --from: resume after this cursor (the place field of tail -o json); refused if the log has diverged');
 
-const LIST_FLAGS = ['account', 'lock', 'lock-field', 'lockField', 'key-field', 'keyField'];
+const LIST_FLAGS = ['account', 'lock', 'lock-field', 'lockField', 'key-field', 'keyField', 'column', 'tag'];
 
 /** Adds submit, import, tail, get, status, can-stop, transfer-leader, health, lookup and resolve. */
 export function addClientCommands(parser: Argv, host: CommandHost): Argv {
@@ -84,16 +101,24 @@ function addImportCommand(parser: Argv, { context, done }: CommandHost): Argv {
         .option('lock-field', { ...texts('Path of lock names, e.g. postings.*.account'), default: [] })
         .option('partition', PARTITION),
     handler(done, LIST_FLAGS, async (argv) => {
-      if (argv.transfers) {
-        const { runTransferImport } = await import('../import/import-transfers.ts');
-        return runTransferImport(argv, context);
-      }
-      if (argv.dryRun || argv.decimalSeparator !== undefined)
-        throw usageError(`${argv.dryRun ? '--dry-run' : '--decimal-separator'} requires --transfers`, 'add --transfers, or omit the flag');
+      const [kind, other] = IMPORT_KINDS.filter((name) => argv[name]);
+      if (other !== undefined) throw usageError(`--${kind} and --${other} are mutually exclusive`, 'import each file separately');
+      checkImportFlags(argv, kind ?? 'records');
+      if (kind === 'accounts') return (await import('../import/import-accounts.ts')).runAccountImport({ ...argv, kind }, context);
+      if (kind !== undefined) return (await import('../import/import-transfers.ts')).runTransferImport({ ...argv, kind }, context);
       const { runImport } = await import('../import/import.ts');
       return runImport({ ...argv, type: argv.type ?? 'import' }, context);
     }),
   );
+}
+
+function checkImportFlags(argv: Readonly<Record<string, unknown>>, kind: string): void {
+  for (const [kinds, flags] of FLAGS_BY_KINDS) {
+    const flag = kinds.includes(kind) ? undefined : flags.find((name) => [argv[name]].flat().some((value) => (value ?? false) !== false));
+    if (flag === undefined) continue;
+    if (kind === 'records') throw usageError(`--${flag} requires --${kinds.join(' or --')}`, `add --${kinds[0]}, or omit the flag`);
+    throw usageError(`--${flag} does not apply to --${kind}`, flag === 'summary-rows' ? 'skip totals with --skip-bad' : 'omit the flag');
+  }
 }
 
 function addReadCommands(parser: Argv, { context, done }: CommandHost): Argv {

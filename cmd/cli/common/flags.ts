@@ -62,3 +62,15 @@ export function checkSingle(argv: Readonly<Record<string, unknown>>, lists: read
 export function parsePartition(value: string): number {
   return parseInteger(value, { name: '--partition', min: 1, max: 0xffff_ffff });
 }
+
+/** Parses a repeatable flag of the form `NAME=VALUE`. The value may be empty. */
+export function parsePairs(values: readonly string[] | undefined, flag: string): Map<string, string> {
+  const pairs = new Map<string, string>();
+  for (const pair of values ?? []) {
+    const [, name, value = ''] = /^([^=]+)=(.*)$/s.exec(pair) ?? [];
+    if (name === undefined) throw usageError(`${flag} '${pair}' is not a name and a value`, `write ${flag} NAME=VALUE`);
+    if (pairs.has(name)) throw usageError(`${flag} names '${name}' twice`, 'give it once');
+    pairs.set(name, value);
+  }
+  return pairs;
+}

@@ -54,7 +54,7 @@ export function parseTime(
 }
 
 /** Parses Unix time in seconds, or in milliseconds as `tail -o json` prints it. */
-function parseEpoch(input: string): number | undefined {
+export function parseEpoch(input: string): number | undefined {
   const [, seconds, ms = '000'] = /^@?(\d{10})(\d{3})?$/.exec(input) ?? [];
   return seconds === undefined ? undefined : Number(seconds + ms);
 }
@@ -101,20 +101,20 @@ function parseDateTime(input: string, now: number): Readings {
     asUtc.getUTCMonth() === m - 1 && asUtc.getUTCDate() === d && Number(hour) < 24 && Number(minute) < 60 && Number(second) < 60;
   if (!isValid) return { instants: [] };
   if (parts.hour === undefined) return { instants: [new Date(y, m - 1, d).getTime()] };
-  return offset === undefined ? localInstants(asUtc.getTime()) : { instants: [asUtc.getTime() - offset * 60_000] };
+  if (offset !== undefined) return { instants: [asUtc.getTime() - offset * 60_000] };
+  return wallClockInstants(asUtc.getTime(), (instant) => new Date(instant).getTimezoneOffset() * -60_000);
 }
 
-/** Converts a local wall-clock time, encoded as if it were UTC, to Unix time. */
-function localInstants(wallMs: number): Readings {
-  const minutesAt = (instant: number) => new Date(instant).getTimezoneOffset();
-  const around = new Set([minutesAt(wallMs - DAY_MS), minutesAt(wallMs + DAY_MS)]);
-  const candidates = [...around].map((minutes) => wallMs + minutes * 60_000).sort((left, right) => left - right);
-  const instants = candidates.filter((instant) => instant - minutesAt(instant) * 60_000 === wallMs);
+/** Converts a wall-clock time, encoded as if it were UTC, to Unix time. `offsetMsAt` is positive to the east. */
+export function wallClockInstants(wallMs: number, offsetMsAt: (instant: number) => number): Readings {
+  const around = new Set([offsetMsAt(wallMs - DAY_MS), offsetMsAt(wallMs + DAY_MS)]);
+  const candidates = [...around].map((offsetMs) => wallMs - offsetMs).sort((left, right) => left - right);
+  const instants = candidates.filter((instant) => instant + offsetMsAt(instant) === wallMs);
   return instants.length > 0 ? { instants } : { instants: candidates, isSkipped: true };
 }
 
 /** The zone's offset from UTC, positive to the east. */
-function zoneMinutes(zone: string): number {
+export function zoneMinutes(zone: string): number {
   const [, sign, hours = '0', minutes = '0'] = /^([+-])(\d\d):?(\d\d)?$/.exec(zone) ?? [];
   return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes));
 }

@@ -1,4 +1,4 @@
-// Compares the currency or asset that a row of `import --transfers` declares with the asset of its accounts.
+// Compares the currency or asset that a row of an import declares with the asset of its accounts.
 import { decimalsOf } from '../../../rpc/formats/amounts.ts';
 import { trimmed } from './import-key.ts';
 
@@ -29,13 +29,13 @@ export class AssetCheck {
   readonly #symbolsByCode = new Map<string, readonly (string | undefined)[]>();
 
   /** Throws a `RangeError` unless every declared asset denotes the asset of the account. */
-  check(declared: readonly DeclaredAsset[], { id, asset }: { readonly id: string; readonly asset: string }): void {
-    const other = declared.find(({ text }) => !this.#denotes(text, asset));
-    if (other !== undefined) throw new RangeError(`'${other.field}' is '${other.text}', but the account '${id}' holds ${asset}`);
+  check(declared: readonly DeclaredAsset[], { id, asset }: { readonly id: string; readonly asset: string }, fix = ''): void {
+    const other = declared.find(({ text }) => !this.denotes(text, asset));
+    if (other !== undefined) throw new RangeError(`'${other.field}' is '${other.text}', but the account '${id}' holds ${asset}${fix}`);
   }
 
   /** `EUR/2`, `EUR`, `eur` and `€` denote `EUR/2`. `EUR/3` does not. */
-  #denotes(text: string, asset: string): boolean {
+  denotes(text: string, asset: string): boolean {
     if (text === asset) return true;
     if (SUFFIX.test(text) && decimalsOf(text) !== decimalsOf(asset)) return false;
     const code = asset.replace(/\/\d+\s*$/, '').toUpperCase();

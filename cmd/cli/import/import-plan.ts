@@ -101,7 +101,7 @@ export function oneOf<T extends string>(text: string, known: readonly T[], flag:
   return found;
 }
 
-function parseName(text: string, flag: string): Field {
+export function parseName(text: string, flag: string): Field {
   try {
     return parseField(text);
   } catch (cause) {

@@ -12,7 +12,7 @@ import { type ImportArguments, type ImportPlan, parseFormatOptions, parseImport,
 import { importRecords } from './import-records.ts';
 import { Importer, type ImportTotals } from './import-sending.ts';
 import { type ImportSource, openImport } from './import-source.ts';
-import { type RowCounts, surveyImport } from './import-survey.ts';
+import { RowCounts, surveyImport } from './import-survey.ts';
 import { confirmPlainImport } from './plain-transfers.ts';
 
 /** The result of checking a file, before anything is sent. */
@@ -30,16 +30,24 @@ export async function runImport(args: ImportArguments, context: Context): Promis
   return await send(source, prepared, { args, context });
 }
 
+interface CheckOptions {
+  readonly plan: ImportPlan;
+  readonly options: FormatOptions;
+  readonly hasUniqueKeys?: boolean;
+  readonly output: string | undefined;
+  readonly context: Context;
+}
+
 /** Runs `prepareImport` with a progress bar, and reports the detected format. */
 export async function checkImport(
   source: ImportSource,
-  { plan, options, output, context }: { plan: ImportPlan; options: FormatOptions; output: string | undefined; context: Context },
+  { plan, options, hasUniqueKeys, output, context }: CheckOptions,
 ): Promise<PreparedImport> {
   const render = new Renderer(outputFormat(output, context.env), context.streams);
   const progress = await maybeProgress({ ...context, render }, { label: 'check', total: source.bytes, unit: 'bytes' });
   let prepared: PreparedImport;
   try {
-    prepared = await prepareImport(withProgress(source, progress), plan, options);
+    prepared = await prepareImport(withProgress(source, progress), plan, { ...options, hasUniqueKeys });
   } finally {
     progress.stop();
   }
@@ -51,10 +59,11 @@ export async function checkImport(
 export async function prepareImport(
   source: Pick<ImportSource, 'name' | 'read'>,
   requested: ImportPlan,
-  options: FormatOptions,
+  options: FormatOptions & { readonly hasUniqueKeys?: boolean | undefined },
 ): Promise<PreparedImport> {
   const fileFormat = await detectFormat(source, options);
   const plan = planFor(fileFormat, requested);
+  if (options.hasUniqueKeys === false) return { plan, fileFormat, counts: new RowCounts() };
   const counts = await surveyImport(() => importRecords(source.read(), fileFormat), { ...plan, file: source.name });
   return { plan, fileFormat, counts };
 }

@@ -1,12 +1,15 @@
 // Sends the transfers of a file in chunks. `transferMany` keeps the order within a chunk, and a chunk is sent only
 // after every row of the previous one has a final result. Rows therefore commit in file order, even across failovers
-// and reruns.
-import type { AccountDeclineReason, Accounts, AccountTransferResult, LedgerlineError } from '@ledgerline/client';
+// and reruns. Also reports the totals.
+import type { AccountDeclineReason, AccountTransferResult, LedgerlineError } from '@ledgerline/client';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
-import { CommandError, describeError, EXIT } from '../../shared/exit.ts';
+import { CommandError, describeError } from '../../shared/exit.ts';
+import { tableOf } from '../accounts/listing.ts';
 import type { ClientContext } from '../common/context.ts';
 import { RERUN } from './import-sending.ts';
-import { type FileTransfer, type TransferFile, transfersOf } from './transfer-file.ts';
+import type { FileCheck } from './row-check.ts';
+import type { RowFile } from './row-file.ts';
+import type { FileTransfer } from './transfer-rows.ts';
 
 /** The error codes for a row whose id was already used by another transaction, or was voided by `resolve`. */
 const TAKEN_ID_CODES = ['KEY_REUSED', 'VOID'];
@@ -25,33 +28,68 @@ export interface TransferTotals {
   duplicates: number;
   /** Lines that `--skip-bad` skipped. */
   bad: number;
+  /** Transactions of `--postings` that move nothing, and are not sent. */
+  empty?: number;
   readonly declined: DeclinedRow[];
 }
 
 export interface SenderOptions {
   readonly client: ClientContext;
-  readonly accounts: Accounts;
   readonly totals: TransferTotals;
   readonly type: string | undefined;
-  /** The maximum number of rows per chunk. */
-  readonly window: number;
+  readonly force?: boolean | undefined;
+}
+
+export function noTotals(): TransferTotals {
+  return { submitted: 0, committed: 0, duplicates: 0, bad: 0, declined: [] };
+}
+
+/** Runs `send` with a progress bar, and prints the totals even if it fails. */
+export async function withTotals(
+  file: RowFile,
+  { client, check }: { readonly client: ClientContext; readonly check: FileCheck },
+  send: (file: RowFile, totals: TransferTotals) => Promise<void>,
+): Promise<TransferTotals> {
+  const totals = { ...noTotals(), bad: check.bad };
+  const started = performance.now();
+  try {
+    await file.withProgress((view) => send(view, totals));
+    return totals;
+  } finally {
+    totals.declined.sort((left, right) => left.line - right.line);
+    const seconds = Math.round(performance.now() - started) / 1000;
+    client.render.jsonDocument(JSON.stringify({ ...totals, seconds }), () => totalsText(totals, seconds));
+  }
+}
+
+function totalsText({ submitted, committed, duplicates, bad, empty, declined }: TransferTotals, seconds: number): string {
+  const skipped = (bad === 0 ? '' : `, ${bad} bad lines skipped`) + (empty === undefined ? '' : `, ${empty} empty transactions skipped`);
+  const summary = `submitted ${submitted}: ${committed} committed, ${duplicates} duplicates, ${declined.length} declined${skipped}, ${seconds} s`;
+  if (declined.length === 0) return summary;
+  const table = tableOf(declined, [
+    { name: 'line', isNumber: true, cell: ({ line }) => String(line) },
+    { name: 'id', cell: ({ id }) => id },
+    { name: 'declined', cell: ({ reason }) => reason ?? '' },
+    { name: 'account', cell: ({ account }) => account ?? '' },
+  ]);
+  return `${table}\n${summary}`;
 }
 
 export class TransferSender {
-  readonly #file: TransferFile;
+  readonly #file: RowFile;
   readonly #options: SenderOptions;
   /** New rows commit at ascending offsets, so a row at or below this offset is a duplicate. */
   #highestOffset = 0;
 
-  constructor(file: TransferFile, options: SenderOptions) {
+  constructor(file: RowFile, options: SenderOptions) {
     this.#file = file;
     this.#options = options;
   }
 
   /** Throws a `CommandError` after the first chunk in which a row neither committed nor was declined. */
-  async run(): Promise<void> {
-    const { client, accounts } = this.#options;
-    this.#highestOffset = await client.ledger.committedOffset({ partition: accounts.partition, signal: client.signal });
+  async run(transfers: AsyncIterable<readonly FileTransfer[]>): Promise<void> {
+    const { client } = this.#options;
+    this.#highestOffset = await client.ledger.committedOffset({ partition: this.#file.accounts.partition, signal: client.signal });
     let inFlight: Promise<unknown> = Promise.resolve();
     const awaitInFlight = async (): Promise<void> => {
       const failure = await inFlight;
@@ -59,7 +97,7 @@ export class TransferSender {
     };
     try {
       // The next chunk is parsed while the previous one is in flight.
-      for await (const chunk of this.#chunks()) {
+      for await (const chunk of this.#chunks(transfers)) {
         await awaitInFlight();
         inFlight = this.#send(chunk).catch((error: unknown) => error);
       }
@@ -70,38 +108,39 @@ export class TransferSender {
   }
 
   /** The first row is sent alone, so a file that reuses another file's ids fails before it commits anything. */
-  async *#chunks(): AsyncGenerator<readonly FileTransfer[]> {
+  async *#chunks(transfers: AsyncIterable<readonly FileTransfer[]>): AsyncGenerator<readonly FileTransfer[]> {
     const { totals } = this.#options;
     let chunk: FileTransfer[] = [];
     let size = 1;
-    for await (const items of transfersOf(this.#file)) {
+    for await (const items of transfers) {
       for (const item of items) {
-        if (item.kind === 'bad') {
-          if (this.#file.skipBad) continue;
-          const hint = 'the file changed after it was validated: run the same command again';
-          throw new CommandError(`${this.#file.name}: line ${item.line}: ${item.reason}`, { exit: EXIT.failed, code: 'BAD_LINE', hint });
-        }
         if (item.unknownAccount !== undefined) {
           // The cluster would decline the row in the same way, but that would consume its id.
           totals.submitted++;
           totals.declined.push({ line: item.line, id: item.key, reason: 'UNKNOWN_ACCOUNT', account: item.unknownAccount });
           continue;
         }
+        if (item.legs.length === 0) {
+          totals.empty = (totals.empty ?? 0) + 1;
+          continue;
+        }
         if (chunk.push(item) < size) continue;
         yield chunk;
         chunk = [];
-        size = this.#options.window;
+        size = this.#file.window;
       }
     }
     if (chunk.length > 0) yield chunk;
   }
 
   async #send(chunk: readonly FileTransfer[]): Promise<void> {
-    const { client, accounts, totals, type } = this.#options;
+    const { client, totals, type, force } = this.#options;
     client.writes.record(() => RERUN);
     totals.submitted += chunk.length;
-    const list = chunk.map(({ key, from, to, amount }) => ({ key, from, to, amount, type }));
-    const results = await accounts.transferMany(list, { signal: client.signal });
+    const list = chunk.map(({ key, legs, effectiveAt, tags }) => {
+      return { key, legs, type, tags, force, effectiveAt: effectiveAt === undefined ? undefined : new Date(effectiveAt) };
+    });
+    const results = await this.#file.accounts.transferMany(list, { signal: client.signal });
     const failures = chunk.flatMap((row, at) => this.#count(row, defined(results[at], 'a result for each row')) ?? []);
     const failure = failures.find(({ error }) => error.outcome === 'unknown') ?? failures[0];
     if (failure !== undefined) throw this.#failure(failure.row, failure.error);
@@ -131,7 +170,7 @@ export class TransferSender {
     const { code, message, hint, exit } = describeError(error);
     const rerun = 'run the same command again: it skips the committed rows, and continues in file order';
     const next = TAKEN_ID_CODES.includes(code)
-      ? `${hint}. A row that was imported without --transfers has moved no money. Correct the row and run the same command again, or skip such rows with --skip-bad`
+      ? `${hint}. A row that was imported without --transfers has moved no money. Correct the row and run the same command again, pass --key-prefix if the id is that of another file, or skip such rows with --skip-bad`
       : error.outcome === 'unknown' || ['DEADLINE', 'ABORTED'].includes(code)
         ? rerun
         : `${hint}. Then ${rerun}`;

@@ -192,3 +192,14 @@ test('the hint for a missing account column is to rename it', async (context) =>
   const { file, run } = await openBank(context);
   assert.match((await run('import --transfers', await file('id,payer,payee,amount\n'))).err, /'from' and 'to' in the header/);
 });
+
+test('dates and tags are read only if a flag names their columns, so earlier imports remain duplicates', async (context) => {
+  const { file, json, accounts, balance } = await openBank(context);
+  await accounts.transfer({ key: 'a', from: 'bank', to: 'alice', amount: 100n });
+  const header = 'id,from,to,amount,date,tags,commodity\n';
+  assert.equal((await json('import --transfers', await file(`${header}a,bank,alice,1.00,01/02/2020,x,oil\n`))).duplicates, 1);
+  const flags = '--column date=Booked --date-order dmy --time-zone Asia/Tokyo --column to=payee --tag order=id --key-prefix b: --force';
+  await json(`import --transfers ${flags}`, await file('id,from,payee,amount,Booked\na,alice,shop,3.00,01/02/2020\n'));
+  const found = await accounts.transaction('b:a');
+  assert.deepEqual([found?.effectiveAt, found?.tags, await balance('alice')], [Date.parse('2020-01-31T15:00Z'), { order: 'a' }, -200n]);
+});

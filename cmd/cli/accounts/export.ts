@@ -1,0 +1,61 @@
+// `ledgerline accounts export`: streams every posting of a partition in log order, selected by value date and by tag.
+
+import { EXPORT_FORMATS } from '../../../rpc/formats/posting-export.ts';
+import { escapedText } from '../../../rpc/formats/printable.ts';
+import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
+import { type Context, withClient } from '../common/context.ts';
+import { parsePairs, parsePartition } from '../common/flags.ts';
+import { FUTURE_DATE_MS_MAX, parseDate, parseTimeZone, type TimeZone } from '../common/written-dates.ts';
+import type { AccountFlags } from './arguments.ts';
+
+/** Output is written in chunks of this size, each after the previous one has been consumed. */
+const CHUNK_CHARACTERS = 65_536;
+
+export interface ExportArguments extends AccountFlags {
+  readonly output: keyof typeof EXPORT_FORMATS;
+  readonly since?: string | undefined;
+  readonly until?: string | undefined;
+  readonly tag?: readonly string[] | undefined;
+  readonly timeZone?: string | undefined;
+}
+
+export async function runExport(args: ExportArguments, context: Context): Promise<ExitCode> {
+  const partition = parsePartition(args.partition);
+  const format = EXPORT_FORMATS[args.output];
+  const timeZone = parseTimeZone(args.timeZone);
+  const since = parseBound(args.since, { flag: '--since', timeZone }) ?? Number.NEGATIVE_INFINITY;
+  const until = parseBound(args.until, { flag: '--until', timeZone }) ?? Number.POSITIVE_INFINITY;
+  if (since > until) throw usageError('--since is later than --until', 'swap them');
+  const tags = Object.fromEntries(parsePairs(args.tag, '--tag'));
+  const { streams, writeBytes, isStdoutTerminal } = context;
+  const write = async (text: string): Promise<void> => {
+    if (isStdoutTerminal) streams.out(escapedText(text.replaceAll('\r\n', '\n')));
+    else await (writeBytes === undefined ? streams.out(text) : writeBytes(Buffer.from(text)));
+  };
+  return withClient(context, { ...args, output: 'table' }, async ({ ledger, signal }) => {
+    // A posting may be backdated by any amount, so only the start of the range narrows the read.
+    const start = since > FUTURE_DATE_MS_MAX ? new Date(since - FUTURE_DATE_MS_MAX) : undefined;
+    let text = format.header;
+    for await (const transaction of ledger.accounts({ partition }).transactions({ tags, since: start, signal })) {
+      const { effectiveAt, legs } = transaction;
+      if (legs.length === 0 || effectiveAt < since || effectiveAt >= until) continue;
+      text += format.text(transaction, new Date(effectiveAt + timeZone(effectiveAt)).toISOString().slice(0, 10));
+      if (text.length < CHUNK_CHARACTERS) continue;
+      await write(text);
+      text = '';
+    }
+    await write(text);
+    return EXIT.ok;
+  });
+}
+
+function parseBound(
+  text: string | undefined,
+  { flag, timeZone }: { readonly flag: string; readonly timeZone: TimeZone },
+): number | undefined {
+  try {
+    return text === undefined ? undefined : parseDate(text, { timeZone });
+  } catch {
+    throw usageError(`${flag} '${text}' is not an unambiguous date`, 'write e.g. 2026-01-30 or 2026-01-30T14:03Z');
+  }
+}

@@ -1,0 +1,91 @@
+// `ledgerline import --accounts`: validates a file of accounts, then opens those that do not exist. It never changes an
+// account.
+import { LedgerlineError } from '@ledgerline/client';
+import { ACCOUNT_METADATA_BYTES_MAX, ASSET_BYTES_MAX } from '#protocol';
+import { EXIT, type ExitCode } from '../../shared/exit.ts';
+import type { Context } from '../common/context.ts';
+import type { BadLine, ImportRecord } from './import-records.ts';
+import { RERUN } from './import-sending.ts';
+import { checkedRows, checkRows, orBadLine, reportDryRun, type ValidRow } from './row-check.ts';
+import { type RowArguments, type RowFile, withRowFile } from './row-file.ts';
+import { checkSize, RowReader, type Tags } from './row-reader.ts';
+import { type SenderOptions, withTotals } from './transfer-sending.ts';
+
+/** Accounts per transaction. With ids and metadata of the maximum size, it stays below 512 KiB. */
+const ACCOUNTS_PER_OPEN = 256;
+
+export interface AccountRow extends ValidRow {
+  readonly account: { id: string; asset: string; min: bigint | null; max: bigint | null; metadata?: object | undefined };
+  readonly tags: Tags | undefined;
+}
+
+export async function runAccountImport(args: RowArguments, context: Context): Promise<ExitCode> {
+  return await withRowFile(args, context, async (file, client) => {
+    const check = await checkRows(file, accountsOf, client);
+    if (args.dryRun) return reportDryRun(check, client);
+    const { declined } = await withTotals(file, { client, check }, async (view, totals) => {
+      for await (const rows of checkedRows(view, accountsOf)) await openAccounts(rows, file, { client, totals, type: args.type });
+    });
+    return declined.length > 0 ? EXIT.declined : EXIT.ok;
+  });
+}
+
+async function* accountsOf(file: RowFile): AsyncGenerator<readonly (AccountRow | BadLine)[]> {
+  const reader = new RowReader({ ...file, columns: new Map([...file.columns, ['id', file.keyFields[0]]]) });
+  for await (const items of file.records())
+    yield items.map((item) => (item.kind === 'bad' ? item : orBadLine(item, (record) => accountOf(record, reader))));
+}
+
+function accountOf(record: ImportRecord, reader: RowReader): AccountRow {
+  const id = reader.account(record, 'id');
+  const asset = checkSize(reader.text(record, 'asset').trim(), { what: "'asset'", bytesMax: ASSET_BYTES_MAX });
+  const limit = (name: string, absent: bigint | null): bigint | null => {
+    if (reader.value(record, name) === null || reader.text(record, name).toLowerCase() === 'none') return null;
+    const amount = reader.amount(record, name);
+    return amount === undefined ? absent : reader.units(amount, asset);
+  };
+  const [min, max] = [limit('min', 0n), limit('max', null)];
+  if (min !== null && max !== null && max < min) throw new RangeError("'max' is below 'min'");
+  const metadata = reader.object(record, 'metadata');
+  const json = JSON.stringify(metadata ?? {}, (_name, value: unknown) => {
+    if (typeof value !== 'number' || Math.abs(value) <= Number.MAX_SAFE_INTEGER) return value;
+    throw new RangeError("'metadata' has a number above 2^53, which would lose digits (write it as a string)");
+  });
+  checkSize(json, { what: "'metadata'", bytesMax: ACCOUNT_METADATA_BYTES_MAX });
+  return { kind: 'row', line: record.line, account: { id, asset, min, max, metadata }, tags: reader.tags([record]) };
+}
+
+/** Opens the accounts that are missing, and adds every row to the totals. */
+export async function openAccounts(rows: readonly AccountRow[], file: RowFile, options: SenderOptions): Promise<void> {
+  for (let at = 0; at < rows.length; at += ACCOUNTS_PER_OPEN) {
+    const page = rows.slice(at, at + ACCOUNTS_PER_OPEN);
+    const ids = page.map(({ account }) => account.id);
+    const existing = await file.accounts.get(ids, { signal: options.client.signal });
+    const batches = new Map<string | number, AccountRow[]>();
+    options.totals.submitted += page.length;
+    for (const [position, row] of page.entries()) {
+      const found = existing[position];
+      const isSame = (['asset', 'min', 'max'] as const).every((name) => found?.[name] === row.account[name]);
+      // An account that differs now may have been opened like the row. It is sent alone, since a decline is atomic.
+      const batch = found === undefined ? JSON.stringify(row.tags ?? {}) : position;
+      if (isSame || ids.indexOf(row.account.id) < position) options.totals.duplicates++;
+      else batches.set(batch, [...(batches.get(batch) ?? []), row]);
+    }
+    const results = await Promise.allSettled([...batches.values()].map((batch) => openBatch(batch, file, options)));
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
+  }
+}
+
+async function openBatch(rows: readonly AccountRow[], { accounts }: RowFile, { client, totals, type }: SenderOptions): Promise<void> {
+  const [first] = rows;
+  client.writes.record(() => RERUN);
+  try {
+    const list = rows.map(({ account }) => account);
+    const { created = list } = await accounts.open(list, { type, tags: first?.tags, signal: client.signal });
+    totals.committed += created.length;
+    totals.duplicates += rows.length - created.length;
+  } catch (error) {
+    if (first === undefined || rows.length > 1 || !LedgerlineError.is(error) || error.code !== 'DECLINED') throw error;
+    totals.declined.push({ line: first.line, id: first.account.id, reason: error.reason, account: error.account });
+  }
+}

@@ -1,0 +1,143 @@
+// Turns the rows of one id in `import --postings` into a transaction: finds the account of each row, and pairs debits
+// with credits.
+import { ACCOUNT_ID_BYTES_MAX } from '#protocol';
+import { assetCode, decimalText } from '../../../rpc/formats/amounts.ts';
+import { AssetCheck } from './declared-assets.ts';
+import { withoutPadding } from './import-key.ts';
+import type { BadLine, ImportRecord } from './import-records.ts';
+import type { GroupPass, PostingGroup } from './posting-groups.ts';
+import { orBadLine } from './row-check.ts';
+import type { RowFile } from './row-file.ts';
+import { isZero, RowReader } from './row-reader.ts';
+import { type FileTransfer, type Leg, unknownAccountWarning } from './transfer-rows.ts';
+
+/** A row without any amount but zero has no `terms`. */
+export type Posting = ReturnType<typeof postingOf>;
+
+interface Entry {
+  readonly account: string;
+  readonly asset: string;
+  /** The signed amount that is not paired yet. */
+  units: bigint;
+}
+
+/** One pass over the file, in order. A transaction whose rows move nothing has no legs. */
+export async function* postedTransfers(file: RowFile, groups: GroupPass): AsyncGenerator<readonly (FileTransfer | BadLine)[]> {
+  const reading = { file, reader: new RowReader(file), assetCheck: new AssetCheck() };
+  for await (const items of groups(file)) {
+    const read = items.map((item) => (item.kind === 'bad' ? item : postingsOf(item, reading)));
+    const postings = read.flatMap((item) => ('postings' in item ? item.postings : []));
+    await file.assets.load(postings.flatMap(({ account, subaccount }) => (subaccount === undefined ? [account] : [account, subaccount])));
+    yield read.map((item) => ('postings' in item ? orBadLine(item, (group) => transferOf(group, reading)) : item));
+  }
+}
+
+/** `subaccount` takes the row if `account` does not hold its asset. Throws a `RangeError`. */
+export function postingOf(record: ImportRecord, reader: RowReader, { origin }: RowFile) {
+  const written = reader.account(record, 'account');
+  // hledger puts the account of a virtual posting in brackets.
+  const account = origin === 'hledger' ? written.replace(/^\[(.+)\]$|^\((.+)\)$/, '$1$2') : written;
+  const amount = reader.amount(record, 'amount') ?? reader.amount(record, 'units');
+  const [credit, debit] = amount === undefined ? ['credit', 'debit'].map((name) => reader.amount(record, name)) : [];
+  const terms = [amount, credit, debit && { ...debit, sign: -debit.sign }].filter((term) => term !== undefined);
+  if (terms.length === 0) throw new RangeError('the amount is missing');
+  const declared = reader.assets(record);
+  const commodity = declared[0]?.text;
+  const id = `${account}:${assetCode(commodity ?? '')}`;
+  const subaccount = commodity === undefined || Buffer.byteLength(id) > ACCOUNT_ID_BYTES_MAX ? undefined : id;
+  return {
+    record,
+    account,
+    subaccount,
+    commodity,
+    declared,
+    date: reader.date(record),
+    terms: terms.filter(({ value }) => !isZero(value)),
+  };
+}
+
+interface Reading {
+  readonly file: RowFile;
+  readonly reader: RowReader;
+  readonly assetCheck: AssetCheck;
+}
+
+interface ReadGroup extends Pick<PostingGroup, 'key' | 'line'> {
+  readonly postings: readonly Posting[];
+}
+
+/** One bad row makes the whole transaction bad. */
+function postingsOf({ key, line, runs }: PostingGroup, { file, reader }: Reading): ReadGroup | BadLine {
+  const postings: Posting[] = [];
+  const contents = new Set<string>();
+  for (const run of runs) {
+    // Overlapping exports contain a transaction twice. Merged, the copies would balance, and move twice the money.
+    if (runs.length > 1 && run.records.length > 1 && file.equalRows !== 'count') {
+      const content = run.records.map(({ data }) => withoutPadding(data)).join();
+      const reason = `it repeats earlier rows of '${key}' (pass --equal-rows once to ignore the copy, or count to add it)`;
+      if (contents.has(content) && file.equalRows === 'once') continue;
+      if (contents.has(content)) return { kind: 'bad', line: run.line, reason };
+      contents.add(content);
+    }
+    for (const record of run.records) {
+      const posting = orBadLine(record, () => postingOf(record, reader, file));
+      if ('kind' in posting) return posting;
+      postings.push(posting);
+    }
+  }
+  return { key, line, postings };
+}
+
+function transferOf({ key, line, postings }: ReadGroup, reading: Reading): FileTransfer {
+  const [effectiveAt, other] = new Set(postings.flatMap(({ date }) => date ?? []));
+  if (effectiveAt === undefined) throw new RangeError("'date' is missing");
+  if (other !== undefined) throw new RangeError(`the rows of '${key}' have different dates`);
+  const head = { kind: 'row', line, key, effectiveAt, tags: reading.reader.tags(postings.map(({ record }) => record)) } as const;
+  const found = postings.filter(({ terms }) => terms.length > 0).map((posting) => entryOf(posting, reading) ?? posting.account);
+  const entries = found.filter((entry) => typeof entry !== 'string');
+  const unknownAccount = found.find((entry) => typeof entry === 'string');
+  if (unknownAccount === undefined) return { ...head, legs: pair(entries, key, reading.file), unknownAccount };
+  if (entries.length > 0) return { ...head, legs: [], unknownAccount, mismatch: unknownAccountWarning(unknownAccount) };
+  const { partition } = reading.file.accounts;
+  throw new RangeError(
+    `partition ${partition} has no account of '${key}', such as '${unknownAccount}' (open them, or pass --open-accounts)`,
+  );
+}
+
+/** `undefined` if the account does not exist. */
+function entryOf({ account: named, subaccount, declared, terms }: Posting, { file, reader, assetCheck }: Reading): Entry | undefined {
+  for (const account of [named, subaccount ?? named]) {
+    const asset = file.assets.of(account);
+    if (asset === undefined || !declared.every(({ text }) => assetCheck.denotes(text, asset))) continue;
+    return { account, asset, units: terms.reduce((sum, term) => sum + reader.units(term, asset), 0n) };
+  }
+  const asset = file.assets.of(named);
+  if (asset !== undefined)
+    assetCheck.check(declared, { id: named, asset }, ` (an account has one asset: open '${subaccount}' for the other)`);
+  return undefined;
+}
+
+/** Pairs each row with the earliest rows of the opposite sign. A pair within one account is dropped. */
+function pair(entries: readonly Entry[], key: string, { origin }: RowFile): Leg[] {
+  const legs: Leg[] = [];
+  const unpaired = new Map<string, Entry[]>();
+  for (const entry of entries) {
+    const queue = unpaired.get(entry.asset) ?? [];
+    unpaired.set(entry.asset, queue);
+    for (let first = queue[0]; first !== undefined && first.units * entry.units < 0n; first = queue[0]) {
+      const [debit, credit] = entry.units < 0n ? [entry, first] : [first, entry];
+      const amount = credit.units + debit.units < 0n ? credit.units : -debit.units;
+      if (debit.account !== credit.account) legs.push({ from: debit.account, to: credit.account, amount });
+      debit.units += amount;
+      credit.units -= amount;
+      if (first.units === 0n) queue.shift();
+    }
+    if (entry.units !== 0n) queue.push(entry);
+  }
+  for (const [asset, queue] of unpaired) {
+    const rest = queue.reduce((sum, { units }) => sum + units, 0n);
+    const fix = origin === 'hledger' ? ' (print the journal with --infer-equity and --real)' : '';
+    if (rest !== 0n) throw new RangeError(`the rows of '${key}' sum to ${decimalText(rest, asset)} ${asset}, not to zero${fix}`);
+  }
+  return legs;
+}

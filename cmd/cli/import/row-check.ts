@@ -1,0 +1,103 @@
+// Validates the whole file of `import --accounts`, `--transfers` or `--postings` before anything is sent.
+import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
+import type { ClientContext } from '../common/context.ts';
+import { isAssetField } from './declared-assets.ts';
+import { positionsOf } from './field-path.ts';
+import type { BadLine, ImportLine } from './import-records.ts';
+import type { RowFile } from './row-file.ts';
+
+/** Bad lines and warnings beyond this many are only counted. */
+const REPORTED_MAX = 20;
+/** Limits the memory for field names, which can differ in every line of JSON. */
+const FIELD_NAMES_MAX = 1_000;
+
+export interface ValidRow {
+  readonly kind: 'row';
+  readonly line: number;
+  /** Why the cluster would decline the row. */
+  readonly mismatch?: string | undefined;
+}
+
+/** Makes one pass over a file, in order. */
+export type RowPass<Row extends ValidRow> = (file: RowFile) => AsyncIterable<readonly (Row | BadLine)[]>;
+
+export interface FileCheck {
+  readonly rows: number;
+  /** Lines that `--skip-bad` skips. */
+  readonly bad: number;
+  /** Rows that the cluster would decline because an account does not exist or the assets differ. */
+  readonly mismatched: number;
+}
+
+export function orBadLine<In extends { readonly line: number }, Out>(input: In, convert: (input: In) => Out): Out | BadLine {
+  try {
+    return convert(input);
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    return { kind: 'bad', line: input.line, reason: error.message };
+  }
+}
+
+/** Reports every problem on standard error. Throws if a line is bad, unless bad lines are to be skipped. */
+export async function checkRows(file: RowFile, pass: RowPass<ValidRow>, { render }: Pick<ClientContext, 'render'>): Promise<FileCheck> {
+  const found = { rows: 0, bad: 0, mismatched: 0 };
+  let first: BadLine | undefined;
+  const names = new Set<string>();
+  for await (const items of pass({ ...file, records: () => collectingNames(file.records(), names) })) {
+    for (const item of items) {
+      if (item.kind === 'bad') {
+        first ??= item;
+        if (++found.bad <= REPORTED_MAX) render.note(`${file.skipBad ? 'skipped ' : ''}${file.name}: line ${item.line}: ${item.reason}`);
+        continue;
+      }
+      found.rows++;
+      if (item.mismatch !== undefined && ++found.mismatched <= REPORTED_MAX)
+        render.note(`warning: ${file.name}: line ${item.line}: ${item.mismatch}`);
+    }
+  }
+  if (found.rows + found.bad === 0) render.note(`warning: ${file.name} has no rows`);
+  const ignored = ignoredFields([...names], file);
+  if (ignored.length > 0) render.note(`ignored ${file.isCsv ? 'columns' : 'fields'}: ${ignored.join(', ')}`);
+  if (first === undefined || file.skipBad) return found;
+  const more = found.bad === 1 ? '' : ` (${found.bad} bad lines in all)`;
+  const hint = 'nothing was sent: correct the file and run the same command again, or skip such lines with --skip-bad';
+  throw badLineError(file, { ...first, reason: first.reason + more }, hint);
+}
+
+/** The valid rows of a file that `checkRows` has accepted. */
+export async function* checkedRows<Row extends ValidRow>(file: RowFile, pass: RowPass<Row>): AsyncGenerator<readonly Row[]> {
+  for await (const items of pass(file)) {
+    const bad = file.skipBad ? undefined : items.find((item) => item.kind === 'bad');
+    if (bad !== undefined) throw badLineError(file, bad, 'the file changed after it was validated: run the same command again');
+    yield items.filter((item): item is Row => item.kind === 'row');
+  }
+}
+
+export function badLineError({ name }: RowFile, { line, reason }: Omit<BadLine, 'kind'>, hint: string): CommandError {
+  return new CommandError(`${name}: line ${line}: ${reason}`, { exit: EXIT.failed, code: 'BAD_LINE', hint });
+}
+
+export function reportDryRun({ rows, bad, mismatched }: FileCheck, { render }: ClientContext, unit = 'rows'): ExitCode {
+  render.document({ rows, bad, mismatched }, () => {
+    const skipped = bad === 0 ? '' : `, ${bad} bad lines skipped`;
+    return `checked ${rows} ${unit}, sent nothing: ${mismatched} with an unknown account or different assets${skipped}`;
+  });
+  return mismatched === 0 ? EXIT.ok : EXIT.failed;
+}
+
+/** Passes the records on, and adds the names of their fields to `names`. */
+async function* collectingNames(records: AsyncIterable<readonly ImportLine[]>, names: Set<string>): AsyncGenerator<readonly ImportLine[]> {
+  for await (const items of records) {
+    for (const item of items) {
+      if (item.kind === 'bad') continue;
+      for (const name of Object.keys(item.value ?? {})) if (names.size < FIELD_NAMES_MAX) names.add(name);
+    }
+    yield items;
+  }
+}
+
+function ignoredFields(names: readonly string[], { keyFields, columns, tagColumns }: RowFile): string[] {
+  const fields = [...keyFields, ...columns.values(), ...tagColumns.values()].filter((field) => field !== undefined);
+  const positions = new Set(fields.flatMap(({ name, path }) => [name, path?.[0] ?? name]).flatMap((name) => positionsOf(names, name)));
+  return names.filter((name, at) => !positions.has(at) && (columns.has('asset') || !isAssetField(name)));
+}

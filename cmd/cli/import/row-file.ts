@@ -1,0 +1,184 @@
+// Opens the file of `import --accounts`, `--transfers` or `--postings`: checks the flags, detects the format, and finds
+// the columns.
+import type { Accounts } from '@ledgerline/client';
+import { POSTING_COLUMNS } from '../../../rpc/formats/posting-export.ts';
+import { originalText } from '../../../rpc/formats/statement-csv.ts';
+import { type ExitCode, usageError } from '../../shared/exit.ts';
+import { Assets } from '../accounts/assets.ts';
+import { type ClientContext, type Context, withClient } from '../common/context.ts';
+import { parsePairs } from '../common/flags.ts';
+import { maybeProgress } from '../common/progress.ts';
+import { DATE_ORDERS, type DateOptions, parseTimeZone } from '../common/written-dates.ts';
+import { type Field, positionsOf } from './field-path.ts';
+import { checkImport, withProgress } from './import.ts';
+import type { FileFormat } from './import-format.ts';
+import { columnField, type ImportArguments, type ImportPlan, oneOf, parseFormatOptions, parseImport, parseName } from './import-plan.ts';
+import { type ImportLine, importRecords } from './import-records.ts';
+import { type ImportSource, openImport } from './import-source.ts';
+import type { RowCounts } from './import-survey.ts';
+import type { DecimalSeparator } from './written-amounts.ts';
+
+/**
+ * The columns of each kind of file besides `id`. Those in `mapped` are read only if `--column` names them: a file of
+ * transfers that an earlier release imported must give the same requests.
+ */
+const COLUMNS = {
+  accounts: { required: ['asset'], amounts: [], optional: ['min', 'max', 'metadata'], mapped: ['tags'] },
+  transfers: { required: ['from', 'to'], amounts: ['amount', 'units'], optional: [], mapped: ['date', 'tags', 'asset'] },
+  postings: {
+    required: ['account', 'date'],
+    amounts: ['amount', 'units', 'debit', 'credit'],
+    optional: ['tags', 'commodity'],
+    mapped: ['asset'],
+  },
+} as const;
+export type RowKind = keyof typeof COLUMNS;
+
+export interface RowArguments extends Omit<ImportArguments, 'type'> {
+  readonly kind: RowKind;
+  /** Default: the type that the SDK uses. */
+  readonly type?: string | undefined;
+  readonly column?: readonly string[] | undefined;
+  readonly tag?: readonly string[] | undefined;
+  readonly keyPrefix?: string | undefined;
+  readonly decimalSeparator?: string | undefined;
+  readonly timeZone?: string | undefined;
+  readonly dateOrder?: string | undefined;
+  readonly force?: boolean | undefined;
+  readonly openAccounts?: boolean | undefined;
+  readonly dryRun?: boolean | undefined;
+}
+
+export interface RowFile extends Pick<ImportPlan, 'keyFields' | 'equalRows' | 'skipBad' | 'window'> {
+  /** For messages. */
+  readonly name: string;
+  readonly isCsv: boolean;
+  /** The program that wrote the file, if its header shows it. `export` is `accounts export`. */
+  readonly origin: 'hledger' | 'export' | undefined;
+  readonly isSigned: boolean;
+  readonly counts: RowCounts;
+  /** The fields by column name. `undefined`: the user has turned the column off. */
+  readonly columns: ReadonlyMap<string, Field | undefined>;
+  readonly tagColumns: ReadonlyMap<string, Field>;
+  readonly keyPrefix: string;
+  readonly decimalSeparator: DecimalSeparator | undefined;
+  readonly dates: DateOptions;
+  readonly accounts: Accounts;
+  readonly assets: Assets;
+  /** Starts a new pass. */
+  readonly records: () => AsyncIterable<readonly ImportLine[]>;
+  /** Runs `pass` with a view of the file whose reads move a progress bar. */
+  readonly withProgress: (pass: (file: RowFile) => Promise<void>) => Promise<void>;
+}
+
+/** Opens the file, connects, and runs `body`. Throws a `CommandError` if the flags or the header do not fit. */
+export async function withRowFile(
+  args: RowArguments,
+  context: Context,
+  body: (file: RowFile, client: ClientContext) => Promise<ExitCode>,
+): Promise<ExitCode> {
+  const { kind } = args;
+  const headers = parseColumns(args);
+  const tagHeaders = parsePairs(args.tag, '--tag');
+  const values = parseValueFlags(args);
+  const id = headers.get('id');
+  // Summary row detection is off: a total has no accounts, so it is reported as a bad line.
+  const common = { ...args, type: args.type ?? 'import', summaryRows: 'keep', keyField: id === undefined ? args.keyField : [id] };
+  const required = COLUMNS[kind].required.map((name) => headers.get(name) || name);
+  const options = {
+    ...parseFormatOptions(common),
+    // hledger has another name for the id, so the header of postings is found by its account column.
+    ...(kind === 'postings' ? { keyFields: required.slice(0, 1) } : {}),
+    otherFields: [...required, ...headers.values(), ...tagHeaders.values()].filter((header) => header !== ''),
+    columnHint: `name the columns '${COLUMNS[kind].required.join("' and '")}' in the header of the file, or pass --column NAME=HEADER`,
+  };
+  const requested = { plan: parseImport(common), options, hasUniqueKeys: kind !== 'postings' };
+  await using source = await openImport(args.file, context.signal);
+  const { plan, fileFormat, counts } = await checkImport(source, { ...requested, output: args.output, context });
+  const header = fileFormat.format === 'csv' ? fileFormat.layout.header : [];
+  const origin = kind === 'postings' ? originOf(header) : undefined;
+  const field = (name: string): Field => columnField(fileFormat, parseName(name, '--column'));
+  const keyFields = origin === 'hledger' && common.keyField.join() === 'id' && !header.includes('id') ? [field('txnidx')] : plan.keyFields;
+  const columns = columnsOf(kind, headers, field);
+  checkHeader(fileFormat, { kind, columns, keyFields, file: source.name });
+  const tagColumns = new Map([...tagHeaders].map(([name, text]) => [name, field(text)]));
+  const recordsIn = (input: Pick<ImportSource, 'read'>) => () => {
+    const records = importRecords(input.read(), fileFormat);
+    return origin === 'export' ? unescaped(records) : records;
+  };
+  return await withClient(context, args, (client) => {
+    const accounts = client.ledger.accounts({ partition: plan.partition });
+    const file: RowFile = {
+      ...{ ...plan, ...values, name: source.name, origin, counts, keyFields, columns, tagColumns, accounts },
+      isCsv: fileFormat.format === 'csv',
+      isSigned: kind !== 'transfers',
+      assets: new Assets(accounts, client.signal),
+      records: recordsIn(source),
+      async withProgress(pass) {
+        const progress = await maybeProgress(client, { label: 'import', total: source.bytes, unit: 'bytes' });
+        await pass({ ...file, records: recordsIn(withProgress(source, progress)) }).finally(() => progress.stop());
+      },
+    };
+    return body(file, client);
+  });
+}
+
+/** Parses `--column` into the headers by column name. */
+function parseColumns({ kind, column, keyField }: RowArguments): ReadonlyMap<string, string> {
+  const headers = parsePairs(column, '--column');
+  for (const name of headers.keys()) oneOf(name, ['id', ...Object.values(COLUMNS[kind]).flat()], '--column');
+  if (headers.has('id') && keyField.join() !== 'id') throw usageError('both --column id and --key-field were given', 'give one of them');
+  return headers;
+}
+
+function parseValueFlags(args: RowArguments): Pick<RowFile, 'decimalSeparator' | 'dates' | 'keyPrefix'> {
+  const separator = args.decimalSeparator === '.' ? 'point' : args.decimalSeparator === ',' ? 'comma' : args.decimalSeparator;
+  const order = args.dateOrder === undefined ? undefined : oneOf(args.dateOrder, DATE_ORDERS, '--date-order');
+  return {
+    decimalSeparator: separator === undefined ? undefined : oneOf(separator, ['point', 'comma'] as const, '--decimal-separator'),
+    dates: { timeZone: parseTimeZone(args.timeZone), order },
+    keyPrefix: args.keyPrefix ?? '',
+  };
+}
+
+function originOf(header: readonly string[]): RowFile['origin'] {
+  if (header.includes('txnidx')) return 'hledger';
+  return POSTING_COLUMNS.every((name) => header.includes(name)) ? 'export' : undefined;
+}
+
+/** A mapped field loses the meaning of its own name, so that `--column units=amount` reads it only once. */
+function columnsOf(kind: RowKind, headers: ReadonlyMap<string, string>, field: (name: string) => Field): RowFile['columns'] {
+  const { required, amounts, optional } = COLUMNS[kind];
+  const mapped = [...headers].map(([name, header]) => [name, header === '' ? undefined : field(header)] as const);
+  const named = [...required, ...amounts, ...optional].map((name) => [name, field(name)] as const);
+  const isTaken = ({ name }: Field): boolean => mapped.some(([column, other]) => column !== 'id' && other?.name === name);
+  return new Map([...named.filter(([, own]) => !isTaken(own)), ...mapped]);
+}
+
+/** Throws if a CSV file lacks the id or an amount, or has a column twice. */
+function checkHeader(
+  fileFormat: FileFormat,
+  { kind, columns, keyFields, file }: Pick<RowFile, 'columns' | 'keyFields'> & { readonly kind: RowKind; readonly file: string },
+): void {
+  if (fileFormat.format !== 'csv') return;
+  const { header, headerLine, columns: all } = fileFormat.layout;
+  const names = header.length === 0 ? all.map(({ name }) => name) : header;
+  const count = (field: Field | undefined): number => (field === undefined ? 0 : positionsOf(names, field.name).length);
+  const refuse = (wanted: string, hint: string): never => {
+    throw usageError(`${file}: line ${headerLine} needs one column '${wanted}'; it has ${names.join(', ')}`, hint);
+  };
+  for (const field of keyFields) if (field.name !== '*' && count(field) !== 1) refuse(field.name, 'name it with --column id=HEADER');
+  for (const [name, field] of columns) if (count(field) > 1) refuse(name, 'rename one of them');
+  const { amounts } = COLUMNS[kind];
+  if (amounts.length === 0 || amounts.some((name) => count(columns.get(name)) > 0)) return;
+  refuse(amounts.join("' or '"), 'pass --column amount=HEADER for decimals such as 12.00, or --column units=HEADER for the smallest unit');
+}
+
+/** Removes the apostrophes with which an export prevents formulas. */
+async function* unescaped(records: AsyncIterable<readonly ImportLine[]>): AsyncGenerator<readonly ImportLine[]> {
+  const original = (_name: string, cell: unknown): unknown => (typeof cell === 'string' ? originalText(cell) : cell);
+  for await (const items of records)
+    yield items.map((item) =>
+      item.kind === 'record' && item.data.includes("'") ? { ...item, value: JSON.parse(item.data, original) } : item,
+    );
+}

@@ -1,0 +1,155 @@
+// `import --postings` against an in-memory node: grouping, pairing, amounts, accounts and reruns.
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { openBank } from '../accounts/bank.ts';
+
+const HEADER = 'id,date,account,amount\n';
+const DEPOSIT = 'a,2020-01-30,bank,-5.00\na,2020-01-30,alice,5.00\n';
+
+async function openBooks(context: TestContext) {
+  const bank = await openBank(context);
+  const legs = async (key: string) => (await bank.accounts.transaction(key))?.legs.map(({ from, to, amount }) => `${from}>${to} ${amount}`);
+  return { ...bank, legs };
+}
+
+test('debits are paired with credits in file order, within each asset', async (context) => {
+  const { file, out, accounts, legs } = await openBooks(context);
+  await accounts.open(['yen:in', 'yen:out'].map((id) => ({ id, asset: 'JPY', min: null })));
+  const rows = ['alice,3.00', 'yen:in,-7', 'bank,-4.00', 'nobody,0', 'bank,-6.00', 'shop,6.50', 'bank,0.50', 'yen:out,7'];
+  await out('import --postings', await file(HEADER + rows.map((row) => `a,1969-07-20,${row}\n`).join('')));
+  assert.deepEqual(await legs('a'), ['bank>alice 300', 'bank>shop 100', 'bank>shop 550', 'yen:in>yen:out 7']);
+  assert.equal((await accounts.transaction('a'))?.effectiveAt, Date.parse('1969-07-20'));
+});
+
+test('every way to write the postings gives the same transaction', async (context) => {
+  const { file, json, balance } = await openBooks(context);
+  const files = [
+    [HEADER + DEPOSIT],
+    [`${HEADER}a,30.01.2020,bank,(5.0000)\na,,alice,+5.0\n`],
+    ['id;date;account;debit;credit;currency\na;2020-01-30;bank;5,00;0;EUR\na;2020-01-30;alice;;5,00;€\n'],
+    ['id,date,account,amount,debit,credit\na,2020-01-30,bank,-5.00,,5.00\na,2020-01-30,alice,5.00,5.00,\n'],
+    ['txn,at,account,amount\na,2020-01-30,bank,-500\na,2020-01-30,alice,500\n', '--column id=txn --column date=at --column units=amount'],
+    [`${HEADER}a,2020-01-30 01:00,bank,-5\na,2020-01-30 01:00,alice,5\n`, '--time-zone Europe/Berlin --decimal-separator point'],
+    ['txnidx,date,account,amount,commodity\na,2020-01-30,[bank],-5,€\na,2020-01-30,alice,"5,000",EUR\n'],
+    ['{"id":"a","date":"2020-01-30","account":"bank","units":-500}\n{"id":"a","date":"2020-01-30","account":"alice","amount":5.00}'],
+  ];
+  for (const [at, [content = '', flags = '--window 1']] of files.entries()) {
+    const { committed, duplicates } = await json(`import --postings ${flags}`, await file(content, 'export'));
+    assert.deepEqual([committed, duplicates], at === 0 ? [1, 0] : [0, 1], content);
+  }
+  assert.equal(await balance('alice'), 500n);
+});
+
+test('rows of one id that are far apart commit together, in the order of their first rows', async (context) => {
+  const { file, json, balance } = await openBooks(context);
+  const ids = Array.from({ length: 200 }, (_, at) => at);
+  // The padding spreads the rows over several chunks of the file.
+  const end = `${' '.repeat(500)}\n`;
+  // Each odd transaction spends what the one before it deposited.
+  const debits = ids.map((at) => `${at},2020-01-30,${at % 2 === 0 ? 'bank' : 'alice'},-1.00${end}`);
+  const credits = ids.map((at) => `${at},2020-01-30,${at % 2 === 0 ? 'alice' : 'shop'},1.00${end}`);
+  const { committed } = await json('import --postings', await file(HEADER + [...debits, ...credits.reverse()].join('')));
+  assert.deepEqual([committed, await balance('shop')], [200, 10_000n]);
+});
+
+test('a transaction that the file has twice is refused until --equal-rows settles it', async (context) => {
+  const { file, run, out, balance } = await openBooks(context);
+  const path = await file(`${HEADER}${DEPOSIT}b,2020-01-30,bank,0\n${DEPOSIT}`);
+  const { code, err } = await run('import --postings', path);
+  assert.deepEqual([code, /line 5: it repeats earlier rows of 'a'.*--equal-rows/.test(err)], [1, true], err);
+  assert.match(await out('import --postings --equal-rows once', path), /1 committed.*1 empty transactions skipped/);
+  assert.equal(await balance('alice'), 500n);
+  await out('import --postings --equal-rows count --key-prefix again:', path);
+  assert.equal(await balance('alice'), 1500n);
+});
+
+test('a bad last transaction stops the import before anything is sent', async (context) => {
+  const { file, run, offset } = await openBooks(context);
+  const before = await offset();
+  const cases = [
+    ['2020-01-30,bank,-1.00', '2020-01-30,shop,0.99', /sum to -0.01 EUR\/2, not to zero/],
+    ['2020-01-30,bank,-1.00', '2020-01-31,shop,1.00', /different dates/],
+    [',bank,-1.00', ',shop,1.00', /'date' is missing/],
+    ['2999-01-30,bank,-1.00', ',shop,1.00', /in the future/],
+    ['01/02/2020,bank,-1.00', ',shop,1.00', /--date-order/],
+    ['2020-01-30,bank,-1', ',shop,1', /needs a decimal point/],
+    ['2020-01-30,bank,-1.000', ',shop,1.000', /more decimals/],
+    ['2020-01-30,bank,-1.0001', ',shop,1.0001', /more decimals/],
+    ['2020-01-30,bank,--1.00', ',shop,1.00', /not a number/],
+    ['2020-01-30,bank,', ',shop,1.00', /amount is missing/],
+    ['2020-01-30,x,-1.00', ',y,1.00', /no account of 'b'.*--open-accounts/],
+  ] as const;
+  for (const [debit, credit, message] of cases) {
+    const { code, err } = await run('import --postings', await file(`${HEADER}${DEPOSIT}b,${debit}\nb,${credit}\n`));
+    assert.deepEqual([code, /line 4/.test(err), message.test(err)], [1, true, true], `${debit}: ${err}`);
+  }
+  for (const header of ['id,account,amount', 'date,account,amount', 'id,date,account,value', 'id,date,account,debit,debit'])
+    assert.equal((await run('import --postings', await file(`${header}\n`))).code, 2, header);
+  const flags = ['--transfers', '--column from=account', '--column id', '--column id=x', '--tag order=x', '--date-order ymd', '--header 1'];
+  for (const flag of flags) assert.equal((await run(`import --postings ${flag}`, await file(HEADER + DEPOSIT))).code, 2, flag);
+  for (const flag of ['--force', '--key-prefix a', '--tag a=id', '--transfers --open-accounts'])
+    assert.match((await run(`import ${flag}`, await file(HEADER + DEPOSIT))).err, /requires|does not apply/, flag);
+  assert.equal(await offset(), before);
+});
+
+test('--skip-bad never commits a part of a transaction', async (context) => {
+  const { file, run, json, legs } = await openBooks(context);
+  const broken = await run('import --postings --skip-bad', await file(`${HEADER}${DEPOSIT}a,bank,-1.00\na,shop,1.00\n`));
+  assert.deepEqual([broken.code, /cannot be skipped/.test(broken.err)], [1, true], broken.err);
+  const rows = `${DEPOSIT}a,2020-01-30,bank,-x\na,2020-01-30,shop,x\n${DEPOSIT.replace(/^a/gm, 'b')},,Total,0.00\n`;
+  const { committed, bad } = await json('import --postings --skip-bad', await file(HEADER + rows));
+  assert.deepEqual([committed, bad, await legs('a')], [1, 2, undefined]);
+});
+
+test('a transaction with an unopened account is not sent, and commits under its id once the account exists', async (context) => {
+  const { file, run, json, accounts } = await openBooks(context);
+  const path = await file(`${HEADER}b,2020-01-30,bank,-1.00\nb,2020-01-30,carol,1.00\n${DEPOSIT}`);
+  const { code, out } = await run('import --postings -o json', path);
+  assert.deepEqual([code, JSON.parse(out).declined], [8, [{ line: 2, id: 'b', reason: 'UNKNOWN_ACCOUNT', account: 'carol' }]]);
+  await accounts.open({ id: 'carol', asset: 'EUR/2' });
+  const { committed, duplicates } = await json('import --postings', path);
+  assert.deepEqual([committed, duplicates], [1, 1]);
+});
+
+test('--open-accounts opens one account for each commodity, but only if the file is valid', async (context) => {
+  const { file, run, json, accounts, offset } = await openBooks(context);
+  const rows = ['alice,-1.5,USD', 'broker,1.5,USD', 'mine,-0.1234,GOLD', 'broker,0.1234,GOLD', 'bank,-1.00,€', 'cash,1.00,€'];
+  const content = `id,date,account,amount,asset\n${rows.map((row) => `a,2020-01-30,${row}\n`).join('')}`;
+  const before = await offset();
+  assert.match((await run('import --postings', await file(content))).err, /'alice' holds EUR\/2.*open 'alice:USD'/);
+  assert.equal((await run('import --postings --open-accounts', await file(`${content}b,2020-01-30,mine,1.0,GOLD\n`))).code, 1);
+  const merging = await file(`${content}b,2020-01-30,mine,-1.0,GOLD\nb,2020-01-30,broker:GOLD,1.0,GOLD\n`);
+  assert.match((await run('import --postings --open-accounts', merging)).err, /needs the account 'broker:GOLD'/);
+  const path = await file(content);
+  assert.match((await run('import --postings --open-accounts --dry-run', path)).err, /would open 5 accounts in USD\/2, GOLD\/4, EUR\/2/);
+  assert.equal(await offset(), before);
+
+  assert.equal((await json('import --postings --open-accounts', path)).committed, 1);
+  const opened = await accounts.get(['alice:USD', 'broker:USD', 'broker:GOLD', 'mine', 'cash']);
+  assert.deepEqual(
+    opened.map((account) => `${account?.balance} ${account?.asset}`),
+    ['-150 USD/2', '150 USD/2', '1234 GOLD/4', '-1234 GOLD/4', '100 EUR/2'],
+  );
+  for (const flags of ['--postings', '--postings --open-accounts']) assert.equal((await json(`import ${flags}`, path)).duplicates, 1);
+});
+
+test('--open-accounts does not open an account that only looks like another', async (context) => {
+  const { file, run } = await openBooks(context);
+  const path = await file('id,date,account,amount,asset\na,2020-01-30,m\u00fcller,-1,JPY\na,2020-01-30,mu\u0308ller,1,JPY\n');
+  assert.match((await run('import --postings --open-accounts', path)).err, /line 3: .* not in Unicode NFC/);
+});
+
+test('an empty file, as a failed export leaves it, gets a warning', async (context) => {
+  const { file, run } = await openBooks(context);
+  assert.match((await run('import --postings', await file(''))).err, /warning: .* has no rows/);
+});
+
+test('--force posts beyond the limits, and --tag reads tags from any row of a transaction', async (context) => {
+  const { file, run, out, accounts, balance } = await openBooks(context);
+  const content = 'id,date,account,amount,ref\n1,2020-01-30,alice,-1.00,\n1,2020-01-30,shop,1.00,17\n';
+  assert.equal((await run('import --postings', await file(content))).code, 8);
+  await out('import --postings --force --key-prefix old: --tag order=ref', await file(content));
+  assert.deepEqual([await balance('alice'), (await accounts.transaction('old:1'))?.tags], [-100n, { order: '17' }]);
+  const contradicting = await run('import --postings --tag order=ref', await file(content.replace('-1.00,', '-1.00,16')));
+  assert.match(contradicting.err, /'order' is both '16' and '17'/);
+});
