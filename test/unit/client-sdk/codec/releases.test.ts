@@ -2,6 +2,7 @@
 // release's own client.proto with a fixed seed, and include invalid ones.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import protobuf from 'protobufjs';
 import * as protocol from '#protocol';
@@ -16,13 +17,20 @@ const current = { ...protocol, ...submitCodec, ...tailCodec };
 const SAMPLES = { seed: 1, numRuns: 150 };
 /** Apart from `ADDED_FIELDS`, this release has every field of this build, so both must decode equal values. */
 const LATEST = ALL_RELEASES.at(-1) ?? '';
-const ADDED_FIELDS = ['restorableOffset'];
+/** Each with the value that it has if it is not set. */
+const ADDED_FIELDS: Readonly<Record<string, unknown>> = {
+  restorableOffset: undefined,
+  final: false,
+  effectiveAt: undefined,
+  tags: '',
+  reverses: [],
+};
 
 /** Deletes the added fields from a decoded value, unless they are set, which no message of a release can cause. */
 function deleteAddedFields<T>(value: T): T {
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return value;
   for (const [name, field] of Object.entries(value)) {
-    if (ADDED_FIELDS.includes(name) && field === undefined) Reflect.deleteProperty(value, name);
+    if (Object.hasOwn(ADDED_FIELDS, name) && isDeepStrictEqual(field, ADDED_FIELDS[name])) Reflect.deleteProperty(value, name);
     else deleteAddedFields(field);
   }
   return value;
@@ -155,6 +163,13 @@ test('transactions with account operations have the same bytes as in the release
     const input = { ...fields, accountOperations };
     assert.deepEqual(current.encodeTransaction(input), call(released.codec, 'encodeTransaction', input));
   }
+});
+
+test('loading a release does not replace the messages of this build', { skip: needs('the release history') }, async () => {
+  await releasedProtocol(LATEST);
+  const query = { kind: 'transaction', key: { kind: 'named', bytes: Buffer.from('k') } } as const;
+  const request = current.encodeReadAccountsRequest({ hello: undefined, partition: 1, timeoutMs: 1, query });
+  assert.deepEqual(current.decodeReadAccountsRequest(request).query, query);
 });
 
 test('a planted difference in an encoder is detected', { skip: needs('the release history') }, async () => {
