@@ -20,21 +20,29 @@ import {
   decodeCommittedOffsetRequest,
   decodeDigestAtRequest,
   decodeLookupRequest,
+  decodeReadAccountsRequest,
   decodeResolveRequest,
+  decodeScanAccountsRequest,
   encodeChangeMembersResponse,
   encodeCommittedOffsetResponse,
   encodeDescribeResponse,
   encodeDigestAtResponse,
   encodeLookupResponse,
+  encodeReadAccountsResponse,
   encodeResolveResponse,
+  encodeScanAccountsMessage,
   encodeTakeSnapshotResponse,
   type IdentifiedResult,
   type LookupAnswer,
   ledgerService,
   type ResolveAnswer,
+  type ScanAccountsMessage,
   type ServerHello,
   type StorageDescription,
   type TailBatch,
+  type WireAccountAnswer,
+  type WireAccountQuery,
+  type WireAccountScan,
   type WireFollower,
   type WireKey,
   type WireMembersChange,
@@ -111,6 +119,9 @@ export class FakeNode {
   /** If set, unary calls fail as if their request could not be decoded. */
   invalidReason: string | undefined;
   resolveScript: ((key: WireKey) => ResolveAnswer) | undefined;
+  accountReadScript: ((query: WireAccountQuery) => WireAccountAnswer) | undefined;
+  /** Returns the content of each message of the scan. */
+  accountScanScript: ((query: WireAccountScan) => readonly ScanAccountsMessage['content'][]) | undefined;
   committedScript: (() => CommittedOffsetAnswer) | undefined;
   changeScript: ((change: WireMembersChange) => ChangeMembersAnswer) | undefined;
   readonly changes: WireMembersChange[] = [];
@@ -162,6 +173,7 @@ export class FakeNode {
     const wanted = port ?? (await freePorts(1))[0];
     this.#server.addService(ledgerService, {
       ...this.#storageHandlers(),
+      ...this.#accountHandlers(),
       submit: (call: ServerDuplexStream<Buffer, Buffer>) => this.#submit(call),
       tail: (call: ServerWritableStream<Buffer, Buffer>) => serveTail(this, call),
       lookup: this.#unary((request) => {
@@ -218,6 +230,24 @@ export class FakeNode {
       verifySnapshots: this.#unary(() => stored.verifySnapshots()),
       fetchSnapshot: stream((call) => stored.fetchSnapshot(call)),
       readEntries: stream((call) => stored.readEntries(call)),
+    };
+  }
+
+  /** Without a script, the node rejects the query as one that its release does not know. */
+  #accountHandlers() {
+    const unknown = { code: status.INVALID_ARGUMENT, details: 'the message cannot be read: the query is missing' };
+    return {
+      readAccounts: (call: ServerUnaryCall<Buffer, Buffer>, callback: sendUnaryData<Buffer>): void => {
+        const answer = this.accountReadScript?.(decodeReadAccountsRequest(call.request).query);
+        if (answer === undefined) callback(unknown);
+        else callback(null, encodeReadAccountsResponse({ hello: this.hello, answer }));
+      },
+      scanAccounts: (call: ServerWritableStream<Buffer, Buffer>): void => {
+        const contents = this.accountScanScript?.(decodeScanAccountsRequest(call.request).query);
+        for (const content of contents ?? []) call.write(encodeScanAccountsMessage({ hello: this.hello, content }));
+        if (contents === undefined) call.emit('error', unknown);
+        else call.end();
+      },
     };
   }
 

@@ -75,8 +75,12 @@ export class AccountNodes {
 
   /** Always the same follower, because a node keeps the sums of its latest report for the next one. */
   async #follower(): Promise<NodeConnection | undefined> {
-    const leader = await this.#cluster.findLeader(this.#read.partition);
-    return this.#cluster.nodes().find((node) => !node.isFailing && node !== leader);
+    const cluster = this.#cluster;
+    const leader = await cluster.findLeader(this.#read.partition);
+    const find = () => cluster.nodes().find((node) => !node.isFailing && node !== leader);
+    // A new client has reached only the first node that responded.
+    if (find() === undefined && cluster.nodes().length < cluster.members.length) await cluster.describeAll();
+    return find();
   }
 
   async #nextOther({ code, detail, offset }: WireRefusal): Promise<NodeConnection> {

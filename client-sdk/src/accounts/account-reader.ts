@@ -10,6 +10,7 @@ import type {
 } from '../../protocol/codec-account-reads.ts';
 import { ACCOUNT_READ_IDS_MAX } from '../../protocol/codec-account-reads.ts';
 import { type ByteString, textOfBytes } from '../../protocol/messages-accounts.ts';
+import { ANSWER_TYPE } from '../../protocol/transaction.ts';
 import type { CallOptions } from '../api/api.ts';
 import type { AccountKey } from '../api/api-account-inputs.gen.ts';
 import type {
@@ -36,7 +37,6 @@ import { checkNoAsOf } from '../input/as-of.ts';
 import { CursorFormatter } from '../input/cursor.ts';
 import { isKeyHandle, partitionedKey } from '../input/keys.ts';
 import { namedKey } from '../input/transaction-input.ts';
-import { ANSWER_TYPE } from '../transact/first-answer.ts';
 import {
   type AccountReadOptions,
   type Answered,
@@ -125,6 +125,7 @@ export class AccountReader {
     const partition = this.#partition;
     const call = checkReadOptions(options, partition);
     checkNoAsOf(options, 'compare the `offset` of the result instead');
+    checkAnnotationNames(options, []);
     const query = { kind: 'transaction', key: isKeyHandle(key) ? partitionedKey(key, partition, partition).wire : namedKey(key) } as const;
     const [found] = (await queryAccounts(this.#context, { query, kind: 'transactions' }, call)).answer.transactions;
     return found && transactionOf(found, this.#pageSource());

@@ -1,4 +1,6 @@
 // Validates the options common to views and consumers. Every check throws INVALID.
+
+import { ANSWER_TYPE } from '../../protocol/transaction.ts';
 import type { CommittedTransaction, Tags } from '../api/api.ts';
 import type { ConsumeOptions, FollowOptions } from '../api/api-derive.ts';
 import { invalid } from '../api/errors.ts';
@@ -6,7 +8,6 @@ import { checkList, checkRecord, shown } from '../input/arguments.ts';
 import { checkAccountFilter, checkTagFilter } from '../input/filter-input.ts';
 import { checkPartition } from '../input/transaction-input.ts';
 import { publicTags } from '../read/account-annotations.ts';
-import { ANSWER_TYPE } from '../transact/first-answer.ts';
 
 const NAME = /^[a-z0-9_]{1,40}$/;
 const TAKEOVER_MS = 5_000;

@@ -88,7 +88,7 @@ export function declinedKeyError(
   return new LedgerlineError(code, message, { ...details, declined, hint });
 }
 
-export function needsFormat3({ accountOperations = [], annotations }: Pick<Writable, 'accountOperations' | 'annotations'>): boolean {
+function needsFormat3({ accountOperations = [], annotations }: Pick<Writable, 'accountOperations' | 'annotations'>): boolean {
   return annotations !== undefined || accountOperations.some((one) => one.kind === 'closePeriod' || ('force' in one && one.force));
 }
 

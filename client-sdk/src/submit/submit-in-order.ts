@@ -5,6 +5,7 @@ import type { BufferPool } from '../../protocol/buffer-pool.ts';
 import type { CallOptions, SubmitReceipt } from '../api/api.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { NO_OPTIONS } from '../input/arguments.ts';
+import { ACCOUNT_OPERATIONS, ANNOTATIONS, type WithAccountOperations } from '../input/copy-input.ts';
 import { CallSequence, stoppedText, stopsSequence } from './call-sequence.ts';
 import type { PreparedInput, Submits } from './submits.ts';
 
@@ -25,6 +26,8 @@ export class OrderedSubmit {
   #next = 0;
   /** The first failure that stops the list. */
   #failure: LedgerlineError | undefined;
+  /** The highest `requirementOf` an item that has committed. */
+  #metRequirement = 0;
 
   constructor(submits: Submits, buffers: BufferPool, items: readonly OrderedItem[]) {
     this.#submits = submits;
@@ -45,9 +48,11 @@ export class OrderedSubmit {
       const sequence = new CallSequence(this.#items.length - this.#next, this.#buffers);
       const elapsedMs = performance.now() - this.#startedAt;
       let open = 1;
+      let requirement = 0;
       const settle = (at: number, result: OrderedResult): void => {
         this.#results[at] = result;
-        if (!result.ok && stopsSequence(result.error)) this.#failure ??= result.error;
+        if (result.ok) this.#metRequirement = Math.max(this.#metRequirement, requirementOf(this.#items[at]));
+        else if (stopsSequence(result.error)) this.#failure ??= result.error;
         if (--open === 0) done();
       };
       while (!sequence.staging.isFull && this.#failure === undefined) {
@@ -55,6 +60,8 @@ export class OrderedSubmit {
         // A payload that readers would parse differently needs a key lookup first, so it cannot share a message.
         const isAlone = !(item instanceof LedgerlineError) && item?.payload?.unstable !== undefined;
         if (item === undefined || (isAlone && open > 1)) break;
+        if (requirementOf(item) < requirement && requirement > this.#metRequirement) break;
+        requirement = Math.max(requirement, requirementOf(item));
         const at = this.#next++;
         open++;
         const resolve = (receipt: SubmitReceipt): void => settle(at, { ok: true, receipt });
@@ -90,6 +97,16 @@ export class OrderedSubmit {
     const error = new LedgerlineError(cause.code, stoppedText(cause), { key: this.#submits.handleOf(item.input), hint, cause });
     return itemError(this.#submits.unsent(error, item.input));
   }
+}
+
+/**
+ * 1 if the item needs cluster format 3, and 2 if it also needs the role for `force`. A leader that rejects it for that
+ * reason still admits later items with a lower requirement, so those wait until it has succeeded.
+ */
+function requirementOf(item: OrderedItem | undefined): number {
+  if (item === undefined || item instanceof LedgerlineError) return 0;
+  const { [ACCOUNT_OPERATIONS]: operations, [ANNOTATIONS]: annotations } = item.input as WithAccountOperations;
+  return operations?.some((one) => one.kind === 'leg' && one.force) ? 2 : Number(annotations !== undefined);
 }
 
 /** Any error other than a LedgerlineError comes from the caller's objects, such as a getter that throws. */

@@ -8,8 +8,6 @@ import type { CommittedTransaction } from '../api/api.ts';
 import { operationOf, versionOf } from '../input/type-version.ts';
 import { canonicalJson, decodeJson, encodeJson } from '../payload/json.ts';
 
-export { ANSWER_TYPE };
-
 const MARK = '{"answer":1,';
 const REQUEST_DIGITS = 32;
 /** If an answer has no stored type, versions within this distance of 0 or of the caller's version are tried. */

@@ -1,6 +1,7 @@
 // Runs a transaction function until it commits or the deadline passes. The keys that a run read are locked, so it
 // commits only if they are unchanged. An unknown outcome ends the call, because another run could decide differently.
 
+import { ANSWER_TYPE } from '../../protocol/transaction.ts';
 import type { AccountDecline } from '../../protocol/types/account-effects.ts';
 import type { CallOptions, CommittedTransaction, KeyInput, ResolveAnswer, SubmitReceipt } from '../api/api.ts';
 import { publishEvent } from '../api/api-events.ts';
@@ -16,7 +17,7 @@ import type { InDoubtKeys } from '../submit/in-doubt-keys.ts';
 import { receiptOf } from '../submit/receipts.ts';
 import type { RetryCalls } from '../submit/retries.ts';
 import type { DecisionClock } from './decision-clock.ts';
-import { ANSWER_TYPE, answerOf, digestOf, isAnswerTo, maybeAnswerIn, recordOf } from './first-answer.ts';
+import { answerOf, digestOf, isAnswerTo, maybeAnswerIn, recordOf } from './first-answer.ts';
 import { Contender, type KeyQueues } from './key-queues.ts';
 import type { ReadOnlyTypes } from './read-only-types.ts';
 import { RunContext } from './run-context.ts';

@@ -2,8 +2,9 @@
 // in every release. Otherwise it is a list of one reserved type that encodes all conditions. An instance of an earlier
 // release therefore sees types that differ from its own, and rebuilds the view instead of updating tables that lack
 // transactions.
+
+import { ANSWER_TYPE } from '../../../protocol/transaction.ts';
 import type { CommittedTransaction, Tags } from '../../api/api.ts';
-import { ANSWER_TYPE } from '../../transact/first-answer.ts';
 import type { Types } from './records.ts';
 
 const PREFIX = 'ledgerline.filter ';

@@ -77,6 +77,63 @@ describe('account writes', () => {
     for (const text of [message, hint]) assert.match(text, /ledgerline upgrade finalize/);
   });
 
+  test('a field that the leader does not know is NOT_FINALIZED, and does not affect other calls', async () => {
+    const accounts = ledger.accounts();
+    const unknown = (where: string, field: number) => `${where} has the unknown field ${field} (wire type 0): remove it`;
+    const calls: [string, () => Promise<unknown>][] = [
+      [unknown('the transaction', 12), () => accounts.transfer({ key: 'a', ...PAY, effectiveAt: new Date(0) })],
+      [unknown('account operation 0: the leg', 5), () => accounts.transfer({ key: 'b', ...PAY, force: true })],
+      [unknown('account operation 0: it', 8), () => accounts.closePeriod({ key: 'c', before: new Date(0) })],
+      [
+        'field 13 is unknown, repeated or out of order',
+        () =>
+          ledger
+            .begin({ type: 't', tags: { a: 'b' } })
+            .put('k', 'v')
+            .commit(),
+      ],
+    ];
+    for (const [detail, call] of calls) {
+      const answers = [refused('INVALID', { detail })];
+      cluster.node('n1').submitScript = () => answers.shift();
+      const [error] = await Promise.all([failureOf(call()), ledger.submit({ type: 'plain', data: '' })]);
+      assert.deepEqual([error.code, error.outcome], ['NOT_FINALIZED', 'none']);
+      assert.match(error.message, /earlier release: tags, value dates/);
+    }
+  });
+
+  test('a value date in the future does not settle an earlier attempt, even without account operations', async () => {
+    const future = refused('INVALID', { detail: "`effectiveAt` is more than a minute after the cluster's time" });
+    const answers = [future, LOST, future];
+    cluster.node('n1').submitScript = () => answers.shift();
+    for (const outcome of ['none', 'unknown']) {
+      const error = await failureOf(
+        ledger
+          .begin({ type: 't', key: 'k', effectiveAt: new Date(0) })
+          .put('k', 'v')
+          .commit(),
+      );
+      assert.deepEqual([error.code, error.outcome], ['INVALID', outcome]);
+    }
+  });
+
+  test('transferMany lets no item overtake one that needs format 3 or the role for `force`', async () => {
+    const node = cluster.node('n1');
+    const tags = { a: 'b' };
+    for (const [code, first, second] of [
+      ['NOT_FINALIZED', { tags }, {}],
+      ['FORBIDDEN', { force: true }, { tags }],
+    ] as const) {
+      const list = listOf(6).map((item, at) => ({ ...item, ...(at % 2 === 0 ? first : second) }));
+      node.submitMessages = [];
+      node.submitScript = () => refused(code);
+      assert.deepEqual(new Set((await ledger.accounts().transferMany(list)).map(summary)), new Set([`${code} none`]));
+      node.submitScript = () => ({ kind: 'committed', offset: node.submits, duplicate: false });
+      assert.ok((await ledger.accounts().transferMany(list)).every(({ ok }) => ok));
+      assert.deepEqual(node.submitMessages, [1, 1, 5]);
+    }
+  });
+
   test('the search for an expired generated key finds a decline', async () => {
     const node = cluster.node('n1');
     // An AccountOutcome whose decline has the reason ACCOUNT_EXISTS.

@@ -76,8 +76,14 @@ test('statements and past balances equal a naive recomputation, for hot and cold
   for (let round = 0; round < 30; round++) {
     const asOf = bound();
     const offset = typeof asOf === 'number' ? Math.min(asOf, end) : times.findLastIndex((time) => time <= asOf.getTime()) + 1;
-    const expected = names.map((id) => (offset === 0 ? undefined : { id, asset: 'EUR/2', balance: journal.balanceAt(id, offset), offset }));
-    assert.deepEqual(await accounts.get(names, { asOf: typeof asOf === 'number' ? offset : asOf }), expected);
+    const found = await accounts.get(names, { asOf: typeof asOf === 'number' ? offset : asOf });
+    // After the last transaction, it depends on later entries without transactions.
+    const final = typeof asOf === 'number' || offset < end || found[0]?.final;
+    const balanceOf = (id: string) => ({ id, asset: 'EUR/2', balance: journal.balanceAt(id, offset), offset, final });
+    assert.deepEqual(
+      found,
+      names.map((id) => (offset === 0 ? undefined : balanceOf(id))),
+    );
   }
 });
 
@@ -134,9 +140,9 @@ test('asOf is undefined before the opening, and a long list is read at one offse
   const paid = await accounts.transfer({ key: 'pay', legs: ids.map((to, at) => ({ from: 'bank', to, amount: at })) });
   assert.equal(await accounts.get('a1', { asOf: opened - 1 }), undefined);
   assert.equal(await accounts.get('bank', { asOf: new Date(-5) }), undefined);
-  assert.deepEqual(await accounts.get('a1', { asOf: opened }), { id: 'a1', asset: 'EUR/2', balance: 0n, offset: opened });
+  assert.deepEqual(await accounts.get('a1', { asOf: opened }), { id: 'a1', asset: 'EUR/2', balance: 0n, offset: opened, final: true });
   assert.deepEqual(
     await accounts.get(ids, { asOf: new Date(Date.now() + 60_000) }),
-    ids.map((id, at) => ({ id, asset: 'EUR/2', balance: BigInt(at), offset: paid.offset })),
+    ids.map((id, at) => ({ id, asset: 'EUR/2', balance: BigInt(at), offset: paid.offset, final: false })),
   );
 });

@@ -59,7 +59,7 @@ for (const kind of Object.keys(codec.OPERATIONS) as codec.OperationKind[]) {
 
     test(`\`${name}\` of ${kind} passes the HTTP schema, is encoded as client.proto declares it, and is parsed`, () => {
       const [given, , parsed] = sampleOf(name, field);
-      assert.deepEqual(operationShape<Record<string, unknown>>(kind)[name]?.parse(given), given);
+      assert.deepEqual(operationShape<Record<string, unknown>>(kind)[name]?.parse(given instanceof Date ? given.toJSON() : given), given);
       const bytes = submitted(kind, sample(0));
       const transaction = { type: 't', namedKey: Buffer.from('k'), accountOperations: [{ [kind]: sample(1) }] };
       assert.deepEqual(bytes, Buffer.from(SubmitRequest.encode({ transactions: [transaction] }).finish()));

@@ -9,7 +9,7 @@ import { Random } from '../../../../cmd/shared/random.ts';
 import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { decodeSubmitRequest } from '../../../../rpc/protocol/submit-codec.ts';
 import { decodeTailRequest } from '../../../../rpc/protocol/tail-codec.ts';
-import { CONTENT_VECTORS, REQUEST_VECTORS } from '../../../support/protocol-page.ts';
+import { ANNOTATED_REQUEST_HASH, CONTENT_VECTORS, REQUEST_VECTORS } from '../../../support/protocol-page.ts';
 import { reencode } from '../../../support/reencode.ts';
 import { admissibleTransaction } from './arbitraries.ts';
 
@@ -128,6 +128,15 @@ describe('the test vectors of docs/protocol.md', () => {
       const { bytes, content } = parse(submitted);
       assert.deepEqual([hex(bytes), hex(content)], [hex(field(0x7a, canonical)), hash]);
     }
+  });
+
+  test('match the request hash of a call with tags and a value date', async () => {
+    await using testing = await memoryLedger();
+    const options = { type: 'pay.v1', key: 'k', tags: { b: '2', a: '1' }, effectiveAt: new Date(-86_400_000) };
+    await testing.ledger.transact(options, () => 'done');
+    const answer = (await testing.ledger.get(1))?.deltas.at(-1);
+    assert.ok(answer?.kind === 'record');
+    assert.equal(JSON.parse(Buffer.from(answer.data).toString()).request, ANNOTATED_REQUEST_HASH);
   });
 
   test('match the request hash that transact stores', async (t) => {

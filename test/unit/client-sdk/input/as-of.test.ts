@@ -17,10 +17,16 @@ const { offset } = await accounts.transfer({ key: 'january', from: 'bank', to: '
 await accounts.transfer({ key: 'february', from: 'bank', to: 'ann', amount: 900n });
 const view = ledger.view({ name: 'empty', store: memoryStore(), apply: () => {}, clear: () => {} });
 
-const READS: Record<string, (options: object) => Promise<unknown>> = {
+type Reads = Record<string, (options: object) => Promise<unknown>>;
+
+const PAST_READS: Reads = {
+  get: (options) => accounts.get('ann', options),
   totals: (options) => accounts.totals(options),
   tree: (options) => accounts.tree(options),
   list: async (options) => collect(accounts.list(options)),
+};
+const READS: Reads = {
+  transaction: (options) => accounts.transaction('february', options),
   holds: async (options) => collect(accounts.holds('ann', options)),
   statement: async (options) => collect(accounts.statement('ann', options)),
   'state.get': (options) => ledger.state().get('key', options),
@@ -40,16 +46,17 @@ test('a read that cannot return the past rejects `asOf` in any spelling', async 
   }
 });
 
-test('get rejects a misspelled `asOf`, unless the correct one is set too', async () => {
+test('a read of past balances rejects a misspelled `asOf`, unless the correct one is set too', async () => {
   for (const name of MISSPELLINGS) {
     const options: object = { [name]: 0 };
-    await assert.rejects(accounts.get('ann', options), { code: 'INVALID', message: /write `asOf`/ }, name);
+    for (const call of Object.values(PAST_READS)) await assert.rejects(call(options), { code: 'INVALID', message: /write `asOf`/ }, name);
     assert.equal((await accounts.get('ann', { ...options, asOf: offset }))?.balance, 100n);
   }
 });
 
 test('an unset `asOf` and other extra options are ignored', async () => {
   const options: object = { asOf: undefined, as_of: null, asOfLabel: 'January', asset: 'EUR/2', date: new Date(0) };
-  for (const [read, call] of Object.entries(READS)) assert.deepEqual(await call(options), await call({}), read);
+  for (const [read, call] of Object.entries({ ...READS, ...PAST_READS })) assert.deepEqual(await call(options), await call({}), read);
+  assert.deepEqual(await accounts.totals({ asOf: null } as object), await accounts.totals());
   assert.equal((await accounts.get('ann', options))?.balance, 1_000n);
 });

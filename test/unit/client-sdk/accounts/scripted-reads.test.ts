@@ -1,0 +1,78 @@
+// Account reads against scripted nodes: the choice of node, resumed reports, and nodes of an earlier release.
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import type { Accounts } from '@ledgerline/client';
+import type { WireAccountState, WireScanPart } from '@ledgerline/client/internal';
+import { collect } from '../../../support/account-journal.ts';
+import type { FakeCluster } from '../../../support/fake-server.ts';
+import { eachWithCluster } from '../../../support/sdk-world.ts';
+
+const PROGRESS: WireScanPart = { kind: 'part', offset: 0, accounts: [], holds: [], totals: [], children: [], isLast: false, final: false };
+const OVERLOADED = { kind: 'refused', code: 'OVERLOADED', outcome: 'none' } as const;
+const effectiveBefore = new Date(5);
+
+function accountOf(id: string): WireAccountState {
+  return { id, asset: 'E', debits: 1n, credits: 3n, heldDebits: 0n, heldCredits: 0n, min: 0n, max: null, status: 'open', metadata: '' };
+}
+
+describe('account reads', () => {
+  let cluster: FakeCluster;
+  let accounts: Accounts;
+  eachWithCluster((world) => {
+    cluster = world.cluster;
+    accounts = world.ledger.accounts();
+  });
+
+  test('past reports go to one follower, and current ones to the leader', async () => {
+    const served: string[] = [];
+    for (const node of cluster.nodes.values()) node.accountScanScript = () => [{ ...PROGRESS, offset: served.push(node.id), isLast: true }];
+    await accounts.totals({ asOf: 1 });
+    await accounts.tree({ effectiveBefore });
+    await accounts.totals();
+    assert.notEqual(served[0], cluster.leader);
+    assert.deepEqual(served, [served[0], served[0], cluster.leader]);
+  });
+
+  test('a past listing outlasts many aborted attempts, and resumes at its offset with its first `final`', async () => {
+    const queries: unknown[] = [];
+    const attempts = [
+      ...Array.from({ length: 6 }, () => [PROGRESS, OVERLOADED]),
+      [{ ...PROGRESS, offset: 7, accounts: [accountOf('a')] }, OVERLOADED],
+      [{ ...PROGRESS, offset: 7, accounts: [accountOf('b')], final: true, isLast: true }],
+    ];
+    for (const node of cluster.nodes.values()) node.accountScanScript = (query) => attempts[queries.push(query) - 1] ?? [];
+    assert.deepEqual(
+      await collect(accounts.list({ effectiveBefore })),
+      ['a', 'b'].map((id) => ({ id, asset: 'E', balance: 2n, offset: 7, final: false })),
+    );
+    const report = { kind: 'list', prefix: '', after: 'a', limit: undefined };
+    assert.deepEqual(queries.at(-1), { kind: 'past', asOf: { kind: 'offset', offset: 7 }, effectiveBefore: 5, report });
+  });
+
+  test('a balance at an offset is final, even if the node does not report that', async () => {
+    cluster.node('n1').accountReadScript = () => ({ kind: 'balances', offset: 7, balances: [{ asset: 'E', balance: 1n }], final: false });
+    assert.equal((await accounts.get('a', { asOf: 7 }))?.final, true);
+    assert.equal((await accounts.get('a', { asOf: new Date(7) }))?.final, false);
+  });
+
+  test('a search continues after an empty page', async () => {
+    const ranges: unknown[] = [];
+    cluster.node('n1').accountReadScript = (query) => {
+      assert.ok(query.kind === 'transactions');
+      return {
+        kind: 'transactions',
+        transactions: [],
+        rest: ranges.push([query.since, query.until]) === 1 ? { since: 5, until: 9 } : undefined,
+      };
+    };
+    assert.deepEqual(await collect(accounts.transactions()), []);
+    assert.deepEqual(ranges, [[undefined, undefined], [5, 9].map((offset) => ({ kind: 'offset', offset }))]);
+  });
+
+  test('a query that a node does not know goes to the others, and then is NOT_FINALIZED', async () => {
+    for (const read of [() => accounts.transaction('k'), () => accounts.totals({ asOf: 1 })])
+      await assert.rejects(read(), { code: 'NOT_FINALIZED', attempts: 3, message: /past reports are not enabled/ });
+    cluster.node('n3').accountReadScript = () => ({ kind: 'transactions', transactions: [], rest: undefined });
+    assert.equal(await accounts.transaction('k'), undefined);
+  });
+});
