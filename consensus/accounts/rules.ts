@@ -54,7 +54,7 @@ export type UnreadableLegs = 'compacted' | 'unavailable' | 'archive-unavailable'
 type Failure = Decline | Undecided;
 type OperationOf<Kind> = Extract<AccountOperation, { readonly kind: Kind }>;
 
-/** A decline examines about this many earlier postings for its details. In a closed period, many operations can fail. */
+/** A decline examines about this many earlier postings for its details. Several operations fail in a closed period. */
 const DETAIL_POSTINGS_MAX = 32 * 1024;
 const POSTING_KINDS: readonly AccountOperation['kind'][] = ['leg', 'capture', 'reverse'];
 const ENDED_REASONS = { captured: 'HOLD_CAPTURED', released: 'HOLD_RELEASED', expired: 'HOLD_EXPIRED' } as const;

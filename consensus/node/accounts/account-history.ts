@@ -114,10 +114,13 @@ export class AccountHistory {
 
   /** Like `KeyIndex.range`, including the records of all transactions that were applied before the call. */
   orderedRows(read: RangeRead): Promise<Available<RangeRows>> {
-    const { keyIndex, partition } = this.#context;
+    const { keyIndex, partition, closableTimers } = this.#context;
     return this.#readIfAvailable(async () => {
       const recent = this.#parts.ledger.recentOrderedRows(read);
-      const { parts, ...bounds } = await keyIndex.range(partition, narrowed(read, recent.rows));
+      const slice = narrowed(read, recent.rows);
+      // An index without runs does no I/O, so the slices of a long read would otherwise follow each other at once.
+      if (slice !== read) await closableTimers.yieldToEventLoop();
+      const { parts, ...bounds } = await keyIndex.range(partition, slice);
       // A flush may have added the recent rows to the index meanwhile.
       const indexed = parts.map((rows) => orderedRowsIn(rows, bounds, recent.indexedThrough));
       return { ...bounds, parts: [...indexed, orderedRowsIn(recent.rows, bounds)] };

@@ -1,6 +1,7 @@
 // Slices of ordered records that are still in the memtable, which is not sorted.
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { mock, test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { datePrefix, dateRecord, EARLIEST, LATEST, orderedId } from '../../../../../consensus/accounts/ordered-records.ts';
 import { NamedKeys } from '../../../../../consensus/ledger/named-keys.ts';
 import { AccountHistory, type AccountHistoryParts } from '../../../../../consensus/node/accounts/account-history.ts';
@@ -15,18 +16,21 @@ test('a large memtable is read in bounded slices, which return each record once 
   const records = Array.from({ length: count }, (_, at) => dateRecord({ account: 1, offset: at + 1, effectiveAt: (at * 7919) % 5003 }, 1n));
   for (const record of records) memtable.addOrdered(record);
   const ledger = { recentOrderedRows: (bounds: IdBounds) => memtable.orderedRows(bounds) };
+  const yieldToEventLoop = mock.fn(() => setImmediate());
   const history = new AccountHistory(
-    { keyIndex: memoryKeyIndex(), partition: 1 } as PartitionContext,
+    { keyIndex: memoryKeyIndex(), partition: 1, closableTimers: { yieldToEventLoop } } as unknown as PartitionContext,
     { core: { isHalted: false }, ledger, isRestoring: () => false } as AccountHistoryParts,
   );
   const sorted = records.map(({ id }) => id).sort();
   for (const isDescending of [false, true]) {
     const range = { from: orderedId(datePrefix(1, EARLIEST), 0), to: orderedId(datePrefix(1, LATEST), 0), isDescending };
     const ids: string[] = [];
+    yieldToEventLoop.mock.resetCalls();
     for await (const slice of recordsIn(history, range, count + 1)) {
       assert.ok(slice.length < count / 3, `a slice has ${slice.length} records`);
       ids.push(...slice.map(({ id }) => id));
     }
+    assert.ok(yieldToEventLoop.mock.callCount() >= 3, 'other work runs between the slices');
     assert.deepEqual(ids, isDescending ? sorted.toReversed() : sorted);
   }
 });
