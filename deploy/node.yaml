@@ -62,7 +62,7 @@ limits:
   # bytesPerSecond: 20MiB
 # Use the same values on all nodes. Earlier releases refuse this section.
 # accounts:
-#   limitsRole: admin # the minimum role to allow a negative balance, or to change a limit or a status
+#   limitsRole: admin # the minimum role to allow a negative balance, change a limit or a status, or force a posting
 #   memory: 1.5GiB # for the accounts and open holds of all partitions
 
 log:

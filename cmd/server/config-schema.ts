@@ -364,7 +364,9 @@ const accounts = z.strictObject({
   limitsRole: z
     .enum(LIMITS_ROLES, `expected one of ${LIMITS_ROLES.join(', ')}`)
     .default('admin')
-    .describe('The minimum [role](../operating/tls.md) to open an account that can go below zero, or to change a limit or a status.'),
+    .describe(
+      'The minimum [role](../operating/tls.md) to open an account that can go below zero, to change a limit or a status, or to force a posting.',
+    ),
   memory: byteSize(64 * 1024, '2GiB, and at least 64KiB')
     .optional()
     .meta({

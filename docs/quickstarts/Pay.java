@@ -138,6 +138,9 @@ public class Pay {
             ledger.pay("top-up-1", "bank", "alice", 5000);
             ledger.pay("invoice-4711", "alice", "shop", 1200);
             ledger.pay("invoice-4712", "alice", "shop", 9900);
+            String key = URLEncoder.encode("invoice-4712", StandardCharsets.UTF_8);
+            String invoice = ledger.call("/v1/account-transactions/-?key=" + key, null, null);
+            System.out.println("status of invoice-4712: " + field(invoice, "status"));
             String id = URLEncoder.encode("alice", StandardCharsets.UTF_8);
             String account = ledger.call("/v1/accounts/-?id=" + id, null, null);
             System.out.println("alice: " + new BigInteger(field(account, "balance")));

@@ -170,6 +170,9 @@ func main() {
 	check(ledger.pay("top-up-1", "bank", "alice", 5000))
 	check(ledger.pay("invoice-4711", "alice", "shop", 1200))
 	check(ledger.pay("invoice-4712", "alice", "shop", 9900))
+	var invoice struct{ Status string }
+	check(ledger.call("GET", "/v1/account-transactions/-?key="+url.QueryEscape("invoice-4712"), "", nil, &invoice))
+	fmt.Printf("status of invoice-4712: %s\n", invoice.Status)
 	var account struct{ Balance string }
 	check(ledger.call("GET", "/v1/accounts/-?id="+url.QueryEscape("alice"), "", nil, &account))
 	fmt.Printf("alice: %s\n", account.Balance)

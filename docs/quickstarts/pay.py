@@ -93,6 +93,8 @@ def main():
     pay("top-up-1", "bank", "alice", 5000)
     pay("invoice-4711", "alice", "shop", 1200)
     pay("invoice-4712", "alice", "shop", 9900)
+    invoice = call("GET", "/v1/account-transactions/-?" + urllib.parse.urlencode({"key": "invoice-4712"}))
+    print(f"status of invoice-4712: {invoice['status']}")
     account = call("GET", "/v1/accounts/-?" + urllib.parse.urlencode({"id": "alice"}))
     print(f"alice: {int(account['balance'])}")
 

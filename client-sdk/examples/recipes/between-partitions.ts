@@ -71,16 +71,13 @@ async function declineOf(write: Promise<unknown>) {
 }
 
 export async function statusOf(ledger: Ledger, { id, fromPartition, toPartition }: Payment) {
-  const stateOf = async (step: string, partition: number) => {
-    const found = await ledger.lookup(keyOf(step, fromPartition, id), { partition });
-    if (found.kind !== 'committed') return 'unused';
-    return found.isVoid ? 'declined' : 'posted';
-  };
-  if ((await stateOf('credit', toPartition)) === 'posted') return 'paid';
-  if ((await stateOf('refund', fromPartition)) === 'posted') return 'refunded';
+  const stateOf = async (step: string, partition: number) =>
+    (await ledger.accounts({ partition }).transaction(keyOf(step, fromPartition, id)))?.status;
+  if ((await stateOf('credit', toPartition)) === 'committed') return 'paid';
+  if ((await stateOf('refund', fromPartition)) === 'committed') return 'refunded';
   for (let attempt = 0; ; attempt++) {
     const state = await stateOf(suspenseStep(attempt), fromPartition);
-    if (state === 'posted') return 'in suspense';
-    if (state === 'unused') return (await stateOf('debit', fromPartition)) === 'posted' ? 'in flight' : 'not sent';
+    if (state === 'committed') return 'in suspense';
+    if (state === undefined) return (await stateOf('debit', fromPartition)) === 'committed' ? 'in flight' : 'not sent';
   }
 }

@@ -12,16 +12,16 @@ export async function reconcile(accounts: Accounts, period: { since: Date; until
     sums.set(reference, { ...sum, [side]: (sum?.[side] ?? 0n) + amount });
   };
   for (const { reference, amount } of lines) add(reference, 'bank', amount);
-  for await (const { key, offset, amount } of accounts.statement('bank', period)) {
+  for await (const { key, offset, amount } of accounts.statement('bank', { ...period, by: 'effectiveAt' })) {
     add(typeof key === 'string' ? key : `offset ${offset}`, 'ledger', -amount); // a deposit debits `bank`
   }
   const differences = [...sums].filter(([, { bank, ledger }]) => bank !== ledger);
   return differences.map(([reference, { bank, ledger }]) => ({ reference, bank, ledger }));
 }
 
-/** The amount that the ledger expected in the bank account at a past time. */
+/** The amount that the ledger expects in the bank account just before this time. */
 export async function expectedAtBank(accounts: Accounts, time: Date): Promise<bigint> {
-  return -((await accounts.get('bank', { asOf: time }))?.balance ?? 0n);
+  return -((await accounts.get('bank', { effectiveBefore: time }))?.balance ?? 0n);
 }
 
 /** The total balance of all wallets, read at one offset while payments continue. */

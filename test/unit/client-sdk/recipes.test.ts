@@ -9,6 +9,7 @@ import { authorise, cancel, capture } from '../../../client-sdk/examples/recipes
 import { chargeInterest, draw, openCreditLine, repay, returnExcess, setLimit } from '../../../client-sdk/examples/recipes/credit-line.ts';
 import { convert, exchange, type Quote } from '../../../client-sdk/examples/recipes/currency-exchange.ts';
 import { checkout } from '../../../client-sdk/examples/recipes/marketplace-checkout.ts';
+import { balanceSheet, closeMonth, postLine } from '../../../client-sdk/examples/recipes/month-end-close.ts';
 import { pay, refund } from '../../../client-sdk/examples/recipes/partial-refund.ts';
 import { expectedAtBank, owedToCustomers, reconcile } from '../../../client-sdk/examples/recipes/reconciliation.ts';
 import { openWallet, setUp, topUp } from '../../../client-sdk/examples/recipes/wallet-top-up.ts';
@@ -50,6 +51,15 @@ test('each recipe page shows its code as it is run, and is in the index', () => 
     const code = readFileSync(join(ROOT, 'client-sdk/examples/recipes', page.replace(/md$/, 'ts')), 'utf8');
     assert.ok(readFileSync(join(ROOT, 'docs/recipes', page), 'utf8').includes(code.slice(code.indexOf('import '))), page);
   }
+});
+
+test('the example of docs/bookkeeping.md has the result in its comment', async (context) => {
+  const { testing, accounts } = await ledgerWith(context, { 'users:alice': 50_00n, shop: 0n });
+  await testing.clock.advance(Math.max(0, Date.parse('2026-02-01') - testing.clock.now()));
+  const code = /```ts\n(.*?)```/s.exec(readFileSync(join(ROOT, 'docs/bookkeeping.md'), 'utf8'))?.[1];
+  const run = new Function('accounts', 'console', `return (async () => { ${code}; return [assets['EUR/2'].balance, final]; })()`);
+  const found: unknown[] = [];
+  assert.deepEqual([await run(accounts, { log: (key: string) => found.push(key) }), found], [[1200n, true], ['pay-17']]);
 });
 
 describe('recipe: wallet top-up', () => {
@@ -292,5 +302,88 @@ describe('recipe: reconciliation', () => {
     assert.deepEqual(duplicate, { reference: 'ref-1', bank: 200_00n, ledger: 100_00n });
     assert.deepEqual([await expectedAtBank(accounts, since), await expectedAtBank(accounts, until)], [10_00n, 132_00n]);
     assert.equal(await owedToCustomers(accounts), 139_00n);
+
+    await accounts.transfer({ key: 'ref-4', from: 'wallets:alice', to: 'bank', amount: 1_50n, effectiveAt: since });
+    const left = (await reconcile(accounts, { since, until }, lines)).map(({ reference }) => reference);
+    assert.deepEqual([left, await expectedAtBank(accounts, until)], [['ref-2', 'ref-3'], 130_50n]);
+  });
+});
+
+describe('recipe: month-end close', () => {
+  const end = new Date('2026-02-01');
+  const line = (id: string, amount: bigint, merchant = 'ann') => ({ id, merchant, amount, settledAt: new Date('2026-01-31') });
+  const onTime = { account: 'merchants:ann', isLate: false };
+
+  async function february(context: TestContext) {
+    const testing = await memoryLedger({ startTime: new Date('2026-02-02') });
+    context.after(() => testing.close());
+    const accounts = testing.ledger.accounts();
+    await accounts.open(['bank', 'suspense', 'merchants:ann'].map((id) => ({ id, asset: 'EUR/2', min: id === 'bank' ? null : 0n })));
+    /** The last three columns of the page's table. */
+    const row = async () => {
+      const { children, final } = await balanceSheet(accounts, end);
+      const january = children.find(({ name }) => name === 'merchants:')?.assets['EUR/2']?.balance;
+      return [january, final, (await accounts.get('merchants:ann'))?.balance];
+    };
+    return { testing, accounts, row };
+  }
+
+  test('lines count in January until it is closed, and once in February after that', async (context) => {
+    const { testing, accounts, row } = await february(context);
+    const first = { ...line('1', 100_00n), settledAt: new Date('2026-01-30') };
+    assert.deepEqual(await postLine(accounts, 'a', first), onTime);
+    const outdated = await balanceSheet(accounts, end);
+    await accounts.transfer({ key: 'payout', from: 'merchants:ann', to: 'bank', amount: 100_00n });
+    assert.deepEqual(await row(), [100_00n, false, 0n]);
+    await postLine(accounts, 'b', line('2', -30_00n));
+    await assert.rejects(closeMonth(accounts, end, outdated.offset), /changed after its review/);
+    assert.deepEqual(await row(), [70_00n, false, -30_00n]);
+
+    const draft = await balanceSheet(accounts, end);
+    await accounts.open({ id: 'merchants:new', asset: 'EUR/2' });
+    await accounts.transfer({ key: 'february', from: 'bank', to: 'merchants:new', amount: 1n });
+    testing.dropNextResponse();
+    assert.equal((await closeMonth(accounts, end, draft.offset)).final, true);
+    assert.deepEqual(await postLine(accounts, 'a', first), onTime);
+    assert.deepEqual(await row(), [70_00n, true, -30_00n]);
+
+    testing.dropNextResponse();
+    assert.deepEqual(await concurrently(3, () => postLine(accounts, 'c', line('3', 45_00n))), Array(3).fill({ ...onTime, isLate: true }));
+    await testing.clock.advance(DAY_MS);
+    await postLine(accounts, 'c', line('3', 45_00n));
+    await assert.rejects(postLine(accounts, 'd', line('3', 45_00n)), { code: 'KEY_REUSED' });
+    await assert.rejects(postLine(accounts, 'd', first), { code: 'KEY_REUSED' });
+    assert.deepEqual(await row(), [70_00n, true, 15_00n]);
+    const late = [];
+    for await (const { effectiveAt, tags } of accounts.transactions({ tags: { file: 'c' } })) late.push([effectiveAt, tags.settled]);
+    assert.deepEqual(late, [[Date.parse('2026-02-02'), '2026-01-31']]);
+  });
+
+  test('a line that overtakes the close is in the final sheet, and one that it overtakes is late', async (context) => {
+    const early = await february(context);
+    const { offset } = await balanceSheet(early.accounts, end);
+    const overtaking = early.testing.beforeNextCommit(() => postLine(early.accounts, 'a', line('1', 5n)));
+    const sheet = await closeMonth(early.accounts, end, offset);
+    await overtaking;
+    assert.equal(sheet.children.find(({ name }) => name === 'bank')?.assets['EUR/2']?.balance, -5n);
+    assert.deepEqual(await closeMonth(early.accounts, end, offset), sheet);
+
+    const late = await february(context);
+    const closing = late.testing.beforeNextCommit(() => closeMonth(late.accounts, end, offset));
+    assert.equal((await postLine(late.accounts, 'a', line('1', 5n))).isLate, true);
+    await closing;
+    assert.deepEqual(await late.row(), [0n, true, 5n]);
+  });
+
+  test('a line for an unknown merchant goes to suspense once, even if that was closed at first', async (context) => {
+    const { accounts } = await february(context);
+    await accounts.update({ key: 'close', id: 'suspense', status: 'closed' });
+    await assert.rejects(postLine(accounts, 'a', line('1', 5n, 'ben')), { reason: 'ACCOUNT_CLOSED' });
+    await accounts.update({ key: 'reopen', id: 'suspense', status: 'open' });
+    await accounts.open({ id: 'merchants:ben', asset: 'EUR/2' });
+    await accounts.closePeriod({ key: 'january', before: end });
+    const results = await concurrently(3, () => postLine(accounts, 'a', line('1', 5n, 'ben')));
+    assert.deepEqual(results, Array(3).fill({ account: 'suspense', isLate: true }));
+    assert.equal((await accounts.get('suspense'))?.balance, 5n);
   });
 });
