@@ -146,6 +146,7 @@ const COMMANDS: readonly (readonly [string | RegExp, string])[] = [
   ["`update({ status: 'open' })`", '`ledgerline accounts update ID --key KEY --status open`'],
   ['with `update`', 'with `ledgerline accounts update`'],
   ['omit `amount`', 'omit `--amount`'],
+  ['omit `effectiveAt`', 'omit `--effective-at`'],
   ['`deadlineMs`', '`--timeout`'],
   ['`connect` needs `tls`', 'give the command `--tls-ca`, `--tls-certificate` and `--tls-key`'],
 ];

@@ -1,6 +1,6 @@
 // The JSON forms of transactions and statement lines, shared by the commands and the HTTP API, and the text form of a key.
 import type { AccountStatementLine, AccountTransaction, CommittedTransaction, KeyInput, Lock } from '@ledgerline/client';
-import { maybeText } from './bytes-text.ts';
+import { bytesMember, maybeText } from './bytes-text.ts';
 import { deltaJson } from './delta-json.ts';
 import { escapedLine } from './printable.ts';
 
@@ -78,9 +78,10 @@ export function annotationFields({ effectiveAt, tags, caller, via, changed, reve
   return { effectiveAt, tags, caller, via, changed, reverses: reverses?.map(withKeyJson), closedBefore };
 }
 
-/** The fields of an account transaction except `data`, for `jsonText`. */
-export function accountTransactionFields({ data: _, reversedBy, ...fields }: AccountTransaction): object {
-  return { ...withKeyJson(fields), reverses: fields.reverses.map(withKeyJson), reversedBy: reversedBy && withKeyJson(reversedBy) };
+/** The fields of an account transaction, for `jsonText`. */
+export function accountTransactionFields({ data, reversedBy, ...fields }: AccountTransaction): object {
+  const links = { reverses: fields.reverses.map(withKeyJson), reversedBy: reversedBy && withKeyJson(reversedBy) };
+  return { ...withKeyJson(fields), ...links, ...bytesMember('data', data) };
 }
 
 /** For `jsonText`. */

@@ -1,7 +1,6 @@
 // The routes that return account transactions: the outcome of one key, and a search by tags.
 import type { AccountTransaction } from '@ledgerline/client';
 import { z } from 'zod';
-import { bytesMember } from '../formats/bytes-text.ts';
 import { accountTransactionFields, jsonText } from '../formats/transaction-json.ts';
 import {
   booleanParameter,
@@ -24,7 +23,7 @@ const NOT_FINAL =
   'this is not final: a write in flight can still commit. Check the partition, and repeat the write with the same Idempotency-Key, or call `POST /v1/keys/-/resolve?key=KEY`';
 
 function accountTransactionText(transaction: AccountTransaction): string {
-  return jsonText({ ...accountTransactionFields(transaction), ...bytesMember('data', transaction.data) });
+  return jsonText(accountTransactionFields(transaction));
 }
 
 export const ACCOUNT_TRANSACTION_ROUTES: readonly Route[] = [

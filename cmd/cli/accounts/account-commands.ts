@@ -1,13 +1,28 @@
 // The flags of `accounts`, `transfer`, `hold`, `capture`, `release` and `reverse`. Every value is declared as a string,
 // so that the parser never converts an amount, an id or a key to a number. Handlers are loaded on demand.
 import type { Argv } from 'yargs';
-import { type CommandHost, handler, PARTITION, SHARED, text, texts, toggle } from '../common/flags.ts';
+import { type CommandHost, handler, KEY, KEY_FORMS, PARTITION, SHARED, TAG_FILTER, text, texts, toggle } from '../common/flags.ts';
 
 const CONNECTION = { ...SHARED, partition: PARTITION } as const;
+const TAG = texts('Tag as NAME=VALUE, such as order=17, which can never be erased; repeatable');
 const WRITE = {
   key: { ...text('Idempotency key, at most 64 bytes: a retry with the same key commits only once'), demandOption: true },
   type: text('Type of the transaction (default: ledgerline.account.COMMAND)'),
   data: text('Data to store in the transaction, such as a memo'),
+  tag: TAG,
+} as const;
+const EFFECTIVE_AT = { 'effective-at': text('Value date, e.g. 2026-01-30 or 2026-01-30T00:00Z (default: the time of the commit)') };
+const FORCE = { force: toggle('Ignore limits and the status frozen, for money that has already moved elsewhere') };
+const PAST = {
+  'as-of': text('Print the balances at this offset or time, e.g. 1200, 2h or 2026-12-23T14:03Z; a date is the start of that day'),
+  'effective-before': text('Count only postings with a value date before this time, e.g. 2026-02-01T00:00Z'),
+} as const;
+const RANGE = {
+  since: text('First time or offset, inclusive, e.g. 2026-12-01, 2h or 1200'),
+  until: text('Last time or offset, exclusive'),
+  after: text('Continue after the line with this cursor'),
+  limit: text('Maximum number of lines'),
+  'newest-first': toggle('Begin with the newest line'),
 } as const;
 const FROM = 'Account to debit';
 const TO = 'Account to credit';
@@ -21,9 +36,9 @@ const PREFIX = text('Only accounts whose id begins with this text');
 
 export function addAccountCommands(parser: Argv, host: CommandHost): Argv {
   const withAccounts = parser.command('accounts', 'Open, change and read accounts', (command) =>
-    addExportCommand(addReadCommands(addChangeCommands(command, host), host), host).demandCommand(
+    addExportCommand(addHistoryCommands(addReadCommands(addChangeCommands(command, host), host), host), host).demandCommand(
       1,
-      'name a command: open, update, show, list, statement, totals or export',
+      'name a command: open, update, close-period, show, list, totals, tree, statement, transaction, transactions or export',
     ),
   );
   return addHoldCommands(addTransferCommands(withAccounts, host), host);
@@ -33,7 +48,7 @@ function addChangeCommands(parser: Argv, host: CommandHost): Argv {
   return parser
     .command(
       'open [accounts..]',
-      'Open accounts; an account that was opened with the same asset and limits is left as it is',
+      'Open accounts; an account that has, or was opened with, the same asset and limits is left as it is',
       (command) =>
         command
           .positional('accounts', IDS)
@@ -43,10 +58,11 @@ function addChangeCommands(parser: Argv, host: CommandHost): Argv {
             min: text('Lowest available balance, e.g. -100.00, or none (default: 0)'),
             max: text('Highest balance, e.g. 5000.00, or none (default: none)'),
             metadata: text('A JSON object of at most 1 KiB'),
+            tag: TAG,
           })
           .options(CONNECTION)
           .example('$0 accounts open alice bob --asset EUR/2', ''),
-      handler(host.done, ['accounts', 'id'], async (argv) => (await import('./changes.ts')).runOpen(argv, host)),
+      handler(host.done, ['accounts', 'id', 'tag'], async (argv) => (await import('./changes.ts')).runOpen(argv, host)),
     )
     .command(
       'update [account]',
@@ -64,7 +80,17 @@ function addChangeCommands(parser: Argv, host: CommandHost): Argv {
           .options(WRITE)
           .options(CONNECTION)
           .example('$0 accounts update alice --key freeze-1 --status frozen', ''),
-      handler(host.done, [], async (argv) => (await import('./changes.ts')).runUpdate(argv, host)),
+      handler(host.done, ['tag'], async (argv) => (await import('./changes.ts')).runUpdate(argv, host)),
+    )
+    .command(
+      'close-period',
+      'Decline all further postings with an earlier value date; this cannot be undone',
+      (command) =>
+        command
+          .option('before', { ...text('End of the period, exclusive, e.g. 2026-02-01T00:00Z'), demandOption: true })
+          .options(WRITE)
+          .options(CONNECTION),
+      handler(host.done, ['tag'], async (argv) => (await import('./changes.ts')).runClosePeriod(argv, host)),
     );
 }
 
@@ -73,36 +99,39 @@ function addReadCommands(parser: Argv, { context, done }: CommandHost): Argv {
     .command(
       'show [accounts..]',
       'Print accounts and their open holds; exit 1 if one does not exist',
-      (command) =>
-        command
-          .positional('accounts', IDS)
-          .options({
-            id: texts(POSITIONAL_ALIAS),
-            'as-of': text('Print the balance at this offset or time, e.g. 1200, 2h or 2026-12-23T14:03Z; a date is the start of that day'),
-          })
-          .options(CONNECTION),
+      (command) => command.positional('accounts', IDS).option('id', texts(POSITIONAL_ALIAS)).options(PAST).options(CONNECTION),
       handler(done, ['accounts', 'id'], async (argv) => (await import('./reads.ts')).runShow(argv, context)),
     )
     .command(
       'list',
       'Print all accounts, ordered by id',
-      (command) => command.option('prefix', PREFIX).options(CONNECTION),
+      (command) => command.option('prefix', PREFIX).options(PAST).options(CONNECTION),
       handler(done, [], async (argv) => (await import('./reads.ts')).runList(argv, context)),
     )
+    .command(
+      'totals',
+      'Print debits, credits and balance by asset; without --prefix this is the trial balance',
+      (command) => command.option('prefix', PREFIX).options(PAST).options(CONNECTION),
+      handler(done, [], async (argv) => (await import('./reads.ts')).runTotals(argv, context)),
+    )
+    .command(
+      'tree',
+      'Print the totals of the accounts and groups one level below --prefix; a colon or a slash ends a group',
+      (command) => command.options({ prefix: PREFIX, after: text('Continue after this name'), ...PAST, ...CONNECTION }),
+      handler(done, [], async (argv) => (await import('./reads.ts')).runTree(argv, context)),
+    );
+}
+
+function addHistoryCommands(parser: Argv, { context, done }: CommandHost): Argv {
+  return parser
     .command(
       'statement [account]',
       'Print the posted legs of an account with its running balance',
       (command) =>
         command
           .positional('account', ID)
-          .options({
-            id: text(POSITIONAL_ALIAS),
-            since: text('First time or offset, inclusive, e.g. 2026-12-01, 2h or 1200'),
-            until: text('Last time or offset, exclusive'),
-            after: text('Continue after the line with this cursor'),
-            limit: text('Maximum number of lines'),
-            'newest-first': toggle('Begin with the newest line'),
-          })
+          .options({ id: text(POSITIONAL_ALIAS), ...RANGE })
+          .option('by', text('effective-at orders by value date, to which --since and --until then refer (default: log order)'))
           .options({
             ...CONNECTION,
             output: { ...SHARED.output, describe: 'Output format: table, json, ndjson, csv or xlsx (default table)' },
@@ -110,10 +139,16 @@ function addReadCommands(parser: Argv, { context, done }: CommandHost): Argv {
       handler(done, [], async (argv) => (await import('./statement.ts')).runStatement(argv, context)),
     )
     .command(
-      'totals',
-      'Print debits, credits and balance by asset; without --prefix this is the trial balance',
-      (command) => command.option('prefix', PREFIX).options(CONNECTION),
-      handler(done, [], async (argv) => (await import('./reads.ts')).runTotals(argv, context)),
+      'transaction <key>',
+      'Print the transaction with this key; exit 0 if it is committed, 8 if declined, 5 if void, and 7 if the key is unused',
+      (command) => command.positional('key', KEY).options(KEY_FORMS).options(CONNECTION),
+      handler(done, [], async (argv) => (await import('./transactions.ts')).runTransaction(argv, context)),
+    )
+    .command(
+      'transactions',
+      'Print account transactions in log order, or search them by tag',
+      (command) => command.options({ tag: TAG_FILTER, declined: toggle('Include declines'), ...RANGE, ...CONNECTION }),
+      handler(done, ['tag'], async (argv) => (await import('./transactions.ts')).runTransactions(argv, context)),
     );
 }
 
@@ -125,7 +160,7 @@ function addExportCommand(parser: Argv, { context, done }: CommandHost): Argv {
       command.options({
         since: text('First value date, inclusive, e.g. 2026-01-01'),
         until: text('Last value date, exclusive'),
-        tag: texts('NAME=VALUE: only transactions with this tag; repeatable'),
+        tag: TAG_FILTER,
         'time-zone': text('Time zone of --since, --until and the days of a journal, e.g. Europe/Berlin (default: UTC)'),
         ...CONNECTION,
         output: { ...SHARED.output, describe: 'Output format', choices: ['csv', 'ndjson', 'hledger'], default: 'csv' } as const,
@@ -147,12 +182,14 @@ function addTransferCommands(parser: Argv, host: CommandHost): Argv {
             amount: texts(AMOUNT),
             units: texts(UNITS),
             'up-to': toggle('Move as much of the amount as the limits allow, possibly zero'),
-            legs: text('Instead of the flags above: a JSON list of objects with from, to, amount or units, and optionally upTo'),
+            legs: text('Instead of the flags above: a JSON list of objects with from, to, amount or units, and optionally upTo or force'),
           })
-          .options(WRITE)
+          .options({ ...EFFECTIVE_AT, ...FORCE, ...WRITE })
           .options(CONNECTION)
           .example('$0 transfer --key invoice-1 --from alice --to shop --amount 12.00', ''),
-      handler(host.done, ['from', 'to', 'amount', 'units'], async (argv) => (await import('./transfers.ts')).runTransfer(argv, host)),
+      handler(host.done, ['from', 'to', 'amount', 'units', 'tag'], async (argv) =>
+        (await import('./transfers.ts')).runTransfer(argv, host),
+      ),
     )
     .command(
       'reverse [original]',
@@ -161,10 +198,10 @@ function addTransferCommands(parser: Argv, host: CommandHost): Argv {
         command
           .positional('original', { type: 'string', describe: 'Idempotency key of the transaction to reverse' })
           .option('of', text(POSITIONAL_ALIAS))
-          .options(WRITE)
+          .options({ ...EFFECTIVE_AT, ...FORCE, ...WRITE })
           .options(CONNECTION)
           .example('$0 reverse --key refund-1 --of invoice-1', ''),
-      handler(host.done, [], async (argv) => (await import('./transfers.ts')).runReverse(argv, host)),
+      handler(host.done, ['tag'], async (argv) => (await import('./transfers.ts')).runReverse(argv, host)),
     );
 }
 
@@ -187,7 +224,7 @@ function addHoldCommands(parser: Argv, host: CommandHost): Argv {
           .options(WRITE)
           .options(CONNECTION)
           .example('$0 hold --key auth-7 --from alice --to shop --amount 20.00 --expires-in 7d', ''),
-      handler(host.done, [], async (argv) => (await import('./holds.ts')).runHold(argv, host)),
+      handler(host.done, ['tag'], async (argv) => (await import('./holds.ts')).runHold(argv, host)),
     )
     .command(
       'capture [hold-id]',
@@ -201,15 +238,15 @@ function addHoldCommands(parser: Argv, host: CommandHost): Argv {
             units: text(UNITS),
             'keep-rest': toggle('Keep the rest on hold'),
           })
-          .options(WRITE)
+          .options({ ...EFFECTIVE_AT, ...WRITE })
           .options(CONNECTION)
           .example('$0 capture --key capture-7 --hold auth-7 --amount 15.00', ''),
-      handler(host.done, [], async (argv) => (await import('./holds.ts')).runCapture(argv, host)),
+      handler(host.done, ['tag'], async (argv) => (await import('./holds.ts')).runCapture(argv, host)),
     )
     .command(
       'release [hold-id]',
       'Release the remaining amount of a hold',
       (command) => command.positional('hold-id', HOLD_ID).option('hold', text(POSITIONAL_ALIAS)).options(WRITE).options(CONNECTION),
-      handler(host.done, [], async (argv) => (await import('./holds.ts')).runRelease(argv, host)),
+      handler(host.done, ['tag'], async (argv) => (await import('./holds.ts')).runRelease(argv, host)),
     );
 }

@@ -131,6 +131,32 @@ export function parsePosition(text: string | undefined, options: { name: string;
   return new Date(parseTime(text, { ...options, now: Date.now() }));
 }
 
+/** Parses a value date that is written. A time that depends on the clock would make a retry a different request. */
+export function parseValueDate(text: string, name: string): Date {
+  const date = new Date(parseTime(text, { name, now: Date.now(), mayBeFuture: true }));
+  if (/^\s*(\d{4}[-/]|@?\d+\s*$)/.test(text)) return date;
+  throw usageError(`${name} '${text}' has no date, so a retry could mean another time`, `write ${name} ${date.toISOString()}`);
+}
+
+export interface RangeFlags {
+  readonly since?: string | undefined;
+  readonly until?: string | undefined;
+  readonly after?: string | undefined;
+  readonly limit?: string | undefined;
+  readonly newestFirst: boolean;
+}
+
+export function parseRange({ since, until, after, limit, newestFirst }: RangeFlags) {
+  return {
+    since: parsePosition(since, { name: '--since' }),
+    // The statement of the current month ends on the first of the next one.
+    until: parsePosition(until, { name: '--until', mayBeFuture: true }),
+    after,
+    limit: limit === undefined ? undefined : parseInteger(limit, { name: '--limit', min: 1, max: Number.MAX_SAFE_INTEGER }),
+    newestFirst,
+  };
+}
+
 /** A whole number with the decimals of the asset: `12.00` for `12`. */
 function wholeText(digits: string, asset: string): string {
   return digits + decimalText(0n, asset).slice(1);

@@ -1,10 +1,19 @@
-// `ledgerline accounts open` and `ledgerline accounts update`.
+// `ledgerline accounts open`, `update` and `close-period`.
 import type { AccountStatus } from '@ledgerline/client';
 import { hasKnownDecimals } from '../../../rpc/formats/amounts.ts';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
-import type { CommandHost } from '../common/flags.ts';
-import { type AccountFlags, accountIds, either, type IdsFlags, parseLimit, parseMetadata, type TypedAmount } from './arguments.ts';
+import { type CommandHost, parseTags } from '../common/flags.ts';
+import {
+  type AccountFlags,
+  accountIds,
+  either,
+  type IdsFlags,
+  parseLimit,
+  parseMetadata,
+  parseValueDate,
+  type TypedAmount,
+} from './arguments.ts';
 import { receiptJson, runWrite, type WriteFlags, withAccounts } from './write.ts';
 
 const STATUSES: readonly AccountStatus[] = ['open', 'frozen', 'closed'];
@@ -16,7 +25,7 @@ interface SettingFlags {
   readonly metadata?: string | undefined;
 }
 
-export interface OpenArguments extends AccountFlags, IdsFlags, SettingFlags {
+export interface OpenArguments extends AccountFlags, IdsFlags, SettingFlags, Pick<WriteFlags, 'tag'> {
   readonly asset: string;
 }
 
@@ -35,12 +44,13 @@ export async function runOpen(args: OpenArguments, host: CommandHost): Promise<E
   const min = limitIn(asset, parseLimit(args.min, { flag: '--min' }));
   const max = limitIn(asset, parseLimit(args.max, { flag: '--max' }));
   const metadata = parseMetadata(args.metadata);
+  const tags = parseTags(args.tag);
   const opened = ids.map((id) => ({ id, asset, min, max, metadata }));
   return withAccounts(args, host, async ({ accounts, render, signal, send }) => {
     for (const id of ids.filter(hasStrayCharacters)) render.note(`warning: the id '${id}' ${STRAY}`);
     if (!hasKnownDecimals(asset))
       render.note(`warning: the suffix of '${asset}' is not a number of decimals, as in EUR/2: amounts must be given with --units`);
-    const receipt = await send(() => accounts.open(opened, { signal }));
+    const receipt = await send(() => accounts.open(opened, { tags, signal }));
     const created = new Set(receipt.created);
     const line = (id: string): string => (created.has(id) ? `opened ${id} (${asset})` : `${id} already exists and was not changed`);
     render.jsonDocument(receiptJson(receipt), () => ids.map((id) => escapedLine(line(id))).join('\n'));
@@ -61,6 +71,13 @@ export async function runUpdate(args: UpdateArguments, host: CommandHost): Promi
     const asset = typeof min === 'function' || typeof max === 'function' ? await assets.find([id]) : '';
     return accounts.update({ ...common, id, min: limitIn(asset, min), max: limitIn(asset, max), status, metadata });
   });
+}
+
+export async function runClosePeriod(args: WriteFlags & { readonly before: string }, host: CommandHost): Promise<ExitCode> {
+  const before = parseValueDate(args.before, '--before');
+  return runWrite(args, host, ({ accounts }, common) => accounts.closePeriod({ ...common, before }), [
+    `closed before ${before.toISOString()}`,
+  ]);
 }
 
 function hasStrayCharacters(text: string): boolean {

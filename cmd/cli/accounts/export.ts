@@ -4,7 +4,7 @@ import { EXPORT_FORMATS } from '../../../rpc/formats/posting-export.ts';
 import { escapedText } from '../../../rpc/formats/printable.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { type Context, withClient } from '../common/context.ts';
-import { parsePairs, parsePartition } from '../common/flags.ts';
+import { parsePartition, parseTags } from '../common/flags.ts';
 import { FUTURE_DATE_MS_MAX, parseDate, parseTimeZone, type TimeZone } from '../common/written-dates.ts';
 import type { AccountFlags } from './arguments.ts';
 
@@ -26,7 +26,7 @@ export async function runExport(args: ExportArguments, context: Context): Promis
   const since = parseBound(args.since, { flag: '--since', timeZone }) ?? Number.NEGATIVE_INFINITY;
   const until = parseBound(args.until, { flag: '--until', timeZone }) ?? Number.POSITIVE_INFINITY;
   if (since > until) throw usageError('--since is later than --until', 'swap them');
-  const tags = Object.fromEntries(parsePairs(args.tag, '--tag'));
+  const tags = parseTags(args.tag);
   const { streams, writeBytes, isStdoutTerminal } = context;
   const write = async (text: string): Promise<void> => {
     if (isStdoutTerminal) streams.out(escapedText(text.replaceAll('\r\n', '\n')));

@@ -1,19 +1,57 @@
-// `ledgerline accounts show`, `list` and `totals`.
-import type { Account, AccountAssetTotals, AccountBalance, AccountHold, Accounts } from '@ledgerline/client';
+// `ledgerline accounts show`, `list`, `totals` and `tree`.
+import type { Account, AccountAssetTotals, AccountBalance, AccountHold, Accounts, AccountTotals } from '@ledgerline/client';
 import { decimalText } from '../../../rpc/formats/amounts.ts';
 import { jsonText } from '../../../rpc/formats/transaction-json.ts';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
+import { shellLine } from '../../shared/shell.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
 import { parsePartition } from '../common/flags.ts';
+import { parseTime } from '../common/parse-time.ts';
 import { type AccountFlags, accountIds, type IdsFlags, parsePosition } from './arguments.ts';
-import { type Column, printListing, tableOf, timeText } from './listing.ts';
+import { type Column, type Listing, printListing, tableOf, timeText } from './listing.ts';
 
-export interface ShowArguments extends AccountFlags, IdsFlags {
+/** The largest page that the SDK allows. */
+const TREE_CHILDREN_MAX = 1_000;
+
+interface PastFlags extends AccountFlags {
   readonly asOf?: string | undefined;
+  readonly effectiveBefore?: string | undefined;
 }
 
-export interface PrefixArguments extends AccountFlags {
+export interface ShowArguments extends PastFlags, IdsFlags {}
+
+export interface PrefixArguments extends PastFlags {
   readonly prefix?: string | undefined;
+}
+
+interface Past {
+  readonly asOf: number | Date | undefined;
+  readonly effectiveBefore: Date | undefined;
+}
+
+function parsePast({ asOf, effectiveBefore }: PastFlags): Past | undefined {
+  if (asOf === undefined && effectiveBefore === undefined) return undefined;
+  const options = { name: '--effective-before', now: Date.now(), mayBeFuture: true };
+  return {
+    asOf: parsePosition(asOf, { name: '--as-of' }),
+    effectiveBefore: effectiveBefore === undefined ? undefined : new Date(parseTime(effectiveBefore, options)),
+  };
+}
+
+/** A date means the start of that day, and a time may be local or relative, so the output names the instants. */
+function instantsOf(past: Past | undefined) {
+  return { asOf: past?.asOf instanceof Date ? past.asOf.toISOString() : undefined, effectiveBefore: past?.effectiveBefore?.toISOString() };
+}
+
+function pastColumns(past: Past | undefined): Column<{ readonly offset: number; readonly final?: boolean | undefined }>[] {
+  if (past === undefined) return [];
+  const { asOf, effectiveBefore } = instantsOf(past);
+  return [
+    { name: 'offset', isNumber: true, cell: ({ offset }) => String(offset) },
+    ...(asOf === undefined ? [] : [{ name: 'as of', cell: () => asOf }]),
+    ...(effectiveBefore === undefined ? [] : [{ name: 'effective before', cell: () => effectiveBefore }]),
+    { name: 'final', cell: ({ final }) => (final ? 'yes' : 'no') },
+  ];
 }
 
 /** A column of decimal amounts. `null` means no limit. */
@@ -60,14 +98,14 @@ const TOTALS_COLUMNS: readonly Column<AccountAssetTotals & { readonly asset: str
 /** Prints the accounts that exist, and then fails if one does not. */
 export async function runShow(args: ShowArguments, context: Context): Promise<ExitCode> {
   const ids = accountIds(args);
-  const asOf = parsePosition(args.asOf, { name: '--as-of' });
+  const past = parsePast(args);
   const partition = parsePartition(args.partition);
   return withClient(context, args, async (client) => {
     const accounts = client.ledger.accounts({ partition });
-    const shown = asOf === undefined ? await showCurrent(client, accounts, ids) : await showPast(client, accounts, { ids, asOf });
+    const shown = past === undefined ? await showCurrent(client, accounts, ids) : await showPast(client, accounts, { ids, past });
     const found = new Set(shown.map(({ id }) => id));
     const missing = ids.filter((id) => !found.has(id));
-    if (missing.length > 0) throw unknownAccounts(missing, { partition, asOf: asOf instanceof Date ? asOf.toISOString() : args.asOf });
+    if (missing.length > 0) throw unknownAccounts(missing, { partition, asOf: instantsOf(past).asOf ?? args.asOf });
     return EXIT.ok;
   });
 }
@@ -93,35 +131,59 @@ async function showCurrent({ render, signal }: ClientContext, accounts: Accounts
 async function showPast(
   { render, signal }: ClientContext,
   accounts: Accounts,
-  { ids, asOf }: { readonly ids: readonly string[]; readonly asOf: number | Date },
+  { ids, past }: { readonly ids: readonly string[]; readonly past: Past },
 ): Promise<readonly AccountBalance[]> {
-  const rows = (await accounts.get(ids, { asOf, signal })).filter((row) => row !== undefined);
-  const offset: Column<AccountBalance> = { name: 'offset', isNumber: true, cell: (row) => String(row.offset) };
-  // A date means the start of that day, and a time may be local or relative, so the output names the instant.
-  const instant = typeof asOf === 'number' ? undefined : asOf.toISOString();
-  const columns = [...BALANCE_COLUMNS, offset, ...(instant === undefined ? [] : [{ name: 'as of', cell: () => instant }])];
-  await printListing(render, rows, { columns, json: (row) => ({ ...row, asOf: instant }) });
+  const rows = (await accounts.get(ids, { ...past, signal })).filter((row) => row !== undefined);
+  await printListing(render, rows, pastBalances(past));
   return rows;
 }
 
+function pastBalances(past: Past): Listing<AccountBalance> {
+  return { columns: [...BALANCE_COLUMNS, ...pastColumns(past)], json: (row) => ({ ...row, ...instantsOf(past) }) };
+}
+
 export async function runList(args: PrefixArguments, context: Context): Promise<ExitCode> {
+  const past = parsePast(args);
   const partition = parsePartition(args.partition);
   return withClient(context, args, async ({ ledger, render, signal }) => {
-    const rows = ledger.accounts({ partition }).list({ prefix: args.prefix, signal });
-    await printListing(render, rows, { columns: ACCOUNT_COLUMNS, json: (row) => row });
+    const accounts = ledger.accounts({ partition });
+    const options = { prefix: args.prefix, signal };
+    if (past === undefined) await printListing(render, accounts.list(options), { columns: ACCOUNT_COLUMNS, json: (row) => row });
+    else await printListing(render, accounts.list({ ...options, ...past }), pastBalances(past));
     return EXIT.ok;
   });
 }
 
 export async function runTotals(args: PrefixArguments, context: Context): Promise<ExitCode> {
+  const past = parsePast(args);
   const partition = parsePartition(args.partition);
   return withClient(context, args, async ({ ledger, render, signal }) => {
-    const totals = await ledger.accounts({ partition }).totals({ prefix: args.prefix, signal });
-    const rows = Object.entries(totals.assets).map(([asset, sums]) => ({ ...sums, asset }));
-    rows.sort((left, right) => (left.asset < right.asset ? -1 : 1));
-    render.jsonDocument(jsonText(totals), () => tableOf(rows, TOTALS_COLUMNS));
+    const totals = await ledger.accounts({ partition }).totals({ prefix: args.prefix, ...past, signal });
+    const table = () => tableOf(rowsByAsset(totals), [...TOTALS_COLUMNS, ...pastColumns(past)]);
+    render.jsonDocument(jsonText({ ...totals, ...instantsOf(past) }), table);
     return EXIT.ok;
   });
+}
+
+/** Prints one page, so that all totals are from one offset. */
+export async function runTree(args: PrefixArguments & { readonly after?: string | undefined }, context: Context): Promise<ExitCode> {
+  const past = parsePast(args);
+  const partition = parsePartition(args.partition);
+  return withClient(context, args, async ({ ledger, render, signal }) => {
+    const page = { prefix: args.prefix, after: args.after, limit: TREE_CHILDREN_MAX };
+    const tree = await ledger.accounts({ partition }).tree({ ...page, ...past, signal });
+    const rows = tree.children.flatMap((child) => rowsByAsset({ ...tree, ...child }));
+    const table = () => tableOf(rows, [{ name: 'name', cell: ({ name }) => name }, ...TOTALS_COLUMNS, ...pastColumns(past)]);
+    render.jsonDocument(jsonText({ ...tree, ...instantsOf(past) }), table);
+    const last = tree.children[TREE_CHILDREN_MAX - 1];
+    if (last !== undefined) render.note(`-- there may be more: continue with ${shellLine([`--after=${last.name}`])} --`);
+    return EXIT.ok;
+  });
+}
+
+function rowsByAsset<Totals extends AccountTotals>(totals: Totals) {
+  const rows = Object.entries(totals.assets).map(([asset, sums]) => ({ ...totals, ...sums, asset }));
+  return rows.sort((left, right) => (left.asset < right.asset ? -1 : 1));
 }
 
 /** The error for a read of accounts that do not exist. */

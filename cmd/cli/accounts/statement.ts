@@ -2,36 +2,26 @@
 import { escapedLine } from '../../../rpc/formats/printable.ts';
 import { statementColumns, statementCsv, textCell } from '../../../rpc/formats/statement-csv.ts';
 import { statementXlsx } from '../../../rpc/formats/statement-xlsx.ts';
-import { keyJson } from '../../../rpc/formats/transaction-json.ts';
+import { statementLineFields } from '../../../rpc/formats/transaction-json.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
-import { parseInteger } from '../common/client-settings.ts';
 import { type Context, withClient } from '../common/context.ts';
 import { parsePartition } from '../common/flags.ts';
-import { type AccountFlags, either, parsePosition } from './arguments.ts';
+import { type AccountFlags, either, parseRange, type RangeFlags } from './arguments.ts';
 import { printListing } from './listing.ts';
 import { unknownAccounts } from './reads.ts';
 
-export interface StatementArguments extends AccountFlags {
+export interface StatementArguments extends AccountFlags, RangeFlags {
   readonly account?: string | undefined;
   readonly id?: string | undefined;
-  readonly since?: string | undefined;
-  readonly until?: string | undefined;
-  readonly after?: string | undefined;
-  readonly limit?: string | undefined;
-  readonly newestFirst: boolean;
+  readonly by?: string | undefined;
 }
 
 export async function runStatement(args: StatementArguments, context: Context): Promise<ExitCode> {
   const id = either(args.account, args.id, { flag: '--id', what: 'the account id' });
   const partition = parsePartition(args.partition);
-  const range = {
-    since: parsePosition(args.since, { name: '--since' }),
-    // The statement of the current month ends on the first of the next one.
-    until: parsePosition(args.until, { name: '--until', mayBeFuture: true }),
-    after: args.after,
-    limit: args.limit === undefined ? undefined : parseInteger(args.limit, { name: '--limit', min: 1, max: Number.MAX_SAFE_INTEGER }),
-    newestFirst: args.newestFirst,
-  };
+  if (args.by !== undefined && args.by !== 'effective-at' && args.by !== 'effectiveAt')
+    throw usageError(`--by '${args.by}' is not recognized`, 'write --by effective-at, or omit it for log order');
+  const range = { ...parseRange(args), by: args.by === undefined ? undefined : ('effectiveAt' as const) };
   const { output } = args;
   const { streams, isStdoutTerminal, writeBytes } = context;
   if (output === 'xlsx' && (isStdoutTerminal || writeBytes === undefined))
@@ -50,7 +40,7 @@ export async function runStatement(args: StatementArguments, context: Context): 
       else
         await printListing(render, lines, {
           columns: statementColumns(account.asset),
-          json: (line) => ({ ...line, key: typeof line.key === 'string' ? line.key : keyJson(line.key) }),
+          json: statementLineFields,
         });
       return EXIT.ok;
     },

@@ -13,12 +13,14 @@ export interface TransferArguments extends WriteFlags {
   readonly amount?: readonly string[] | undefined;
   readonly units?: readonly string[] | undefined;
   readonly upTo: boolean;
+  readonly force: boolean;
   readonly legs?: string | undefined;
 }
 
 export interface ReverseArguments extends WriteFlags {
   readonly original?: string | undefined;
   readonly of?: string | undefined;
+  readonly force: boolean;
 }
 
 type TypedLeg = Omit<AccountLegInput, 'amount'> & { readonly amount: TypedAmount };
@@ -28,13 +30,13 @@ export async function runTransfer(args: TransferArguments, host: CommandHost): P
   return runWrite(args, host, async ({ accounts, assets }, common) => {
     const legs: AccountLegInput[] = [];
     for (const leg of typed) legs.push({ ...leg, amount: await inUnits(leg.amount, () => assets.find([leg.from, leg.to])) });
-    return accounts.transfer({ ...common, legs });
+    return accounts.transfer({ ...common, legs, force: args.force });
   });
 }
 
 export async function runReverse(args: ReverseArguments, host: CommandHost): Promise<ExitCode> {
   const of = either(args.original, args.of, { flag: '--of', what: 'the key of the transaction to reverse' });
-  return runWrite(args, host, ({ accounts }, common) => accounts.reverse({ ...common, of }));
+  return runWrite(args, host, ({ accounts }, common) => accounts.reverse({ ...common, of, force: args.force }));
 }
 
 /** The nth `--from`, `--to` and amount form the nth leg. */
@@ -67,13 +69,14 @@ function legsOfJson(json: string, { from, to, amount, units, upTo }: TransferArg
 
 function legOfJson(leg: unknown, at: number): TypedLeg {
   if (typeof leg !== 'object' || leg === null) throw badLegs(`leg ${at} is not an object`);
-  const { from, to, amount, units, upTo = false, ...others } = leg as Readonly<Record<string, unknown>>;
+  const { from, to, amount, units, upTo = false, force = false, ...others } = leg as Readonly<Record<string, unknown>>;
   const [unknown] = Object.keys(others);
   if (unknown !== undefined) throw badLegs(`leg ${at} has the unknown field '${unknown}'`);
   if (typeof from !== 'string' || typeof to !== 'string') throw badLegs(`leg ${at} needs the account ids from and to`);
   if (typeof upTo !== 'boolean') throw badLegs(`upTo of leg ${at} is neither true nor false`);
-  if (typeof amount === 'string' && units === undefined) return { from, to, upTo, amount: requiredAmount({ amount }) };
-  if (typeof units === 'string' && amount === undefined) return { from, to, upTo, amount: requiredAmount({ units }) };
+  if (typeof force !== 'boolean') throw badLegs(`force of leg ${at} is neither true nor false`);
+  if (typeof amount === 'string' && units === undefined) return { from, to, upTo, force, amount: requiredAmount({ amount }) };
+  if (typeof units === 'string' && amount === undefined) return { from, to, upTo, force, amount: requiredAmount({ units }) };
   throw badLegs(`leg ${at} needs either amount or units`);
 }
 

@@ -1,15 +1,15 @@
 // Shared code of the account write commands: the connection, the printed receipt, and the command that retries a write
 // whose outcome is unknown.
 import type { AccountHoldChange, AccountReceipt, Accounts } from '@ledgerline/client';
-import { decimalText } from '../../../rpc/formats/amounts.ts';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
 import { jsonText, keyJson } from '../../../rpc/formats/transaction-json.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { receiptText } from '../client/submit.ts';
 import { type ClientContext, withClient } from '../common/context.ts';
-import { type CommandHost, parsePartition } from '../common/flags.ts';
+import { type CommandHost, parsePartition, parseTags } from '../common/flags.ts';
 import { repeatedCommand } from '../common/printed-commands.ts';
-import type { AccountFlags } from './arguments.ts';
+import { moneyText } from '../common/transaction-text.ts';
+import { type AccountFlags, parseValueDate } from './arguments.ts';
 import { Assets } from './assets.ts';
 import { tableOf, timeText } from './listing.ts';
 
@@ -17,6 +17,8 @@ export interface WriteFlags extends AccountFlags {
   readonly key: string;
   readonly type?: string | undefined;
   readonly data?: string | undefined;
+  readonly tag?: readonly string[] | undefined;
+  readonly effectiveAt?: string | undefined;
 }
 
 export interface WriteContext extends ClientContext {
@@ -43,20 +45,28 @@ export async function withAccounts(
 }
 
 /** The fields common to all writes with an idempotency key. */
-type Common = Pick<WriteFlags, 'key' | 'type' | 'data'> & { readonly signal: AbortSignal };
+type Common = Pick<WriteFlags, 'key' | 'type' | 'data'> & {
+  readonly tags: Record<string, string> | undefined;
+  readonly effectiveAt?: Date;
+  readonly signal: AbortSignal;
+};
 
 /** Runs a write with a key, and prints its receipt. */
 export function runWrite(
   flags: WriteFlags,
   host: CommandHost,
   write: (client: WriteContext, common: Common) => Promise<AccountReceipt>,
+  moreLines: readonly string[] = [],
 ): Promise<ExitCode> {
+  const dated = flags.effectiveAt === undefined ? {} : { effectiveAt: parseValueDate(flags.effectiveAt, '--effective-at') };
+  const common = { key: flags.key, type: flags.type, data: flags.data, tags: parseTags(flags.tag), ...dated };
   return withAccounts(flags, host, async (client) => {
-    const receipt = await client.send(() => write(client, { key: flags.key, type: flags.type, data: flags.data, signal: client.signal }));
+    const receipt = await client.send(() => write(client, { ...common, signal: client.signal }));
     const { render, assets } = client;
     // The write has committed, so a failed read must not fail the command. Amounts then appear in the smallest unit.
     if (render.format === 'table') await assets.load(Object.keys(receipt.balances ?? {})).catch(() => undefined);
-    render.jsonDocument(receiptJson(receipt), () => [escapedLine(receiptText(receipt)), ...effectLines(receipt, assets)].join('\n'));
+    const text = () => [escapedLine(receiptText(receipt)), ...effectLines(receipt, assets), ...moreLines].join('\n');
+    render.jsonDocument(receiptJson(receipt), text);
   });
 }
 
@@ -66,10 +76,7 @@ export function receiptJson({ partition, offset, place, duplicate, durable, key,
 }
 
 function effectLines({ legs = [], holds = [], balances = {} }: AccountReceipt, assets: Assets): string[] {
-  const money = (amount: bigint, account: string): string => {
-    const asset = assets.of(account);
-    return asset === undefined ? `${amount} units` : `${decimalText(amount, asset)} ${asset}`;
-  };
+  const money = (amount: bigint, account: string): string => moneyText(amount, assets.of(account));
   const changes = [
     ...legs.map(({ from, to, amount }) => `moved ${money(amount, from)} from ${from} to ${to}`),
     ...holds.map((hold) => holdText(hold, money(hold.amount, hold.from))),

@@ -1,7 +1,7 @@
 // Declares the commands that connect to a running cluster, and their flags. Handlers are loaded on demand.
 import type { Argv } from 'yargs';
 import { usageError } from '../../shared/exit.ts';
-import { type CommandHost, handler, NODE, PARTITION, SHARED, text, texts, toggle } from '../common/flags.ts';
+import { type CommandHost, handler, KEY, KEY_FORMS, NODE, PARTITION, SHARED, TAG_FILTER, text, texts, toggle } from '../common/flags.ts';
 import { literalsIn } from '../common/literals.ts';
 
 /** Does not default to partition 1, because a key would appear unused in the wrong partition. */
@@ -137,6 +137,7 @@ function addReadCommands(parser: Argv, { context, done }: CommandHost): Argv {
           .option('follow', { alias: 'f', type: 'boolean', default: false, describe: 'Keep printing new transactions' })
           .option('type', text('Only transactions of this type'))
           .option('account', texts('Only transactions that touched this account; repeatable'))
+          .option('tag', TAG_FILTER)
           .option('node', NODE)
           .option('partition', text('Partition, from 1 (default: that of --after, or 1)')),
       handler(done, LIST_FLAGS, async (argv) => (await import('./tail.ts')).runTail(argv, context)),
@@ -198,29 +199,17 @@ function addOperatorCommands(parser: Argv, { context, done }: CommandHost): Argv
 }
 
 function addKeyCommands(parser: Argv, { context, done }: CommandHost): Argv {
-  const generated = toggle('KEY is the 32 hexadecimal digits of a generated key');
-  const base64 = toggle('KEY is base64, for a key that is not printable text');
   return parser
     .command(
       'lookup <key>',
-      'Check whether a transaction with this idempotency key is committed',
-      (command) =>
-        command
-          .positional('key', { type: 'string', demandOption: true, describe: 'The idempotency key' })
-          .options(SHARED)
-          .options({ generated, base64 })
-          .option('partition', KEY_PARTITION),
+      'Check whether an idempotency key is used; for a payment, use `accounts transaction`',
+      (command) => command.positional('key', KEY).options(SHARED).options(KEY_FORMS).option('partition', KEY_PARTITION),
       handler(done, LIST_FLAGS, async (argv) => (await import('./keys.ts')).runLookup(argv, context)),
     )
     .command(
       'resolve <key>',
       'Resolve an in-doubt key: report its commit, or ensure that it never commits',
-      (command) =>
-        command
-          .positional('key', { type: 'string', demandOption: true, describe: 'The idempotency key' })
-          .options(SHARED)
-          .options({ generated, base64 })
-          .option('partition', KEY_PARTITION),
+      (command) => command.positional('key', KEY).options(SHARED).options(KEY_FORMS).option('partition', KEY_PARTITION),
       handler(done, LIST_FLAGS, async (argv) => (await import('./keys.ts')).runResolve(argv, context)),
     );
 }

@@ -8,7 +8,7 @@ import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit
 import { shellLine } from '../../shared/shell.ts';
 import { type ClientFlags, parseInteger } from '../common/client-settings.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
-import { parsePartition } from '../common/flags.ts';
+import { parsePartition, parseTags } from '../common/flags.ts';
 import { parseTime } from '../common/parse-time.ts';
 import { transactionLine, transactionTable } from '../common/transaction-text.ts';
 import { compactedBefore, noteLogStart, offsetOfLast, offsetSince, stateCommand } from './tail-start.ts';
@@ -28,6 +28,7 @@ export interface TailArguments extends ClientFlags {
   readonly follow: boolean;
   readonly type?: string | undefined;
   readonly account?: readonly string[] | undefined;
+  readonly tag?: readonly string[] | undefined;
   readonly node?: string | undefined;
   readonly partition?: string | undefined;
 }
@@ -47,6 +48,7 @@ export interface TailPlan {
   readonly follow: boolean;
   readonly type: string | undefined;
   readonly accounts?: readonly string[];
+  readonly tags?: Readonly<Record<string, string>> | undefined;
   readonly node: string | undefined;
 }
 
@@ -74,6 +76,7 @@ export function parseTail(args: TailArguments): TailPlan {
     type,
     node,
     ...(account.length === 0 ? {} : { accounts: account }),
+    ...(args.tag === undefined ? {} : { tags: parseTags(args.tag) }),
   };
 }
 
@@ -107,13 +110,13 @@ export async function runTail(args: TailArguments, context: Context): Promise<Ex
 
 /** Resolves `begin` to a start offset. */
 async function withBegin(plan: TailPlan, client: ClientContext): Promise<TailPlan> {
-  const { begin, partition, node, type, accounts, to } = plan;
+  const { begin, partition, node, type, accounts, tags, to } = plan;
   if (begin === undefined) return plan;
   if ('since' in begin) return { ...plan, from: await offsetSince(client, begin.since, plan) };
   const committed = await committedEnd(client, partition, node);
   const { last: count } = begin;
   const end = Math.min(to ?? committed, committed);
-  if ((type === undefined && accounts === undefined) || count === 0) return { ...plan, from: Math.max(1, end - count + 1) };
+  if ((type ?? accounts ?? tags) === undefined || count === 0) return { ...plan, from: Math.max(1, end - count + 1) };
   const wanted = {
     partition,
     count,
@@ -250,6 +253,7 @@ async function* read(client: ClientContext, plan: TailPlan): AsyncGenerator<Comm
     ...(plan.node === undefined ? {} : { node: plan.node }),
     ...(plan.type === undefined ? {} : { types: [plan.type] }),
     accounts: plan.accounts,
+    tags: plan.tags,
   };
   let last = plan.from - 1;
   arm();

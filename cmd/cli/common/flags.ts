@@ -36,6 +36,12 @@ export const SHARED = {
 export const OUTPUT = { ...text('Output format (default: table)'), alias: 'o', choices: OUTPUT_FORMATS } as const;
 export const PARTITION = { ...text('Partition number, from 1'), default: '1' } as const;
 export const NODE = text('Read only from the node with this id');
+export const KEY = { type: 'string', demandOption: true, describe: 'The idempotency key' } as const;
+export const KEY_FORMS = {
+  generated: toggle('KEY is the 32 hexadecimal digits of a generated key'),
+  base64: toggle('KEY is base64, for a key that is not printable text'),
+} as const;
+export const TAG_FILTER = texts('Only transactions with this tag, as NAME=VALUE; if repeated, all must match');
 
 /** Builds the yargs handler of a command. `lists` names the arguments that may be repeated. */
 export function handler<A extends Readonly<Record<string, unknown>>>(
@@ -73,4 +79,9 @@ export function parsePairs(values: readonly string[] | undefined, flag: string):
     pairs.set(name, value);
   }
   return pairs;
+}
+
+/** Parses each `--tag NAME=VALUE`. The SDK checks the limits. */
+export function parseTags(values: readonly string[] | undefined): Record<string, string> | undefined {
+  return values && Object.fromEntries(parsePairs(values, '--tag'));
 }

@@ -97,9 +97,8 @@ function parseDateTime(input: string, now: number): Readings {
   const ms = Number(fraction.padEnd(3, '0').slice(0, 3));
   const fields = [y, m - 1, d, Number(hour), Number(minute), Number(second), ms] as const;
   const asUtc = new Date(Date.UTC(...fields));
-  const isValid =
-    asUtc.getUTCMonth() === m - 1 && asUtc.getUTCDate() === d && Number(hour) < 24 && Number(minute) < 60 && Number(second) < 60;
-  if (!isValid) return { instants: [] };
+  const isDate = asUtc.getUTCFullYear() === y && asUtc.getUTCMonth() === m - 1 && asUtc.getUTCDate() === d;
+  if (!isDate || Number(hour) >= 24 || Number(minute) >= 60 || Number(second) >= 60) return { instants: [] };
   if (parts.hour === undefined) return { instants: [new Date(y, m - 1, d).getTime()] };
   if (offset !== undefined) return { instants: [asUtc.getTime() - offset * 60_000] };
   return wallClockInstants(asUtc.getTime(), (instant) => new Date(instant).getTimezoneOffset() * -60_000);

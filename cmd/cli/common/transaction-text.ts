@@ -1,5 +1,6 @@
 // Formats a committed transaction for display.
-import type { AccountHoldChange, CommittedTransaction } from '@ledgerline/client';
+import type { AccountHoldChange, AccountTransaction, CommittedTransaction } from '@ledgerline/client';
+import { decimalText } from '../../../rpc/formats/amounts.ts';
 import { maybeText } from '../../../rpc/formats/bytes-text.ts';
 import { deltaText } from '../../../rpc/formats/delta-json.ts';
 import { dataText, keyText } from '../../../rpc/formats/transaction-json.ts';
@@ -15,15 +16,14 @@ export interface Truncation {
 export function transactionLine(transaction: CommittedTransaction, truncation?: Truncation): string {
   const time = new Date(transaction.timestamp).toISOString();
   const locks = transaction.locks.length === 0 ? '' : `   locks ${transaction.locks.map(lockText).join(' ')}`;
-  const content = truncation === undefined ? summaryText(transaction) : truncatedSummary(transaction, truncation);
+  const summary = summaryText(transaction, contentText(transaction));
+  const content = truncation === undefined ? summary : truncatedSummary(summary, transaction, truncation);
   return `${String(transaction.offset).padStart(8)}  ${time}  ${transaction.type}  ${content}${locks}   key ${keyText(transaction.key)}`;
 }
 
 /** Truncates the summary without splitting a surrogate pair. */
-function truncatedSummary(transaction: CommittedTransaction, { charactersMax, withFlags }: Truncation): string {
-  const text = summaryText(transaction);
+function truncatedSummary(text: string, { offset, partition }: CommittedTransaction, { charactersMax, withFlags }: Truncation): string {
   if (text.length <= charactersMax) return text;
-  const { offset, partition } = transaction;
   const beginning = text.slice(0, charactersMax).replace(/[\uD800-\uDBFF]$/, '');
   const where = partition === 1 ? '' : ` --partition ${partition}`;
   return `${beginning}… (${text.length - beginning.length} more characters: ${withFlags(`ledgerline get ${offset}${where}`)})`;
@@ -47,41 +47,66 @@ export function transactionTable(transaction: CommittedTransaction): string {
       ['locks', locks.map(lockText).join(' ')],
       transaction.deltas.length > 0 ? ['deltas', contentText(transaction)] : ['data', contentText(transaction)],
       ...accountRows(transaction),
+      ...annotationRows(transaction),
     ],
   });
 }
 
-/**
- * The account effects or the decline as pairs of label and text. Amounts are in the smallest unit, because the log
- * records an account's asset only in the transaction that opens it.
- */
-export function accountRows({ legs = [], balances = {}, holds = [], created = [], declined }: CommittedTransaction): [string, string][] {
+/** A transaction of the log, or a result of an account read, which also has the assets and the attempt of a decline. */
+type Described = Pick<CommittedTransaction, 'timestamp' | 'created' | 'declined'> & Partial<Omit<AccountTransaction, 'declined'>>;
+type Row = [label: string, text: string];
+
+/** A decimal, or the amount in the smallest unit if its asset is unknown. */
+export function moneyText(amount: bigint, asset: string | undefined): string {
+  return asset === undefined ? `${amount} units` : `${decimalText(amount, asset)} ${asset}`;
+}
+
+/** The account effects or the decline. */
+export function accountRows({ legs = [], balances = {}, holds = [], created = [], declined, assets = {} }: Described): Row[] {
+  const money = (amount: bigint, id = ''): string => moneyText(amount, Object.hasOwn(assets, id) ? assets[id] : undefined);
   if (declined !== undefined) {
-    const account = declined.account === undefined ? '' : `, account ${declined.account}`;
-    return [['declined', `${declined.reason} at leg ${declined.leg}${account}`]];
+    const { reason, leg, account, from, to, amount }: Partial<AccountTransaction['declined']> = declined;
+    const attempted = from === undefined || amount === undefined ? '' : ` (${from} -> ${to} ${money(amount, from)})`;
+    return [['declined', `${reason} at leg ${leg}${account === undefined ? '' : `, account ${account}`}${attempted}`]];
   }
   return [
-    ...created.map((id): [string, string] => ['opened', id]),
-    ...legs.map(({ from, to, amount }): [string, string] => ['leg', `${from} -> ${to} ${amount} units`]),
-    ...holds.map((hold): [string, string] => ['hold', holdText(hold)]),
-    ...Object.entries(balances).map(([id, balance]): [string, string] => ['balance', `${id} ${balance} units`]),
+    ...created.map((id): Row => ['opened', id]),
+    ...legs.map(({ from, to, amount }): Row => ['leg', `${from} -> ${to} ${money(amount, from)}`]),
+    ...holds.map((hold): Row => ['hold', holdText(hold, money(hold.amount, hold.from))]),
+    ...Object.entries(balances).map(([id, balance]): Row => ['balance', `${id} ${money(balance, id)}`]),
   ];
 }
 
-function holdText({ id, from, to, state, amount, expiresAt }: AccountHoldChange): string {
-  const expiry = state === 'open' && expiresAt !== undefined ? ` until ${new Date(expiresAt).toISOString()}` : '';
-  return `${id} ${state}: ${from} -> ${to} ${amount} units ${state === 'open' ? 'reserved' : 'freed'}${expiry}`;
+/** The fields that cluster format 3 records. The value date is omitted if it is the timestamp. */
+export function annotationRows(transaction: Described): Row[] {
+  const { timestamp, effectiveAt = timestamp, tags = {}, caller, via, changed = [], reverses = [], reversedBy, closedBefore } = transaction;
+  const rows: Row[] = [];
+  for (const { id, asset, min, max, status, metadata } of changed) {
+    const [lower, upper] = [min, max].map((limit) => (limit === null ? 'none' : decimalText(limit, asset)));
+    rows.push(['set', `${id} ${asset} min ${lower} max ${upper} ${status} ${JSON.stringify(metadata)}`]);
+  }
+  for (const { key, offset } of reverses) rows.push(['reverses', `${keyText(key)} at offset ${offset}`]);
+  if (reversedBy !== undefined) rows.push(['reversed by', `${keyText(reversedBy.key)} at offset ${reversedBy.offset}`]);
+  if (closedBefore !== undefined) rows.push(['closed before', new Date(closedBefore).toISOString()]);
+  if (effectiveAt !== timestamp) rows.push(['effective', new Date(effectiveAt).toISOString()]);
+  for (const [name, value] of Object.entries(tags)) rows.push(['tag', `${name}=${value}`]);
+  if (caller !== undefined) rows.push(['caller', via === undefined ? caller : `${caller} via ${via}`]);
+  return rows;
 }
 
-/** The account effects without the balances, then the data or deltas. */
-function summaryText(transaction: CommittedTransaction): string {
-  const { balances, declined } = transaction;
-  const content = contentText(transaction);
-  if (balances === undefined && declined === undefined) return content;
-  const effects = accountRows(transaction).flatMap(([label, text]) => (label === 'balance' ? [] : [`${label} ${text}`]));
+function holdText({ id, from, to, state, expiresAt }: AccountHoldChange, money: string): string {
+  const expiry = state === 'open' && expiresAt !== undefined ? ` until ${new Date(expiresAt).toISOString()}` : '';
+  return `${id} ${state}: ${from} -> ${to} ${money} ${state === 'open' ? 'reserved' : 'freed'}${expiry}`;
+}
+
+/** The account effects without the balances, then the annotations, and then `content`. */
+export function summaryText(transaction: Described, content: string): string {
+  const effects = accountRows(transaction).filter(([label]) => label !== 'balance');
+  const touched = Object.keys(transaction.balances ?? {});
   // An account update, or a request to open accounts that already exist.
-  if (effects.length === 0) effects.push(`account ${Object.keys(balances ?? {}).join(' ')}`);
-  return content === '' ? effects.join(', ') : `${effects.join(', ')}   ${content}`;
+  if (effects.length === 0 && touched.length > 0) effects.push(['account', touched.join(' ')]);
+  const parts = [effects, annotationRows(transaction)].map((rows) => rows.map((row) => row.join(' ')).join(', '));
+  return [...parts, content].filter((part) => part !== '').join('   ');
 }
 
 function contentText({ data, deltas }: CommittedTransaction): string {

@@ -26,6 +26,8 @@ test('no output format has control or direction characters, or a line that begin
     ['state range'],
     ['accounts list'],
     ['accounts totals'],
+    ['accounts tree'],
+    ['accounts transactions'],
     ['accounts statement other'],
     ['accounts show', TEXT, `${TEXT}?`],
     ['transfer --key t --to other --units 1 --from', TEXT],

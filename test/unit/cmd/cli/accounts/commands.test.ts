@@ -19,9 +19,9 @@ test('the example of docs/commands.md runs', async (context) => {
   assert.deepEqual((await out('accounts list --partition 2')).split('\n'), [
     'ID     ASSET  BALANCE  AVAILABLE      MIN   MAX  STATUS',
     'alice  EUR/2    35.00      35.00  -100.00  none  open',
-    'bank   EUR/2   -50.00     -50.00     none  none  open',
+    'bank   EUR/2   -30.00     -30.00     none  none  open',
     'fees   EUR/2     0.00       0.00     0.00  none  open',
-    'shop   EUR/2    15.00      15.00     0.00  none  open',
+    'shop   EUR/2    -5.00      -5.00     0.00  none  open',
     '',
   ]);
 });
@@ -173,8 +173,8 @@ test('capture --amount of an unknown hold is declined if all assets have the sam
 test('--as-of is a usage error in a command that cannot print the past, and when it is misspelled', async (context) => {
   const { run } = await openBank(context);
   for (const command of [
-    'totals --as-of 1',
-    'list --as-of 1',
+    'transactions --as-of 1',
+    'totals --asof 1',
     'statement alice --as-of 1',
     'show alice --asof 1',
     'show alice --as_of=1',
@@ -190,7 +190,9 @@ test('show prints open holds and past balances, and exits with 1 for an unknown 
   await out('hold h --key auth --from alice --to shop --amount 20.00');
   await out('capture h --key part --amount 5.00 --keep-rest');
   assert.match(await out('accounts show alice shop'), /\nalice +EUR\/2 +45\.00 +30\.00 .*\n\nHOLD.*\nh +alice +shop +15\.00 +never\n$/s);
-  assert.deepEqual(await json(`accounts show alice --as-of ${offset}`), [{ id: 'alice', asset: 'EUR/2', balance: '5000', offset }]);
+  assert.deepEqual(await json(`accounts show alice --as-of ${offset}`), [
+    { id: 'alice', asset: 'EUR/2', balance: '5000', offset, final: true },
+  ]);
   assert.equal((await json('accounts show alice --as-of now'))[0].balance, '4500');
   assert.match(await out('release --hold h --key free'), /hold h is released, 15\.00 EUR\/2 freed/);
   const { code, out: found, err } = await run('accounts show alice missing -o json');
@@ -270,7 +272,7 @@ test('the command for a retry has absolute paths, no key material, and its liter
 test('show --as-of names the instant that a time means', async (context) => {
   const { run, out, json } = await openBank(context);
   const instant = new Date(Date.now() + 30_000).toISOString();
-  assert.match(await out(`accounts show alice --as-of ${instant}`), new RegExp(`AS OF\\nalice .* ${instant}\\n$`));
+  assert.match(await out(`accounts show alice --as-of ${instant}`), new RegExp(`AS OF +FINAL\\nalice .* ${instant}  no\\n$`));
   assert.equal((await json(`accounts show alice --as-of ${instant}`))[0].asOf, instant);
   assert.ok((await run('accounts show alice --as-of 2020-03-01')).err.includes(`as of ${new Date(2020, 2, 1).toISOString()}`));
 });

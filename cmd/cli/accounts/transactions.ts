@@ -1,0 +1,65 @@
+// `ledgerline accounts transaction` and `ledgerline accounts transactions`.
+import type { AccountTransaction } from '@ledgerline/client';
+import { accountTransactionFields, dataText, jsonText, keyText } from '../../../rpc/formats/transaction-json.ts';
+import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
+import { parseKey } from '../client/key-arguments.ts';
+import { type Context, withClient } from '../common/context.ts';
+import { parsePartition, parseTags } from '../common/flags.ts';
+import { tableText } from '../common/table.ts';
+import { accountRows, annotationRows, summaryText } from '../common/transaction-text.ts';
+import { type AccountFlags, parseRange, type RangeFlags } from './arguments.ts';
+import { type Column, printListing, timeText } from './listing.ts';
+
+export interface TransactionArguments extends AccountFlags {
+  readonly key: string;
+  readonly generated: boolean;
+  readonly base64: boolean;
+}
+
+export interface SearchArguments extends AccountFlags, RangeFlags {
+  readonly tag?: readonly string[] | undefined;
+  readonly declined: boolean;
+}
+
+/** The status with which the write itself, or its retry, exits. */
+const EXIT_OF_STATUS = { committed: EXIT.ok, declined: EXIT.declined, void: EXIT.conflict } as const;
+
+const COLUMNS: readonly Column<AccountTransaction>[] = [
+  { name: 'offset', isNumber: true, cell: ({ offset }) => String(offset) },
+  { name: 'timestamp', cell: ({ timestamp }) => timeText(timestamp) },
+  { name: 'key', cell: ({ key }) => keyText(key) },
+  { name: 'type', cell: ({ type }) => type },
+  { name: 'status', cell: ({ status }) => status },
+  { name: 'cursor', cell: ({ cursor }) => cursor },
+];
+
+export async function runTransaction(args: TransactionArguments, context: Context): Promise<ExitCode> {
+  const key = parseKey(args.key, args);
+  const partition = parsePartition(args.partition);
+  return withClient(context, args, async ({ ledger, render, signal }) => {
+    const found = await ledger.accounts({ partition }).transaction(key, { signal });
+    // Not EXIT.failed, which a script could not distinguish from a committed payment that is no longer retained.
+    if (found === undefined)
+      throw new CommandError(`no transaction of partition ${partition} has the key '${args.key}' so far`, {
+        exit: EXIT.outcomeUnknown,
+        code: 'NOT_FOUND',
+        hint: 'a write in flight can still commit: retry it under the same key, or get the final outcome with `ledgerline resolve`',
+      });
+    const fields = COLUMNS.map(({ name, cell }) => [name, cell(found)]);
+    const rows = [...fields, ['data', dataText(found.data)], ...accountRows(found), ...annotationRows(found)];
+    render.jsonDocument(jsonText(accountTransactionFields(found)), () => tableText({ columns: ['field', 'value'], rows }));
+    // A `transact` that refused its request is committed, but a script must not mistake it for a payment.
+    return found.type === 'transact.answer' ? EXIT.declined : EXIT_OF_STATUS[found.status];
+  });
+}
+
+export async function runTransactions(args: SearchArguments, context: Context): Promise<ExitCode> {
+  const search = { ...parseRange(args), tags: parseTags(args.tag), declined: args.declined };
+  const partition = parsePartition(args.partition);
+  return withClient(context, args, async ({ ledger, render, signal }) => {
+    const rows = ledger.accounts({ partition }).transactions({ ...search, signal });
+    const summary: Column<AccountTransaction> = { name: 'summary', cell: (row) => summaryText(row, dataText(row.data)) };
+    await printListing(render, rows, { columns: [...COLUMNS, summary], json: accountTransactionFields });
+    return EXIT.ok;
+  });
+}
