@@ -2,6 +2,7 @@
 import { ASSET_BYTES_MAX } from '#protocol';
 import { assetCode } from '../../../rpc/formats/amounts.ts';
 import { AssetCheck } from './declared-assets.ts';
+import { exactDecimals } from './hledger-quotients.ts';
 import type { AccountRow } from './import-accounts.ts';
 import { type Posting, postingOf } from './posting-rows.ts';
 import { badLineError, orBadLine } from './row-check.ts';
@@ -54,8 +55,7 @@ async function usesIn(file: RowFile) {
       const { account, subaccount, commodity, terms } = posting;
       if (commodity === undefined) continue;
       uses.set(account, (uses.get(account) ?? new Map<string, Use>()).set(commodity, { subaccount, line: item.line }));
-      const lengths = terms.map(({ value }) => (typeof value === 'bigint' ? 0 : (value.fraction?.length ?? 0)));
-      decimals.set(commodity, Math.max(decimals.get(commodity) ?? 0, ...lengths));
+      decimals.set(commodity, Math.max(decimals.get(commodity) ?? 0, ...terms.map(exactDecimals)));
     }
   }
   return { uses, decimals };

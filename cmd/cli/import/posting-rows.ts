@@ -3,6 +3,7 @@
 import { ACCOUNT_ID_BYTES_MAX } from '#protocol';
 import { assetCode, decimalText } from '../../../rpc/formats/amounts.ts';
 import { AssetCheck } from './declared-assets.ts';
+import { withQuotientsAdded } from './hledger-quotients.ts';
 import { withoutPadding } from './import-key.ts';
 import type { BadLine, ImportRecord } from './import-records.ts';
 import type { GroupPass, PostingGroup } from './posting-groups.ts';
@@ -85,7 +86,7 @@ function postingsOf({ key, line, runs }: PostingGroup, { file, reader }: Reading
       postings.push(posting);
     }
   }
-  return { key, line, postings };
+  return { key, line, postings: file.origin === 'hledger' ? withQuotientsAdded(postings) : postings };
 }
 
 function transferOf({ key, line, postings }: ReadGroup, reading: Reading): FileTransfer {

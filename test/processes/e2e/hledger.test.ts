@@ -41,7 +41,13 @@ function generatedJournal(): string {
       const lines = [...postings.map((posting) => posting.join('  ')), last];
       return `${new Date(days * 86_400_000).toISOString().slice(0, 10)} entry\n${lines.map((line) => `    ${line}\n`).join('')}`;
     });
-  return `commodity $1,000.00000\n${fc.sample(entry, { seed: 1, numRuns: 200 }).join('\n')}`;
+  // hledger infers the price of these, and prints three shares of the quantity with 255 decimals.
+  const trades = ['7', '-11'].map(
+    (quantity) =>
+      `2001-02-03 trade\n    assets:broker  ${quantity} GOLD\n    expenses:fees  1,00 EUR\n    expenses:tax  2,00 EUR\n` +
+      `    assets:bank  ${quantity === '7' ? '-' : ''}100,00 EUR\n`,
+  );
+  return `commodity $1,000.00000\n${trades.join('')}${fc.sample(entry, { seed: 1, numRuns: 200 }).join('\n')}`;
 }
 
 /** An account that holds several commodities in hledger is one account for each in Ledgerline. */
