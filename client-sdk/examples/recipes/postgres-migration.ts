@@ -71,8 +71,9 @@ export async function finish(pool: Pool, ledger: Ledgerline): Promise<void> {
   const { rows } = await pool.query('SELECT id, asset, min_balance AS min, status FROM accounts ORDER BY id');
   for (let at = 0; at < rows.length; at += BATCH_ROWS) {
     const batch = ledger.begin({ type: 'migration.v1', key: `migration:accounts:${at}` });
-    for (const { id, asset, min, status } of rows.slice(at, at + BATCH_ROWS))
+    for (const { id, asset, min, status } of rows.slice(at, at + BATCH_ROWS)) {
       batch.open({ id, asset }).update({ id, min, status });
+    }
     await batch.commit();
   }
 }

@@ -94,12 +94,13 @@ async function runCommands(env: NodeJS.ProcessEnv, program: string): Promise<voi
     outputs.push(stdout);
   }
   assert.equal(statSync(MAIN).mtimeMs, builtAt, 'npx does not build anew what nodes are running');
-  const [bank = '', opened = '', deposited = '', statement = '', status = '', ...general] = outputs;
+  const [bank = '', opened = '', deposited = '', paid = '', statement = '', status = '', ...general] = outputs;
   const [submitted = '', got = '', changed = '', tailed = '', ...others] = general;
   const [last = '', since = '', range = '', taken = '', listed = '', verified = ''] = others;
   assert.match(bank, /bank/);
   assert.match(opened, /alice.*shop/s);
   assert.match(deposited, /offset 3/);
+  assert.match(paid, /status +committed/);
   assert.match(statement, /bank .*50\.00 +50\.00/);
   assert.match(submitted, /committed at offset 4/);
   assert.equal(got, 'stock/berlin = 12\n');
