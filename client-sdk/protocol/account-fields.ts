@@ -15,8 +15,8 @@ export const NO_LIMIT = 'none';
 
 /**
  * A new type needs a case in the generator, the SDK's validation, the writer, the parser and the HTTP schemas. A `flag`
- * is always optional, and false equals absent. A `duration` is in milliseconds, and a `time` in milliseconds since 1970.
- * A `key` is an idempotency key.
+ * is always optional, and false equals absent. A `duration` is in milliseconds, and a `time` in milliseconds since
+ * 1970. A `key` is an idempotency key.
  */
 export type FieldType = 'accountId' | 'holdId' | 'asset' | 'amount' | 'limit' | 'metadata' | 'flag' | 'duration' | 'time' | 'key';
 

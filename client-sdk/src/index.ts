@@ -8,9 +8,6 @@ export type { ClusterLimits, Outcome } from '../protocol/types/common.ts';
 export type { IntendedSet, Member } from '../protocol/types/members.ts';
 export type { LogEntry, Snapshot, SnapshotPosition } from '../protocol/types/storage.ts';
 export type {
-  AccountAnnotations,
-  AccountChange,
-  AnnotationOptions,
   CallOptions,
   ClusterStatus,
   CommittedTransaction,
@@ -32,10 +29,9 @@ export type {
   RetryInput,
   StorageStatus,
   SubmitReceipt,
-  Tags,
   TransactionInput,
-  TransactionRef,
 } from './api/api.ts';
+export type * from './api/api-account-annotations.ts';
 export type * from './api/api-account-inputs.gen.ts';
 export type * from './api/api-account-reads.ts';
 export type * from './api/api-accounts.ts';

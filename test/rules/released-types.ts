@@ -41,12 +41,13 @@ function checksOf(declarations: string, module: string, position: number): strin
     export const asReleased${position}: typeof import('./old/${module}.js') = current${position};`;
 }
 
-/** Makes two versions of a class comparable, and lets the lists of error codes and cluster formats grow. */
+/** Makes two versions of a class comparable, and lets the lists of error codes, decline reasons and formats grow. */
 function structural(text: string): string {
   return text
     .replace(/^\s*#private;\n/gm, '')
     .replace(/private constructor\(\)/g, 'constructor()')
     .replace(/\btype ClusterFormat = [\d |]+/, 'type ClusterFormat = number')
+    .replace(/\b(reason\??): AccountDeclineReason/g, '$1: string')
     .replace(/\b(code\??): ErrorCode/g, '$1: string');
 }
 

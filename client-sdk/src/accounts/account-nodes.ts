@@ -1,6 +1,7 @@
 // Chooses the node for each attempt of one account read. Any node can serve it, and the leader needs the fewest round
-// trips, but a past report goes to a follower first, so that it does not slow down writes. Nodes retain different parts of the log and learn of a finalization at different times, so COMPACTED and
-// NOT_FINALIZED fail a read only after every other reachable node has been tried.
+// trips. A past report goes to a follower first, so that it does not slow down writes. Nodes retain different parts of
+// the log and learn of a finalization at different times, so COMPACTED and NOT_FINALIZED fail a read only after every
+// other reachable node has been tried.
 
 import type { WireAccountQuery, WireAccountScan } from '../../protocol/codec-account-reads.ts';
 import type { WireRefusal } from '../../protocol/codec-parts.ts';

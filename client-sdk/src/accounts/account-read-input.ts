@@ -119,7 +119,7 @@ function checkBound(bound: unknown, what: string): WireLogBound | undefined {
   return { kind: 'time', time: Math.max(0, bound.getTime()) };
 }
 
-/** Returns `undefined` for a read of the current state. `list`, `totals` and `tree` treat an `asOf` of null as absent. */
+/** Returns `undefined` for the current state. `list`, `totals` and `tree` treat an `asOf` of null as absent. */
 export function checkPast(options: AccountGetOptions, { allowsNull = false } = {}): PastBounds | undefined {
   checkAsOfSpelling(options);
   checkAnnotationNames(options, ['effectiveBefore']);

@@ -3,7 +3,8 @@
 
 import type { OperationKind } from '../../protocol/account-operations.ts';
 import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
-import type { AnnotationOptions, CallOptions, RetryInput, TransactionInput } from '../api/api.ts';
+import type { CallOptions, RetryInput, TransactionInput } from '../api/api.ts';
+import type { AnnotationOptions } from '../api/api-account-annotations.ts';
 import type {
   AccountCapture,
   AccountClosePeriod,

@@ -2,7 +2,8 @@
 
 import type { AccountDecline, AccountEffects } from '../../protocol/types/account-effects.ts';
 import type { AccountStatus } from '../../protocol/types/account-operations.gen.ts';
-import type { AccountAnnotations, CallOptions, KeyInput, Tags, TransactionRef } from './api.ts';
+import type { CallOptions, KeyInput } from './api.ts';
+import type { AccountAnnotations, Tags, TransactionRef } from './api-account-annotations.ts';
 import type { AccountKey } from './api-account-inputs.gen.ts';
 
 /** An account as of `offset`. Amounts are in the smallest unit of the asset. */
@@ -47,7 +48,7 @@ export interface AccountBalance {
   readonly offset: number;
   /**
    * Whether the same read will always return this balance: the cluster has committed past `asOf`, or the period is
-   * closed up to `effectiveBefore`. It is always set, and optional only so that an `Account` is assignable to this type.
+   * closed up to `effectiveBefore`. It is always set. It is optional so that an `Account` also has this type.
    */
   readonly final?: boolean;
 }
@@ -280,8 +281,8 @@ export interface AccountReads {
     options?: CallOptions & { readonly asOf?: undefined; readonly effectiveBefore?: undefined },
   ): Promise<(Account | undefined)[]>;
   /**
-   * Returns the balance at a past offset or time, or by value date. It is `undefined` if the account had not been opened
-   * at `asOf`. Rejects with COMPACTED if the log after the bound is neither retained nor archived.
+   * Returns the balance at a past offset or time, or by value date. It is `undefined` if the account had not been
+   * opened at `asOf`. Rejects with COMPACTED if the log after the bound is neither retained nor archived.
    */
   get(id: string, options: AccountAsOfOptions | AccountDatedOptions): Promise<AccountBalance | undefined>;
   /** Returns the past balances of several accounts at one offset, in the order of `ids`. */
@@ -312,7 +313,8 @@ export interface AccountReads {
   statement(id: string, options?: AccountStatementOptions): AsyncIterable<AccountStatementLine>;
   /**
    * Returns the transaction, decline or void under an idempotency key. `undefined` means that the key is unused, which
-   * is not final: a request may be in flight. Rejects with COMPACTED if the transaction is neither retained nor archived.
+   * is not final: a request may be in flight. Rejects with COMPACTED if the transaction is neither retained nor
+   * archived.
    */
   transaction(key: AccountKey, options?: CallOptions): Promise<AccountTransaction | undefined>;
   /**

@@ -1,7 +1,8 @@
 // The public types of `ledger.accounts()` and of account writes. The types of their operations are generated.
 
 import type { AccountEffects } from '../../protocol/types/account-effects.ts';
-import type { AnnotationOptions, CallOptions, SubmitReceipt } from './api.ts';
+import type { CallOptions, SubmitReceipt } from './api.ts';
+import type { AnnotationOptions } from './api-account-annotations.ts';
 import type {
   AccountCapture,
   AccountClosePeriod,

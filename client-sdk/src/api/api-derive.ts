@@ -1,5 +1,6 @@
 // The public types of views and consumers: what a service derives from the log.
-import type { CallOptions, CommittedTransaction, Tags } from './api.ts';
+import type { CallOptions, CommittedTransaction } from './api.ts';
+import type { Tags } from './api-account-annotations.ts';
 import type { Store } from './api-store.ts';
 
 /** Options common to views and consumers. */

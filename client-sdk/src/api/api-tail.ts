@@ -1,5 +1,6 @@
 // The public types of tails: their options, pages and states.
-import type { CommittedTransaction, Tags } from './api.ts';
+import type { CommittedTransaction } from './api.ts';
+import type { Tags } from './api-account-annotations.ts';
 
 /**
  * Selects the transactions of a tail. A transaction must meet every condition that is given, and each list has 1 to

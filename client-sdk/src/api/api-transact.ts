@@ -1,5 +1,6 @@
 // The public types of `transact`: read-modify-write transactions with optimistic concurrency control.
-import type { AnnotationOptions, CallOptions, KeyInput, SubmitReceipt, TransactionInput } from './api.ts';
+import type { CallOptions, KeyInput, SubmitReceipt, TransactionInput } from './api.ts';
+import type { AnnotationOptions } from './api-account-annotations.ts';
 import type { AccountOperations } from './api-accounts.ts';
 import type { View } from './api-derive.ts';
 

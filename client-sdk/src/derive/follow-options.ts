@@ -1,7 +1,8 @@
 // Validates the options common to views and consumers. Every check throws INVALID.
 
 import { ANSWER_TYPE } from '../../protocol/transaction.ts';
-import type { CommittedTransaction, Tags } from '../api/api.ts';
+import type { CommittedTransaction } from '../api/api.ts';
+import type { Tags } from '../api/api-account-annotations.ts';
 import type { ConsumeOptions, FollowOptions } from '../api/api-derive.ts';
 import { invalid } from '../api/errors.ts';
 import { checkList, checkRecord, shown } from '../input/arguments.ts';

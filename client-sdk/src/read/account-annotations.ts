@@ -5,7 +5,8 @@ import { withJson } from '../../protocol/account-json.ts';
 import { decodeTags, type EncodedTags } from '../../protocol/account-tags.ts';
 import type { WireKey } from '../../protocol/messages.ts';
 import { textOfBytes } from '../../protocol/messages-accounts.ts';
-import type { AccountAnnotations, CommittedTransaction, KeyInput, Tags, TransactionRef } from '../api/api.ts';
+import type { CommittedTransaction, KeyInput } from '../api/api.ts';
+import type { AccountAnnotations, Tags, TransactionRef } from '../api/api-account-annotations.ts';
 
 export function publicAnnotations(
   found: OutcomeAnnotations,

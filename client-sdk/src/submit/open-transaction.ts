@@ -2,7 +2,8 @@
 
 import { DELTAS_MAX } from '../../protocol/deltas.ts';
 import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
-import type { AnnotationOptions, CallOptions, DeltaInput, LockMode, SubmitReceipt, TransactionInput } from '../api/api.ts';
+import type { CallOptions, DeltaInput, LockMode, SubmitReceipt, TransactionInput } from '../api/api.ts';
+import type { AnnotationOptions } from '../api/api-account-annotations.ts';
 import type {
   AccountCapture,
   AccountHoldInput,

@@ -33,7 +33,7 @@ const ACCOUNT_REFUSALS: readonly string[] = ['FORBIDDEN', 'NOT_FINALIZED'];
 const KEY_TAKEN: readonly string[] = ['KEY_REUSED', 'VOID', 'DECLINED'];
 /** The committed transaction may be a refusal, so the hint must not suggest that the payment was made. */
 const SAME_REQUEST =
-  'a retry needs the `type`, `request`, `tags` and `effectiveAt` of the first call, and gets its result. Only a different request needs another key, and a new version of the type may differ only in a final `.vN`';
+  'a retry needs the `type` and the `request` of the first call, with its `tags` and `effectiveAt`, and gets its result. Only a different request needs another key, and a new version of the type may differ only in a final `.vN`';
 /** The hint for an unknown outcome of a call with an idempotency key. */
 export const RETRY = 'the transaction may be in the log: call `transact` again with the same `key`, or call `resolve(error.key)`';
 const RESOLVE = 'the transaction may be in the log: `resolve(error.key)` reports whether it is. Do not call `transact` again before that';

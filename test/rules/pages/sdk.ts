@@ -9,7 +9,7 @@ import { blocks, COLUMNS, codeBlock, definition, item, link, paragraphs, wrapped
 /** The sections in order, each with a pattern for the `path name` of its declarations. The last match applies. */
 const SECTIONS: readonly (readonly [string, RegExp])[] = [
   ['Client', /./],
-  ['Accounts', /account| (Account\w+|AnnotationOptions|Tags|TransactionRef)$/],
+  ['Accounts', /account/],
   [
     'Transactions',
     /open-transaction| (Lock|Delta|Key|Lookup|Resolve)\w*$| (TransactionInput|RetryInput|SubmitReceipt|CommittedTransaction)$/,

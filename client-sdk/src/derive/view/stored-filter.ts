@@ -4,7 +4,8 @@
 // transactions.
 
 import { ANSWER_TYPE } from '../../../protocol/transaction.ts';
-import type { CommittedTransaction, Tags } from '../../api/api.ts';
+import type { CommittedTransaction } from '../../api/api.ts';
+import type { Tags } from '../../api/api-account-annotations.ts';
 import type { Types } from './records.ts';
 
 const PREFIX = 'ledgerline.filter ';
