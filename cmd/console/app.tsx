@@ -78,7 +78,7 @@ function View({ route, status }: { readonly route: Route; readonly status: Clust
   if (view === '' && text !== '')
     return (
       <Loaded resource={partitions === undefined ? { problem: status.problem } : { value: partitions }}>
-        {(all) => <SearchView text={text} partitions={all.map((one) => one.partition)} />}
+        {(all) => <SearchView route={route} text={text} partitions={all.map((one) => one.partition)} />}
       </Loaded>
     );
   if ((view === '' || view === 'log') && partitions?.some((one) => one.partition === partition) !== false) {

@@ -1,4 +1,4 @@
-// The JSON forms of transactions and statement lines, shared by the commands and the HTTP API, and the text form of a key.
+// The JSON forms of transactions and statement lines, for the commands and the HTTP API, and the text form of a key.
 import type { AccountStatementLine, AccountTransaction, CommittedTransaction, KeyInput, Lock } from '@ledgerline/client';
 import { bytesMember, maybeText } from './bytes-text.ts';
 import { deltaJson } from './delta-json.ts';

@@ -2,12 +2,13 @@
 import { type Account, accountPath, type Hold, type List } from '../api/ledger.ts';
 import { useJson, useResource } from '../api/use-resource.ts';
 import { Card, Empty, Fact, Loaded, PageHeading, Table } from '../ui/page.tsx';
+import { Pager } from '../ui/pager.tsx';
 import { linkTo, type Route } from '../ui/route.ts';
 import { Text } from '../ui/text.tsx';
-import { AccountLink, Amount, StatusBadge, Time } from '../ui/values.tsx';
+import { AccountLink, Amount, Limit, StatusBadge, Time } from '../ui/values.tsx';
 import { BalanceChart } from './balance-chart.tsx';
 import { type Period, readHistory } from './history.ts';
-import { Pager, periodOf, REFRESH_MS, Statement } from './statement.tsx';
+import { periodOf, REFRESH_MS, Statement } from './statement.tsx';
 
 const HOLDS_PAGE_ROWS = 10;
 const SAMPLED_REFRESH_MS = 60_000;
@@ -65,7 +66,9 @@ function Details({ account: { asset, min, max, debits, credits, metadata } }: { 
           <Text value={asset} />
         </Fact>
         {Object.entries(amounts).map(([name, units]) => (
-          <Fact name={name}>{units === null ? 'No limit' : <Amount units={units} asset={asset} />}</Fact>
+          <Fact name={name}>
+            <Limit units={units} asset={asset} />
+          </Fact>
         ))}
       </dl>
       {entries.length > 0 && (
@@ -96,7 +99,7 @@ function HistoryCard({ period, asset }: { readonly period: Period; readonly asse
     ({ isSampled }) => (isSampled ? SAMPLED_REFRESH_MS : REFRESH_MS),
   );
   return (
-    <Card title="Balance over time">
+    <Card title={period.by === undefined ? 'Balance over time' : 'Balance by value date'}>
       <Loaded resource={history}>
         {(value) =>
           value.points.length === 0 ? (

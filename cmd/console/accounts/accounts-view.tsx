@@ -1,12 +1,13 @@
-// The accounts of a partition: the totals by asset, and a tree by prefix that is loaded one page at a time.
+// The accounts of a partition, now or as the balance sheet of a date: the totals by asset, and a tree by prefix that is
+// loaded one page at a time.
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { getJson, withQuery } from '../api/http.ts';
 import type { List, Totals, TreeItem } from '../api/ledger.ts';
 import { type Resource, useResource } from '../api/use-resource.ts';
 import { firstPayment } from '../ui/examples.ts';
-import { FilterForm } from '../ui/filter-form.tsx';
-import { countText } from '../ui/format.ts';
+import { type FilterField, FilterForm } from '../ui/filter-form.tsx';
+import { countText, timeOfDate } from '../ui/format.ts';
 import { Badge, Card, Empty, Loaded, PageHeading, ProblemNotice, Table } from '../ui/page.tsx';
 import { linkTo, type Route } from '../ui/route.ts';
 import { Text } from '../ui/text.tsx';
@@ -15,46 +16,67 @@ import { Amount } from '../ui/values.tsx';
 const PAGE_ROWS = 50;
 /** Totals scan accounts. The pause before a refresh is a multiple of the last request's duration, to bound the load. */
 const REFRESH = { minMs: 3000, durations: 100 };
+const FIELDS: readonly FilterField[] = [
+  { name: 'date', label: 'Value date', isDate: true },
+  { name: 'prefix', label: 'Prefix' },
+];
 
 interface Place {
   readonly partition: number;
   readonly prefix: string;
   readonly depth: number;
+  /** Set in a balance sheet. Every level is read as of the offset of the totals, so that they add up. */
+  readonly sheet?: { readonly date: string; readonly asOf: number } | undefined;
 }
 
 export function AccountsView({ route: { partition, query } }: { readonly route: Route }) {
   const prefix = query.get('prefix') ?? '';
-  const filter = (
-    <div class="actions">
-      <FilterForm
-        fields={[{ name: 'prefix', label: 'Prefix' }]}
-        query={query}
-        linkFor={(values) => linkTo('accounts', { ...values, partition })}
-      />
-    </div>
+  const date = query.get('date');
+  const totals = useScan<Totals>(
+    withQuery('v1/totals', { partition, prefix, effectiveBefore: timeOfDate(date, 'end') }),
+    () => date === null,
   );
-  const path = treePath({ partition, prefix, depth: 0 });
-  const first = useScan<List<TreeItem>>(path, ({ next }) => next === null);
+  const { offset, final } = totals.value ?? {};
+  const sheet = date === null || offset === undefined ? undefined : { date, asOf: offset };
   return (
     <>
-      <PageHeading title="Accounts" />
-      <TotalsCard partition={partition} prefix={prefix} />
-      <Card title="Accounts by prefix" actions={filter}>
-        <Loaded resource={first}>
-          {(list) =>
-            list.items.length === 0 ? (
-              <NoAccounts partition={partition} prefix={prefix} />
-            ) : (
-              <div class="tree" key={path}>
-                <Table label="Accounts by prefix" columns={['Name', '>Accounts', '>Debits', '>Credits', '>Balance']}>
-                  <Rows list={list} place={{ partition, prefix, depth: 0 }} />
-                </Table>
-              </div>
-            )
-          }
-        </Loaded>
-      </Card>
+      <PageHeading title={date === null ? 'Accounts' : 'Balance sheet'}>
+        {final !== undefined && <Badge tone={final ? 'good' : 'unsure'}>{final ? 'Final' : 'Not final'}</Badge>}
+        <div class="actions">
+          <FilterForm fields={FIELDS} query={query} linkFor={(values) => linkTo('accounts', { ...values, partition })} />
+        </div>
+      </PageHeading>
+      {final !== undefined && (
+        <p class="match">
+          Postings with a value date up to the end of <strong class="time">{date}</strong> UTC.{' '}
+          {final ? 'The period is closed, so these figures cannot change.' : 'The period is open, so a late posting can still change them.'}
+        </p>
+      )}
+      <TotalsCard totals={totals} prefix={prefix} />
+      {(date === null || sheet !== undefined) && <TreeCard place={{ partition, prefix, depth: 0, sheet }} />}
     </>
+  );
+}
+
+function TreeCard({ place }: { readonly place: Place }) {
+  const path = treePath(place);
+  const first = useScan<List<TreeItem>>(path, ({ next }) => next === null && place.sheet === undefined);
+  return (
+    <Card title="Accounts by prefix">
+      <Loaded resource={first}>
+        {(list) =>
+          list.items.length === 0 ? (
+            <NoAccounts {...place} />
+          ) : (
+            <div class="tree" key={path}>
+              <Table label="Accounts by prefix" columns={['Name', '>Accounts', '>Debits', '>Credits', '>Balance']}>
+                <Rows list={list} place={place} />
+              </Table>
+            </div>
+          )
+        }
+      </Loaded>
+    </Card>
   );
 }
 
@@ -70,11 +92,12 @@ function useScan<T>(path: string, shouldRefresh: (value: T) => boolean): Resourc
   return { value: value?.body, problem };
 }
 
-function treePath({ partition, prefix }: Place, cursor?: string): string {
-  return withQuery('v1/account-tree', { partition, prefix, cursor, limit: PAGE_ROWS });
+function treePath({ partition, prefix, sheet }: Place, cursor?: string): string {
+  const past = sheet && { asOf: sheet.asOf, effectiveBefore: timeOfDate(sheet.date, 'end') };
+  return withQuery('v1/account-tree', { partition, prefix, ...past, cursor, limit: PAGE_ROWS });
 }
 
-function NoAccounts({ partition, prefix }: Omit<Place, 'depth'>) {
+function NoAccounts({ partition, prefix }: Place) {
   if (prefix !== '') return <Empty title="No account has this prefix">Prefixes are case-sensitive. Shorten it, or clear the filter.</Empty>;
   return (
     <Empty title="No accounts yet" command={firstPayment(partition)}>
@@ -83,8 +106,7 @@ function NoAccounts({ partition, prefix }: Omit<Place, 'depth'>) {
   );
 }
 
-function TotalsCard({ partition, prefix }: Omit<Place, 'depth'>) {
-  const totals = useScan<Totals>(withQuery('v1/totals', { partition, prefix }), () => true);
+function TotalsCard({ totals, prefix }: { readonly totals: Resource<Totals>; readonly prefix: string }) {
   const assets = Object.entries(totals.value?.assets ?? {});
   if (totals.value !== undefined && assets.length === 0) return null;
   const title = prefix === '' ? 'Trial balance' : 'Totals of the prefix';
@@ -132,7 +154,8 @@ function TotalCells({ assets }: Pick<Totals, 'assets'>) {
 /** One page below the root, or a later page of the root. */
 function Page({ place, cursor }: { readonly place: Place; readonly cursor?: string }) {
   // A page that has neighbours is not refreshed, because their boundaries would shift.
-  const { value, problem } = useScan<List<TreeItem>>(treePath(place, cursor), ({ next }) => cursor === undefined && next === null);
+  const isLive = cursor === undefined && place.sheet === undefined;
+  const { value, problem } = useScan<List<TreeItem>>(treePath(place, cursor), ({ next }) => isLive && next === null);
   if (value !== undefined) return <Rows list={value} place={place} takesFocus={cursor !== undefined} />;
   return (
     <WideRow place={place}>{problem === undefined ? <span class="muted">Loading…</span> : <ProblemNotice problem={problem} />}</WideRow>
@@ -183,7 +206,7 @@ function Row({ item, place, takesFocus }: { readonly item: TreeItem; readonly pl
   useEffect(() => {
     if (takesFocus && document.activeElement === document.body) cell.current?.querySelector<HTMLElement>('a, button')?.focus();
   }, []);
-  const { partition, depth } = place;
+  const { partition, depth, sheet } = place;
   return (
     <>
       <tr>
@@ -196,7 +219,7 @@ function Row({ item, place, takesFocus }: { readonly item: TreeItem; readonly pl
               <Text value={item.name} />
             </button>
           ) : (
-            <a href={linkTo('accounts', { id: item.name, partition })}>
+            <a href={linkTo('accounts', { id: item.name, partition, by: sheet && 'effectiveAt', to: sheet?.date })}>
               <Text value={item.name} />
             </a>
           )}
@@ -204,7 +227,7 @@ function Row({ item, place, takesFocus }: { readonly item: TreeItem; readonly pl
         <td class="number muted">{item.isGroup && countText(item.accounts)}</td>
         <TotalCells assets={item.assets} />
       </tr>
-      {isOpen && <Page place={{ partition, prefix: item.name, depth: depth + 1 }} />}
+      {isOpen && <Page place={{ ...place, prefix: item.name, depth: depth + 1 }} />}
     </>
   );
 }

@@ -10,6 +10,8 @@ const SAMPLES = 32;
 export interface Period {
   readonly id: string;
   readonly partition: number;
+  /** `effectiveAt` for the order by value date. */
+  readonly by: string | undefined;
   readonly since: string | undefined;
   readonly until: string | undefined;
 }
@@ -32,21 +34,27 @@ export async function readStatement({ id, ...period }: Period, parameters: Param
     return await read({});
   } catch (error) {
     const { code, offset } = problemOf(error);
-    if (code !== 'COMPACTED' || offset === undefined) throw error;
+    if (code !== 'COMPACTED' || offset === undefined || period.by !== undefined) throw error;
     return { ...(await read({ since: offset })), retainedFrom: offset };
   }
 }
 
 export async function readHistory(period: Period, signal: AbortSignal): Promise<History> {
   const newest = await readStatement(period, { newestFirst: true, limit: EXACT_LINES_MAX }, signal);
-  const [last] = newest.items;
-  if (newest.next === null || last === undefined) return { points: newest.items.toReversed(), isSampled: false };
-  const [first = last] = (await readStatement(period, { limit: 1 }, signal)).items;
+  const pointOf = ({ timestamp, effectiveAt, balance }: StatementLine) => ({
+    timestamp: period.by === undefined ? timestamp : effectiveAt,
+    balance,
+  });
+  const exact = newest.items.map(pointOf).reverse();
+  const last = exact.at(-1);
+  if (newest.next === null || last === undefined) return { points: exact, isSampled: false };
+  const [first = last] = (await readStatement(period, { limit: 1 }, signal)).items.map(pointOf);
   const points: History['points'][number][] = [first];
   // One request at a time, so that the other parts of the page are not delayed.
   for (let sample = 1; sample < SAMPLES; sample++) {
     const timestamp = Math.round(first.timestamp + ((last.timestamp - first.timestamp) * sample) / SAMPLES);
-    const path = accountPath(period.id, '', { partition: period.partition, asOf: new Date(timestamp).toISOString() });
+    const bound = period.by === undefined ? { asOf: new Date(timestamp).toJSON() } : { effectiveBefore: new Date(timestamp + 1).toJSON() };
+    const path = accountPath(period.id, '', { partition: period.partition, ...bound });
     points.push({ timestamp, balance: (await getJson<{ balance: string }>(path, signal)).balance });
   }
   return { points: [...points, last], isSampled: true };

@@ -1,30 +1,29 @@
-// The statement of an account: newest first, in pages, limited to a range of dates, and exported as a file.
+// The statement of an account: newest first by commit time or value date, in pages, limited to a range of dates, and
+// exported as a file.
 import { accountPath, type StatementLine } from '../api/ledger.ts';
 import { useResource } from '../api/use-resource.ts';
 import { DownloadButton } from '../ui/download.tsx';
 import { curlCommand } from '../ui/examples.ts';
 import { type FilterField, FilterForm } from '../ui/filter-form.tsx';
+import { timeOfDate, timeText } from '../ui/format.ts';
 import { Card, Empty, Loaded, Table } from '../ui/page.tsx';
-import { linkTo, navigate, type Route } from '../ui/route.ts';
-import { AccountLink, Amount, KeyText, OffsetLink, Time, TypeText } from '../ui/values.tsx';
+import { Pager } from '../ui/pager.tsx';
+import { linkTo, type Route } from '../ui/route.ts';
+import { AccountLink, Amount, KeyText, OffsetLink, Tags, Time, TransactionLink, TypeText } from '../ui/values.tsx';
 import { type Period, readStatement } from './history.ts';
 
 export const REFRESH_MS = 3000;
 const PAGE_ROWS = 25;
-const DAY_MS = 86_400_000;
 const FIELDS: readonly FilterField[] = [
+  { name: 'by', label: 'By', choices: { '': 'Commit time', effectiveAt: 'Value date' } },
   { name: 'from', label: 'From', isDate: true },
   { name: 'to', label: 'To', isDate: true },
 ];
 
 /** The URL has inclusive dates in UTC. The API takes times, and its end is exclusive. */
 export function periodOf({ id, partition, query }: Route): Period {
-  const time = (name: string, laterMs: number): string | undefined => {
-    const date = query.get(name);
-    // The gateway reports a malformed date.
-    return date === null ? undefined : (new Date(Date.parse(`${date}T00:00:00Z`) + laterMs).toJSON() ?? date);
-  };
-  return { id, partition, since: time('from', 0), until: time('to', DAY_MS) };
+  const by = query.get('by') ?? undefined;
+  return { id, partition, by, since: timeOfDate(query.get('from'), 'start'), until: timeOfDate(query.get('to'), 'end') };
 }
 
 export function Statement({ route, asset }: { readonly route: Route; readonly asset: string }) {
@@ -37,8 +36,16 @@ export function Statement({ route, asset }: { readonly route: Route; readonly as
     cursor === undefined ? REFRESH_MS : undefined,
   );
   const retainedFrom = page.value?.retainedFrom;
-  const exportPath = (format: string): string =>
-    accountPath(id, '/statement', { partition, since: retainedFrom ?? period.since, until: period.until, format });
+  const exportPath = (format: string): string => accountPath(id, '/statement', { ...period, since: retainedFrom ?? period.since, format });
+  const columns = [
+    'Offset',
+    period.by === undefined ? 'Time (UTC)' : 'Value date (UTC)',
+    'Key',
+    'Type',
+    'Counterparty',
+    '>Amount',
+    '>Balance',
+  ];
   const actions = (
     <div class="actions">
       <FilterForm fields={FIELDS} query={query} linkFor={(dates) => linkTo('accounts', { ...dates, id, partition })} />
@@ -56,11 +63,13 @@ export function Statement({ route, asset }: { readonly route: Route; readonly as
           items.length === 0 ? (
             <NoLines {...period} />
           ) : (
-            <Table label="Statement" columns={['Offset', 'Time (UTC)', 'Key', 'Type', 'Counterparty', '>Amount', '>Balance']}>
-              {items.map((line) => (
-                <Line key={line.cursor} line={line} asset={asset} partition={partition} />
-              ))}
-            </Table>
+            <div class="statement stacked">
+              <Table label="Statement" columns={columns}>
+                {items.map((line) => (
+                  <Line key={line.cursor} line={line} asset={asset} period={period} />
+                ))}
+              </Table>
+            </div>
           )
         }
       </Loaded>
@@ -80,7 +89,17 @@ function NoLines({ id, partition, since, until }: Period) {
   );
 }
 
-function Line({ line, asset, partition }: { readonly line: StatementLine; readonly asset: string; readonly partition: number }) {
+function Line({
+  line,
+  asset,
+  period: { partition, by },
+}: {
+  readonly line: StatementLine;
+  readonly asset: string;
+  readonly period: Period;
+}) {
+  const [time, otherTime] = by === undefined ? [line.timestamp, line.effectiveAt] : [line.effectiveAt, line.timestamp];
+  const [original] = line.reverses ?? [];
   const isCredit = BigInt(line.amount) > 0n;
   return (
     <tr>
@@ -88,10 +107,21 @@ function Line({ line, asset, partition }: { readonly line: StatementLine; readon
         <OffsetLink offset={line.offset} partition={partition} />
       </td>
       <td class="muted">
-        <Time at={line.timestamp} />
+        <Time at={time} />
+        {otherTime !== time && (
+          <div class="footnote">
+            {by === undefined ? 'Value date' : 'Committed'} <span class="time">{timeText(otherTime).slice(0, 10)}</span>
+          </div>
+        )}
       </td>
       <td class="name">
-        <KeyText value={line.key} />
+        <KeyText value={line.key} /> <Tags tags={line.tags} partition={partition} />
+        {original !== undefined && (
+          <p class="footnote">
+            Reverses <TransactionLink to={original} partition={partition} />
+            {line.reverses?.length !== 1 && ' and others'}
+          </p>
+        )}
       </td>
       <td class="name muted">
         <TypeText type={line.type} />
@@ -107,30 +137,5 @@ function Line({ line, asset, partition }: { readonly line: StatementLine; readon
         <Amount units={line.balance} asset={asset} />
       </td>
     </tr>
-  );
-}
-
-interface PagerProps {
-  readonly route: Route;
-  /** The parameter of the URL that holds the cursor. */
-  readonly parameter: string;
-  readonly next: string | null | undefined;
-  readonly labels: readonly [first: string, next: string];
-}
-
-/** The buttons stay in place while a page loads, so that they keep the focus. */
-export function Pager({ route: { id, query }, parameter, next, labels }: PagerProps) {
-  const isFirst = !query.has(parameter);
-  if (isFirst && typeof next !== 'string') return null;
-  const show = (cursor?: string): void => navigate(linkTo('accounts', { ...Object.fromEntries(query), id, [parameter]: cursor }));
-  return (
-    <div class="pager">
-      <button type="button" aria-disabled={isFirst} onClick={() => show()}>
-        {labels[0]}
-      </button>
-      <button type="button" aria-disabled={typeof next !== 'string'} onClick={() => typeof next === 'string' && show(next)}>
-        {labels[1]}
-      </button>
-    </div>
   );
 }

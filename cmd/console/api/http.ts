@@ -68,6 +68,13 @@ export async function request(path: string, signal?: AbortSignal, headers: Reado
   });
 }
 
+/** For `catch`: resolves with `undefined` after a problem with one of these codes, and rethrows any other. */
+export function ignoring(...codes: readonly string[]): (error: unknown) => undefined {
+  return (error) => {
+    if (!codes.includes(problemOf(error).code)) throw error;
+  };
+}
+
 export async function getJson<T>(path: string, signal?: AbortSignal): Promise<T> {
   return (await request(path, signal)).json();
 }

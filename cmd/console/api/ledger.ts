@@ -9,16 +9,30 @@ export type Key = string | { readonly base64: string } | { readonly generated: s
 export type Account = Json<sdk.Account>;
 export type Hold = Json<sdk.AccountHold>;
 export type Totals = Json<sdk.AccountTotals>;
-export type StatementLine = Json<Omit<sdk.AccountStatementLine, 'key'>> & { readonly key: Key };
+export type StatementLine = Json<Omit<sdk.AccountStatementLine, 'key' | 'reverses'>> & Keys;
+export type AccountTransaction = Json<Omit<sdk.AccountTransaction, 'key' | 'data' | 'reverses' | 'reversedBy'>> &
+  Keys & { readonly reversedBy?: TransactionRef };
+export type AccountChange = AccountTransaction['changed'][number];
+
+export interface TransactionRef {
+  readonly key: Key;
+  readonly offset: number;
+}
+
+interface Keys {
+  readonly key: Key;
+  readonly reverses?: readonly TransactionRef[];
+}
 
 /** A field of bytes. It has the suffix `Base64` if they are not UTF-8. */
 export type Bytes<Name extends string> = { readonly [Field in Name | `${Name}Base64`]?: string };
 
 export type Delta = Bytes<'put' | 'value' | 'delete' | 'record'>;
 
-export type Transaction = Json<Omit<sdk.CommittedTransaction, 'key' | 'data' | 'locks' | 'deltas'>> &
-  Bytes<'data'> & {
-    readonly key: Key;
+export type Transaction = Json<Omit<sdk.CommittedTransaction, 'key' | 'data' | 'locks' | 'deltas' | 'reverses'>> &
+  Bytes<'data'> &
+  Keys & {
+    readonly declined?: { readonly exactReason?: sdk.AccountDeclineReason };
     readonly locks: readonly (Bytes<'name'> & { readonly mode: string })[];
     readonly deltas?: readonly Delta[];
   };
@@ -38,6 +52,12 @@ export interface List<Item> {
 /** The id goes in the query, because the browser would remove `.` and `..` from a path. */
 export function accountPath(id: string, resource: '' | '/holds' | '/statement', parameters: Parameters): string {
   return withQuery(`v1/accounts/-${resource}`, { id, ...parameters });
+}
+
+/** The query parameter that names a key. */
+export function keyParameter(key: Key): Parameters {
+  if (typeof key === 'string') return { key };
+  return 'generated' in key ? key : { keyBase64: key.base64 };
 }
 
 export function keyText(key: Key): string {

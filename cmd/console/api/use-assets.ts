@@ -1,6 +1,6 @@
 // Finds the assets of accounts. Transactions omit them, but an amount cannot be formatted without its asset.
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { getJson } from './http.ts';
+import { getJson, ignoring } from './http.ts';
 import { type Account, accountPath } from './ledger.ts';
 
 /** Requests are sent in rounds of this size with a pause between them, which bounds the load of a busy log view. */
@@ -11,19 +11,22 @@ export type AssetOf = (id: string) => string | undefined;
 
 /** The accounts of a group have the same asset, like those of a leg. Earlier groups are resolved first. */
 export function useAssets(partition: number, groups: readonly (readonly string[])[]): AssetOf {
-  const assets = useMemo(() => new Map<string, string>(), [partition]);
+  const assets = useMemo(() => new Map<string, string | undefined>(), [partition]);
   const [round, setRound] = useState({ isRunning: false });
   const missing = new Set<string>();
   for (const group of groups) {
     const asset = group.map((id) => assets.get(id)).find((known) => known !== undefined);
+    const unread = group.find((id) => !assets.has(id));
     if (asset !== undefined) for (const id of group) assets.set(id, asset);
-    else if (missing.size < ROUND.requests && group[0] !== undefined) missing.add(group[0]);
+    else if (missing.size < ROUND.requests && unread !== undefined) missing.add(unread);
   }
   useEffect(() => {
     if (round.isRunning || missing.size === 0) return;
     if (assets.size > CACHED_ACCOUNTS_MAX) assets.clear();
     setRound({ isRunning: true });
-    const load = async (id: string) => assets.set(id, (await getJson<Account>(accountPath(id, '', { partition }))).asset);
+    // A decline can name an account that does not exist.
+    const read = (id: string) => getJson<Account>(accountPath(id, '', { partition })).catch(ignoring('NOT_FOUND'));
+    const load = async (id: string) => assets.set(id, (await read(id))?.asset);
     void Promise.allSettled([...missing].map(load)).then((results) => {
       setRound({ isRunning: true });
       const hasFailed = results.some(({ status }) => status === 'rejected');

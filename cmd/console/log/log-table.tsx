@@ -1,23 +1,27 @@
 // A table of transactions, one row each.
 import type { ComponentChildren } from 'preact';
+import type { ProblemDocument } from '../api/http.ts';
 import type { Transaction } from '../api/ledger.ts';
 import { type AssetOf, useAssets } from '../api/use-assets.ts';
-import { DeclineText, verdictOf } from '../transactions/verdict.tsx';
+import { DeclineText, type Outcome, verdictOf } from '../transactions/verdict.tsx';
 import { firstPayment } from '../ui/examples.ts';
-import { counted } from '../ui/format.ts';
+import { counted, timeText } from '../ui/format.ts';
 import { Badge, Empty, Loaded, Table } from '../ui/page.tsx';
 import { Text } from '../ui/text.tsx';
 import { AccountLink, Amount, KeyText, OffsetLink, Time, TypeText } from '../ui/values.tsx';
-import type { Log } from './use-log.ts';
 
 const PREVIEW_CHARACTERS = 60;
 
-export function LogTable({ log, partition, empty }: { readonly log: Log; readonly partition: number; readonly empty?: ComponentChildren }) {
-  const movements = (log.rows ?? []).flatMap((row) => onlyMovement(row) ?? []);
-  const assetOf = useAssets(
-    partition,
-    movements.map(({ from, to }) => [from, to]),
-  );
+export type LogRow = Outcome & Pick<Transaction, 'timestamp' | 'key' | 'type' | 'balances' | 'deltas' | 'data'>;
+
+interface Props {
+  readonly log: { readonly rows: readonly LogRow[] | undefined; readonly problem?: ProblemDocument | undefined };
+  readonly partition: number;
+  readonly empty?: ComponentChildren;
+}
+
+export function LogTable({ log, partition, empty }: Props) {
+  const assetOf = useAssets(partition, (log.rows ?? []).map(assetGroup));
   const noRows = empty ?? (
     <Empty title="No transactions yet" command={firstPayment(partition)}>
       Open two accounts and make a payment. It will appear here immediately.
@@ -29,7 +33,7 @@ export function LogTable({ log, partition, empty }: { readonly log: Log; readonl
         rows.length === 0 ? (
           noRows
         ) : (
-          <div class="log">
+          <div class="log stacked">
             <Table label="Transactions" columns={['Offset', 'Time (UTC)', 'Key', 'Type', 'Outcome', 'Summary', '>Amount']}>
               {rows.map((row) => (
                 <Row key={row.offset} transaction={row} assetOf={assetOf} />
@@ -42,13 +46,20 @@ export function LogTable({ log, partition, empty }: { readonly log: Log; readonl
   );
 }
 
-/** The leg of a transaction that has exactly one, or else its only hold. */
-function onlyMovement({ legs = [], holds = [] }: Transaction) {
+/** What a decline attempted, or the leg of a transaction that has exactly one, or else its only hold. */
+function onlyMovement({ legs = [], holds = [], attempted }: LogRow) {
+  if (attempted !== undefined) return attempted;
   const movements = legs.length > 0 ? legs : holds;
   return movements.length === 1 ? movements[0] : undefined;
 }
 
-function Row({ transaction, assetOf }: { readonly transaction: Transaction; readonly assetOf: AssetOf }) {
+/** The accounts of a declined leg can have different assets. */
+function assetGroup(row: LogRow): string[] {
+  const movement = onlyMovement(row);
+  return movement === undefined ? [] : [movement.from, ...(row.isVoid ? [] : [movement.to])];
+}
+
+function Row({ transaction, assetOf }: { readonly transaction: LogRow; readonly assetOf: AssetOf }) {
   const { tone, title } = verdictOf(transaction);
   const movement = onlyMovement(transaction);
   return (
@@ -76,7 +87,7 @@ function Row({ transaction, assetOf }: { readonly transaction: Transaction; read
   );
 }
 
-function Summary({ transaction }: { readonly transaction: Transaction }) {
+function Summary({ transaction }: { readonly transaction: LogRow }) {
   const { partition, declined, legs = [], holds = [], created = [], balances = {}, deltas = [], data = '' } = transaction;
   if (declined !== undefined) return <DeclineText declined={declined} partition={partition} />;
   const movement = onlyMovement(transaction);
@@ -88,6 +99,7 @@ function Summary({ transaction }: { readonly transaction: Transaction }) {
       </>
     );
   if (legs.length > 0) return <>{counted(legs.length, 'leg')}</>;
+  if (transaction.closedBefore !== undefined) return <>Closed before {timeText(transaction.closedBefore)}</>;
   if (holds.length > 0) return <>{counted(holds.length, 'hold')}</>;
   if (created.length > 1) return <>{counted(created.length, 'account')}</>;
   const id = created[0] ?? Object.keys(balances)[0];

@@ -52,7 +52,7 @@ export function LogView({ route: { partition, query }, committed }: { readonly r
       </section>
       <p class="footnote">
         Shows the newest {ROWS_MAX} transactions{filter !== '' && ` that match, starting with the last ${countText(LOOKBACK)} of the log`}.
-        To find an older one, search for its key or offset.
+        To find an older one, search for its key, tag or offset.
       </p>
     </>
   );

@@ -1,17 +1,28 @@
 // The results of a search. A text that matches several kinds of things shows all of them.
 import { isTransient } from '../api/http.ts';
 import { useResource } from '../api/use-resource.ts';
+import { LogTable } from '../log/log-table.tsx';
 import { TransactionCard } from '../transactions/transaction-card.tsx';
-import { Explanation, Verdict, verdictOf } from '../transactions/verdict.tsx';
+import { Explanation, outcomeDetails, Verdict, verdictOf } from '../transactions/verdict.tsx';
 import { Card, PageHeading, ProblemNotice, Table } from '../ui/page.tsx';
-import { linkTo } from '../ui/route.ts';
+import { Pager } from '../ui/pager.tsx';
+import { linkTo, type Route } from '../ui/route.ts';
 import { AccountLink, Amount, StatusBadge } from '../ui/values.tsx';
-import { type AccountMatches, type Findings, findAccounts, findTransactions, type Search, type TransactionMatch } from './search.ts';
+import {
+  type AccountMatches,
+  type Findings,
+  findAccounts,
+  findTagged,
+  findTransactions,
+  type Search,
+  type TagMatches,
+  type TransactionMatch,
+} from './search.ts';
 
 /** The search repeats at this interval until the key has an outcome. */
 const REPEAT_MS = 2000;
 
-export function SearchView({ text, partitions }: Omit<Search, 'signal'>) {
+export function SearchView({ text, partitions, route }: Omit<Search, 'signal'> & { readonly route: Route }) {
   const key = `${partitions} ${text}`;
   const transactions = useResource(
     key,
@@ -20,11 +31,13 @@ export function SearchView({ text, partitions }: Omit<Search, 'signal'>) {
   ).value;
   // This scans all accounts, so the verdict does not wait for it, and only a failure repeats it.
   const accounts = useResource(key, (signal) => findAccounts({ text, partitions, signal }), retryMs).value;
+  const tagged = useResource(`${key} ${route.query}`, (signal) => findTagged({ text, partitions, signal }, route.query), REPEAT_MS).value;
   const where = (partition: number): string => (partitions.length > 1 ? ` in partition ${partition}` : '');
-  const count = (transactions?.matches.length ?? 0) + (accounts?.matches.length ?? 0);
+  const count = [transactions, tagged, accounts].reduce((sum, found) => sum + (found?.matches.length ?? 0), 0);
+  const isComplete = tagged !== undefined && accounts !== undefined;
+  const problem = transactions?.problem ?? tagged?.problem ?? accounts?.problem;
   const isKeyAbsent = transactions !== undefined && transactions.problem === undefined && !hasKey(transactions);
-  const isNotFound = isKeyAbsent && count === 0 && accounts !== undefined && accounts.problem === undefined;
-  const problem = transactions?.problem ?? accounts?.problem;
+  const isNotFound = isKeyAbsent && count === 0 && isComplete && problem === undefined;
   return (
     <>
       <PageHeading title={text} above="Search results" />
@@ -48,10 +61,13 @@ export function SearchView({ text, partitions }: Omit<Search, 'signal'>) {
           <Match {...match} />
         </div>
       ))}
+      {tagged?.matches.map((matches) => (
+        <Tagged key={matches.parameter} title={`Transactions with this tag${where(matches.partition)}`} matches={matches} route={route} />
+      ))}
       {accounts?.matches.map((matches) => (
         <Accounts title={`Accounts${where(matches.partition)}`} matches={matches} />
       ))}
-      {(transactions === undefined || (accounts === undefined && count === 0)) && <p class="loading">Searching…</p>}
+      {(transactions === undefined || (!isComplete && count === 0)) && <p class="loading">Searching…</p>}
     </>
   );
 }
@@ -80,7 +96,7 @@ function NotFound() {
   return (
     <section class="card">
       <Verdict tone="unsure" title="Not found">
-        No idempotency key, account or offset matches. Keys must match exactly, including case.
+        No idempotency key, tag, account or offset matches. Keys and tags must match exactly, including case.
       </Verdict>
       <p class="card-body muted">
         <strong>This is not final:</strong> a payment that is still in flight can commit later, and will then appear here. Do not pay again
@@ -88,6 +104,17 @@ function NotFound() {
         key unless it has committed.
       </p>
     </section>
+  );
+}
+
+function Tagged({ title, matches, route }: { readonly title: string; readonly matches: TagMatches; readonly route: Route }) {
+  const { items, next, partition, parameter } = matches;
+  const rows = items.map((item) => ({ ...item, partition, isVoid: item.status !== 'committed', ...outcomeDetails(item) }));
+  return (
+    <Card title={title}>
+      <LogTable log={{ rows }} partition={partition} />
+      <Pager route={route} parameter={parameter} next={next} labels={['Newest', 'Older']} />
+    </Card>
   );
 }
 

@@ -1,13 +1,16 @@
-// Looks up a text as an idempotency key, an offset and a prefix of account ids, in every partition.
+// Looks up a text as an idempotency key, an offset, a tag and a prefix of account ids, in every partition.
 import type { LookupAnswer } from '@ledgerline/client';
-import { getJson, type Parameters, type ProblemDocument, problemOf, withQuery } from '../api/http.ts';
-import type { Account, List, Transaction } from '../api/ledger.ts';
+import { getJson, ignoring, type Parameters, type ProblemDocument, problemOf, withQuery } from '../api/http.ts';
+import type { Account, AccountTransaction, List, Transaction } from '../api/ledger.ts';
+import { readTransaction } from '../transactions/read-transaction.ts';
 import type { Outcome } from '../transactions/verdict.tsx';
 
 const KEY_BYTES_MAX = 64;
 const ACCOUNT_ID_BYTES_MAX = 256;
 /** The number of accounts that are listed for a prefix, in each partition. */
 const ACCOUNTS_MAX = 10;
+const TAG_BYTES_MAX = { name: 32, value: 128 };
+const TAGGED_PAGE_ROWS = 25;
 
 export interface TransactionMatch {
   readonly by: 'key' | 'offset';
@@ -19,6 +22,12 @@ export interface TransactionMatch {
 export interface AccountMatches extends List<Account> {
   readonly partition: number;
   readonly prefix: string;
+}
+
+export interface TagMatches extends List<AccountTransaction> {
+  readonly partition: number;
+  /** The parameter of the console's URL that holds the cursor of this list. */
+  readonly parameter: string;
 }
 
 /** One partition's failure does not hide the matches of the others. */
@@ -36,15 +45,19 @@ export interface Search {
 
 export async function findTransactions({ text, partitions, signal }: Search): Promise<Findings<TransactionMatch>> {
   let unreadable: ProblemDocument | undefined;
-  const read = (partition: number, offset: number): Promise<Transaction | undefined> =>
-    getJson<Transaction>(withQuery(`v1/transactions/${offset}`, { partition }), signal).catch((error) => {
-      if (problemOf(error).status !== 404) unreadable ??= problemOf(error);
-      return undefined;
-    });
+  const read = async (partition: number, offset: number): Promise<Transaction | undefined> => {
+    const found = await readTransaction(partition, offset, signal).catch((error) => ({
+      transaction: undefined,
+      problem: problemOf(error),
+    }));
+    if (found.problem?.status !== 404) unreadable ??= found.problem;
+    return found.transaction;
+  };
   const byKey = async (partition: number, key: Parameters): Promise<TransactionMatch | undefined> => {
     const answer = await getJson<LookupAnswer>(withQuery('v1/keys/-', { ...key, partition }), signal);
     if (answer.kind !== 'committed') return undefined;
-    return { by: 'key', outcome: { ...answer, partition }, transaction: await read(partition, answer.offset) };
+    const transaction = await read(partition, answer.offset);
+    return { by: 'key', outcome: transaction ?? { ...answer, partition }, transaction };
   };
   const byOffset = async (partition: number, offset: number): Promise<TransactionMatch | undefined> => {
     const transaction = await read(partition, offset);
@@ -69,6 +82,28 @@ export function findAccounts({ text, partitions, signal }: Search): Promise<Find
     return list.items.length === 0 ? undefined : { ...list, partition, prefix };
   };
   return collect(partitions.flatMap((partition) => variantsOf(text, ACCOUNT_ID_BYTES_MAX).map((prefix) => byPrefix(partition, prefix))));
+}
+
+/** Finds the transactions with the tag `NAME:VALUE` or `NAME=VALUE`, including declines, newest first. */
+export function findTagged({ text, partitions, signal }: Search, query: URLSearchParams): Promise<Findings<TagMatches>> {
+  const [, name = '', value = ''] = /^\s*([^:=]+)[:=](.+)$/s.exec(text) ?? [];
+  const values = variantsOf(name, TAG_BYTES_MAX.name).includes(name) ? variantsOf(value, TAG_BYTES_MAX.value) : [];
+  const byTag = async (partition: number, tag: string, at: number): Promise<TagMatches | undefined> => {
+    const parameter = `cursor${partition}-${at}`;
+    const search = {
+      tag,
+      partition,
+      declined: true,
+      newestFirst: true,
+      limit: TAGGED_PAGE_ROWS,
+      cursor: query.get(parameter) ?? undefined,
+    };
+    const list = await getJson<List<AccountTransaction>>(withQuery('v1/account-transactions', search), signal).catch(
+      ignoring('NOT_FINALIZED'),
+    );
+    return list === undefined || list.items.length === 0 ? undefined : { ...list, partition, parameter };
+  };
+  return collect(partitions.flatMap((partition) => values.map((one, at) => byTag(partition, `${name}:${one}`, at))));
 }
 
 /** Pasted text often has surrounding spaces, but they can also be part of a name. */

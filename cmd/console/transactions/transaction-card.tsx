@@ -6,10 +6,11 @@ import { type Bytes, type Delta, keyText, type Transaction } from '../api/ledger
 import { type AssetOf, useAssets } from '../api/use-assets.ts';
 import { DownloadButton } from '../ui/download.tsx';
 import { countText } from '../ui/format.ts';
-import { Fact, Table } from '../ui/page.tsx';
+import { Fact, Part } from '../ui/page.tsx';
 import { Text, TextBlock } from '../ui/text.tsx';
-import { AccountLink, Amount, OffsetLink, Time } from '../ui/values.tsx';
-import { Explanation, Verdict, verdictOf } from './verdict.tsx';
+import { AccountLink, Amount, OffsetLink, Tags, Time, TransactionLink } from '../ui/values.tsx';
+import { AccountChanges } from './account-changes.tsx';
+import { Explanation, type Outcome, Verdict, verdictOf } from './verdict.tsx';
 
 /** A transaction can have thousands of legs or deltas. Each table grows by this many rows at a time. */
 const ROWS_STEP = 50;
@@ -21,16 +22,17 @@ hundreds of payments of other customers, with their accounts, amounts, keys and 
 Give it only to someone who may read the whole partition. Download it?`;
 
 interface Props {
-  readonly transaction: Transaction;
+  readonly transaction: Transaction & Outcome;
 }
 
 export function TransactionCard({ transaction }: Props) {
-  const { partition, offset, place, legs = [], holds = [], balances = {}, locks, deltas = [] } = transaction;
+  const { partition, offset, place, legs = [], holds = [], balances = {}, locks, deltas = [], attempted } = transaction;
   const [rowsMax, setRowsMax] = useState(ROWS_STEP);
   const ids = Object.keys(balances);
   const assetOf = useAssets(partition, [
     ...[...legs.slice(0, rowsMax), ...holds.slice(0, rowsMax)].map(({ from, to }) => [from, to]),
     ...ids.slice(0, rowsMax).map((id) => [id]),
+    attempted === undefined ? [] : [attempted.from],
   ]);
   const hidden = [legs, holds, ids, locks, deltas].reduce((sum, { length }) => sum + Math.max(0, length - rowsMax), 0);
   const receipt = place !== undefined && (
@@ -48,6 +50,7 @@ export function TransactionCard({ transaction }: Props) {
       </Verdict>
       <div class="split">
         <div class="effects">
+          <AccountChanges transaction={transaction} rowsMax={rowsMax} />
           <Effects transaction={transaction} assetOf={assetOf} rowsMax={rowsMax} />
           <Content transaction={transaction} rowsMax={rowsMax} />
           {hidden > 0 && (
@@ -64,30 +67,17 @@ export function TransactionCard({ transaction }: Props) {
   );
 }
 
-function Part({ title, columns, rows }: { readonly title: string; readonly columns: string[]; readonly rows: ComponentChildren[][] }) {
-  if (rows.length === 0) return null;
-  return (
-    <div class="part">
-      <h3>{title}</h3>
-      <Table label={title} columns={columns}>
-        {rows.map((cells) => (
-          <tr>
-            {cells.map((cell, at) => (
-              <td class={columns[at]?.startsWith('>') ? 'number' : undefined}>{cell}</td>
-            ))}
-          </tr>
-        ))}
-      </Table>
-    </div>
-  );
-}
-
 function Effects({ transaction, assetOf, rowsMax }: Props & { readonly assetOf: AssetOf; readonly rowsMax: number }) {
-  const { partition, legs = [], holds = [], balances = {} } = transaction;
+  const { partition, legs = [], holds = [], balances = {}, attempted } = transaction;
   const link = (id: string) => <AccountLink id={id} partition={partition} />;
   const amount = (units: string, id: string) => <Amount units={units} asset={assetOf(id)} />;
   return (
     <>
+      <Part
+        title="Attempted"
+        columns={['From', 'To', '>Amount']}
+        rows={attempted === undefined ? [] : [[link(attempted.from), link(attempted.to), amount(attempted.amount, attempted.from)]]}
+      />
       <Part
         title="Legs"
         columns={['From', 'To', '>Amount']}
@@ -153,7 +143,22 @@ function deltaCells(delta: Delta): ComponentChildren[] {
 }
 
 function Details({ transaction }: Props) {
-  const { key, timestamp, type, offset, partition, header, seen, declined, place } = transaction;
+  const {
+    key,
+    timestamp,
+    type,
+    offset,
+    partition,
+    header,
+    seen,
+    declined,
+    place,
+    effectiveAt,
+    tags = {},
+    caller,
+    via,
+    reverses = [],
+  } = transaction;
   return (
     <dl class="facts">
       <Fact name={typeof key === 'string' ? 'Idempotency key' : 'generated' in key ? 'Generated key' : 'Key (base64)'}>
@@ -162,12 +167,32 @@ function Details({ transaction }: Props) {
       <Fact name="Time">
         <Time at={timestamp} /> UTC
       </Fact>
+      {effectiveAt !== undefined && (
+        <Fact name="Value date">
+          <Time at={effectiveAt} /> UTC
+        </Fact>
+      )}
+      {Object.keys(tags).length > 0 && (
+        <Fact name="Tags">
+          <Tags tags={tags} partition={partition} />
+        </Fact>
+      )}
+      {reverses.map((original) => (
+        <Fact name="Reverses">
+          <TransactionLink to={original} partition={partition} />
+        </Fact>
+      ))}
+      {caller !== undefined && (
+        <Fact name="Caller">
+          <Text value={via === undefined ? caller : `${caller}, via ${via}`} />
+        </Fact>
+      )}
       <Fact name="Type">
         <Text value={type} />
       </Fact>
       {declined !== undefined && (
         <Fact name="Reason">
-          <code>{declined.reason}</code>, leg {declined.leg}
+          <code>{declined.exactReason ?? declined.reason}</code>, leg {declined.leg}
         </Fact>
       )}
       <Fact name="Offset">

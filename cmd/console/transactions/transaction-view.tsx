@@ -1,9 +1,9 @@
 // The page of the transaction at one offset.
-import { withQuery } from '../api/http.ts';
-import type { Transaction } from '../api/ledger.ts';
-import { useJson } from '../api/use-resource.ts';
+import { isTransient } from '../api/http.ts';
+import { retryDelayMs, useResource } from '../api/use-resource.ts';
 import { Loaded, PageHeading } from '../ui/page.tsx';
 import { linkTo, type Route } from '../ui/route.ts';
+import { readTransaction } from './read-transaction.ts';
 import { TransactionCard } from './transaction-card.tsx';
 
 export function TransactionView({
@@ -13,7 +13,11 @@ export function TransactionView({
   readonly route: Route;
   readonly committed: number | undefined;
 }) {
-  const transaction = useJson<Transaction>(withQuery(`v1/transactions/${encodeURIComponent(id)}`, { partition }));
+  const { value, problem } = useResource(
+    `${partition} ${id}`,
+    (signal) => readTransaction(partition, id, signal),
+    (read) => (read.problem && isTransient(read.problem) ? retryDelayMs(2) : undefined),
+  );
   const offset = Number(id);
   const neighbour = (to: number, label: string) => (
     <a class="button" href={linkTo('transactions', { id: to, partition })}>
@@ -28,7 +32,9 @@ export function TransactionView({
           {offset < (committed ?? 0) && neighbour(offset + 1, 'Next')}
         </div>
       </PageHeading>
-      <Loaded resource={transaction}>{(value) => <TransactionCard transaction={value} />}</Loaded>
+      <Loaded resource={{ value, problem: problem ?? value?.problem }}>
+        {({ transaction }) => <TransactionCard transaction={transaction} />}
+      </Loaded>
     </>
   );
 }

@@ -1,11 +1,11 @@
 // States in plain words what became of a transaction.
-import type { AccountDecline, AccountDeclineReason } from '@ledgerline/client';
+import type { AccountDeclineReason } from '@ledgerline/client';
 import type { ComponentChildren } from 'preact';
-import type { Transaction } from '../api/ledger.ts';
+import type { AccountTransaction, Transaction, TransactionRef } from '../api/ledger.ts';
 import type { AssetOf } from '../api/use-assets.ts';
 import { counted } from '../ui/format.ts';
 import type { Tone } from '../ui/page.tsx';
-import { AccountLink, Amount } from '../ui/values.tsx';
+import { AccountLink, Amount, Time, TransactionLink } from '../ui/values.tsx';
 
 /** Each text continues a sentence that begins with the account, if the decline names one. */
 const REASONS: Readonly<Record<AccountDeclineReason, string>> = {
@@ -35,12 +35,27 @@ const ICONS: Readonly<Record<Tone, string>> = {
   neutral: 'M4 8h8',
 };
 
-/** What a key lookup reports even if the transaction itself is no longer retained. */
-export type Outcome = Pick<Transaction, 'partition' | 'offset' | 'isVoid' | 'declined' | 'legs' | 'holds' | 'created'>;
+/** A key lookup reports the required fields even if the transaction itself is no longer retained. */
+export interface Outcome
+  extends Pick<Transaction, 'partition' | 'offset' | 'isVoid' | 'declined' | 'legs' | 'holds' | 'created' | 'changed' | 'closedBefore'> {
+  readonly reversedBy?: TransactionRef | undefined;
+  /** The failing leg or hold of a decline. */
+  readonly attempted?: { readonly from: string; readonly to: string; readonly amount: string } | undefined;
+}
 
-export function verdictOf({ declined, isVoid, legs = [], holds = [] }: Outcome): { readonly tone: Tone; readonly title: string } {
+/** What an account transaction adds to the transaction in the log. */
+export function outcomeDetails({ reversedBy, declined }: AccountTransaction): Pick<Outcome, 'reversedBy' | 'attempted'> {
+  const { from, to, amount } = declined ?? {};
+  return { reversedBy, attempted: from === undefined || to === undefined || amount === undefined ? undefined : { from, to, amount } };
+}
+
+export function verdictOf({ declined, isVoid, reversedBy, legs = [], holds = [] }: Outcome): {
+  readonly tone: Tone;
+  readonly title: string;
+} {
   if (declined !== undefined) return { tone: 'bad', title: 'Declined' };
   if (isVoid) return { tone: 'neutral', title: 'Void' };
+  if (reversedBy !== undefined) return { tone: 'neutral', title: 'Reversed' };
   if (legs.length > 0) return { tone: 'good', title: 'Went through' };
   const state = holds[0]?.state;
   if (state === undefined) return { tone: 'good', title: 'Committed' };
@@ -70,13 +85,13 @@ export function Verdict({ tone, title, children, actions }: VerdictProps) {
 }
 
 export function DeclineText({
-  declined: { reason, account },
+  declined: { reason, exactReason = reason, account },
   partition,
 }: {
-  readonly declined: AccountDecline;
+  readonly declined: NonNullable<Outcome['declined']>;
   readonly partition: number;
 }) {
-  const text: string = REASONS[reason] ?? `was declined with ${reason}`;
+  const text: string = REASONS[exactReason] ?? `was declined with ${exactReason}`;
   if (text.startsWith('The ')) return <>{text}</>;
   return (
     <>
@@ -86,7 +101,7 @@ export function DeclineText({
 }
 
 export function Explanation({ outcome, assetOf }: { readonly outcome: Outcome; readonly assetOf: AssetOf }) {
-  const { partition, declined, legs = [], holds = [], created = [] } = outcome;
+  const { partition, declined, legs = [], holds = [], created = [], changed = [], closedBefore, reversedBy } = outcome;
   if (declined !== undefined)
     return (
       <>
@@ -94,10 +109,22 @@ export function Explanation({ outcome, assetOf }: { readonly outcome: Outcome; r
       </>
     );
   if (outcome.isVoid) return <>Nothing was committed under this key, and nothing ever can be. A new attempt needs a new idempotency key.</>;
+  if (reversedBy !== undefined)
+    return (
+      <>
+        It went through, and <TransactionLink to={reversedBy} partition={partition} /> later moved the money back.
+      </>
+    );
+  if (closedBefore !== undefined)
+    return (
+      <>
+        The books are closed for value dates before <Time at={closedBefore} /> UTC.
+      </>
+    );
   if (legs.length > 1) return <>{legs.length} legs were posted atomically.</>;
   const movement = legs[0] ?? holds[0];
-  if (movement === undefined)
-    return <>{created.length > 0 ? `Opened ${counted(created.length, 'account')}.` : 'The transaction is in the log.'}</>;
+  if (movement === undefined && created.length > 0) return <>Opened {counted(created.length, 'account')}.</>;
+  if (movement === undefined) return <>{changed.length > 0 ? 'Updated the settings of an account.' : 'The transaction is in the log.'}</>;
   const verb =
     legs.length > 0 ? 'moved' : holds[0]?.state === 'open' ? 'was reserved for a payment' : 'was no longer reserved for a payment';
   return (

@@ -7,6 +7,8 @@ export interface FilterField {
   readonly label: string;
   readonly isDate?: boolean;
   readonly placeholder?: string;
+  /** Makes it a drop-down list. The labels by value, of which `''` is the default. */
+  readonly choices?: Readonly<Record<string, string>>;
 }
 
 interface Props {
@@ -34,8 +36,8 @@ export function FilterForm({ fields, query, linkFor }: Props) {
 }
 
 /** The input is uncontrolled, so that a live view does not overwrite it while the user types. */
-function Field({ name, label, isDate, placeholder, value }: FilterField & { readonly value: string }) {
-  const input = useRef<HTMLInputElement>(null);
+function Field({ name, label, isDate, placeholder, choices, value }: FilterField & { readonly value: string }) {
+  const input = useRef<HTMLInputElement & HTMLSelectElement>(null);
   useLayoutEffect(() => {
     if (input.current !== null) input.current.value = value;
   }, [value]);
@@ -43,7 +45,14 @@ function Field({ name, label, isDate, placeholder, value }: FilterField & { read
   return (
     <label for={name}>
       {label}
-      {isDate ? <input type="date" max="9999-12-30" {...shared} /> : <input type="text" {...shared} />}
+      {choices !== undefined && (
+        <select ref={input} id={name} name={name}>
+          {Object.entries(choices).map(([choice, text]) => (
+            <option value={choice}>{text}</option>
+          ))}
+        </select>
+      )}
+      {choices === undefined && (isDate ? <input type="date" max="9999-12-30" {...shared} /> : <input type="text" {...shared} />)}
     </label>
   );
 }

@@ -1,5 +1,7 @@
 // Formats amounts, counts and times. Amounts are never rounded, and times are in UTC.
 
+const DAY_MS = 86_400_000;
+
 /** Splits `EUR/2` into its symbol and its number of decimals. */
 export function parseAsset(asset: string): { readonly symbol: string; readonly decimals: number } {
   const [, symbol = asset, decimals = 0] = /^(.*)\/(\d{1,2})$/s.exec(asset) ?? [];
@@ -21,6 +23,11 @@ export function countText(count: number | bigint): string {
 
 export function counted(count: number, noun: string): string {
   return `${countText(count)} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+/** The start or end of a date in UTC. A malformed date is returned unchanged, for the gateway to report. */
+export function timeOfDate(date: string | null, edge: 'start' | 'end'): string | undefined {
+  return date === null ? undefined : (new Date(Date.parse(`${date}T00:00:00Z`) + (edge === 'end' ? DAY_MS : 0)).toJSON() ?? date);
 }
 
 /** `2026-01-31 12:00:00`. */

@@ -78,6 +78,33 @@ export function Table({ label, columns, children }: Parent & { readonly label: s
   );
 }
 
+/** A table with a heading, within a card. Nothing is shown without rows. */
+export function Part({
+  title,
+  columns,
+  rows,
+}: {
+  readonly title: string;
+  readonly columns: string[];
+  readonly rows: ComponentChildren[][];
+}) {
+  if (rows.length === 0) return null;
+  return (
+    <div class="part">
+      <h3>{title}</h3>
+      <Table label={title} columns={columns}>
+        {rows.map((cells) => (
+          <tr>
+            {cells.map((cell, at) => (
+              <td class={columns[at]?.startsWith('>') ? 'number' : undefined}>{cell}</td>
+            ))}
+          </tr>
+        ))}
+      </Table>
+    </div>
+  );
+}
+
 export function Empty({ title, command, children }: Parent & { readonly title: string; readonly command?: string | undefined }) {
   return (
     <div class="empty">

@@ -1,5 +1,5 @@
 // Displays the values that all views share: amounts, times, and links to accounts and transactions.
-import type { Account, Key } from '../api/ledger.ts';
+import type { Account, Key, TransactionRef } from '../api/ledger.ts';
 import { amountText, parseAsset, timeText } from './format.ts';
 import { Badge } from './page.tsx';
 import { linkTo } from './route.ts';
@@ -13,6 +13,10 @@ export function Amount({ units, asset }: { readonly units: string; readonly asse
       <span class="asset">{asset === undefined ? 'units' : <Text value={parseAsset(asset).symbol} />}</span>
     </span>
   );
+}
+
+export function Limit({ units, asset }: { readonly units: string | null; readonly asset: string }) {
+  return units === null ? <>No limit</> : <Amount units={units} asset={asset} />;
 }
 
 export function Time({ at }: { readonly at: number }) {
@@ -34,6 +38,27 @@ export function OffsetLink({ offset, partition }: { readonly offset: number; rea
 export function KeyText({ value }: { readonly value: Key }) {
   if (typeof value === 'string') return <Text value={value} />;
   return <span class="muted text">{'generated' in value ? 'generated' : `base64 ${value.base64}`}</span>;
+}
+
+export function TransactionLink({ to: { key, offset }, partition }: { readonly to: TransactionRef; readonly partition: number }) {
+  return (
+    <a href={linkTo('transactions', { id: offset, partition })}>
+      {typeof key === 'string' ? <Text value={key} /> : `transaction ${offset}`}
+    </a>
+  );
+}
+
+/** Each tag links to the search for it. */
+export function Tags({ tags, partition }: { readonly tags: Readonly<Record<string, string>>; readonly partition: number }) {
+  return (
+    <span>
+      {Object.entries(tags).map(([name, value]) => (
+        <a class="tag" href={linkTo('', { q: `${name}:${value}`, partition })}>
+          <Text value={`${name}:${value}`} />
+        </a>
+      ))}
+    </span>
+  );
 }
 
 /** Built-in types are shown without their prefix. */

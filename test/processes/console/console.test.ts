@@ -1,5 +1,6 @@
 // The console in Chromium, served by `ledgerline dev`. The tests share the cluster and the page. Partition 1 has a
-// sample ledger, partition 2 takes unusual and bulk data, and partition 3 starts empty.
+// sample ledger, partition 2 takes books, unusual and bulk data, and partition 3 starts empty.
+// The file has more than 500 lines because a second file would start another cluster and another browser.
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -18,7 +19,7 @@ import { accessibilityViolations, openBrowser, TRANSIENT_FAILURE } from '../../s
 import { startGateway } from '../../support/gateway.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandInProcess, exitOf, firstLine, MAIN, READY_MS, temporaryDirectory, until } from '../../support/processes.ts';
-import { fillSampleLedger, type Post, poster } from './sample-ledger.ts';
+import { fillSampleBooks, fillSampleLedger, type Post, poster } from './sample-ledger.ts';
 
 const MANY_ACCOUNTS = Number(process.env.LEDGERLINE_CONSOLE_ACCOUNTS ?? 20_000);
 const UNUSUAL_IDS = [
@@ -106,6 +107,7 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     cleanups.after(() => ledger.close());
     post = poster(http);
     invoice = await fillSampleLedger(post);
+    await fillSampleBooks(post, 2);
   });
   afterEach(async () => {
     await page.goto('about:blank');
@@ -247,6 +249,76 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     await rowsOf('Statement').getByText('refund-4709').waitFor();
   });
 
+  test('a tag finds the transactions of an order, which link to their reversal, original and tags', async () => {
+    const fact = (name: string) =>
+      page
+        .locator('.facts > div')
+        .filter({ has: page.getByText(name, { exact: true }) })
+        .locator('dd');
+    await open('');
+    await searchFor('order=B-17');
+    await shows(rowsOf('Transactions').locator('td:nth-child(3), td:nth-child(5), td:last-child'), [
+      ...['refund-17', 'Went through', '49.99 GBP', 'pay-17', 'Reversed', '49.99 GBP', 'try-17', 'Declined', '49.99 GBP'],
+    ]);
+    await rowsOf('Transactions').nth(1).getByRole('link').first().click();
+    await heading('Reversed').waitFor();
+    await page.getByRole('link', { name: 'refund-17' }).click();
+    await shows(fact('Reverses').getByRole('link'), ['pay-17']);
+    await page.getByRole('link', { name: 'order:B-17' }).click();
+    await heading('Transactions with this tag in partition 2').waitFor();
+    await searchFor('salary-january');
+    await shows(fact('Value date'), ['2020-01-31 23:59:59 UTC']);
+  });
+
+  test('a decline shows what it attempted, and an update what it changed', async () => {
+    await open('?q=late-fee');
+    await shows(rowsOf('Attempted'), ['books:carol books:nobody 1.50 GBP']);
+    await page.getByText('The value date was in a closed period').waitFor();
+    await page.getByText('PERIOD_CLOSED').waitFor();
+    await searchFor('freeze-carol');
+    await shows(rowsOf('Changes to books:carol'), ['Status open frozen', 'Minimum 0.00 GBP −500.00 GBP']);
+  });
+
+  test('a balance sheet says whether it is final, and leads to a statement by value date that fits a phone', async (t) => {
+    t.after(() => page.setViewportSize({ width: 1200, height: 900 }));
+    await open('accounts?partition=2&prefix=books:');
+    for (const [date, badge, balance] of [
+      ['2020-02-01', 'Not final', '6,100.00 GBP'],
+      ['2020-01-31', 'Final', '3,000.00 GBP'],
+    ] as const) {
+      await page.getByLabel('Value date').fill(date);
+      await button('Apply').click();
+      await shows(page.locator('.page-heading .badge'), [badge]);
+      await shows(rowsOf('Accounts by prefix').nth(1).locator('td:last-child'), [balance]);
+    }
+    await page.getByRole('link', { name: 'books:carol' }).click();
+    const balances = rowsOf('Statement').locator('td:last-child');
+    await shows(balances, ['3,000.00 GBP']);
+    await page.getByLabel('To', { exact: true }).fill('');
+    await button('Apply').click();
+    await shows(balances, ['6,100.00 GBP', '6,050.01 GBP', '6,100.00 GBP', '3,000.00 GBP']);
+    const lines: { key: string }[] = parse(await download('Export CSV'), { columns: true, bom: true });
+    assert.equal(lines[0]?.key, 'salary-january');
+    await page.setViewportSize({ width: 360, height: 900 });
+    const { x = 0, width = 0 } = (await balances.first().boundingBox()) ?? {};
+    assert.ok(width > 0 && x + width <= 360, `the balance ends at ${x + width} px`);
+  });
+
+  test('a search works without cluster format 3, but a failed read of a reversal is reported', async () => {
+    await page.route(/v1\/account-transactions/, (route) => route.fulfill({ status: 409, json: { code: 'NOT_FINALIZED' } }));
+    await open('?q=invoice-4711');
+    await heading('Went through').waitFor();
+    assert.equal(await page.getByRole('alert').count(), 0);
+    await searchFor('order:B-17');
+    await heading('Not found').waitFor();
+    await page.route(/v1\/account-transactions/, (route) => route.fulfill({ status: 503, json: { code: 'NO_QUORUM' } }));
+    await searchFor('pay-17');
+    await page.getByRole('alert').getByText('A reversal or other details may be missing').waitFor();
+    await page.unrouteAll();
+    await heading('Reversed').waitFor();
+    expectedFailures.push(/status of 409/);
+  });
+
   test('unusual ids stay text, and their links work; the largest amount is exact', async () => {
     const ids = [...UNUSUAL_IDS, ...INVISIBLE_IDS];
     const accounts = ledger.accounts({ partition: 2 });
@@ -296,7 +368,8 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     await shows(focused, ['Skip to content']);
     await page.keyboard.press('Enter');
     await page.locator('main:focus').waitFor();
-    for (let presses = 0; (await focused.textContent()) !== 'bank:'; presses++) {
+    // The picker of a date input takes the focus, but does not match `:focus`.
+    for (let presses = 0; (await page.evaluate('document.activeElement.textContent')) !== 'bank:'; presses++) {
       assert.ok(presses < 10, 'the tree is reachable');
       await page.keyboard.press('Tab');
     }
@@ -387,6 +460,8 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
       [`transactions/${invoice.offset + 1}`, 'INSUFFICIENT_FUNDS'],
       ['accounts', 'Balanced'],
       ['accounts/customers:alice', 'refund-4709'],
+      ['?q=order:B-17', 'Reversed'],
+      ['accounts/books:carol?partition=2&by=effectiveAt', 'Reverses'],
       ['log', 'Hold placed'],
       ['unknown', 'names no view'],
     ] as const) {
@@ -394,7 +469,7 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
       await page.getByText(text).first().waitFor();
       for (const [colorScheme, width] of [
         ['light', 1200],
-        ['dark', 375],
+        ['dark', 360],
       ] as const) {
         await page.emulateMedia({ colorScheme });
         await page.setViewportSize({ width, height: 900 });

@@ -4,15 +4,15 @@ import assert from 'node:assert/strict';
 export type Post = (
   path: string,
   body: unknown,
-  options?: { readonly key?: string; readonly status?: number },
+  options?: { readonly key?: string; readonly status?: number; readonly method?: 'PATCH' },
 ) => Promise<{ offset: number; place: string }>;
 
 /** Posts to the gateway, and asserts the status of the response. */
 export function poster(http: string): Post {
-  return async (path, body, { key, status = 200 } = {}) => {
+  return async (path, body, { key, status = 200, method = 'POST' } = {}) => {
     const headers = { 'Content-Type': 'application/json', ...(key === undefined ? {} : { 'Idempotency-Key': key }) };
     for (let attempt = 1; ; attempt++) {
-      const response = await fetch(`${http}/v1/${path}`, { method: 'POST', headers, body: JSON.stringify(body) });
+      const response = await fetch(`${http}/v1/${path}`, { method, headers, body: JSON.stringify(body) });
       const text = await response.text();
       // A loaded machine can miss the gateway's deadline. Every write is idempotent.
       if (response.status >= 500 && attempt < 6) continue;
@@ -45,9 +45,31 @@ export async function fillSampleLedger(post: Post): ReturnType<Post> {
     { from: 'customers:alice', to: 'merchants:bookshop', amount: '116400' },
     { from: 'customers:alice', to: 'fees', amount: '3600' },
   ];
-  const receipt = await post('transfers', { legs, data: '{"order":"A-20931","channel":"web"}' }, { key: 'invoice-4711' });
+  const receipt = await post(
+    'transfers',
+    { legs, tags: { order: 'A-20931', customer: '42' }, data: '{"order":"A-20931","channel":"web"}' },
+    { key: 'invoice-4711' },
+  );
   await post('transfers', { from: 'customers:bob', to: 'merchants:hotel', amount: '9900' }, { key: 'invoice-4712', status: 422 });
   await post('keys/invoice-4713/resolve?partition=1', {});
   await transfer('refund-4709', 'merchants:bookshop', 'customers:alice', '7420');
   return receipt;
+}
+
+/** Adds the books of January 2020, which are closed, and an order with a decline, a payment and a refund. */
+export async function fillSampleBooks(post: Post, partition: number): Promise<void> {
+  const write = (path: string, key: string, body: object, status = 200) => post(path, { ...body, partition }, { key, status });
+  const tags = { order: 'B-17' };
+  const [bank, carol, shop] = ['books:bank', 'books:carol', 'books:shop'];
+  await write('accounts', 'unused', {
+    accounts: [bank, carol, shop].map((id) => ({ id, asset: 'GBP/2', min: id === bank ? 'none' : '0' })),
+  });
+  await write('transfers', 'try-17', { from: carol, to: shop, amount: '4999', tags }, 422);
+  await write('transfers', 'salary-february', { from: bank, to: carol, amount: '310000', effectiveAt: '2020-02-01T00:00:00Z' });
+  await write('transfers', 'salary-january', { from: bank, to: carol, amount: '300000', effectiveAt: '2020-01-31T23:59:59.999Z' });
+  await write('transfers', 'pay-17', { from: carol, to: shop, amount: '4999', tags });
+  await write('reversals', 'refund-17', { of: 'pay-17' });
+  await write('period-closes', 'close-january', { before: '2020-02-01T00:00:00Z' });
+  await write('transfers', 'late-fee', { from: carol, to: 'books:nobody', amount: '150', effectiveAt: '2020-01-15T00:00:00Z' }, 422);
+  await post(`accounts/${carol}`, { min: '-50000', status: 'frozen', partition }, { key: 'freeze-carol', method: 'PATCH' });
 }

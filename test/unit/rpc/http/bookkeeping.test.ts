@@ -175,6 +175,21 @@ test('a page is not cut short because its first item took long', async (t) => {
   assert.equal(await page.fill([1, 2, 3], String), undefined);
 });
 
+test('a report is cancelled when its caller disconnects', async (t) => {
+  const socket = connect(api.port, '127.0.0.1');
+  const signal = await new Promise<AbortSignal>((resolve) => {
+    const totals = (options: { signal: AbortSignal }) => {
+      resolve(options.signal);
+      return once(options.signal, 'abort');
+    };
+    t.mock.method(ledger, 'accounts', () => ({ totals }));
+    socket.write('GET /v1/totals?asOf=1 HTTP/1.1\r\nHost: localhost\r\n\r\n');
+  });
+  assert.equal(signal.aborted, false);
+  socket.destroy();
+  await once(signal, 'abort');
+});
+
 test('a statement by value date has its own order, also as CSV over HTTP/1.0', async () => {
   await accounts.transfer({ key: 'oldest', ...PAYMENT, effectiveAt: new Date('2026-01-01T00:00:00Z') });
   const query = 'accounts/a/statement?by=effectiveAt&until=2026-02-01T00:00:00.001Z';
