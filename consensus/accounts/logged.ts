@@ -53,7 +53,7 @@ function withEffects({ key, content, seen, locks, hasDeltas, bytes }: Submission
   return { key, content, seen, locks, isVoid: false, hasDeltas, bytes, effects, annotationBytes };
 }
 
-/** Builds the void for a decline. It has no type, payload or legs of the request, so no reader mistakes it for a payment. */
+/** Builds the void for a decline. It has no type, payload or legs, so no reader mistakes it for a payment. */
 export function declinedTransaction(
   { key, content, accounts }: Submission,
   { decline, attempt }: { readonly decline: Decline; readonly attempt: Attempt | undefined },

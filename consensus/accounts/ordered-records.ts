@@ -1,5 +1,5 @@
 // The ids and contents of the ordered records in the key index, which index transactions by tag and by value date
-// (log/FORMAT.md, "Account effects"). Their numbers are big-endian, so that a range of ids is a range of offsets or dates.
+// (log/FORMAT.md, "Account effects"). Their numbers are big-endian, so that ids sort by date and by offset.
 import type { ByteString } from '../vocabulary/accounts.ts';
 import { ID_BYTES } from '../vocabulary/batch.ts';
 import { hashId } from '../vocabulary/key-rows.ts';

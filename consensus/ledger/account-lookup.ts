@@ -1,5 +1,5 @@
 // What the leader has read from the key index and the log to decide the account operations of one client message.
-// Records and postings are immutable, so a positive result stays valid. A negative result can expire (see named-keys.ts).
+// Records and postings are immutable, so a positive result stays valid. A negative one can expire (named-keys.ts).
 import type { Posting } from '../accounts/effects.ts';
 import type { UnreadableLegs } from '../accounts/rules.ts';
 import type { AccountOperation } from '../vocabulary/accounts.ts';

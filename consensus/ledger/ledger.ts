@@ -11,9 +11,9 @@ import { acceptedTransaction, declinedTransaction, plainTransaction } from '../a
 import type { Annotations } from '../accounts/outcome.ts';
 import { PendingAccounts } from '../accounts/pending-accounts.ts';
 import { maybePlainTransfer } from '../accounts/plain-transfer.ts';
-import { FUTURE_DATE_MS_MAX, runOperations, type Undecided } from '../accounts/rules.ts';
+import { FUTURE_DATE_MS_MAX, runOperations } from '../accounts/rules.ts';
 import { copyAccounts } from '../accounts/snapshot-records.ts';
-import { LOGGED_TAGS_MAX, mergeTags } from '../accounts/tags.ts';
+import { mergeTags } from '../accounts/tags.ts';
 import type { AccountRequest, EncodedTags } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
 import { type BatchRow, fitsRow } from '../vocabulary/batch.ts';
@@ -27,29 +27,26 @@ import { type KeysToIndex, NamedKeys } from './named-keys.ts';
 import { type KeyHolder, Overlay } from './overlay.ts';
 import { PipelinedWrites } from './pipelined-writes.ts';
 import { RecentKeys } from './recent-keys.ts';
+import {
+  ACCOUNTS_FULL,
+  answered,
+  answerFromCommitted,
+  answerFromPending,
+  FUTURE_DATE,
+  LATE,
+  LOOKUP_NEEDED,
+  notLeaderRefusal,
+  refused,
+  TOO_MANY_TAGS,
+  UNDECIDED,
+  waits,
+} from './responses.ts';
 import type { LedgerTables, RestoredTables } from './tables.ts';
 
 export type { AdmissionDecision, NamedKeyLookup } from './admission.ts';
 
 /** A batch row stores its lock count in 16 bits (batch.ts). */
 const LOCKS_LIMIT_MAX = 0xffff;
-const LATE = { kind: 'late' } as const;
-const LOOKUP_NEEDED = { kind: 'lookup-needed' } as const;
-const UNDECIDED: Readonly<Record<Undecided, AdmissionDecision>> = {
-  'lookup-needed': LOOKUP_NEEDED,
-  compacted: answered(refused({ code: 'COMPACTED', detail: 'the transaction to be reversed is no longer retained' })),
-  unavailable: answered(refused({ code: 'OVERLOADED', blockedBy: 'read' })),
-  'archive-unavailable': answered(
-    refused({ code: 'OVERLOADED', blockedBy: 'read', detail: 'a reversal needs the archive, which is slow or unavailable' }),
-  ),
-  'too-large': answered(refused({ code: 'TOO_LARGE', detail: 'the effects of the account operations exceed 1 MiB' })),
-  'future-close': answered(refused({ code: 'INVALID', detail: "`before` is after the cluster's time: only a past period can be closed" })),
-};
-const FUTURE_DATE = answered(refused({ code: 'INVALID', detail: "`effectiveAt` is more than a minute after the cluster's time" }));
-const TOO_MANY_TAGS = answered(
-  refused({ code: 'TOO_LARGE', detail: `the transaction would inherit more than ${LOGGED_TAGS_MAX} tags: split it` }),
-);
-const ACCOUNTS_FULL = answered(refused({ code: 'ACCOUNTS_FULL', detail: "the leader's memory for accounts and open holds is full" }));
 
 export interface LedgerOptions {
   readonly limits: ClusterLimits;
@@ -301,7 +298,7 @@ export class Ledger {
     return { kind: 'decided', offset: this.#addPending(logged, submission.pipelining), logged, decline, postingsRead: draft.postingsRead };
   }
 
-  /** A node that has applied data of format 3 may not have adopted that format yet, but must not drop inherited tags. */
+  /** A node with data of format 3 may not have adopted that format yet, but must not drop inherited tags. */
   #annotationsOf({ annotations, caller }: AccountRequest, tags: EncodedTags): Annotations | undefined {
     return this.#accounts.hasFormat3Data || this.#clusterFormat() >= 3
       ? { caller, effectiveAt: annotations?.effectiveAt, tags }
@@ -456,51 +453,4 @@ export class Ledger {
     const result = refused({ code: 'CONFLICT', offset: winner, lock: lost });
     return winner <= this.#appliedOffset ? answered(result) : waits({ offset: winner, result, isVoid: false, ifLost: notLeaderRefusal() });
   }
-}
-
-/** The response when an applied transaction holds the key. */
-function answerFromCommitted(submission: Submission, holder: KeyHolder): AdmissionDecision {
-  const refusal = refusalByHolder(submission, holder);
-  if (refusal !== undefined) return answered(refusal);
-  return { kind: 'answered', result: { kind: 'committed', offset: holder.offset, duplicate: true }, isVoid: holder.isVoid };
-}
-
-/** The response when a pending transaction holds the key. It is sent after that transaction is applied. */
-function answerFromPending(submission: Submission, holder: KeyHolder): AdmissionDecision {
-  const { offset, isVoid } = holder;
-  const refusal = refusalByHolder(submission, holder);
-  if (refusal !== undefined) return waits({ offset, result: refusal, isVoid: false, ifLost: notLeaderRefusal() });
-  const ifLost: Refusal = { kind: 'refused', code: 'LEADERSHIP_LOST', outcome: 'unknown' };
-  return waits({ offset, result: { kind: 'committed', offset, duplicate: true }, isVoid, ifLost });
-}
-
-/** Returns a refusal unless the submission is a duplicate of the key's holder. A void matches any holder. */
-function refusalByHolder(submission: Submission, holder: KeyHolder): Refusal | undefined {
-  if (submission.isVoid) return undefined;
-  const isSame = holder.content === undefined || isEqual(holder.content, submission.content);
-  if (!holder.isVoid) return isSame ? undefined : refused({ code: 'KEY_REUSED', offset: holder.offset });
-  // The void may be the decline of this same request. The driver checks that before it responds.
-  if (isSame && submission.accounts !== undefined) return refused({ code: 'VOID', offset: holder.offset, duplicate: true });
-  return refused({ code: 'VOID', offset: holder.offset });
-}
-
-function isEqual(left: Uint8Array, right: Uint8Array): boolean {
-  return left.length === right.length && left.every((byte, at) => byte === right[at]);
-}
-
-function refused(refusal: Omit<Refusal, 'kind' | 'outcome'> & Partial<Pick<Refusal, 'outcome'>>): Refusal {
-  return { kind: 'refused', outcome: 'none', ...refusal };
-}
-
-/** The response on loss of leadership to a submission that waits for a pending transaction but was not appended. */
-function notLeaderRefusal(): Refusal {
-  return refused({ code: 'NOT_LEADER' });
-}
-
-function answered(result: Refusal): AdmissionDecision {
-  return { kind: 'answered', result, isVoid: false };
-}
-
-function waits(reply: Omit<Extract<AdmissionDecision, { kind: 'waits' }>, 'kind'>): AdmissionDecision {
-  return { kind: 'waits', ...reply };
 }

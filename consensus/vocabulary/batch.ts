@@ -2,7 +2,7 @@
 // the encoded transactions as the clients sent them. Little-endian; see "Batch" in log/FORMAT.md.
 //   u32 size of all rows | one row per transaction | concatenated encoded transactions
 //   row: u32 size of the transaction | u8 flags | u8 high, u16 low slots | 16 B key id | 16 B content | slots
-//   17-byte slots: locks, each u8 mode (1 write, 2 append) | 16 B lock id; then any account effects: u8 3 | effects | zeros
+//   slots, of 17 bytes: locks, each u8 mode (1 write, 2 append) | 16 B lock id; then any u8 3 | account effects | zeros
 import { assert } from './assert.ts';
 import type { Submission } from './types.ts';
 

@@ -493,7 +493,7 @@ export const ACCOUNT_SCANS_BYTES_MAX = 256 * MiB;
 export const ACCOUNT_SCAN_CHECK_MS = 250;
 /** A scan that has been idle this long is aborted first when the limit on open scans or their memory is reached. */
 export const ACCOUNT_SCAN_IDLE_MS = 5_000;
-/** Maximum lines in one page of a statement, about 600 KiB without tags, and maximum transactions in one of a search. */
+/** Maximum lines in a page of a statement (about 600 KiB without tags), and transactions in a page of a search. */
 export const STATEMENT_PAGE_LINES_MAX = 1_000;
 /** Such a page also ends once its transactions, or the tags and reversals of its lines, reach this size. */
 export const ACCOUNT_PAGE_BYTES_MAX = 512 * KiB;

@@ -53,7 +53,7 @@ interface ReceivedMessage {
   next: number;
   /** Set after a retryable refusal. The rest of the message is refused too, so that the retry preserves the order. */
   interruption: Refused | undefined;
-  /** Like `interruption`, but after NOT_FINALIZED, and only for transactions that need the cluster format at its index. */
+  /** Like `interruption`, after NOT_FINALIZED. Each applies to transactions that need the format at its index. */
   formatRefusals: Refusal[];
   /** Reports the results of `count` consecutive transactions of this message. `run` starts with the first. */
   readonly answer: (run: ResultRun, count: number) => void;

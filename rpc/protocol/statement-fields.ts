@@ -1,4 +1,4 @@
-// Extracts what a statement line or a search needs from a logged transaction and its `AccountOutcome`, without decoding the rest.
+// Extracts what statements and searches need from a logged transaction and its outcome, without decoding the rest.
 import {
   accountIdIn,
   type ByteString,

@@ -1,0 +1,73 @@
+// The results of admission for submissions that are not appended: refusals, and the responses for a key that is used.
+import type { Undecided } from '../accounts/rules.ts';
+import { LOGGED_TAGS_MAX } from '../accounts/tags.ts';
+import type { Refusal, Submission } from '../vocabulary/types.ts';
+import type { AdmissionDecision } from './admission.ts';
+import type { KeyHolder } from './overlay.ts';
+
+export const LATE = { kind: 'late' } as const;
+export const LOOKUP_NEEDED = { kind: 'lookup-needed' } as const;
+export const UNDECIDED: Readonly<Record<Undecided, AdmissionDecision>> = {
+  'lookup-needed': LOOKUP_NEEDED,
+  compacted: answered(refused({ code: 'COMPACTED', detail: 'the transaction to be reversed is no longer retained' })),
+  unavailable: answered(refused({ code: 'OVERLOADED', blockedBy: 'read' })),
+  'archive-unavailable': answered(
+    refused({ code: 'OVERLOADED', blockedBy: 'read', detail: 'a reversal needs the archive, which is slow or unavailable' }),
+  ),
+  'too-large': answered(refused({ code: 'TOO_LARGE', detail: 'the effects of the account operations exceed 1 MiB' })),
+  'future-close': answered(refused({ code: 'INVALID', detail: "`before` is after the cluster's time: only a past period can be closed" })),
+};
+export const FUTURE_DATE = answered(refused({ code: 'INVALID', detail: "`effectiveAt` is more than a minute after the cluster's time" }));
+export const TOO_MANY_TAGS = answered(
+  refused({ code: 'TOO_LARGE', detail: `the transaction would inherit more than ${LOGGED_TAGS_MAX} tags: split it` }),
+);
+export const ACCOUNTS_FULL = answered(
+  refused({ code: 'ACCOUNTS_FULL', detail: "the leader's memory for accounts and open holds is full" }),
+);
+
+/** The response when an applied transaction holds the key. */
+export function answerFromCommitted(submission: Submission, holder: KeyHolder): AdmissionDecision {
+  const refusal = refusalByHolder(submission, holder);
+  if (refusal !== undefined) return answered(refusal);
+  return { kind: 'answered', result: { kind: 'committed', offset: holder.offset, duplicate: true }, isVoid: holder.isVoid };
+}
+
+/** The response when a pending transaction holds the key. It is sent after that transaction is applied. */
+export function answerFromPending(submission: Submission, holder: KeyHolder): AdmissionDecision {
+  const { offset, isVoid } = holder;
+  const refusal = refusalByHolder(submission, holder);
+  if (refusal !== undefined) return waits({ offset, result: refusal, isVoid: false, ifLost: notLeaderRefusal() });
+  const ifLost: Refusal = { kind: 'refused', code: 'LEADERSHIP_LOST', outcome: 'unknown' };
+  return waits({ offset, result: { kind: 'committed', offset, duplicate: true }, isVoid, ifLost });
+}
+
+/** Returns a refusal unless the submission is a duplicate of the key's holder. A void matches any holder. */
+function refusalByHolder(submission: Submission, holder: KeyHolder): Refusal | undefined {
+  if (submission.isVoid) return undefined;
+  const isSame = holder.content === undefined || isEqual(holder.content, submission.content);
+  if (!holder.isVoid) return isSame ? undefined : refused({ code: 'KEY_REUSED', offset: holder.offset });
+  // The void may be the decline of this same request. The driver checks that before it responds.
+  if (isSame && submission.accounts !== undefined) return refused({ code: 'VOID', offset: holder.offset, duplicate: true });
+  return refused({ code: 'VOID', offset: holder.offset });
+}
+
+function isEqual(left: Uint8Array, right: Uint8Array): boolean {
+  return left.length === right.length && left.every((byte, at) => byte === right[at]);
+}
+
+export function refused(refusal: Omit<Refusal, 'kind' | 'outcome'> & Partial<Pick<Refusal, 'outcome'>>): Refusal {
+  return { kind: 'refused', outcome: 'none', ...refusal };
+}
+
+/** The response on loss of leadership to a submission that waits for a pending transaction but was not appended. */
+export function notLeaderRefusal(): Refusal {
+  return refused({ code: 'NOT_LEADER' });
+}
+
+export function answered(result: Refusal): AdmissionDecision {
+  return { kind: 'answered', result, isVoid: false };
+}
+
+export function waits(reply: Omit<Extract<AdmissionDecision, { kind: 'waits' }>, 'kind'>): AdmissionDecision {
+  return { kind: 'waits', ...reply };
+}
