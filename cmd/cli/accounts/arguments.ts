@@ -3,7 +3,7 @@ import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { AmountError, decimalText, parseDecimal, parseUnits, paymentUnitsOf, unitsOf } from '../../../rpc/formats/amounts.ts';
 import { usageError } from '../../shared/exit.ts';
 import { type ClientFlags, parseInteger } from '../common/client-settings.ts';
-import { parseTime } from '../common/parse-time.ts';
+import { parseTime, type TimeOptions } from '../common/parse-time.ts';
 
 export interface AccountFlags extends ClientFlags {
   readonly partition: string;
@@ -125,7 +125,7 @@ export function parseMetadata(text: string | undefined): object | undefined {
 }
 
 /** Digits alone are an offset. Anything else is a time. */
-export function parsePosition(text: string | undefined, options: { name: string; mayBeFuture?: boolean }): number | Date | undefined {
+export function parsePosition(text: string | undefined, options: TimeOptions): number | Date | undefined {
   if (text === undefined) return undefined;
   if (/^\d+$/.test(text)) return parseInteger(text, { name: options.name, min: 0, max: Number.MAX_SAFE_INTEGER });
   return new Date(parseTime(text, { ...options, now: Date.now() }));
@@ -133,7 +133,7 @@ export function parsePosition(text: string | undefined, options: { name: string;
 
 /** Parses a value date that is written. A time that depends on the clock would make a retry a different request. */
 export function parseValueDate(text: string, name: string): Date {
-  const date = new Date(parseTime(text, { name, now: Date.now(), mayBeFuture: true }));
+  const date = new Date(parseTime(text, { name, now: Date.now(), mayBeFuture: true, isUtc: true }));
   if (/^\s*(\d{4}[-/]|@?\d+\s*$)/.test(text)) return date;
   throw usageError(`${name} '${text}' has no date, so a retry could mean another time`, `write ${name} ${date.toISOString()}`);
 }
@@ -146,11 +146,11 @@ export interface RangeFlags {
   readonly newestFirst: boolean;
 }
 
-export function parseRange({ since, until, after, limit, newestFirst }: RangeFlags) {
+export function parseRange({ since, until, after, limit, newestFirst }: RangeFlags, { isUtc = false } = {}) {
   return {
-    since: parsePosition(since, { name: '--since' }),
+    since: parsePosition(since, { name: '--since', isUtc }),
     // The statement of the current month ends on the first of the next one.
-    until: parsePosition(until, { name: '--until', mayBeFuture: true }),
+    until: parsePosition(until, { name: '--until', mayBeFuture: true, isUtc }),
     after,
     limit: limit === undefined ? undefined : parseInteger(limit, { name: '--limit', min: 1, max: Number.MAX_SAFE_INTEGER }),
     newestFirst,

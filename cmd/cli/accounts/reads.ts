@@ -31,7 +31,7 @@ interface Past {
 
 function parsePast({ asOf, effectiveBefore }: PastFlags): Past | undefined {
   if (asOf === undefined && effectiveBefore === undefined) return undefined;
-  const options = { name: '--effective-before', now: Date.now(), mayBeFuture: true };
+  const options = { name: '--effective-before', now: Date.now(), mayBeFuture: true, isUtc: true };
   return {
     asOf: parsePosition(asOf, { name: '--as-of' }),
     effectiveBefore: effectiveBefore === undefined ? undefined : new Date(parseTime(effectiveBefore, options)),

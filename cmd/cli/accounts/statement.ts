@@ -21,7 +21,8 @@ export async function runStatement(args: StatementArguments, context: Context): 
   const partition = parsePartition(args.partition);
   if (args.by !== undefined && args.by !== 'effective-at' && args.by !== 'effectiveAt')
     throw usageError(`--by '${args.by}' is not recognized`, 'write --by effective-at, or omit it for log order');
-  const range = { ...parseRange(args), by: args.by === undefined ? undefined : ('effectiveAt' as const) };
+  const by = args.by === undefined ? undefined : ('effectiveAt' as const);
+  const range = { ...parseRange(args, { isUtc: by !== undefined }), by };
   const { output } = args;
   const { streams, isStdoutTerminal, writeBytes } = context;
   if (output === 'xlsx' && (isStdoutTerminal || writeBytes === undefined))

@@ -2,7 +2,7 @@
 // --since` and `docker logs --since` do.
 import { usageError } from '../../shared/exit.ts';
 
-const EXAMPLES = 'write e.g. 14:03 (today), 2h (ago), 2026-12-23T14:03 or 2026-12-23T14:03Z; the default time zone is that of this machine';
+const EXAMPLES = 'write e.g. 14:03 (today), 2h (ago), 2026-12-23T14:03 or 2026-12-23T14:03Z; the default time zone is';
 const DAY_MS = 86_400_000;
 /** Tolerance for a timestamp that was copied from a cluster whose clock is ahead of this machine's. */
 const AHEAD_MS_MAX = 60_000;
@@ -27,20 +27,31 @@ interface Readings {
   readonly isSkipped?: boolean;
 }
 
+interface Clock {
+  readonly now: number;
+  readonly isUtc: boolean;
+}
+
+export interface TimeOptions {
+  /** The name of the flag. */
+  readonly name: string;
+  /** Allows a future time, as for an upper bound. */
+  readonly mayBeFuture?: boolean;
+  /** A time without a zone is UTC instead of local. Value dates are, because they must match those of an import. */
+  readonly isUtc?: boolean;
+}
+
 /**
- * Returns Unix time in milliseconds. `name` is the flag's name. Throws a usage error if the time is malformed, is
- * skipped or repeated by a daylight saving change, or is in the future: `14:03`, entered in the morning, may mean
- * yesterday. `mayBeFuture` allows a future time for an upper bound.
+ * Returns Unix time in milliseconds. Throws a usage error if the time is malformed, is skipped or repeated by a
+ * daylight saving change, or is in the future: `14:03`, entered in the morning, may mean yesterday.
  */
-export function parseTime(
-  text: string,
-  { name, now, mayBeFuture = false }: { readonly name: string; readonly now: number; readonly mayBeFuture?: boolean },
-): number {
+export function parseTime(text: string, { name, now, mayBeFuture = false, isUtc = false }: TimeOptions & { readonly now: number }): number {
+  const examples = `${EXAMPLES} ${isUtc ? 'UTC' : 'that of this machine'}`;
   const input = text.trim().replace(/\s+/g, ' ');
-  const known = parseEpoch(input) ?? parseRelative(input, now) ?? namedDay(input, now);
-  const { instants, isSkipped } = known === undefined ? parseDateTime(input, now) : { instants: [known] };
+  const known = parseEpoch(input) ?? parseRelative(input, now) ?? namedDay(input, { now, isUtc });
+  const { instants, isSkipped } = known === undefined ? parseDateTime(input, { now, isUtc }) : { instants: [known] };
   const [instant, later] = instants;
-  if (instant === undefined) throw usageError(`${name} '${text}' is not a time`, EXAMPLES);
+  if (instant === undefined) throw usageError(`${name} '${text}' is not a time`, examples);
   if (later !== undefined) {
     const both = [instant, later].map((one) => new Date(one).toISOString()).join(' or ');
     const problem = isSkipped
@@ -49,7 +60,7 @@ export function parseTime(
     throw usageError(`${name} '${text}' ${problem}`, `write ${both}`);
   }
   if (instant > now + AHEAD_MS_MAX && !mayBeFuture)
-    throw usageError(`${name} '${text}' is ${new Date(instant).toISOString()}, which is in the future`, EXAMPLES);
+    throw usageError(`${name} '${text}' is ${new Date(instant).toISOString()}, which is in the future`, examples);
   return instant;
 }
 
@@ -74,19 +85,21 @@ function parseRelative(input: string, now: number): number | undefined {
   return instant >= 0 ? instant : undefined;
 }
 
-function namedDay(input: string, now: number): number | undefined {
+function namedDay(input: string, { now, isUtc }: Clock): number | undefined {
   const word = input.toLowerCase();
   if (word === 'now') return now;
   if (word !== 'today' && word !== 'yesterday') return undefined;
+  const daysAgo = word === 'today' ? 0 : 1;
+  if (isUtc) return (Math.floor(now / DAY_MS) - daysAgo) * DAY_MS;
   const day = new Date(now);
-  return new Date(day.getFullYear(), day.getMonth(), day.getDate() - (word === 'today' ? 0 : 1)).getTime();
+  return new Date(day.getFullYear(), day.getMonth(), day.getDate() - daysAgo).getTime();
 }
 
 /** Parses a date, a time of day, or both. A date alone is the first instant of that day, which may not be midnight. */
-function parseDateTime(input: string, now: number): Readings {
+function parseDateTime(input: string, { now, isUtc }: Clock): Readings {
   const parts = input === '' ? undefined : DATE_TIME.exec(input)?.groups;
   if (parts === undefined) return { instants: [] };
-  const { year, month, day, hour = '0', minute = '0', second = '0', fraction = '0', zone } = parts;
+  const { year, month, day, hour = '0', minute = '0', second = '0', fraction = '0', zone = isUtc ? 'Z' : undefined } = parts;
   const offset = zone === undefined ? undefined : zoneMinutes(zone.trim());
   const here = new Date(offset === undefined ? now : now + offset * 60_000);
   const today =
@@ -99,8 +112,8 @@ function parseDateTime(input: string, now: number): Readings {
   const asUtc = new Date(Date.UTC(...fields));
   const isDate = asUtc.getUTCFullYear() === y && asUtc.getUTCMonth() === m - 1 && asUtc.getUTCDate() === d;
   if (!isDate || Number(hour) >= 24 || Number(minute) >= 60 || Number(second) >= 60) return { instants: [] };
-  if (parts.hour === undefined) return { instants: [new Date(y, m - 1, d).getTime()] };
   if (offset !== undefined) return { instants: [asUtc.getTime() - offset * 60_000] };
+  if (parts.hour === undefined) return { instants: [new Date(y, m - 1, d).getTime()] };
   return wallClockInstants(asUtc.getTime(), (instant) => new Date(instant).getTimezoneOffset() * -60_000);
 }
 
