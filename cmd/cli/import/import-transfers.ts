@@ -2,6 +2,7 @@
 // order. Its id is its idempotency key.
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import type { Context } from '../common/context.ts';
+import { checkPositions } from './hledger-positions.ts';
 import { openAccounts } from './import-accounts.ts';
 import { missingAccounts } from './missing-accounts.ts';
 import { surveyPostings } from './posting-groups.ts';
@@ -17,6 +18,8 @@ export async function runTransferImport(args: RowArguments, context: Context): P
     const pass = groups === undefined ? transfersOf : (view: RowFile) => postedTransfers(view, groups);
     const missing = args.openAccounts ? await missingAccounts(file) : [];
     const check = await checkRows(file, pass, client);
+    if (file.origin === 'hledger' && file.keyFields[0]?.name === 'txnidx')
+      await checkPositions(file, checkedRows(file, pass), client.signal);
     const assets = [...new Set(missing.map(({ account }) => account.asset))].join(', ');
     if (missing.length > 0) client.render.note(`${args.dryRun ? 'would open' : 'opening'} ${missing.length} accounts in ${assets}`);
     if (args.dryRun) return reportDryRun(check, client, groups === undefined ? 'rows' : 'transactions');

@@ -65,11 +65,12 @@ interface Reading {
 
 interface ReadGroup extends Pick<PostingGroup, 'key' | 'line'> {
   readonly postings: readonly Posting[];
+  readonly warning: string | undefined;
 }
 
 /** One bad row makes the whole transaction bad. */
 function postingsOf({ key, line, runs }: PostingGroup, { file, reader }: Reading): ReadGroup | BadLine {
-  const postings: Posting[] = [];
+  const records: ImportRecord[] = [];
   const contents = new Set<string>();
   for (const run of runs) {
     // Overlapping exports contain a transaction twice. Merged, the copies would balance, and move twice the money.
@@ -80,20 +81,43 @@ function postingsOf({ key, line, runs }: PostingGroup, { file, reader }: Reading
       if (contents.has(content)) return { kind: 'bad', line: run.line, reason };
       contents.add(content);
     }
-    for (const record of run.records) {
-      const posting = orBadLine(record, () => postingOf(record, reader, file));
-      if ('kind' in posting) return posting;
-      postings.push(posting);
-    }
+    for (const record of run.records) records.push(record);
   }
-  return { key, line, postings: file.origin === 'hledger' ? withQuotientsAdded(postings) : postings };
+  const once = file.equalRows === 'count' ? records : firstCopy(records);
+  const postings: Posting[] = [];
+  for (const record of file.equalRows === 'once' ? once : records) {
+    const posting = orBadLine(record, () => postingOf(record, reader, file));
+    if ('kind' in posting) return posting;
+    postings.push(posting);
+  }
+  const warning =
+    postings.length > once.length
+      ? `the rows of '${key}' occur ${postings.length / once.length} times, and are all posted (pass --equal-rows once to ignore the copies, or count to confirm them)`
+      : undefined;
+  return { key, line, warning, postings: file.origin === 'hledger' ? withQuotientsAdded(postings) : postings };
 }
 
-function transferOf({ key, line, postings }: ReadGroup, reading: Reading): FileTransfer {
+/** If the records are several copies of the same rows, in any order, returns one copy. Otherwise returns all. */
+function firstCopy(records: readonly ImportRecord[]): readonly ImportRecord[] {
+  // A copy that balances has at least two rows.
+  if (records.length < 4) return records;
+  const counts = new Map<string, number>();
+  const rows = records.map((record) => {
+    const content = withoutPadding(record.data);
+    const nth = (counts.get(content) ?? 0) + 1;
+    counts.set(content, nth);
+    return { record, content, nth };
+  });
+  const gcd = (left: number, right: number): number => (right === 0 ? left : gcd(right, left % right));
+  const copies = [...counts.values()].reduce(gcd);
+  return rows.filter(({ content, nth }) => nth * copies <= (counts.get(content) ?? 0)).map(({ record }) => record);
+}
+
+function transferOf({ key, line, postings, warning }: ReadGroup, reading: Reading): FileTransfer {
   const [effectiveAt, other] = new Set(postings.flatMap(({ date }) => date ?? []));
   if (effectiveAt === undefined) throw new RangeError("'date' is missing");
   if (other !== undefined) throw new RangeError(`the rows of '${key}' have different dates`);
-  const head = { kind: 'row', line, key, effectiveAt, tags: reading.reader.tags(postings.map(({ record }) => record)) } as const;
+  const head = { kind: 'row', line, key, warning, effectiveAt, tags: reading.reader.tags(postings.map(({ record }) => record)) } as const;
   const found = postings.filter(({ terms }) => terms.length > 0).map((posting) => entryOf(posting, reading) ?? posting.account);
   const entries = found.filter((entry) => typeof entry !== 'string');
   const unknownAccount = found.find((entry) => typeof entry === 'string');

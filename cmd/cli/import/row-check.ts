@@ -16,6 +16,8 @@ export interface ValidRow {
   readonly line: number;
   /** Why the cluster would decline the row. */
   readonly mismatch?: string | undefined;
+  /** Why the row, which would commit, may be a mistake. */
+  readonly warning?: string | undefined;
 }
 
 /** Makes one pass over a file, in order. */
@@ -42,6 +44,7 @@ export function orBadLine<In extends { readonly line: number }, Out>(input: In, 
 export async function checkRows(file: RowFile, pass: RowPass<ValidRow>, { render }: Pick<ClientContext, 'render'>): Promise<FileCheck> {
   const found = { rows: 0, bad: 0, mismatched: 0 };
   let first: BadLine | undefined;
+  let warnings = 0;
   const names = new Set<string>();
   for await (const items of pass({ ...file, records: () => collectingNames(file.records(), names) })) {
     for (const item of items) {
@@ -51,8 +54,9 @@ export async function checkRows(file: RowFile, pass: RowPass<ValidRow>, { render
         continue;
       }
       found.rows++;
-      if (item.mismatch !== undefined && ++found.mismatched <= REPORTED_MAX)
-        render.note(`warning: ${file.name}: line ${item.line}: ${item.mismatch}`);
+      if (item.mismatch !== undefined) found.mismatched++;
+      const warning = item.mismatch ?? item.warning;
+      if (warning !== undefined && ++warnings <= REPORTED_MAX) render.note(`warning: ${file.name}: line ${item.line}: ${warning}`);
     }
   }
   if (found.rows + found.bad === 0) render.note(`warning: ${file.name} has no rows`);

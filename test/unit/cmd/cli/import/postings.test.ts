@@ -153,3 +153,47 @@ test('--force posts beyond the limits, and --tag reads tags from any row of a tr
   const contradicting = await run('import --postings --tag order=ref', await file(content.replace('-1.00,', '-1.00,16')));
   assert.match(contradicting.err, /'order' is both '16' and '17'/);
 });
+
+test('a transaction that repeats without a gap gets a warning, and posts once with --equal-rows once', async (context) => {
+  const { file, run, json, balance } = await openBooks(context);
+  const [debit, credit] = DEPOSIT.split(/(?<=\n)/);
+  const copies = [DEPOSIT + DEPOSIT, `${debit}${debit}b,2020-01-30,bank,0\n${credit}${credit}`];
+  for (const rows of copies) {
+    const { code, err } = await run('import --postings --dry-run', await file(HEADER + rows));
+    assert.deepEqual([code, /warning: .* line 2: .* 2 times.*--equal-rows/.test(err)], [0, true], err);
+  }
+  for (const rows of [...copies, `${DEPOSIT}${DEPOSIT}b,2020-01-30,bank,0\n${DEPOSIT}`]) {
+    await json('import --postings --equal-rows once', await file(HEADER + rows));
+    assert.equal(await balance('alice'), 500n);
+  }
+  const split = `${HEADER}c,2020-01-30,bank,-2.00\nc,2020-01-30,alice,1.00\nc,2020-01-30,alice,1.00\n`;
+  await json('import --postings --equal-rows once', await file(split));
+  assert.equal(await balance('alice'), 700n);
+});
+
+test('an entry inserted into an imported hledger journal stops the import before the last entry posts again', async (context) => {
+  const { file, run, json, offset } = await openBooks(context);
+  const journal = (amounts: readonly number[]) => {
+    const entries = amounts.map((amount, at) => `${at + 1},2020-01-30,bank,-${amount},EUR\n${at + 1},2020-01-30,alice,${amount},EUR\n`);
+    return file(`txnidx,date,account,amount,commodity\n${entries.join('')}`);
+  };
+  await json('import --postings', await journal([1, 2, 3]));
+  const before = await offset();
+  for (const inserted of [9, 0]) {
+    for (const flag of ['--window 1024', '--skip-bad', '--dry-run']) {
+      const { code, err } = await run(`import --postings ${flag}`, await journal([1, 2, inserted, 3]));
+      assert.equal(await offset(), before, flag);
+      assert.deepEqual([code, /line 6: .*'3'/.test(err)], [5, true], err);
+    }
+  }
+  const { committed, duplicates } = await json('import --postings', await journal([1, 2, 3, 9]));
+  assert.deepEqual([committed, duplicates], [1, 3]);
+});
+
+test('a rerun with other flags is told to restore them, and that a new prefix would post every row again', async (context) => {
+  const { file, run, out } = await openBooks(context);
+  const path = await file(HEADER + DEPOSIT);
+  await out('import --postings', path);
+  const { code, err } = await run('import --postings --force', path);
+  assert.deepEqual([code, /same --force/.test(err), /--key-prefix posts every row again/.test(err)], [5, true, true], err);
+});
