@@ -33,12 +33,15 @@ type PastBounds = Pick<PastQuery, 'asOf' | 'effectiveBefore'>;
 type NextRead = (node: AccountQueries) => Promise<Read | undefined>;
 
 const PAGE_LIMITS = [1, 2, 3, 10, 40];
+const RECENT_CURSORS = 4;
 
 export class BookkeepingReads {
   readonly #committed: CommittedLog;
   readonly #model: AccountModel;
   readonly #random: Random;
   #nextPage: NextRead | undefined;
+  /** The queries for later pages of statements, whose running balances the nodes may have kept. */
+  readonly #cursors: DatedStatementQuery[] = [];
 
   constructor(committed: CommittedLog, random: Random) {
     this.#committed = committed;
@@ -102,8 +105,12 @@ export class BookkeepingReads {
 
   statement(node: AccountQueries, id: string): Promise<Read | undefined> {
     const random = this.#random;
-    const [since, until] = this.#timeRange();
-    const page = { limit: random.pick(PAGE_LIMITS), newestFirst: random.chance(0.5), after: undefined, untilOffset: undefined };
+    if (this.#cursors.length > 0 && random.chance(0.4)) return this.#statementPage(node, random.pick(this.#cursors.slice(-RECENT_CURSORS)));
+    // Late postings precede only the cursors that are near the present, because earlier periods are closed.
+    const isPresent = random.chance(0.5);
+    const [since, until] = isPresent ? [undefined, this.#committed.timestamp + 1] : this.#timeRange();
+    const order = isPresent ? { limit: 1, newestFirst: true } : { limit: random.pick(PAGE_LIMITS), newestFirst: random.chance(0.3) };
+    const page = { ...order, after: undefined, untilOffset: undefined };
     return this.#statementPage(node, { kind: 'datedStatement', account: byteStringOf(id), since, until, ...page });
   }
 
@@ -158,8 +165,10 @@ export class BookkeepingReads {
     if (more && last !== undefined) {
       // With a cursor alone, the next page also reflects the postings that have committed meanwhile.
       const position = { effectiveAt: last.effectiveAt, offset: last.offset, leg: last.leg };
-      const next = { ...query, after: position, untilOffset: this.#random.chance(0.3) ? untilOffset : undefined };
-      this.#nextPage = (other) => this.#statementPage(other, next);
+      const next = { ...query, after: position, untilOffset: undefined };
+      this.#cursors.push(next);
+      const isPinned = this.#random.chance(0.4);
+      this.#nextPage = (other) => this.#statementPage(other, isPinned ? { ...next, untilOffset } : next);
     }
     const expected = () => ({
       untilOffset: query.untilOffset ?? untilOffset,
@@ -245,7 +254,8 @@ export class BookkeepingReads {
   #bounds(node: AccountQueries): PastBounds {
     const random = this.#random;
     const time = () => someTime(this.#model, random);
-    const asOf = anyOf(random, [undefined, timeBound(Math.max(0, time())), offsetBound(this.#someOffset(node))]);
+    const known = random.chance(0.5) ? Math.max(0, time()) : this.#committed.timestamp + random.pick([0, 200, 5_000]);
+    const asOf = anyOf(random, [undefined, timeBound(known), timeBound(known), offsetBound(this.#someOffset(node))]);
     return { asOf, effectiveBefore: asOf === undefined || random.chance(0.5) ? time() : undefined };
   }
 
