@@ -7,14 +7,14 @@ const PENDING = 'consensus/accounts/pending-accounts.js';
 const PLAIN = 'consensus/accounts/plain-transfer.js';
 const LEDGER = 'consensus/ledger/ledger.js';
 const ADMISSION = 'consensus/node/clients/admission.js';
-const LOADING = 'consensus/node/snapshots/snapshot-loading.js';
-const LOAD_KEYS = "namedKeys(sections.take('named-keys')), offset);";
+export const LOADING = 'consensus/node/snapshots/snapshot-loading.js';
+export const LOAD_KEYS = "namedKeys(sections.take('named-keys')), offset);";
 const FAST_PATH = 'unit/consensus/accounts/plain-transfer';
 const TRIAL_BALANCE = 'unit/consensus/accounts/trial-balance';
 
 /** Loads the key index from a snapshot without the records for which `isDropped`, an expression of `key`, is true. */
-function loadKeysWithout(isDropped: string): string {
-  const key = '{ id: row.subarray(0, 16), record: { content: row.subarray(24, 40) } }';
+export function loadKeysWithout(isDropped: string): string {
+  const key = '{ id: row.subarray(0, 16), record: { content: row.subarray(24, 40) }, isOrdered: (row[40] & 2) !== 0 }';
   const rows = `for (let at = 0; at < rows.length; at += 41) { const row = rows.subarray(at, at + 41), key = ${key}; if (!(${isDropped})) yield row; }`;
   const keys = `for await (const rows of namedKeys(sections.take('named-keys'))) ${rows}`;
   return `(async function* () { ${keys} })(), offset);`;
@@ -204,7 +204,7 @@ export const ACCOUNT_BUGS = {
     file: LOADING,
     find: LOAD_KEYS,
     replace: loadKeysWithout(
-      'key.record.content[0] >= 2 && key.record.content[0] <= 4 && key.record.content.subarray(1, 8).every((byte) => byte === 0)',
+      '!key.isOrdered && key.record.content[0] >= 2 && key.record.content[0] <= 4 && key.record.content.subarray(1, 8).every((byte) => byte === 0)',
     ),
     simulator: ['accounts', 'state'],
   },
@@ -212,7 +212,7 @@ export const ACCOUNT_BUGS = {
     story: 'A node that loads a snapshot forgets which transfers were reversed, so they can be reversed again.',
     file: LOADING,
     find: LOAD_KEYS,
-    replace: loadKeysWithout('key.id[4] === 1 && key.record.content.every((byte) => byte === 0)'),
+    replace: loadKeysWithout('!key.isOrdered && key.id[4] === 1 && key.record.content.every((byte) => byte === 0)'),
     simulator: ['accounts', 'state'],
   },
   'snapshot-sees-pending-effects': {

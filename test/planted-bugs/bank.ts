@@ -5,6 +5,7 @@ import { FIRST_ACCOUNTS_SEED, FIRST_ARCHIVE_SEED } from '../simulation/plan.ts';
 import { ACCOUNT_BUGS } from './account-bugs.ts';
 import { ARCHIVE_LOSS_BUGS } from './archive-loss-bugs.ts';
 import { ARCHIVER_BUGS } from './archiver-bugs.ts';
+import { BOOKKEEPING_BUGS } from './bookkeeping-bugs.ts';
 import type { Bug } from './bug.ts';
 import { CLUSTER_BUGS } from './cluster-bugs.ts';
 import { COMPACTION_BUGS } from './compaction-bugs.ts';
@@ -25,6 +26,7 @@ export const BANK: readonly PlantedBug[] = [
   NODE_BUGS,
   LOG_BUGS,
   ACCOUNT_BUGS,
+  BOOKKEEPING_BUGS,
   KEY_INDEX_BUGS,
   CLUSTER_BUGS,
   SDK_BUGS,
@@ -41,7 +43,7 @@ export const isWholeBank = process.env.BANK === 'all';
 /** The seed from which the simulator searches for this bug. */
 export function firstSeedOf({ name }: PlantedBug): number {
   if (name in COMPACTION_BUGS || name in ARCHIVE_LOSS_BUGS) return FIRST_ARCHIVE_SEED;
-  return name in ACCOUNT_BUGS ? FIRST_ACCOUNTS_SEED : 1;
+  return name in ACCOUNT_BUGS || name in BOOKKEEPING_BUGS ? FIRST_ACCOUNTS_SEED : 1;
 }
 
 /** The bugs that this checker must detect. */

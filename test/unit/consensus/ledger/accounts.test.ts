@@ -249,3 +249,13 @@ test('a decline describes a hold that its own transaction has placed and ended',
   const { attempted } = decodeAnnotations(outcomeOf(defined(leader.pending[0]?.effects, 'the effects of the decline')));
   assert.deepEqual(attempted, { from: 'alice', to: 'shop', amount: 30n });
 });
+
+test('a release inherits the tags of a hold that is still pending', () => {
+  const leader = new Leader();
+  const annotations = { effectiveAt: undefined, tags: encodeTags([{ name: 'order', value: '17' }]) };
+  const operations = [{ kind: 'hold', hold: HOLD, from: 'alice', to: 'shop', amount: 30n }] as const;
+  const hold = request(2, [], { accounts: { operations, annotations, keyBytes: generated(2).id } });
+  leader.lookUp(hold);
+  assert.deepEqual([leader.admit(hold), leader.admit(request(3, [{ kind: 'release', hold: HOLD }]))], ['accepted', 'accepted']);
+  assert.equal(decodeAnnotations(outcomeOf(defined(leader.pending[1]?.effects, 'the effects of the release'))).tags, annotations.tags);
+});

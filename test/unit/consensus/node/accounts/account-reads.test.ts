@@ -246,3 +246,14 @@ test('bulk reads of accounts are reported for the audit log, and a lookup of a f
   );
   assert.deepEqual(begun(), Array(4).fill(['read-accounts', 1]));
 });
+
+test('the next page of a statement by value date includes a late posting in its balances', async (t) => {
+  const { accounts, run } = await worldOf(t);
+  const pay = (day: number) =>
+    run(accounts.transfer({ key: `day-${day}`, from: 'a', to: 'b', amount: day, effectiveAt: new Date(Date.UTC(1969, 0, day)) }));
+  for (const day of [10, 20]) await pay(day);
+  const [first] = await run(collect(accounts.statement('b', { by: 'effectiveAt', limit: 1 })));
+  await pay(5);
+  const [second] = await run(collect(accounts.statement('b', { by: 'effectiveAt', after: first?.cursor })));
+  assert.deepEqual([first?.balance, second?.balance], [10n, 35n]);
+});

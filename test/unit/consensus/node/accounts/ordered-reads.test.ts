@@ -34,3 +34,23 @@ test('a large memtable is read in bounded slices, which return each record once 
     assert.deepEqual(ids, isDescending ? sorted.toReversed() : sorted);
   }
 });
+
+test('a record that is flushed during a read is returned once', async () => {
+  const memtable = new NamedKeys({ indexedThrough: 0, isNewIndex: false });
+  const record = dateRecord({ account: 1, offset: 1, effectiveAt: 0 }, 1n);
+  memtable.addOrdered(record);
+  const keyIndex = memoryKeyIndex();
+  const recentOrderedRows = (bounds: IdBounds) => {
+    const recent = memtable.orderedRows(bounds);
+    void keyIndex.put(1, recent.rows, 1);
+    return recent;
+  };
+  const history = new AccountHistory(
+    { keyIndex, partition: 1 } as PartitionContext,
+    { core: { isHalted: false }, ledger: { recentOrderedRows }, isRestoring: () => false } as AccountHistoryParts,
+  );
+  const range = { from: orderedId(datePrefix(1, EARLIEST), 0), to: orderedId(datePrefix(1, LATEST), 0), isDescending: false };
+  const ids: string[] = [];
+  for await (const slice of recordsIn(history, range, 2)) ids.push(...slice.map(({ id }) => id));
+  assert.deepEqual(ids, [record.id]);
+});
