@@ -7,6 +7,9 @@ import { until } from './processes.ts';
 /** More than the 32 transactions between two statement checkpoints. */
 const PAYMENTS = 40;
 const DAY_MS = 86_400_000;
+/** The payments of these amounts are backdated, each to the day before the previous one. */
+const BACKDATED = [5, 10, 15];
+const dayOf = (amount: number): Date => new Date(Date.UTC(2025, 0, 20 - amount / 5));
 
 export async function listOf<T>(items: AsyncIterable<T>): Promise<T[]> {
   const list: T[] = [];
@@ -14,7 +17,10 @@ export async function listOf<T>(items: AsyncIterable<T>): Promise<T[]> {
   return list;
 }
 
-/** Commits transfers, holds in every state, a reversal and a decline. All ids and keys begin with `name`. */
+/**
+ * Commits transfers, holds in every state, a reversal and a decline, some with tags and value dates.
+ * All ids and keys begin with `name`.
+ */
 export async function writeHistory(ledger: Ledgerline, name: string): Promise<void> {
   const accounts = ledger.accounts();
   const [bank, from, to] = [`${name}:bank`, `${name}:alice`, `${name}:shop`];
@@ -25,8 +31,12 @@ export async function writeHistory(ledger: Ledgerline, name: string): Promise<vo
     { id: to, asset, metadata: { name: 'Café' } },
   ]);
   await accounts.transfer({ key: `${name}:deposit`, from: bank, to: from, amount: 2n ** 100n });
-  await accounts.transferMany(Array.from({ length: PAYMENTS }, (_, at) => ({ key: `${name}:pay-${at}`, from, to, amount: at + 1 })));
-  await accounts.hold({ key: `${name}:expired`, from, to, amount: 7n, expiresInMs: 1 });
+  const tags = { order: name };
+  const payments = Array.from({ length: PAYMENTS }, (_, at) => ({ key: `${name}:pay-${at}`, from, to, amount: at + 1 }));
+  await accounts.transferMany(
+    payments.map((one) => (BACKDATED.includes(one.amount) ? { ...one, tags, effectiveAt: dayOf(one.amount) } : one)),
+  );
+  await accounts.hold({ key: `${name}:expired`, from, to, amount: 7n, expiresInMs: 1, tags });
   for (const state of ['open', 'captured', 'released'])
     await accounts.hold({ key: `${name}:${state}`, from, to, amount: 100n, expiresInMs: DAY_MS });
   await accounts.capture({ key: `${name}:capture-part`, hold: `${name}:open`, amount: 30n, keepRest: true });
@@ -70,8 +80,34 @@ export async function checkHistory(ledger: Ledgerline, name: string, { isCompact
     reversal,
     (error: { code: string; reason?: string }) => error.reason === 'ALREADY_REVERSED' || (isCompacted && error.code === 'COMPACTED'),
   );
-  if (isCompacted) await assert.rejects(listOf(accounts.statement(to)), { code: 'COMPACTED' });
-  else await checkStatement(ledger, to);
+  if (isCompacted) {
+    await assert.rejects(listOf(accounts.statement(to)), { code: 'COMPACTED' });
+    // Without the records of the tag in the index, the search would succeed with no result.
+    await assert.rejects(listOf(accounts.transactions({ tags: { order: name } })), { code: 'COMPACTED' });
+    return;
+  }
+  await checkStatement(ledger, to);
+  await checkIndexes(ledger, name);
+}
+
+async function checkIndexes(ledger: Ledgerline, name: string): Promise<void> {
+  const accounts = ledger.accounts();
+  const tagged = await listOf(accounts.transactions({ tags: { order: name } }));
+  assert.deepEqual(tagged.map(({ type }) => type.replace('ledgerline.account.', '')).sort(), [
+    'expire',
+    'hold',
+    'reverse',
+    'transfer',
+    'transfer',
+    'transfer',
+  ]);
+  assert.equal(tagged[1]?.reversedBy?.key, `${name}:reversal`);
+  const lines = await listOf(accounts.statement(`${name}:shop`, { by: 'effectiveAt', limit: 4 }));
+  assert.deepEqual(
+    lines.map(({ balance }) => balance),
+    [15n, 25n, 30n, 31n],
+  );
+  assert.equal((await accounts.get(`${name}:shop`, { effectiveBefore: dayOf(5) }))?.balance, 25n);
 }
 
 async function checkStatement(ledger: Ledgerline, id: string): Promise<void> {
