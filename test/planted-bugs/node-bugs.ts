@@ -20,7 +20,7 @@ export const NODE_BUGS = {
   },
   'duplicate-answered-early': {
     story: 'A retry is acknowledged while its first attempt is only pending, and may still be lost with the leader.',
-    file: 'consensus/ledger/ledger.js',
+    file: 'consensus/ledger/responses.js',
     find: "return waits({ offset, result: { kind: 'committed', offset, duplicate: true }, isVoid, ifLost });",
     replace: "return { kind: 'answered', result: { kind: 'committed', offset, duplicate: true }, isVoid };",
     simulator: ['durability'],
