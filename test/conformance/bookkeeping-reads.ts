@@ -203,7 +203,7 @@ export class BookkeepingReads {
     if (final) this.#finals.push({ bounds, balances: nonZeroOf(found.get) });
   }
 
-  /** Returns the expected `final`. Entries without transactions may have passed `asOf`, so sometimes either is valid. */
+  /** Returns the expected `final`. An empty entry may have passed `asOf`, so sometimes either is valid. */
   #checkFinal({ asOf, effectiveBefore }: AccountGetOptions, found: { offset: number; final: boolean | undefined }): boolean {
     const { model, log } = this.#history;
     const isClosed = effectiveBefore !== undefined && +effectiveBefore <= model.books.closedBefore;

@@ -1,4 +1,4 @@
-// Planted bugs of tags, value dates, closed periods and `force`: their rules, their indexes and the reads that use them.
+// Planted bugs of tags, value dates, closed periods and `force`: their rules, indexes and reads.
 // The simulator searches for them in the seeds that have an account workload. Unit tests detect those in narrow races.
 import { LOAD_KEYS, LOADING, loadKeysWithout } from './account-bugs.ts';
 import type { Bug } from './bug.ts';

@@ -99,7 +99,7 @@ export class AccountChecker {
     return { bytes, decline, isExpiry };
   }
 
-  /** A decline may lack the details of any earlier transactions, because the leader does not wait for unreadable ones. */
+  /** A decline may lack the details of any earlier transactions, because the leader skips unreadable ones. */
   #decide(transaction: Transaction, recorded: unknown): Version {
     const complete = this.model.decide(transaction);
     if (!('declined' in complete.outcome) || isDeepStrictEqual(recorded, recordedOf(complete))) return complete;

@@ -223,7 +223,7 @@ export class BookkeepingReads {
   }
 
   /**
-   * The valid `offset` and `final` that are closest to those of the response. A result must be final if it was so before
+   * The valid `offset` and `final` that are closest to those of the response. A result must be final if it was before
    * the call, and may be final only if no later transaction can change it.
    */
   #expectedEnd(node: AccountQueries, bounds: PastBounds, found: { readonly offset: number; readonly final: boolean }) {

@@ -5,7 +5,7 @@ import { AHEAD_MS_MAX, type Books, type Tags } from './account-model.ts';
 
 export const YEAR_1 = -62_135_596_800_000;
 const DAY_MS = 86_400_000;
-/** A prefix of another name, multi-byte characters, a name that is unsafe as an object property, and the longest name. */
+/** A prefix of another name, multi-byte characters, an unsafe property name, and the longest name. */
 const RARE_NAMES = ['a', 'ab', 'é', '__proto__', '7', 'n'.repeat(32)];
 /** The length of the last one takes two bytes on the wire. */
 const RARE_VALUES = ['b', 'x:y=z', '口座', 'v'.repeat(128)];
