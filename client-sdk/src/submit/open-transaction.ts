@@ -14,7 +14,7 @@ import type {
 } from '../api/api-account-inputs.gen.ts';
 import type { AccountOperations, AccountTransfer } from '../api/api-accounts.ts';
 import { invalid } from '../api/errors.ts';
-import { checkAnnotationNames, checkAnnotations } from '../input/annotations.ts';
+import { checkAnnotations } from '../input/annotations.ts';
 import { checkList } from '../input/arguments.ts';
 import { ACCOUNT_OPERATIONS, ANNOTATIONS, copyBytes, copyInput } from '../input/copy-input.ts';
 import { isKeyHandle } from '../input/keys.ts';
@@ -38,7 +38,6 @@ export class OpenTransaction implements AccountOperations, AsyncDisposable {
   #isOpen = true;
 
   constructor(input: BeginOptions, submit: (input: TransactionInput, options: CallOptions | undefined) => Promise<SubmitReceipt>) {
-    checkAnnotationNames(input, ['tags', 'effectiveAt']);
     const fields = {
       ...copyInput(input),
       payload: copyJson(Reflect.get(input, 'payload')),

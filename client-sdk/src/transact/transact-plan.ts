@@ -5,7 +5,7 @@ import type { KeyInput } from '../api/api.ts';
 import type { TransactOptions } from '../api/api-transact.ts';
 import { invalid } from '../api/errors.ts';
 import { checkDeadline } from '../cluster/call-scope.ts';
-import { checkAnnotationNames, checkAnnotations } from '../input/annotations.ts';
+import { checkAnnotations } from '../input/annotations.ts';
 import { checkOptions, checkTransactionRecord, shown } from '../input/arguments.ts';
 import { isKeyHandle, submittedKey } from '../input/keys.ts';
 import { routed } from '../input/route.ts';
@@ -41,7 +41,6 @@ export function planOf(options: TransactOptions, client: { readonly partitions: 
   }
   if (Reflect.get(options, 'commitBefore') !== undefined)
     throw invalid('`commitBefore` is not an option of `transact`: call `decision.commitBefore(time)` in the function');
-  checkAnnotationNames(options, ['tags', 'effectiveAt']);
   const partition = routed(options, client.partitions);
   const submitted = submittedKey({ key, partition }, client.partitions);
   return {

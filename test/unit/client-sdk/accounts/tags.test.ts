@@ -140,8 +140,6 @@ test('a misspelled or unsupported option is rejected', async (t) => {
   const follow = { name: 'n', store: memoryStore(), handle: () => {}, apply: () => {}, clear: () => {} };
   const calls: ((options: object) => unknown)[] = [
     (options) => accounts.transfer({ key: 'k', ...PAY, ...options }),
-    (options) => ledger.begin({ type: 't', ...options }),
-    (options) => ledger.transact({ type: 't', ...options }, () => {}),
     (options) => accounts.get('alice', options),
     (options) => accounts.list(options),
     (options) => accounts.totals(options),
@@ -159,6 +157,17 @@ test('a misspelled or unsupported option is rejected', async (t) => {
       await assert.rejects(async () => call({ [name]: 'x' }), { code: 'INVALID', message: new RegExp(`\`${name}\``) }, String(call));
   }
   await assert.rejects(accounts.totals({ tags: ORDER } as object), { code: 'INVALID', message: /no option `tags`/ });
+});
+
+test('begin and transact ignore the other fields of a record that is spread into their options, as released', async (t) => {
+  const { ledger } = await bankOf(t);
+  const record = { tag: 'x', valueDate: '2026-01-30', effectiveRate: 1 };
+  const first = await ledger
+    .begin({ type: 't', key: 'a', ...record })
+    .put('k', '1')
+    .commit();
+  const { receipt } = await ledger.transact({ type: 't', key: 'b', ...record }, (run) => run.put('k', '2'));
+  assert.equal(receipt?.offset, first.offset + 1);
 });
 
 test('tags and the value date are part of the request, but their order and empty values are not', async (t) => {
