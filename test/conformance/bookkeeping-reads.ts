@@ -158,7 +158,7 @@ export class BookkeepingReads {
         changed,
         reverses,
         legs,
-        assets: assetsOf(version),
+        assets: Object.fromEntries(Object.entries(assetsOf(version)).filter(([id]) => isMoved(version, id))),
       };
       if ('declined' in outcome)
         return { ...details, status: 'declined', holds: [], balances: {}, declined: { ...outcome.declined, ...attempt } };
@@ -236,4 +236,8 @@ export class BookkeepingReads {
 
 function nonZeroOf(balances: readonly ({ readonly id: string; readonly balance: bigint } | undefined)[]): unknown {
   return balances.flatMap((account) => (account === undefined || account.balance === 0n ? [] : [[account.id, account.balance]]));
+}
+
+function isMoved({ outcome }: Parameters<typeof assetsOf>[0], id: string): boolean {
+  return 'legs' in outcome && [...outcome.legs, ...outcome.holds].some(({ from, to }) => from === id || to === id);
 }

@@ -67,6 +67,8 @@ export function transactionOf(logged: WireLoggedTransaction, { partition, cursor
   const annotations = decodeAnnotations(outcome);
   const { from, to, amount } = annotations.attempted ?? {};
   const { legs, holds, balances } = 'declined' in decoded ? { legs: [], holds: [], balances: emptyBalances() } : decoded;
+  const used = new Set([...legs, ...holds].flatMap((item) => [item.from, item.to]));
+  const assets = logged.assets.map(({ id, asset }) => [textOfBytes(id), textOfBytes(asset)] as const);
   return withJsonAmounts({
     status: 'declined' in decoded ? 'declined' : type === VOID_TYPE ? 'void' : 'committed',
     offset,
@@ -79,7 +81,7 @@ export function transactionOf(logged: WireLoggedTransaction, { partition, cursor
     legs,
     holds,
     balances,
-    assets: Object.fromEntries(logged.assets.map(({ id, asset }) => [textOfBytes(id), textOfBytes(asset)])),
+    assets: Object.fromEntries(assets.filter(([id]) => used.has(id))),
     ...(reversedBy && { reversedBy: publicRef(reversedBy, partition) }),
     ...('declined' in decoded && { declined: withJson({ ...decoded.declined, from, to, amount }) }),
   });

@@ -144,7 +144,8 @@ describe('named-key records', () => {
     assert.equal(record.length, 41);
     for (let length = 1; length < record.length; length++)
       assert.throws(() => checkNamedKeysRecord(record.subarray(0, length)), SnapshotRecordError);
-    assert.throws(() => checkNamedKeysRecord(record.with(40, 2)), SnapshotRecordError);
+    assert.throws(() => checkNamedKeysRecord(record.with(40, 4)), SnapshotRecordError);
+    assert.equal(checkNamedKeysRecord(record.with(40, 3)), checkNamedKeysRecord(record));
     assert.throws(() => checkNamedKeysRecord(record.with(23, 0x20)), SnapshotRecordError);
     assert.throws(() => checkNamedKeysRecord(record.with(16, 0)), SnapshotRecordError);
   });
