@@ -21,6 +21,8 @@ before(async () => {
 test('every command that connects uses the certificates of its flags', { timeout: 120_000 }, async () => {
   const directory = await temporaryDirectory(cleanups);
   const { place } = (await commandsOf(cluster).json('submit', '--deltas', '[{"put":"a","value":"1"}]')) as { place: string };
+  await commandsOf(cluster).json('accounts', 'open', 'c', 'd', '--asset', 'EUR/2', '--min', 'none');
+  await commandsOf(cluster).json('transfer', '--key', 'earlier', '--from', 'c', '--to', 'd', '--amount', '3.00');
   await cp(cluster.dataDirectory('n1'), join(directory, 'copy'), { recursive: true, filter: (path) => !/key-index|\/state$/.test(path) });
   await writeFile(join(directory, 'payments.ndjson'), '{"id":"p1"}\n');
   const commands = join(directory, 'commands.yaml');
@@ -43,6 +45,11 @@ test('every command that connects uses the certificates of its flags', { timeout
     'accounts statement': [['a'], /COUNTERPARTY/],
     'accounts totals': [[], /EUR\/2/],
     transfer: [['--key', 'transfer', '--from', 'a', '--to', 'b', '--amount', '1.00'], /moved 1.00/],
+    'accounts transaction': [['earlier'], /committed/],
+    'accounts transactions': [[], /earlier/],
+    'accounts export': [[], /earlier/],
+    'accounts tree': [[], /EUR\/2/],
+    'accounts close-period': [['--key', 'close', '--before', '2026-01-01T00:00Z'], /committed at/],
     reverse: [['transfer', '--key', 'reverse'], /moved 1.00/],
     hold: [['--key', 'hold', '--from', 'a', '--to', 'b', '--amount', '2.00'], /reserves 2.00/],
     capture: [['hold', '--key', 'capture', '--amount', '0.50', '--keep-rest'], /moved 0.50/],
