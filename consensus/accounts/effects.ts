@@ -16,7 +16,7 @@ const KIND_REVERSED = 7;
 const KIND_DECLINE = 8;
 /** Cluster format 3 adds this kind and the following ones. */
 export const KIND_DATE = 9;
-const KIND_TAGS = 10;
+export const KIND_TAGS = 10;
 const KIND_CLOSE = 11;
 const KIND_END = 12;
 

@@ -3,7 +3,7 @@
 import { batchRows, EFFECTS_HEADER_BYTES, uint32At } from '../vocabulary/batch.ts';
 import type { Entry } from '../vocabulary/types.ts';
 import { ByteReader } from './bytes.ts';
-import { KIND_LEG, KIND_REVERSAL_LEG, LEG_AT, LEG_BYTES, readPosting } from './effects.ts';
+import { KIND_LEG, KIND_REVERSAL_LEG, KIND_TAGS, LEG_AT, LEG_BYTES, readPosting } from './effects.ts';
 
 /** A posting is excluded if it is after the offset `asOf`, or has no value date before `effectiveBefore`. */
 export interface PastBounds {
@@ -52,10 +52,12 @@ export class UndonePostings {
       this.#sums = larger;
     }
     const rows = batchRows(payload, count);
+    const legs: number[] = [];
     for (const end = Math.min(firstOffset + count, lastOffset + 1); this.nextOffset < end; this.nextOffset++) {
       const effectsAt = rows[this.nextOffset - firstOffset]?.effectsAt as number;
-      if (effectsAt !== 0) this.#addEffects(payload, effectsAt, timestamp);
+      if (effectsAt !== 0) this.#listExcluded(payload, effectsAt, timestamp, legs);
     }
+    this.#addLegs(payload, legs);
   }
 
   /** The counters of an account without the excluded postings. */
@@ -63,12 +65,16 @@ export class UndonePostings {
     return { ...counters, debits: counters.debits - this.#sumAt(2 * account), credits: counters.credits - this.#sumAt(2 * account + 1) };
   }
 
-  /** A value date precedes the legs of its transaction. Legs cause no allocation. */
-  #addEffects(bytes: Uint8Array, effectsAt: number, timestamp: number): void {
+  /** Adds the positions of a transaction's legs to `legs` if they are excluded. Its value date precedes them. */
+  #listExcluded(bytes: Uint8Array, effectsAt: number, timestamp: number, legs: number[]): void {
     const { asOf, effectiveBefore } = this.#bounds;
     let effectiveAt = timestamp;
     const end = effectsAt + EFFECTS_HEADER_BYTES + uint32At(bytes, effectsAt);
     for (let at = effectsAt + EFFECTS_HEADER_BYTES; at < end; ) {
+      if (bytes[at] === KIND_TAGS) {
+        at += 3 + ((uint32At(bytes, at) >>> 8) % 2 ** 16);
+        continue;
+      }
       if (bytes[at] !== KIND_LEG && bytes[at] !== KIND_REVERSAL_LEG) {
         const reader = new ByteReader(bytes, at, end);
         const posting = readPosting(reader);
@@ -78,17 +84,31 @@ export class UndonePostings {
       }
       if (this.nextOffset <= asOf && effectiveAt < effectiveBefore) return;
       this.#isEmpty = false;
-      this.#addAmount(2 * uint32At(bytes, at + LEG_AT.from), bytes, at + LEG_AT.amount);
-      this.#addAmount(2 * uint32At(bytes, at + LEG_AT.to) + 1, bytes, at + LEG_AT.amount);
+      legs.push(at);
       at += LEG_BYTES;
     }
   }
 
-  #addAmount(counter: number, bytes: Uint8Array, at: number): void {
-    const isShort = uint32At(bytes, at + 8) + uint32At(bytes, at + 12) === 0;
-    const sum = (this.#sums[counter] as number) + uint32At(bytes, at) + uint32At(bytes, at + 4) * 2 ** 32;
-    if (isShort && sum <= Number.MAX_SAFE_INTEGER) this.#sums[counter] = sum;
-    else this.#large.set(counter, (this.#large.get(counter) ?? 0n) + new ByteReader(bytes, at).u128());
+  /** Nearly every sum is a cache miss. In this short loop the misses overlap. */
+  #addLegs(bytes: Uint8Array, legs: readonly number[]): void {
+    const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    const sums = this.#sums;
+    for (const at of legs) {
+      const debits = 2 * view.getUint32(at + LEG_AT.from, true);
+      const credits = 2 * view.getUint32(at + LEG_AT.to, true) + 1;
+      const amountAt = at + LEG_AT.amount;
+      const isShort = (view.getInt32(amountAt + 8) | view.getInt32(amountAt + 12)) === 0;
+      const amount = view.getUint32(amountAt, true) + view.getUint32(amountAt + 4, true) * 2 ** 32;
+      const debitSum = (sums[debits] as number) + amount;
+      const creditSum = (sums[credits] as number) + amount;
+      if (isShort && debitSum <= Number.MAX_SAFE_INTEGER && creditSum <= Number.MAX_SAFE_INTEGER) {
+        sums[debits] = debitSum;
+        sums[credits] = creditSum;
+        continue;
+      }
+      const exact = new ByteReader(bytes, amountAt).u128();
+      for (const counter of [debits, credits]) this.#large.set(counter, (this.#large.get(counter) ?? 0n) + exact);
+    }
   }
 
   #sumAt(counter: number): bigint {

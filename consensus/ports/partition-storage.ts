@@ -3,6 +3,14 @@
 import type { DamagedCopy, DamagedRange, Entry, EntryBody, HardState, LogBase, LogPosition, TermRun } from '../vocabulary/types.ts';
 import type { SealedSegment } from './snapshot-store.ts';
 
+export interface EntryRange {
+  readonly from: number;
+  readonly to: number;
+  readonly bytesMax: number;
+  /** The caller does not use `digest`, which may then be empty. Checksums are verified, but the chain is not. */
+  readonly omitsDigests?: boolean | undefined;
+}
+
 /** What recovery found, for the start-up log and for operators. */
 export interface RecoveryReport {
   readonly segments: number;
@@ -72,7 +80,7 @@ export interface PartitionStorage {
    * concurrent truncation or compaction removed `from`. On corruption, adds the range to `damage` and rejects with
    * `DamagedEntriesError`.
    */
-  read(options: { readonly from: number; readonly to: number; readonly bytesMax: number }): Promise<Entry[]>;
+  read(options: EntryRange): Promise<Entry[]>;
   /** Index of the durable batch that holds the transaction at `offset`, if there is one. */
   indexOfOffset(offset: number): Promise<number | undefined>;
   /**

@@ -44,11 +44,11 @@ function bytesOf(characters: string): Uint8Array {
   return bytes;
 }
 
-/** Builds the entry of a frame whose payload has been verified, and recomputes its digest. */
-export function entryOf(header: FrameHeader, payload: Uint8Array): Entry {
+/** Builds the entry of a frame whose payload has been verified, and recomputes its digest unless one is `given`. */
+export function entryOf(header: FrameHeader, payload: Uint8Array, given?: Uint8Array): Entry {
   const { index, term, type, timestamp, firstOffset, count, previousDigest } = header;
   const body = { term, type, timestamp, firstOffset, count, payload };
-  const digest = chainDigest(previousDigest, index, body);
+  const digest = given ?? chainDigest(previousDigest, index, body);
   // Listing the fields is five times faster than spreading them.
   return { index, term, type, timestamp, firstOffset, count, payload, previousDigest, digest };
 }

@@ -3,6 +3,7 @@
 
 import type { DiskFile } from '../../consensus/ports/disk.ts';
 import { DamagedEntriesError } from '../../consensus/ports/errors.ts';
+import type { EntryRange } from '../../consensus/ports/partition-storage.ts';
 import { assert, checkInteger, defined } from '../../consensus/vocabulary/assert.ts';
 import { DAMAGED_COPY_BYTES_MAX, SEAL_INDEX_STEP_BYTES } from '../../consensus/vocabulary/limits.ts';
 import type { DamagedCopy, DamagedRange, Entry } from '../../consensus/vocabulary/types.ts';
@@ -24,11 +25,8 @@ import { type SegmentFiles, withHeld } from '../segments/segment-files.ts';
 import { BadFrameError, SegmentReader } from '../segments/segment-reader.ts';
 import { DamageList } from './damage-list.ts';
 
-interface ReadInOptions {
-  readonly from: number;
-  /** Must be in the same segment as `from`. */
-  readonly to: number;
-  readonly bytesMax: number;
+/** `to` must be in the same segment as `from`. */
+interface ReadInOptions extends EntryRange {
   /** Whether this is the first segment of the read. Only then is damage reported as an error. */
   readonly isFirst: boolean;
 }
@@ -55,8 +53,8 @@ export class LogReads {
   }
 
   /** As `PartitionStorage.read`. */
-  async read(options: { readonly from: number; readonly to: number; readonly bytesMax: number }): Promise<Entry[]> {
-    const { from, to, bytesMax } = options;
+  async read(options: EntryRange): Promise<Entry[]> {
+    const { from, to, bytesMax, omitsDigests } = options;
     const { start, end, version } = this.#segments;
     assert(
       from > start.lastIndex && from <= to && to <= end.lastIndex,
@@ -73,10 +71,10 @@ export class LogReads {
       const segment = this.#segments.of(next);
       const upTo = Math.min(last, segment.lastIndex);
       const isFirst = entries.length === 0;
-      const read = await this.#readIn(segment, { from: next, to: upTo, bytesMax: bytesLeft, isFirst });
+      const read = await this.#readIn(segment, { from: next, to: upTo, bytesMax: bytesLeft, omitsDigests, isFirst });
       const first = read[0];
       if (first === undefined || (!isFirst && first.payload.length > bytesLeft)) break;
-      checkContinues(entries.at(-1), first, segment.path);
+      if (!omitsDigests) checkContinues(entries.at(-1), first, segment.path);
       for (const entry of read) {
         entries.push(entry);
         bytesLeft -= entry.payload.length;

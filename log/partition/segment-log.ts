@@ -2,7 +2,7 @@
 // a failed write or fsync it rejects every call, because the state on disk is unknown until a restart recovers it.
 
 import { NoSpaceError } from '../../consensus/ports/errors.ts';
-import type { PartitionStorage, RecoveryReport, VerifyStep } from '../../consensus/ports/partition-storage.ts';
+import type { EntryRange, PartitionStorage, RecoveryReport, VerifyStep } from '../../consensus/ports/partition-storage.ts';
 import type { SealedSegment } from '../../consensus/ports/snapshot-store.ts';
 import { assert, checkInteger, defined } from '../../consensus/vocabulary/assert.ts';
 import type {
@@ -214,7 +214,7 @@ export class SegmentLog implements PartitionStorage {
     if (claim === undefined) this.#removeUnclearRemnants().catch(() => undefined);
   }
 
-  read(options: { readonly from: number; readonly to: number; readonly bytesMax: number }): Promise<Entry[]> {
+  read(options: EntryRange): Promise<Entry[]> {
     return this.#ifUsable(() => this.#reads.read(options));
   }
 

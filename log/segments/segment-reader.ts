@@ -2,6 +2,7 @@
 // readers and reads ahead for them.
 
 import type { DiskFile } from '../../consensus/ports/disk.ts';
+import type { EntryRange } from '../../consensus/ports/partition-storage.ts';
 import {
   ENTRY_PAYLOAD_BYTES_MAX,
   SEAL_INDEX_STEP_BYTES,
@@ -35,10 +36,9 @@ export class BadFrameError extends Error {
 /** An upper bound for the distance between two indexed locations, unless there is damage between them. */
 const CHUNK_BYTES_MAX = SEGMENT_READ_BYTES + ENTRY_PAYLOAD_BYTES_MAX;
 
-interface ReadOptions {
-  readonly from: number;
-  readonly to: number;
-  readonly bytesMax: number;
+const NO_DIGEST = new Uint8Array(0);
+
+interface ReadOptions extends EntryRange {
   /** This is a retry after a verification failure, so read-ahead data must not be used. */
   readonly isRetry: boolean;
 }
@@ -156,7 +156,7 @@ export class SegmentReader {
  */
 async function collectEntries(
   walk: FrameWalk,
-  { from, to, bytesMax }: Pick<ReadOptions, 'from' | 'to' | 'bytesMax'>,
+  { from, to, bytesMax, omitsDigests }: EntryRange,
   collected: Entry[],
 ): Promise<BadFrameError | undefined> {
   let bytesLeft = bytesMax;
@@ -169,8 +169,8 @@ async function collectEntries(
     if (step.kind === 'longer') return undefined;
     const frame = frameOf(step, index);
     if (frame instanceof BadFrameError) return frame;
-    const entry = entryOf(frame.header, frame.payload);
-    const last = collected.at(-1);
+    const entry = entryOf(frame.header, frame.payload, omitsDigests ? NO_DIGEST : undefined);
+    const last = omitsDigests ? undefined : collected.at(-1);
     const problem = last === undefined ? undefined : mismatch(logEndAfter(last), entry);
     if (problem !== undefined) return new BadFrameError(problem, { position: step.position, index });
     bytesLeft -= entry.payload.length;

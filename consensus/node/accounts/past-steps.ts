@@ -92,7 +92,8 @@ export class PastSteps {
 async function entriesFrom({ reader, wait, lastIndex }: AppliedLog, offset: number): Promise<Entry[]> {
   try {
     const from = offset < reader.start.nextOffset ? undefined : await reader.indexOfOffset(offset, wait);
-    const entries = from === undefined ? [] : await reader.read({ from, to: lastIndex, bytesMax: READ_BYTES_MAX }, wait);
+    const entries =
+      from === undefined ? [] : await reader.read({ from, to: lastIndex, bytesMax: READ_BYTES_MAX, omitsDigests: true }, wait);
     if (entries.length > 0) return entries;
   } catch (error) {
     if (!(error instanceof DamagedEntriesError)) throw error;

@@ -2,7 +2,7 @@
 // log reads during a reset, and reports corruption to the repairer.
 
 import { DamagedEntriesError } from '../../ports/errors.ts';
-import type { PartitionStorage } from '../../ports/partition-storage.ts';
+import type { EntryRange, PartitionStorage } from '../../ports/partition-storage.ts';
 import type { Entry, EntryRef } from '../../vocabulary/types.ts';
 import type { EntryCache } from './entry-cache.ts';
 
@@ -60,7 +60,7 @@ export class EntryReader {
    * the read, so the caller checks terms where necessary. Rejects with `DamagedEntriesError` after notifying the
    * repairer.
    */
-  async read(options: { readonly from: number; readonly to: number; readonly bytesMax: number }): Promise<Entry[]> {
+  async read(options: EntryRange): Promise<Entry[]> {
     const entries = this.#readCached(options);
     if (entries.length > 0) return entries;
     return (
@@ -82,7 +82,7 @@ export class EntryReader {
     );
   }
 
-  async #readStored(options: { readonly from: number; readonly to: number; readonly bytesMax: number }): Promise<Entry[]> {
+  async #readStored(options: EntryRange): Promise<Entry[]> {
     const to = Math.min(options.to, this.#storage.lastIndex);
     if (this.#pendingResets > 0 || options.from > to || options.from <= this.#storage.base.index) return [];
     return this.#storage.read({ ...options, to });
@@ -103,7 +103,7 @@ export class EntryReader {
     }
   }
 
-  #readCached(options: { readonly from: number; readonly to: number; readonly bytesMax: number }): Entry[] {
+  #readCached(options: EntryRange): Entry[] {
     const entries: Entry[] = [];
     let bytes = 0;
     for (let index = options.from; index <= options.to && bytes < options.bytesMax; index++) {

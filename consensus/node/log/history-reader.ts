@@ -1,7 +1,9 @@
 // Reads the whole committed history of a partition for clients: the local log, and the archive before its base. An
 // entry that is compacted during a read is fetched from the archive. Replication, repair and the applier use
 // `EntryReader` directly, so they never depend on the archive.
+
 import type { ArchivedHistory, ArchiveUnavailableError } from '../../ports/archive.ts';
+import type { EntryRange } from '../../ports/partition-storage.ts';
 import { type Entry, type LogBase, ZERO_DIGEST } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
 import { ArchiveFetches, type ArchiveWait } from './archive-fetches.ts';
@@ -58,7 +60,7 @@ export class HistoryReader {
   }
 
   /** See `EntryReader.read`. A result never spans both the archive and the local log. */
-  async read(range: { readonly from: number; readonly to: number; readonly bytesMax: number }, wait: ArchiveWait): Promise<Entry[]> {
+  async read(range: EntryRange, wait: ArchiveWait): Promise<Entry[]> {
     const entries = await this.#local.read(range);
     const { from, bytesMax } = range;
     if (entries.length > 0 || from > this.base.index) return entries;

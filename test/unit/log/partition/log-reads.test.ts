@@ -113,6 +113,16 @@ describe('a read', () => {
     assert.deepEqual([error.file, error.index], [path, firstIndex]);
   });
 
+  test('verifies checksums and crosses segments when it omits the digests', async () => {
+    const scene = await segmentedLog();
+    const log = await openLog(scene.disk);
+    const options = { to: log.lastIndex, bytesMax: 99_999, omitsDigests: true };
+    const withoutDigest = ({ index, payload }: Entry) => [index, Buffer.from(payload)];
+    assert.deepEqual((await log.read({ from: 1, ...options })).map(withoutDigest), scene.entries.map(withoutDigest));
+    rot(scene, 3, 'payload');
+    await assert.rejects(log.read({ from: 3, ...options }), DamagedEntriesError);
+  });
+
   test('returns the right entries to each of many concurrent sequential readers', async () => {
     const { disk, entries } = await segmentedLog();
     const log = await openLog(disk);
