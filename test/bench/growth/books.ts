@@ -65,6 +65,17 @@ async function pageMs({ accounts }: BooksLedger, options: AccountStatementOption
   return { first: times[0] as number, later: median(times.slice(1)) };
 }
 
+/** The median times of whole statements of wallets, in both orders. Each of their lines is in another log entry. */
+async function walletMs({ accounts }: BooksLedger, plan: BooksPlan): Promise<{ inLogOrder: number; byDate: number }> {
+  const times: [number[], number[]] = [[], []];
+  for (let sample = 0; sample < plan.samples / 10; sample++) {
+    const { from } = paymentOf(hashOf(sample) % plan.transfers, plan.accounts);
+    const [, ms] = await timed(() => all(accounts.statement(from, sample % 2 === 0 ? {} : { by: 'effectiveAt' })));
+    times[sample % 2]?.push(ms);
+  }
+  return { inLogOrder: median(times[0]), byDate: median(times[1]) };
+}
+
 /** Untagged, undated transfers run before, during and after the report. */
 async function balanceSheet({ accounts, pids }: BooksLedger, plan: BooksPlan, effectiveBefore: Date) {
   let sent = 0;
@@ -109,6 +120,7 @@ export async function measureBooks(ledger: BooksLedger, plan: BooksPlan): Promis
   const inLogOrder = await pageMs(ledger, {});
   const dated = await pageMs(ledger, { by: 'effectiveAt', since: MONTH_ENDS[1] });
   const undated = await pageMs(ledger, { by: 'effectiveAt', since: new Date(firstUndated) });
+  const wallet = await walletMs(ledger, plan);
   const sheets = [];
   for (const date of MONTH_ENDS) {
     console.error(`balance sheet before ${date.toISOString()}`);
@@ -128,7 +140,9 @@ export async function measureBooks(ledger: BooksLedger, plan: BooksPlan): Promis
     row('the same, p99, ms', p99),
     row('index memory for each tag, bytes', bytesPerRecord, '<= 2', bytesPerRecord <= 2),
     row('resident memory of the node, MiB', resident),
-    row(`${PAGE_LINES} statement lines in log order, ms`, inLogOrder.later),
+    row('statement of a wallet in log order, ms', wallet.inLogOrder),
+    row('by value date, ratio', wallet.byDate / wallet.inLogOrder, '<= 2', wallet.byDate <= 2 * wallet.inLogOrder),
+    row(`${PAGE_LINES} lines of a busy account in log order, ms`, inLogOrder.later),
     ratioRow('by value date, backdated lines, ratio', dated.later),
     ratioRow('by value date, undated lines, ratio', undated.later),
     row('by value date, slower first page, ms', Math.max(dated.first, undated.first)),
