@@ -9,6 +9,8 @@ import { amount, byteString, enumeration, integerOf, string, uint64 } from './fi
 import { v1 } from './generated.ts';
 import { latin1, tag, WIRE_BYTES, WIRE_VARINT, WireReader } from './wire.ts';
 
+const LEGS_TAG = tag(2, WIRE_BYTES);
+const FORCED_TAG = tag(4, WIRE_VARINT);
 const CALLER_TAG = tag(5, WIRE_BYTES);
 const VIA_TAG = tag(6, WIRE_BYTES);
 const CHANGED_TAG = tag(7, WIRE_BYTES);
@@ -55,6 +57,7 @@ export interface OutcomeAnnotations {
   readonly reverses: WireTransactionRef[];
   attempted: ValueOf<typeof attemptedLegCodec> | undefined;
   closedBefore: number | undefined;
+  readonly forcedLegs: number[];
 }
 
 /** Keys are subarrays of `outcome`. Throws WireError. */
@@ -68,11 +71,16 @@ export function decodeAnnotations(outcome: Uint8Array): OutcomeAnnotations {
     reverses: [],
     attempted: undefined,
     closedBefore: undefined,
+    forcedLegs: [],
   };
+  let legs = 0;
   for (const reader = new WireReader(outcome); !reader.isAtEnd; ) {
     const { at } = reader;
     const fieldTag = reader.varint();
-    if (fieldTag === EFFECTIVE_AT_TAG) found.effectiveAt = unzigzag(reader.varint());
+    if (fieldTag === LEGS_TAG) {
+      if (isForced(reader.field())) found.forcedLegs.push(legs);
+      legs++;
+    } else if (fieldTag === EFFECTIVE_AT_TAG) found.effectiveAt = unzigzag(reader.varint());
     else if (fieldTag === TAGS_TAG) found.tags += latin1(outcome.subarray(at, reader.field().end));
     else if (fieldTag === CALLER_TAG) found.caller = reader.string();
     else if (fieldTag === VIA_TAG) found.via = reader.string();
@@ -83,4 +91,13 @@ export function decodeAnnotations(outcome: Uint8Array): OutcomeAnnotations {
     else reader.skip(fieldTag);
   }
   return found;
+}
+
+function isForced(leg: WireReader): boolean {
+  while (!leg.isAtEnd) {
+    const fieldTag = leg.varint();
+    if (fieldTag === FORCED_TAG) return leg.varint() !== 0;
+    leg.skip(fieldTag);
+  }
+  return false;
 }

@@ -74,8 +74,9 @@ function accountMembers(transaction: CommittedTransaction): string {
 }
 
 /** The fields that cluster format 3 records, for `jsonText`. */
-export function annotationFields({ effectiveAt, tags, caller, via, changed, reverses, closedBefore }: CommittedTransaction): object {
-  return { effectiveAt, tags, caller, via, changed, reverses: reverses?.map(withKeyJson), closedBefore };
+export function annotationFields(transaction: CommittedTransaction): object {
+  const { effectiveAt, tags, caller, via, changed, reverses, closedBefore, forcedLegs } = transaction;
+  return { effectiveAt, tags, caller, via, changed, reverses: reverses?.map(withKeyJson), closedBefore, forcedLegs };
 }
 
 /** The fields of an account transaction, for `jsonText`. */

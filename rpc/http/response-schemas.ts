@@ -100,6 +100,7 @@ const annotations = {
   via: z.string().optional().describe('The name in the certificate of the gateway or proxy that acted for `caller`.'),
   changed: z.array(AccountChange).optional(),
   reverses: reverses.optional(),
+  forcedLegs: z.array(integer).optional().describe('The positions in `legs`, from 0, of the forced postings. Absent if there are none.'),
   closedBefore: time.optional().describe('After a period close: the end of the closed period, in milliseconds since 1970.'),
 };
 

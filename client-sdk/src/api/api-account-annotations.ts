@@ -57,6 +57,8 @@ export interface AccountAnnotations {
   readonly changed: readonly AccountChange[];
   /** The originals that the transaction reversed, in order. */
   readonly reverses: readonly TransactionRef[];
+  /** The positions in `legs`, from 0, of the forced postings. Absent if there are none. */
+  readonly forcedLegs?: readonly number[];
   /** Set by `closePeriod`: the time before which the books are now closed, in milliseconds since 1970. */
   readonly closedBefore?: number;
 }

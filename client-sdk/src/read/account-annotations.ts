@@ -12,11 +12,12 @@ export function publicAnnotations(
   found: OutcomeAnnotations,
   { partition, timestamp }: Pick<CommittedTransaction, 'partition' | 'timestamp'>,
 ): AccountAnnotations {
-  const { effectiveAt = timestamp, caller, via, closedBefore } = found;
+  const { effectiveAt = timestamp, caller, via, closedBefore, forcedLegs } = found;
   const changed = found.changed.map((change) => withJson({ ...change, metadata: JSON.parse(change.metadata || '{}') }));
   const reverses = found.reverses.map((original) => publicRef(original, partition));
   const annotations = { effectiveAt, tags: publicTags(found.tags), changed, reverses };
   if (caller) Object.assign(annotations, via ? { caller, via } : { caller });
+  if (forcedLegs.length > 0) Object.assign(annotations, { forcedLegs });
   return closedBefore === undefined ? annotations : { ...annotations, closedBefore };
 }
 

@@ -62,7 +62,7 @@ export function moneyText(amount: bigint, asset: string | undefined): string {
 }
 
 /** The account effects or the decline. */
-export function accountRows({ legs = [], balances = {}, holds = [], created = [], declined, assets = {} }: Described): Row[] {
+export function accountRows({ legs = [], balances = {}, holds = [], created = [], declined, assets = {}, forcedLegs }: Described): Row[] {
   const money = (amount: bigint, id = ''): string => moneyText(amount, Object.hasOwn(assets, id) ? assets[id] : undefined);
   if (declined !== undefined) {
     const { reason, leg, account, from, to, amount }: Partial<AccountTransaction['declined']> = declined;
@@ -71,7 +71,9 @@ export function accountRows({ legs = [], balances = {}, holds = [], created = []
   }
   return [
     ...created.map((id): Row => ['opened', id]),
-    ...legs.map(({ from, to, amount }): Row => ['leg', `${from} -> ${to} ${money(amount, from)}`]),
+    ...legs.map(
+      ({ from, to, amount }, at): Row => [forcedLegs?.includes(at) ? 'forced leg' : 'leg', `${from} -> ${to} ${money(amount, from)}`],
+    ),
     ...holds.map((hold): Row => ['hold', holdText(hold, money(hold.amount, hold.from))]),
     ...Object.entries(balances).map(([id, balance]): Row => ['balance', `${id} ${money(balance, id)}`]),
   ];

@@ -168,3 +168,16 @@ test('a value date without a zone is UTC, as in an import, whatever the time zon
   assert.deepEqual([balance, final], ['5000', true]);
   assert.deepEqual(keysOf(await json('accounts statement alice --by effective-at --since 2020-02-01 --until 2020-02-02')), ['february']);
 });
+
+test('a transaction marks its forced legs, and only those', async (context) => {
+  const { out, json } = await openBank(context);
+  const legs = [false, true, false].map((force) => ({ from: 'bank', to: 'alice', units: '32', force }));
+  const { offset } = await json('transfer --key mixed', '--legs', JSON.stringify(legs));
+  for (const read of ['accounts transaction mixed', `get ${offset}`]) {
+    const found = await json(read);
+    assert.deepEqual([found.forcedLegs, found.legs[1]], [[1], { from: 'bank', to: 'alice', amount: '32' }]);
+    assert.deepEqual((await out(read)).match(/(forced )?leg(?= )/g), ['leg', 'forced leg', 'leg']);
+  }
+  await out(DEPOSIT);
+  assert.equal((await json('accounts transaction deposit')).forcedLegs, undefined);
+});
