@@ -20,6 +20,8 @@ const TYPES = {
   holdId: { proto: 'string', operation: 'Hold', input: 'string' },
   asset: { proto: 'string', operation: 'string', input: 'string' },
   amount: { proto: 'string', operation: 'bigint', input: 'AccountAmount' },
+  signedAmount: { proto: 'string', operation: 'bigint', input: 'AccountAmount' },
+  bounds: { proto: 'Bounds', operation: 'AmountBounds', input: 'AccountAmountBounds' },
   limit: { proto: 'string', operation: 'bigint | null', input: 'AccountAmount | null' },
   metadata: { proto: 'string', operation: 'string', input: 'object' },
   flag: { proto: 'bool', operation: 'boolean', input: 'boolean' },
@@ -32,9 +34,20 @@ const INPUT_ALIASES = `/** An integer up to 2^128 - 1, in the smallest unit of t
 export type AccountAmount = bigint | number | string;
 
 /** An idempotency key of 1 to 64 bytes, or the \`key\` of a receipt, an error or a committed transaction. */
-export type AccountKey = string | Uint8Array | KeyInput;`;
+export type AccountKey = string | Uint8Array | KeyInput;
 
-const { OPERATIONS, OPERATION_FIELDS, ACCOUNT_STATUS, DECLINE_REASONS, HOLD_STATES, isRequired, protoName } = await loadDescription();
+/** Inclusive bounds on an amount. They may be negative, and at least one is required. */
+export interface AccountAmountBounds {
+  /** The amount must equal this value. */
+  readonly eq?: AccountAmount | undefined;
+  /** The amount must be at least this value. */
+  readonly gte?: AccountAmount | undefined;
+  /** The amount must be at most this value. */
+  readonly lte?: AccountAmount | undefined;
+}`;
+
+const { OPERATIONS, OPERATION_FIELDS, ACCOUNT_STATUS, BOUND_NAMES, DECLINE_REASONS, HOLD_STATES, isRequired, protoName } =
+  await loadDescription();
 const operations = Object.entries(OPERATIONS).map(([kind, operation]) => ({ ...operation, kind, numbered: OPERATION_FIELDS[kind] }));
 const enumerations = [...new Set(operations.flatMap(({ numbered }) => numbered.flatMap((field) => field.enumeration ?? [])))];
 
@@ -105,6 +118,10 @@ function protoFile() {
     ...operations.map(({ kind, number }) => `    ${capitalized(kind)} ${protoName(kind)} = ${number};`),
     '  }',
     ...operations.flatMap(protoMessage),
+    '  // Inclusive bounds on an amount, which may begin with "-". At least one must be set.',
+    '  message Bounds {',
+    ...BOUND_NAMES.map((name, at) => `    string ${name} = ${at + 1};`),
+    '  }',
     '}',
     ...enumerations.flatMap(protoEnum),
     '',
@@ -134,6 +151,8 @@ function operationsFile() {
     NOTICE,
     '',
     ...enumerations.flatMap(enumType),
+    `export type AmountBounds = Readonly<Record<'${BOUND_NAMES.join("' | '")}', bigint | undefined>>;`,
+    '',
     '/** Text is UTF-8, with one character for each byte. A limit of `null` is no limit. An absent flag is false. */',
     'export type SubmittedOperation<Hold, Key> =',
     `${variants.join('\n')};`,

@@ -846,8 +846,14 @@ export namespace ledgerline {
                 /** AccountOperation closePeriod. */
                 closePeriod: (ledgerline.client.v1.AccountOperation.ClosePeriod|null);
 
+                /** AccountOperation adjust. */
+                adjust: (ledgerline.client.v1.AccountOperation.Adjust|null);
+
+                /** AccountOperation require. */
+                require: (ledgerline.client.v1.AccountOperation.Require|null);
+
                 /** AccountOperation operation. */
-                operation?: ("leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse"|"closePeriod");
+                operation?: ("leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse"|"closePeriod"|"adjust"|"require");
 
                 /**
                  * Creates a new AccountOperation instance using the specified properties.
@@ -905,8 +911,14 @@ export namespace ledgerline {
                     /** AccountOperation closePeriod */
                     closePeriod?: (ledgerline.client.v1.AccountOperation.ClosePeriod.$Properties|null);
 
+                    /** AccountOperation adjust */
+                    adjust?: (ledgerline.client.v1.AccountOperation.Adjust.$Properties|null);
+
+                    /** AccountOperation require */
+                    require?: (ledgerline.client.v1.AccountOperation.Require.$Properties|null);
+
                     /** AccountOperation operation */
-                    operation?: ("leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse"|"closePeriod");
+                    operation?: ("leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse"|"closePeriod"|"adjust"|"require");
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -922,9 +934,11 @@ export namespace ledgerline {
                   release?: ledgerline.client.v1.AccountOperation.Release.$Shape|null;
                   reverse?: ledgerline.client.v1.AccountOperation.Reverse.$Shape|null;
                   closePeriod?: ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape|null;
+                  adjust?: ledgerline.client.v1.AccountOperation.Adjust.$Shape|null;
+                  require?: ledgerline.client.v1.AccountOperation.Require.$Shape|null;
                   $unknowns?: Uint8Array[];
                 } & (
-                  ({ operation?: undefined; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "leg"; leg: ledgerline.client.v1.AccountOperation.Leg.$Shape; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "open"; leg?: null; open: ledgerline.client.v1.AccountOperation.Open.$Shape; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "update"; leg?: null; open?: null; update: ledgerline.client.v1.AccountOperation.Update.$Shape; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "hold"; leg?: null; open?: null; update?: null; hold: ledgerline.client.v1.AccountOperation.Hold.$Shape; capture?: null; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "capture"; leg?: null; open?: null; update?: null; hold?: null; capture: ledgerline.client.v1.AccountOperation.Capture.$Shape; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "release"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release: ledgerline.client.v1.AccountOperation.Release.$Shape; reverse?: null; closePeriod?: null }|{ operation?: "reverse"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse: ledgerline.client.v1.AccountOperation.Reverse.$Shape; closePeriod?: null }|{ operation?: "closePeriod"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod: ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape })
+                  ({ operation?: undefined; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "leg"; leg: ledgerline.client.v1.AccountOperation.Leg.$Shape; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "open"; leg?: null; open: ledgerline.client.v1.AccountOperation.Open.$Shape; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "update"; leg?: null; open?: null; update: ledgerline.client.v1.AccountOperation.Update.$Shape; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "hold"; leg?: null; open?: null; update?: null; hold: ledgerline.client.v1.AccountOperation.Hold.$Shape; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "capture"; leg?: null; open?: null; update?: null; hold?: null; capture: ledgerline.client.v1.AccountOperation.Capture.$Shape; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "release"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release: ledgerline.client.v1.AccountOperation.Release.$Shape; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "reverse"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse: ledgerline.client.v1.AccountOperation.Reverse.$Shape; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "closePeriod"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod: ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape; adjust?: null; require?: null }|{ operation?: "adjust"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust: ledgerline.client.v1.AccountOperation.Adjust.$Shape; require?: null }|{ operation?: "require"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require: ledgerline.client.v1.AccountOperation.Require.$Shape })
                 );
 
                 /**
@@ -1228,6 +1242,15 @@ export namespace ledgerline {
                     /** Hold expiresInMs. */
                     expiresInMs: (number|null);
 
+                    /** Hold upTo. */
+                    upTo: boolean;
+
+                    /** Hold atLeast. */
+                    atLeast: string;
+
+                    /** Hold expiresAt. */
+                    expiresAt: (number|null);
+
                     /**
                      * Creates a new Hold instance using the specified properties.
                      * @param [properties] Properties to set
@@ -1275,6 +1298,15 @@ export namespace ledgerline {
                         /** Hold expiresInMs */
                         expiresInMs?: (number|null);
 
+                        /** Hold upTo */
+                        upTo?: boolean;
+
+                        /** Hold atLeast */
+                        atLeast?: string;
+
+                        /** Hold expiresAt */
+                        expiresAt?: (number|null);
+
                         /** Unknown fields preserved while decoding when enabled */
                         $unknowns?: Uint8Array[];
                     }
@@ -1310,6 +1342,9 @@ export namespace ledgerline {
 
                     /** Capture keepRest. */
                     keepRest: boolean;
+
+                    /** Capture excess. */
+                    excess: ledgerline.client.v1.AccountCaptureExcess;
 
                     /**
                      * Creates a new Capture instance using the specified properties.
@@ -1351,6 +1386,9 @@ export namespace ledgerline {
 
                         /** Capture keepRest */
                         keepRest?: boolean;
+
+                        /** Capture excess */
+                        excess?: ledgerline.client.v1.AccountCaptureExcess;
 
                         /** Unknown fields preserved while decoding when enabled */
                         $unknowns?: Uint8Array[];
@@ -1564,6 +1602,255 @@ export namespace ledgerline {
                     /** Shape of a ClosePeriod. */
                     type $Shape = ledgerline.client.v1.AccountOperation.ClosePeriod.$Properties;
                 }
+
+                /**
+                 * Properties of an Adjust.
+                 * @deprecated Use ledgerline.client.v1.AccountOperation.Adjust.$Properties instead.
+                 */
+                interface IAdjust extends ledgerline.client.v1.AccountOperation.Adjust.$Properties {
+                }
+
+                /** Represents an Adjust. */
+                class Adjust {
+
+                    /**
+                     * Constructs a new Adjust.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.AccountOperation.Adjust.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** Adjust hold. */
+                    hold: string;
+
+                    /** Adjust by. */
+                    by: string;
+
+                    /** Adjust expiresAt. */
+                    expiresAt: (number|null);
+
+                    /**
+                     * Creates a new Adjust instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns Adjust instance
+                     */
+                    static create(properties: ledgerline.client.v1.AccountOperation.Adjust.$Shape): ledgerline.client.v1.AccountOperation.Adjust & ledgerline.client.v1.AccountOperation.Adjust.$Shape;
+                    static create(properties?: ledgerline.client.v1.AccountOperation.Adjust.$Properties): ledgerline.client.v1.AccountOperation.Adjust;
+
+                    /**
+                     * Encodes the specified Adjust message. Does not implicitly {@link ledgerline.client.v1.AccountOperation.Adjust.verify|verify} messages.
+                     * @param message Adjust message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.AccountOperation.Adjust.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes an Adjust message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.AccountOperation.Adjust & ledgerline.client.v1.AccountOperation.Adjust.$Shape} Adjust
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountOperation.Adjust & ledgerline.client.v1.AccountOperation.Adjust.$Shape;
+                }
+
+                namespace Adjust {
+
+                    /** Properties of an Adjust. */
+                    interface $Properties {
+
+                        /** Adjust hold */
+                        hold?: string;
+
+                        /** Adjust by */
+                        by?: string;
+
+                        /** Adjust expiresAt */
+                        expiresAt?: (number|null);
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of an Adjust. */
+                    type $Shape = ledgerline.client.v1.AccountOperation.Adjust.$Properties;
+                }
+
+                /**
+                 * Properties of a Require.
+                 * @deprecated Use ledgerline.client.v1.AccountOperation.Require.$Properties instead.
+                 */
+                interface IRequire extends ledgerline.client.v1.AccountOperation.Require.$Properties {
+                }
+
+                /** Represents a Require. */
+                class Require {
+
+                    /**
+                     * Constructs a new Require.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.AccountOperation.Require.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** Require account. */
+                    account: string;
+
+                    /** Require status. */
+                    status: ledgerline.client.v1.AccountStatus;
+
+                    /** Require balance. */
+                    balance: ledgerline.client.v1.AccountOperation.Bounds;
+
+                    /** Require available. */
+                    available: ledgerline.client.v1.AccountOperation.Bounds;
+
+                    /** Require heldDebits. */
+                    heldDebits: ledgerline.client.v1.AccountOperation.Bounds;
+
+                    /** Require heldCredits. */
+                    heldCredits: ledgerline.client.v1.AccountOperation.Bounds;
+
+                    /**
+                     * Creates a new Require instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns Require instance
+                     */
+                    static create(properties: ledgerline.client.v1.AccountOperation.Require.$Shape): ledgerline.client.v1.AccountOperation.Require & ledgerline.client.v1.AccountOperation.Require.$Shape;
+                    static create(properties?: ledgerline.client.v1.AccountOperation.Require.$Properties): ledgerline.client.v1.AccountOperation.Require;
+
+                    /**
+                     * Encodes the specified Require message. Does not implicitly {@link ledgerline.client.v1.AccountOperation.Require.verify|verify} messages.
+                     * @param message Require message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.AccountOperation.Require.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Require message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.AccountOperation.Require & ledgerline.client.v1.AccountOperation.Require.$Shape} Require
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountOperation.Require & ledgerline.client.v1.AccountOperation.Require.$Shape;
+                }
+
+                namespace Require {
+
+                    /** Properties of a Require. */
+                    interface $Properties {
+
+                        /** Require account */
+                        account?: string;
+
+                        /** Require status */
+                        status?: ledgerline.client.v1.AccountStatus;
+
+                        /** Require balance */
+                        balance?: ledgerline.client.v1.AccountOperation.Bounds.$Properties;
+
+                        /** Require available */
+                        available?: ledgerline.client.v1.AccountOperation.Bounds.$Properties;
+
+                        /** Require heldDebits */
+                        heldDebits?: ledgerline.client.v1.AccountOperation.Bounds.$Properties;
+
+                        /** Require heldCredits */
+                        heldCredits?: ledgerline.client.v1.AccountOperation.Bounds.$Properties;
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of a Require. */
+                    type $Shape = ledgerline.client.v1.AccountOperation.Require.$Properties;
+                }
+
+                /**
+                 * Properties of a Bounds.
+                 * @deprecated Use ledgerline.client.v1.AccountOperation.Bounds.$Properties instead.
+                 */
+                interface IBounds extends ledgerline.client.v1.AccountOperation.Bounds.$Properties {
+                }
+
+                /** Represents a Bounds. */
+                class Bounds {
+
+                    /**
+                     * Constructs a new Bounds.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.AccountOperation.Bounds.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** Bounds eq. */
+                    eq: string;
+
+                    /** Bounds gte. */
+                    gte: string;
+
+                    /** Bounds lte. */
+                    lte: string;
+
+                    /**
+                     * Creates a new Bounds instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns Bounds instance
+                     */
+                    static create(properties: ledgerline.client.v1.AccountOperation.Bounds.$Shape): ledgerline.client.v1.AccountOperation.Bounds & ledgerline.client.v1.AccountOperation.Bounds.$Shape;
+                    static create(properties?: ledgerline.client.v1.AccountOperation.Bounds.$Properties): ledgerline.client.v1.AccountOperation.Bounds;
+
+                    /**
+                     * Encodes the specified Bounds message. Does not implicitly {@link ledgerline.client.v1.AccountOperation.Bounds.verify|verify} messages.
+                     * @param message Bounds message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.AccountOperation.Bounds.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Bounds message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.AccountOperation.Bounds & ledgerline.client.v1.AccountOperation.Bounds.$Shape} Bounds
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountOperation.Bounds & ledgerline.client.v1.AccountOperation.Bounds.$Shape;
+                }
+
+                namespace Bounds {
+
+                    /** Properties of a Bounds. */
+                    interface $Properties {
+
+                        /** Bounds eq */
+                        eq?: string;
+
+                        /** Bounds gte */
+                        gte?: string;
+
+                        /** Bounds lte */
+                        lte?: string;
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of a Bounds. */
+                    type $Shape = ledgerline.client.v1.AccountOperation.Bounds.$Properties;
+                }
             }
 
             /** AccountStatus enum. */
@@ -1580,6 +1867,19 @@ export namespace ledgerline {
 
                 /** ACCOUNT_STATUS_CLOSED value */
                 ACCOUNT_STATUS_CLOSED = 3
+            }
+
+            /** AccountCaptureExcess enum. */
+            enum AccountCaptureExcess {
+
+                /** ACCOUNT_CAPTURE_EXCESS_UNSPECIFIED value */
+                ACCOUNT_CAPTURE_EXCESS_UNSPECIFIED = 0,
+
+                /** ACCOUNT_CAPTURE_EXCESS_CHECKED value */
+                ACCOUNT_CAPTURE_EXCESS_CHECKED = 1,
+
+                /** ACCOUNT_CAPTURE_EXCESS_FORCED value */
+                ACCOUNT_CAPTURE_EXCESS_FORCED = 2
             }
 
             /**
@@ -2279,6 +2579,9 @@ export namespace ledgerline {
                 /** AccountDecline exactReason. */
                 exactReason: ledgerline.client.v1.DeclineReason;
 
+                /** AccountDecline operation. */
+                operation: (number|null);
+
                 /**
                  * Creates a new AccountDecline instance using the specified properties.
                  * @param [properties] Properties to set
@@ -2322,6 +2625,9 @@ export namespace ledgerline {
 
                     /** AccountDecline exactReason */
                     exactReason?: ledgerline.client.v1.DeclineReason;
+
+                    /** AccountDecline operation */
+                    operation?: (number|null);
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -2386,7 +2692,10 @@ export namespace ledgerline {
                 DECLINE_REASON_ALREADY_REVERSED = 16,
 
                 /** DECLINE_REASON_PERIOD_CLOSED value */
-                DECLINE_REASON_PERIOD_CLOSED = 17
+                DECLINE_REASON_PERIOD_CLOSED = 17,
+
+                /** DECLINE_REASON_CONDITION_FAILED value */
+                DECLINE_REASON_CONDITION_FAILED = 18
             }
 
             /**

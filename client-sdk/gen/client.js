@@ -2012,7 +2012,9 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {ledgerline.client.v1.AccountOperation.Release.$Properties|null} [release] AccountOperation release
                  * @property {ledgerline.client.v1.AccountOperation.Reverse.$Properties|null} [reverse] AccountOperation reverse
                  * @property {ledgerline.client.v1.AccountOperation.ClosePeriod.$Properties|null} [closePeriod] AccountOperation closePeriod
-                 * @property {"leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse"|"closePeriod"} [operation] AccountOperation operation
+                 * @property {ledgerline.client.v1.AccountOperation.Adjust.$Properties|null} [adjust] AccountOperation adjust
+                 * @property {ledgerline.client.v1.AccountOperation.Require.$Properties|null} [require] AccountOperation require
+                 * @property {"leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse"|"closePeriod"|"adjust"|"require"} [operation] AccountOperation operation
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -2035,9 +2037,11 @@ export const ledgerline = $root.ledgerline = (() => {
                  *   release?: ledgerline.client.v1.AccountOperation.Release.$Shape|null;
                  *   reverse?: ledgerline.client.v1.AccountOperation.Reverse.$Shape|null;
                  *   closePeriod?: ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape|null;
+                 *   adjust?: ledgerline.client.v1.AccountOperation.Adjust.$Shape|null;
+                 *   require?: ledgerline.client.v1.AccountOperation.Require.$Shape|null;
                  *   $unknowns?: Array.<Uint8Array>;
                  * } & (
-                 *   ({ operation?: undefined; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "leg"; leg: ledgerline.client.v1.AccountOperation.Leg.$Shape; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "open"; leg?: null; open: ledgerline.client.v1.AccountOperation.Open.$Shape; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "update"; leg?: null; open?: null; update: ledgerline.client.v1.AccountOperation.Update.$Shape; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "hold"; leg?: null; open?: null; update?: null; hold: ledgerline.client.v1.AccountOperation.Hold.$Shape; capture?: null; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "capture"; leg?: null; open?: null; update?: null; hold?: null; capture: ledgerline.client.v1.AccountOperation.Capture.$Shape; release?: null; reverse?: null; closePeriod?: null }|{ operation?: "release"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release: ledgerline.client.v1.AccountOperation.Release.$Shape; reverse?: null; closePeriod?: null }|{ operation?: "reverse"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse: ledgerline.client.v1.AccountOperation.Reverse.$Shape; closePeriod?: null }|{ operation?: "closePeriod"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod: ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape })
+                 *   ({ operation?: undefined; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "leg"; leg: ledgerline.client.v1.AccountOperation.Leg.$Shape; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "open"; leg?: null; open: ledgerline.client.v1.AccountOperation.Open.$Shape; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "update"; leg?: null; open?: null; update: ledgerline.client.v1.AccountOperation.Update.$Shape; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "hold"; leg?: null; open?: null; update?: null; hold: ledgerline.client.v1.AccountOperation.Hold.$Shape; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "capture"; leg?: null; open?: null; update?: null; hold?: null; capture: ledgerline.client.v1.AccountOperation.Capture.$Shape; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "release"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release: ledgerline.client.v1.AccountOperation.Release.$Shape; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "reverse"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse: ledgerline.client.v1.AccountOperation.Reverse.$Shape; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "closePeriod"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod: ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape; adjust?: null; require?: null }|{ operation?: "adjust"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust: ledgerline.client.v1.AccountOperation.Adjust.$Shape; require?: null }|{ operation?: "require"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require: ledgerline.client.v1.AccountOperation.Require.$Shape })
                  * )} ledgerline.client.v1.AccountOperation.$Shape
                  */
 
@@ -2120,17 +2124,33 @@ export const ledgerline = $root.ledgerline = (() => {
                  */
                 AccountOperation.prototype.closePeriod = null;
 
+                /**
+                 * AccountOperation adjust.
+                 * @member {ledgerline.client.v1.AccountOperation.Adjust|null} adjust
+                 * @memberof ledgerline.client.v1.AccountOperation
+                 * @instance
+                 */
+                AccountOperation.prototype.adjust = null;
+
+                /**
+                 * AccountOperation require.
+                 * @member {ledgerline.client.v1.AccountOperation.Require|null} require
+                 * @memberof ledgerline.client.v1.AccountOperation
+                 * @instance
+                 */
+                AccountOperation.prototype.require = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
                 /**
                  * AccountOperation operation.
-                 * @member {"leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse"|"closePeriod"|undefined} operation
+                 * @member {"leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse"|"closePeriod"|"adjust"|"require"|undefined} operation
                  * @memberof ledgerline.client.v1.AccountOperation
                  * @instance
                  */
                 $Object.defineProperty(AccountOperation.prototype, "operation", {
-                    get: $util.oneOfGetter($oneOfFields = ["leg", "open", "update", "hold", "capture", "release", "reverse", "closePeriod"]),
+                    get: $util.oneOfGetter($oneOfFields = ["leg", "open", "update", "hold", "capture", "release", "reverse", "closePeriod", "adjust", "require"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -2182,6 +2202,10 @@ export const ledgerline = $root.ledgerline = (() => {
                         $root.ledgerline.client.v1.AccountOperation.Reverse.encode(message.reverse, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
                     if (message.closePeriod != null && $Object.hasOwnProperty.call(message, "closePeriod"))
                         $root.ledgerline.client.v1.AccountOperation.ClosePeriod.encode(message.closePeriod, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
+                    if (message.adjust != null && $Object.hasOwnProperty.call(message, "adjust"))
+                        $root.ledgerline.client.v1.AccountOperation.Adjust.encode(message.adjust, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
+                    if (message.require != null && $Object.hasOwnProperty.call(message, "require"))
+                        $root.ledgerline.client.v1.AccountOperation.Require.encode(message.require, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -2280,6 +2304,20 @@ export const ledgerline = $root.ledgerline = (() => {
                                     break;
                                 message.closePeriod = $root.ledgerline.client.v1.AccountOperation.ClosePeriod.decode(reader, reader.size(), $undefined, _depth + 1, message.closePeriod);
                                 message.operation = "closePeriod";
+                                continue;
+                            }
+                        case 9: {
+                                if (wireType !== 2)
+                                    break;
+                                message.adjust = $root.ledgerline.client.v1.AccountOperation.Adjust.decode(reader, reader.size(), $undefined, _depth + 1, message.adjust);
+                                message.operation = "adjust";
+                                continue;
+                            }
+                        case 10: {
+                                if (wireType !== 2)
+                                    break;
+                                message.require = $root.ledgerline.client.v1.AccountOperation.Require.decode(reader, reader.size(), $undefined, _depth + 1, message.require);
+                                message.operation = "require";
                                 continue;
                             }
                         }
@@ -3005,6 +3043,9 @@ export const ledgerline = $root.ledgerline = (() => {
                      * @property {string} [to] Hold to
                      * @property {string} [amount] Hold amount
                      * @property {number|null} [expiresInMs] Hold expiresInMs
+                     * @property {boolean} [upTo] Hold upTo
+                     * @property {string} [atLeast] Hold atLeast
+                     * @property {number|null} [expiresAt] Hold expiresAt
                      * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                      */
 
@@ -3076,12 +3117,42 @@ export const ledgerline = $root.ledgerline = (() => {
                      */
                     Hold.prototype.expiresInMs = null;
 
+                    /**
+                     * Hold upTo.
+                     * @member {boolean} upTo
+                     * @memberof ledgerline.client.v1.AccountOperation.Hold
+                     * @instance
+                     */
+                    Hold.prototype.upTo = false;
+
+                    /**
+                     * Hold atLeast.
+                     * @member {string} atLeast
+                     * @memberof ledgerline.client.v1.AccountOperation.Hold
+                     * @instance
+                     */
+                    Hold.prototype.atLeast = "";
+
+                    /**
+                     * Hold expiresAt.
+                     * @member {number|null} expiresAt
+                     * @memberof ledgerline.client.v1.AccountOperation.Hold
+                     * @instance
+                     */
+                    Hold.prototype.expiresAt = null;
+
                     // OneOf field names bound to virtual getters and setters
                     let $oneOfFields;
 
                     // Virtual OneOf for proto3 optional field
                     $Object.defineProperty(Hold.prototype, "_expiresInMs", {
                         get: $util.oneOfGetter($oneOfFields = ["expiresInMs"]),
+                        set: $util.oneOfSetter($oneOfFields)
+                    });
+
+                    // Virtual OneOf for proto3 optional field
+                    $Object.defineProperty(Hold.prototype, "_expiresAt", {
+                        get: $util.oneOfGetter($oneOfFields = ["expiresAt"]),
                         set: $util.oneOfSetter($oneOfFields)
                     });
 
@@ -3127,6 +3198,12 @@ export const ledgerline = $root.ledgerline = (() => {
                             writer.uint32(/* id 4, wireType 2 =*/34).string(message.amount);
                         if (message.expiresInMs != null && $Object.hasOwnProperty.call(message, "expiresInMs"))
                             writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.expiresInMs);
+                        if (message.upTo != null && $Object.hasOwnProperty.call(message, "upTo") && message.upTo !== false)
+                            writer.uint32(/* id 6, wireType 0 =*/48).bool(message.upTo);
+                        if (message.atLeast != null && $Object.hasOwnProperty.call(message, "atLeast") && message.atLeast !== "")
+                            writer.uint32(/* id 7, wireType 2 =*/58).string(message.atLeast);
+                        if (message.expiresAt != null && $Object.hasOwnProperty.call(message, "expiresAt"))
+                            writer.uint32(/* id 8, wireType 0 =*/64).sint64(message.expiresAt);
                         if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                             for (let i = 0; i < message.$unknowns.length; ++i)
                                 writer.raw(message.$unknowns[i]);
@@ -3214,6 +3291,31 @@ export const ledgerline = $root.ledgerline = (() => {
                                     message._expiresInMs = "expiresInMs";
                                     continue;
                                 }
+                            case 6: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.bool())
+                                        message.upTo = value;
+                                    else
+                                        delete message.upTo;
+                                    continue;
+                                }
+                            case 7: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.atLeast = value;
+                                    else
+                                        delete message.atLeast;
+                                    continue;
+                                }
+                            case 8: {
+                                    if (wireType !== 0)
+                                        break;
+                                    message.expiresAt = reader.sint64();
+                                    message._expiresAt = "expiresAt";
+                                    continue;
+                                }
                             }
                             reader.skipType(wireType, _depth, tag);
                             if (!reader.discardUnknown) {
@@ -3242,6 +3344,7 @@ export const ledgerline = $root.ledgerline = (() => {
                      * @property {string} [hold] Capture hold
                      * @property {string} [amount] Capture amount
                      * @property {boolean} [keepRest] Capture keepRest
+                     * @property {ledgerline.client.v1.AccountCaptureExcess} [excess] Capture excess
                      * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                      */
 
@@ -3298,6 +3401,14 @@ export const ledgerline = $root.ledgerline = (() => {
                     Capture.prototype.keepRest = false;
 
                     /**
+                     * Capture excess.
+                     * @member {ledgerline.client.v1.AccountCaptureExcess} excess
+                     * @memberof ledgerline.client.v1.AccountOperation.Capture
+                     * @instance
+                     */
+                    Capture.prototype.excess = 0;
+
+                    /**
                      * Creates a new Capture instance using the specified properties.
                      * @function create
                      * @memberof ledgerline.client.v1.AccountOperation.Capture
@@ -3335,6 +3446,8 @@ export const ledgerline = $root.ledgerline = (() => {
                             writer.uint32(/* id 2, wireType 2 =*/18).string(message.amount);
                         if (message.keepRest != null && $Object.hasOwnProperty.call(message, "keepRest") && message.keepRest !== false)
                             writer.uint32(/* id 3, wireType 0 =*/24).bool(message.keepRest);
+                        if (message.excess != null && $Object.hasOwnProperty.call(message, "excess") && message.excess !== 0)
+                            writer.uint32(/* id 4, wireType 0 =*/32).int32(message.excess);
                         if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                             for (let i = 0; i < message.$unknowns.length; ++i)
                                 writer.raw(message.$unknowns[i]);
@@ -3404,6 +3517,15 @@ export const ledgerline = $root.ledgerline = (() => {
                                         message.keepRest = value;
                                     else
                                         delete message.keepRest;
+                                    continue;
+                                }
+                            case 4: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.int32())
+                                        message.excess = value;
+                                    else
+                                        delete message.excess;
                                     continue;
                                 }
                             }
@@ -3910,6 +4032,637 @@ export const ledgerline = $root.ledgerline = (() => {
                     return ClosePeriod;
                 })();
 
+                AccountOperation.Adjust = (function() {
+
+                    /**
+                     * Properties of an Adjust.
+                     * @typedef {Object} ledgerline.client.v1.AccountOperation.Adjust.$Properties
+                     * @property {string} [hold] Adjust hold
+                     * @property {string} [by] Adjust by
+                     * @property {number|null} [expiresAt] Adjust expiresAt
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of an Adjust.
+                     * @memberof ledgerline.client.v1.AccountOperation
+                     * @interface IAdjust
+                     * @augments ledgerline.client.v1.AccountOperation.Adjust.$Properties
+                     * @deprecated Use ledgerline.client.v1.AccountOperation.Adjust.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of an Adjust.
+                     * @typedef {ledgerline.client.v1.AccountOperation.Adjust.$Properties} ledgerline.client.v1.AccountOperation.Adjust.$Shape
+                     */
+
+                    /**
+                     * Constructs a new Adjust.
+                     * @memberof ledgerline.client.v1.AccountOperation
+                     * @classdesc Represents an Adjust.
+                     * @constructor
+                     * @param {ledgerline.client.v1.AccountOperation.Adjust.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const Adjust = function (properties) {
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * Adjust hold.
+                     * @member {string} hold
+                     * @memberof ledgerline.client.v1.AccountOperation.Adjust
+                     * @instance
+                     */
+                    Adjust.prototype.hold = "";
+
+                    /**
+                     * Adjust by.
+                     * @member {string} by
+                     * @memberof ledgerline.client.v1.AccountOperation.Adjust
+                     * @instance
+                     */
+                    Adjust.prototype.by = "";
+
+                    /**
+                     * Adjust expiresAt.
+                     * @member {number|null} expiresAt
+                     * @memberof ledgerline.client.v1.AccountOperation.Adjust
+                     * @instance
+                     */
+                    Adjust.prototype.expiresAt = null;
+
+                    // OneOf field names bound to virtual getters and setters
+                    let $oneOfFields;
+
+                    // Virtual OneOf for proto3 optional field
+                    $Object.defineProperty(Adjust.prototype, "_expiresAt", {
+                        get: $util.oneOfGetter($oneOfFields = ["expiresAt"]),
+                        set: $util.oneOfSetter($oneOfFields)
+                    });
+
+                    /**
+                     * Creates a new Adjust instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.AccountOperation.Adjust
+                     * @static
+                     * @param {ledgerline.client.v1.AccountOperation.Adjust.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.AccountOperation.Adjust} Adjust instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.AccountOperation.Adjust.$Shape): ledgerline.client.v1.AccountOperation.Adjust & ledgerline.client.v1.AccountOperation.Adjust.$Shape;
+                     *   (properties?: ledgerline.client.v1.AccountOperation.Adjust.$Properties): ledgerline.client.v1.AccountOperation.Adjust;
+                     * }}
+                     */
+                    Adjust.create = function(properties) {
+                        return new Adjust(properties);
+                    };
+
+                    /**
+                     * Encodes the specified Adjust message. Does not implicitly {@link ledgerline.client.v1.AccountOperation.Adjust.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.AccountOperation.Adjust
+                     * @static
+                     * @param {ledgerline.client.v1.AccountOperation.Adjust.$Properties} message Adjust message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Adjust.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.hold != null && $Object.hasOwnProperty.call(message, "hold") && message.hold !== "")
+                            writer.uint32(/* id 1, wireType 2 =*/10).string(message.hold);
+                        if (message.by != null && $Object.hasOwnProperty.call(message, "by") && message.by !== "")
+                            writer.uint32(/* id 2, wireType 2 =*/18).string(message.by);
+                        if (message.expiresAt != null && $Object.hasOwnProperty.call(message, "expiresAt"))
+                            writer.uint32(/* id 3, wireType 0 =*/24).sint64(message.expiresAt);
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes an Adjust message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.AccountOperation.Adjust
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.AccountOperation.Adjust & ledgerline.client.v1.AccountOperation.Adjust.$Shape} Adjust
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Adjust.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.AccountOperation.Adjust();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.hold = value;
+                                    else
+                                        delete message.hold;
+                                    continue;
+                                }
+                            case 2: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.by = value;
+                                    else
+                                        delete message.by;
+                                    continue;
+                                }
+                            case 3: {
+                                    if (wireType !== 0)
+                                        break;
+                                    message.expiresAt = reader.sint64();
+                                    message._expiresAt = "expiresAt";
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return Adjust;
+                })();
+
+                AccountOperation.Require = (function() {
+
+                    /**
+                     * Properties of a Require.
+                     * @typedef {Object} ledgerline.client.v1.AccountOperation.Require.$Properties
+                     * @property {string} [account] Require account
+                     * @property {ledgerline.client.v1.AccountStatus} [status] Require status
+                     * @property {ledgerline.client.v1.AccountOperation.Bounds.$Properties} [balance] Require balance
+                     * @property {ledgerline.client.v1.AccountOperation.Bounds.$Properties} [available] Require available
+                     * @property {ledgerline.client.v1.AccountOperation.Bounds.$Properties} [heldDebits] Require heldDebits
+                     * @property {ledgerline.client.v1.AccountOperation.Bounds.$Properties} [heldCredits] Require heldCredits
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a Require.
+                     * @memberof ledgerline.client.v1.AccountOperation
+                     * @interface IRequire
+                     * @augments ledgerline.client.v1.AccountOperation.Require.$Properties
+                     * @deprecated Use ledgerline.client.v1.AccountOperation.Require.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of a Require.
+                     * @typedef {ledgerline.client.v1.AccountOperation.Require.$Properties} ledgerline.client.v1.AccountOperation.Require.$Shape
+                     */
+
+                    /**
+                     * Constructs a new Require.
+                     * @memberof ledgerline.client.v1.AccountOperation
+                     * @classdesc Represents a Require.
+                     * @constructor
+                     * @param {ledgerline.client.v1.AccountOperation.Require.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const Require = function (properties) {
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * Require account.
+                     * @member {string} account
+                     * @memberof ledgerline.client.v1.AccountOperation.Require
+                     * @instance
+                     */
+                    Require.prototype.account = "";
+
+                    /**
+                     * Require status.
+                     * @member {ledgerline.client.v1.AccountStatus} status
+                     * @memberof ledgerline.client.v1.AccountOperation.Require
+                     * @instance
+                     */
+                    Require.prototype.status = 0;
+
+                    /**
+                     * Require balance.
+                     * @member {ledgerline.client.v1.AccountOperation.Bounds} balance
+                     * @memberof ledgerline.client.v1.AccountOperation.Require
+                     * @instance
+                     */
+                    Require.prototype.balance = null;
+
+                    /**
+                     * Require available.
+                     * @member {ledgerline.client.v1.AccountOperation.Bounds} available
+                     * @memberof ledgerline.client.v1.AccountOperation.Require
+                     * @instance
+                     */
+                    Require.prototype.available = null;
+
+                    /**
+                     * Require heldDebits.
+                     * @member {ledgerline.client.v1.AccountOperation.Bounds} heldDebits
+                     * @memberof ledgerline.client.v1.AccountOperation.Require
+                     * @instance
+                     */
+                    Require.prototype.heldDebits = null;
+
+                    /**
+                     * Require heldCredits.
+                     * @member {ledgerline.client.v1.AccountOperation.Bounds} heldCredits
+                     * @memberof ledgerline.client.v1.AccountOperation.Require
+                     * @instance
+                     */
+                    Require.prototype.heldCredits = null;
+
+                    /**
+                     * Creates a new Require instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.AccountOperation.Require
+                     * @static
+                     * @param {ledgerline.client.v1.AccountOperation.Require.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.AccountOperation.Require} Require instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.AccountOperation.Require.$Shape): ledgerline.client.v1.AccountOperation.Require & ledgerline.client.v1.AccountOperation.Require.$Shape;
+                     *   (properties?: ledgerline.client.v1.AccountOperation.Require.$Properties): ledgerline.client.v1.AccountOperation.Require;
+                     * }}
+                     */
+                    Require.create = function(properties) {
+                        return new Require(properties);
+                    };
+
+                    /**
+                     * Encodes the specified Require message. Does not implicitly {@link ledgerline.client.v1.AccountOperation.Require.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.AccountOperation.Require
+                     * @static
+                     * @param {ledgerline.client.v1.AccountOperation.Require.$Properties} message Require message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Require.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.account != null && $Object.hasOwnProperty.call(message, "account") && message.account !== "")
+                            writer.uint32(/* id 1, wireType 2 =*/10).string(message.account);
+                        if (message.status != null && $Object.hasOwnProperty.call(message, "status") && message.status !== 0)
+                            writer.uint32(/* id 2, wireType 0 =*/16).int32(message.status);
+                        if (message.balance != null && $Object.hasOwnProperty.call(message, "balance"))
+                            $root.ledgerline.client.v1.AccountOperation.Bounds.encode(message.balance, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                        if (message.available != null && $Object.hasOwnProperty.call(message, "available"))
+                            $root.ledgerline.client.v1.AccountOperation.Bounds.encode(message.available, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                        if (message.heldDebits != null && $Object.hasOwnProperty.call(message, "heldDebits"))
+                            $root.ledgerline.client.v1.AccountOperation.Bounds.encode(message.heldDebits, writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                        if (message.heldCredits != null && $Object.hasOwnProperty.call(message, "heldCredits"))
+                            $root.ledgerline.client.v1.AccountOperation.Bounds.encode(message.heldCredits, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Require message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.AccountOperation.Require
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.AccountOperation.Require & ledgerline.client.v1.AccountOperation.Require.$Shape} Require
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Require.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.AccountOperation.Require();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.account = value;
+                                    else
+                                        delete message.account;
+                                    continue;
+                                }
+                            case 2: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.int32())
+                                        message.status = value;
+                                    else
+                                        delete message.status;
+                                    continue;
+                                }
+                            case 3: {
+                                    if (wireType !== 2)
+                                        break;
+                                    message.balance = $root.ledgerline.client.v1.AccountOperation.Bounds.decode(reader, reader.size(), $undefined, _depth + 1, message.balance);
+                                    continue;
+                                }
+                            case 4: {
+                                    if (wireType !== 2)
+                                        break;
+                                    message.available = $root.ledgerline.client.v1.AccountOperation.Bounds.decode(reader, reader.size(), $undefined, _depth + 1, message.available);
+                                    continue;
+                                }
+                            case 5: {
+                                    if (wireType !== 2)
+                                        break;
+                                    message.heldDebits = $root.ledgerline.client.v1.AccountOperation.Bounds.decode(reader, reader.size(), $undefined, _depth + 1, message.heldDebits);
+                                    continue;
+                                }
+                            case 6: {
+                                    if (wireType !== 2)
+                                        break;
+                                    message.heldCredits = $root.ledgerline.client.v1.AccountOperation.Bounds.decode(reader, reader.size(), $undefined, _depth + 1, message.heldCredits);
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return Require;
+                })();
+
+                AccountOperation.Bounds = (function() {
+
+                    /**
+                     * Properties of a Bounds.
+                     * @typedef {Object} ledgerline.client.v1.AccountOperation.Bounds.$Properties
+                     * @property {string} [eq] Bounds eq
+                     * @property {string} [gte] Bounds gte
+                     * @property {string} [lte] Bounds lte
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a Bounds.
+                     * @memberof ledgerline.client.v1.AccountOperation
+                     * @interface IBounds
+                     * @augments ledgerline.client.v1.AccountOperation.Bounds.$Properties
+                     * @deprecated Use ledgerline.client.v1.AccountOperation.Bounds.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of a Bounds.
+                     * @typedef {ledgerline.client.v1.AccountOperation.Bounds.$Properties} ledgerline.client.v1.AccountOperation.Bounds.$Shape
+                     */
+
+                    /**
+                     * Constructs a new Bounds.
+                     * @memberof ledgerline.client.v1.AccountOperation
+                     * @classdesc Represents a Bounds.
+                     * @constructor
+                     * @param {ledgerline.client.v1.AccountOperation.Bounds.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const Bounds = function (properties) {
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * Bounds eq.
+                     * @member {string} eq
+                     * @memberof ledgerline.client.v1.AccountOperation.Bounds
+                     * @instance
+                     */
+                    Bounds.prototype.eq = "";
+
+                    /**
+                     * Bounds gte.
+                     * @member {string} gte
+                     * @memberof ledgerline.client.v1.AccountOperation.Bounds
+                     * @instance
+                     */
+                    Bounds.prototype.gte = "";
+
+                    /**
+                     * Bounds lte.
+                     * @member {string} lte
+                     * @memberof ledgerline.client.v1.AccountOperation.Bounds
+                     * @instance
+                     */
+                    Bounds.prototype.lte = "";
+
+                    /**
+                     * Creates a new Bounds instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.AccountOperation.Bounds
+                     * @static
+                     * @param {ledgerline.client.v1.AccountOperation.Bounds.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.AccountOperation.Bounds} Bounds instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.AccountOperation.Bounds.$Shape): ledgerline.client.v1.AccountOperation.Bounds & ledgerline.client.v1.AccountOperation.Bounds.$Shape;
+                     *   (properties?: ledgerline.client.v1.AccountOperation.Bounds.$Properties): ledgerline.client.v1.AccountOperation.Bounds;
+                     * }}
+                     */
+                    Bounds.create = function(properties) {
+                        return new Bounds(properties);
+                    };
+
+                    /**
+                     * Encodes the specified Bounds message. Does not implicitly {@link ledgerline.client.v1.AccountOperation.Bounds.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.AccountOperation.Bounds
+                     * @static
+                     * @param {ledgerline.client.v1.AccountOperation.Bounds.$Properties} message Bounds message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Bounds.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.eq != null && $Object.hasOwnProperty.call(message, "eq") && message.eq !== "")
+                            writer.uint32(/* id 1, wireType 2 =*/10).string(message.eq);
+                        if (message.gte != null && $Object.hasOwnProperty.call(message, "gte") && message.gte !== "")
+                            writer.uint32(/* id 2, wireType 2 =*/18).string(message.gte);
+                        if (message.lte != null && $Object.hasOwnProperty.call(message, "lte") && message.lte !== "")
+                            writer.uint32(/* id 3, wireType 2 =*/26).string(message.lte);
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Bounds message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.AccountOperation.Bounds
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.AccountOperation.Bounds & ledgerline.client.v1.AccountOperation.Bounds.$Shape} Bounds
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Bounds.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.AccountOperation.Bounds();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.eq = value;
+                                    else
+                                        delete message.eq;
+                                    continue;
+                                }
+                            case 2: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.gte = value;
+                                    else
+                                        delete message.gte;
+                                    continue;
+                                }
+                            case 3: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.lte = value;
+                                    else
+                                        delete message.lte;
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return Bounds;
+                })();
+
                 return AccountOperation;
             })();
 
@@ -3928,6 +4681,22 @@ export const ledgerline = $root.ledgerline = (() => {
                 values[valuesById[1] = "ACCOUNT_STATUS_OPEN"] = 1;
                 values[valuesById[2] = "ACCOUNT_STATUS_FROZEN"] = 2;
                 values[valuesById[3] = "ACCOUNT_STATUS_CLOSED"] = 3;
+                return values;
+            })();
+
+            /**
+             * AccountCaptureExcess enum.
+             * @name ledgerline.client.v1.AccountCaptureExcess
+             * @enum {number}
+             * @property {number} ACCOUNT_CAPTURE_EXCESS_UNSPECIFIED=0 ACCOUNT_CAPTURE_EXCESS_UNSPECIFIED value
+             * @property {number} ACCOUNT_CAPTURE_EXCESS_CHECKED=1 ACCOUNT_CAPTURE_EXCESS_CHECKED value
+             * @property {number} ACCOUNT_CAPTURE_EXCESS_FORCED=2 ACCOUNT_CAPTURE_EXCESS_FORCED value
+             */
+            v1.AccountCaptureExcess = (function() {
+                const valuesById = $Object.create(null), values = $Object.create(valuesById);
+                values[valuesById[0] = "ACCOUNT_CAPTURE_EXCESS_UNSPECIFIED"] = 0;
+                values[valuesById[1] = "ACCOUNT_CAPTURE_EXCESS_CHECKED"] = 1;
+                values[valuesById[2] = "ACCOUNT_CAPTURE_EXCESS_FORCED"] = 2;
                 return values;
             })();
 
@@ -5637,6 +6406,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {number} [leg] AccountDecline leg
                  * @property {string} [account] AccountDecline account
                  * @property {ledgerline.client.v1.DeclineReason} [exactReason] AccountDecline exactReason
+                 * @property {number|null} [operation] AccountDecline operation
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -5701,6 +6471,23 @@ export const ledgerline = $root.ledgerline = (() => {
                 AccountDecline.prototype.exactReason = 0;
 
                 /**
+                 * AccountDecline operation.
+                 * @member {number|null} operation
+                 * @memberof ledgerline.client.v1.AccountDecline
+                 * @instance
+                 */
+                AccountDecline.prototype.operation = null;
+
+                // OneOf field names bound to virtual getters and setters
+                let $oneOfFields;
+
+                // Virtual OneOf for proto3 optional field
+                $Object.defineProperty(AccountDecline.prototype, "_operation", {
+                    get: $util.oneOfGetter($oneOfFields = ["operation"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                /**
                  * Creates a new AccountDecline instance using the specified properties.
                  * @function create
                  * @memberof ledgerline.client.v1.AccountDecline
@@ -5740,6 +6527,8 @@ export const ledgerline = $root.ledgerline = (() => {
                         writer.uint32(/* id 3, wireType 2 =*/26).string(message.account);
                     if (message.exactReason != null && $Object.hasOwnProperty.call(message, "exactReason") && message.exactReason !== 0)
                         writer.uint32(/* id 4, wireType 0 =*/32).int32(message.exactReason);
+                    if (message.operation != null && $Object.hasOwnProperty.call(message, "operation"))
+                        writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.operation);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -5820,6 +6609,13 @@ export const ledgerline = $root.ledgerline = (() => {
                                     delete message.exactReason;
                                 continue;
                             }
+                        case 5: {
+                                if (wireType !== 0)
+                                    break;
+                                message.operation = reader.uint32();
+                                message._operation = "operation";
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -5862,6 +6658,7 @@ export const ledgerline = $root.ledgerline = (() => {
              * @property {number} DECLINE_REASON_UNKNOWN_TRANSFER=15 DECLINE_REASON_UNKNOWN_TRANSFER value
              * @property {number} DECLINE_REASON_ALREADY_REVERSED=16 DECLINE_REASON_ALREADY_REVERSED value
              * @property {number} DECLINE_REASON_PERIOD_CLOSED=17 DECLINE_REASON_PERIOD_CLOSED value
+             * @property {number} DECLINE_REASON_CONDITION_FAILED=18 DECLINE_REASON_CONDITION_FAILED value
              */
             v1.DeclineReason = (function() {
                 const valuesById = $Object.create(null), values = $Object.create(valuesById);
@@ -5883,6 +6680,7 @@ export const ledgerline = $root.ledgerline = (() => {
                 values[valuesById[15] = "DECLINE_REASON_UNKNOWN_TRANSFER"] = 15;
                 values[valuesById[16] = "DECLINE_REASON_ALREADY_REVERSED"] = 16;
                 values[valuesById[17] = "DECLINE_REASON_PERIOD_CLOSED"] = 17;
+                values[valuesById[18] = "DECLINE_REASON_CONDITION_FAILED"] = 18;
                 return values;
             })();
 

@@ -2,6 +2,7 @@
 // has the descriptions.
 import type { WireKey } from './messages.ts';
 import type { ByteString } from './messages-accounts.ts';
+import type { AmountBounds } from './types/account-operations.gen.ts';
 
 /** The maximum size of an account id or a hold id. */
 export const ACCOUNT_ID_BYTES_MAX = 256;
@@ -12,16 +13,34 @@ export const ACCOUNT_AMOUNT_MAX = 2n ** 128n - 1n;
 export const HOLD_EXPIRY_MS_MAX = 2 ** 52;
 /** The encoding of the limit `null`. */
 export const NO_LIMIT = 'none';
+/** The members of a field of the type `bounds`, which are numbered from 1. */
+export const BOUND_NAMES = ['eq', 'gte', 'lte'] as const;
 
 /**
  * A new type needs a case in the generator, the SDK's validation, the writer, the parser and the HTTP schemas. A `flag`
  * is always optional, and false equals absent. A `duration` is in milliseconds, and a `time` in milliseconds since
- * 1970. A `key` is an idempotency key.
+ * 1970. A `key` is an idempotency key. `bounds` are one to three signed amounts.
  */
-export type FieldType = 'accountId' | 'holdId' | 'asset' | 'amount' | 'limit' | 'metadata' | 'flag' | 'duration' | 'time' | 'key';
+export type FieldType =
+  | 'accountId'
+  | 'holdId'
+  | 'asset'
+  | 'amount'
+  | 'signedAmount'
+  | 'bounds'
+  | 'limit'
+  | 'metadata'
+  | 'flag'
+  | 'duration'
+  | 'time'
+  | 'key';
 
 /** The value of a field in a `WireAccountOperation`. */
-export type FieldValue = ByteString | bigint | number | boolean | WireKey | null | undefined;
+export type FieldValue = ByteString | bigint | number | boolean | WireKey | AmountBounds | null | undefined;
+
+type FieldValues = Readonly<Record<string, FieldValue>>;
+/** Quotes the name of a field for an error message. */
+type Quote = (name: string) => string;
 
 export interface Documented {
   /** The doc comment in the SDK. */
@@ -54,7 +73,7 @@ interface CommonDescription extends Documented {
   readonly differsFrom?: string;
   /** An earlier field whose value is a lower bound, if both are integers. */
   readonly notBelow?: string;
-  /** An earlier flag that must not be set together with this one. */
+  /** An earlier field that must not be set together with this one. */
   readonly excludes?: string;
   /** The description in /openapi.json, or `null` for the general description of the type. Default: `doc`. */
   readonly httpDoc?: string | null;
@@ -70,6 +89,8 @@ export interface OperationDescription extends Documented {
   readonly input: string;
   /** By their names in the SDK and in HTTP, in the order in which the references list them. */
   readonly fields: Readonly<Record<string, FieldDescription>>;
+  /** Returns the error message if the values break a rule that the fields do not describe. */
+  readonly check?: (values: FieldValues, quote: Quote) => string | undefined;
 }
 
 export type Field = FieldDescription & { readonly name: string; readonly property: string };
@@ -92,6 +113,10 @@ export function isRequired(field: FieldDescription): boolean {
 
 export function absentValue(field: FieldDescription): FieldValue {
   return field.type === 'flag' ? false : field.default;
+}
+
+export function isSet(value: FieldValue): boolean {
+  return value !== undefined && value !== false;
 }
 
 /** The values of an enumeration, each at the index of its number. */

@@ -7,27 +7,31 @@ import {
   ACCOUNT_METADATA_BYTES_MAX,
   ASSET_BYTES_MAX,
   absentValue,
+  BOUND_NAMES,
   type Field,
   type FieldValue,
   HOLD_EXPIRY_MS_MAX,
   isRequired,
+  isSet,
   listed,
   NO_LIMIT,
   numberedValues,
   protoName,
   withTypesFirst,
 } from './account-fields.ts';
-import { byOperation, OPERATION_FIELDS, type OperationKind } from './account-operations.ts';
+import { byOperation, OPERATION_FIELDS, OPERATIONS, type OperationKind } from './account-operations.ts';
 import { checkedTime, unzigzag } from './account-tags.ts';
 import { GENERATED_KEY_BYTES, KEY_BYTES_MAX } from './codec-parts.ts';
 import type { WireKey } from './messages.ts';
 import { type ByteString, textOfBytes, type WireAccountOperation } from './messages-accounts.ts';
+import type { AmountBounds } from './types/account-operations.gen.ts';
 import { latin1, tag, unknownField, WIRE_BYTES, WIRE_VARINT, WireError, type WireReader } from './wire.ts';
 
 const GENERATED_TAG = tag(1, WIRE_BYTES);
 const NAMED_TAG = tag(2, WIRE_BYTES);
+const BOUND_TAGS = BOUND_NAMES.map((_, at) => tag(at + 1, WIRE_BYTES));
 const AMOUNT = /^(?:0|[1-9][0-9]{0,38})$/;
-const LIMIT = /^(?:0|-?[1-9][0-9]{0,38})$/;
+const SIGNED_AMOUNT = /^(?:0|-?[1-9][0-9]{0,38})$/;
 
 interface Layout {
   readonly kind: OperationKind;
@@ -58,6 +62,8 @@ class Occurrences {
   readonly #values: (number | undefined)[] = [];
   readonly #ends: (number | undefined)[] = [];
   readonly #keyTags: (number | undefined)[] = [];
+  /** In the order of `BOUND_NAMES`. */
+  readonly #bounds: (ByteString[] | undefined)[] = [];
 
   constructor(layout: Layout, bytes: Uint8Array) {
     this.layout = layout;
@@ -70,6 +76,7 @@ class Occurrences {
       const field = this.layout.fieldsByTag.get(fieldTag);
       if (field === undefined) throw unknownField(`the ${this.layout.kind}`, fieldTag);
       if (field.type === 'key') this.#mergeKey(reader.field(), field);
+      else if (field.type === 'bounds') this.#mergeBounds(reader.field(), field);
       else if (!isVarint(field)) this.#readRange(reader, field);
       else this.#values[field.number] = field.type === 'flag' ? Number(reader.boolean()) : reader.varint();
     }
@@ -91,8 +98,19 @@ class Occurrences {
     }
   }
 
+  #mergeBounds(reader: WireReader, field: Field): void {
+    const bounds = this.bounds(field);
+    this.#bounds[field.number] = bounds;
+    while (!reader.isAtEnd) {
+      const boundTag = reader.varint();
+      if (!BOUND_TAGS.includes(boundTag)) throw unknownField(quoted(field), boundTag);
+      bounds[BOUND_TAGS.indexOf(boundTag)] = latin1(reader.view());
+    }
+  }
+
   /** An empty string and the enum value 0 are absent too. */
   isAbsent({ number, type }: Field): boolean {
+    if (type === 'bounds') return this.#bounds[number] === undefined;
     const value = this.#values[number];
     return value === undefined || (type === 'enum' && value === 0) || (type !== 'key' && value === this.#ends[number]);
   }
@@ -103,6 +121,10 @@ class Occurrences {
 
   view({ number }: Field): Uint8Array {
     return this.#bytes.subarray(this.#values[number] ?? 0, this.#ends[number] ?? 0);
+  }
+
+  bounds({ number }: Field): ByteString[] {
+    return this.#bounds[number] ?? [];
   }
 
   keyTag({ number }: Field): number | undefined {
@@ -138,7 +160,7 @@ function operationOf(found: Occurrences): WireAccountOperation {
   for (const field of fields) {
     const value = !isRequired(field) && found.isAbsent(field) ? absentValue(field) : parsedValue(field, found);
     const { differsFrom, notBelow, excludes } = field;
-    if (excludes !== undefined && value === true && operation[excludes] === true)
+    if (excludes !== undefined && isSet(value) && isSet(operation[excludes]))
       throw new WireError(`${quoted(field)} cannot be combined with \`${protoName(excludes)}\``);
     if (differsFrom !== undefined && value === operation[differsFrom]) {
       const id = JSON.stringify(textOfBytes(String(value)));
@@ -149,6 +171,8 @@ function operationOf(found: Occurrences): WireAccountOperation {
       throw new WireError(`${quoted(field)} ${value} is below \`${protoName(notBelow)}\` ${bound}`);
     operation[field.property] = value;
   }
+  const error = OPERATIONS[kind].check?.(operation, (name) => quoted({ name }));
+  if (error !== undefined) throw new WireError(error);
   // The type is generated from the same description.
   return operation as WireAccountOperation;
 }
@@ -167,8 +191,14 @@ function parsedValue(field: Field, found: Occurrences): FieldValue {
     }
     case 'amount':
       return parseAmount(field, latin1(found.view(field)));
-    case 'limit':
-      return parseLimit(field, latin1(found.view(field)));
+    case 'signedAmount':
+      return parseSigned(field, latin1(found.view(field)));
+    case 'bounds':
+      return parseBounds(field, found.bounds(field));
+    case 'limit': {
+      const text = latin1(found.view(field));
+      return text === NO_LIMIT ? null : parseSigned(field, text, '"none", or ');
+    }
     case 'flag':
       return found.varint(field) === 1;
     case 'duration': {
@@ -202,13 +232,18 @@ function parseAmount(field: Field, text: ByteString): bigint {
   throw new WireError(`${quoted(field)} is ${shown(text)}: expected an integer from 0 to 2^128 - 1, without a sign or leading zeros`);
 }
 
-function parseLimit(field: Field, text: ByteString): bigint | null {
-  if (text === NO_LIMIT) return null;
-  const limit = LIMIT.test(text) ? BigInt(text) : undefined;
-  if (limit !== undefined && limit <= ACCOUNT_AMOUNT_MAX && limit >= -ACCOUNT_AMOUNT_MAX) return limit;
+function parseSigned(field: Pick<Field, 'name'>, text: ByteString, alternative = ''): bigint {
+  const amount = SIGNED_AMOUNT.test(text) ? BigInt(text) : undefined;
+  if (amount !== undefined && amount <= ACCOUNT_AMOUNT_MAX && amount >= -ACCOUNT_AMOUNT_MAX) return amount;
   throw new WireError(
-    `${quoted(field)} is ${shown(text)}: expected "none", or an integer from -(2^128 - 1) to 2^128 - 1 without leading zeros`,
+    `${quoted(field)} is ${shown(text)}: expected ${alternative}an integer from -(2^128 - 1) to 2^128 - 1 without leading zeros`,
   );
+}
+
+function parseBounds(field: Field, texts: readonly ByteString[]): AmountBounds {
+  if (!texts.some((text) => text !== '')) throw new WireError(`${quoted(field)} is empty: set ${listed(BOUND_NAMES, 'or')}`);
+  const [eq, gte, lte] = BOUND_NAMES.map((name, at) => (texts[at] ? parseSigned({ name: `${field.name}.${name}` }, texts[at]) : undefined));
+  return { eq, gte, lte };
 }
 
 function parseKey(field: Field, keyTag: number | undefined, bytes: Uint8Array): WireKey {
@@ -222,7 +257,7 @@ function parseKey(field: Field, keyTag: number | undefined, bytes: Uint8Array): 
   return { kind: 'named', bytes };
 }
 
-function quoted({ name }: Field): string {
+function quoted({ name }: Pick<Field, 'name'>): string {
   return `\`${protoName(name)}\``;
 }
 

@@ -1,10 +1,11 @@
 // Writes the canonical encoding of account operations (client.proto, `AccountOperation`), from their description. Plain
 // legs have a hand-written writer, because nearly every operation is one.
-import { type Field, type FieldValue, NO_LIMIT, numberedValues } from './account-fields.ts';
+import { BOUND_NAMES, type Field, type FieldValue, NO_LIMIT, numberedValues } from './account-fields.ts';
 import { isPlainLeg, OPERATION_FIELDS, OPERATIONS } from './account-operations.ts';
 import { zigzag } from './account-tags.ts';
 import type { WireKey } from './messages.ts';
 import type { ByteString, WireAccountOperation, WireLeg } from './messages-accounts.ts';
+import type { AmountBounds } from './types/account-operations.gen.ts';
 import { bytesField, latin1, tag, varintBytes, WIRE_BYTES, WIRE_VARINT, writeVarint } from './wire.ts';
 
 /** Field 10 of a Transaction. */
@@ -32,7 +33,10 @@ function encoded(field: Field, operation: WireAccountOperation): Encoded {
     case 'asset':
     case 'metadata':
     case 'amount':
+    case 'signedAmount':
       return String(value);
+    case 'bounds':
+      return BOUND_NAMES.map((name, at) => shortField(at + 1, String((value as AmountBounds)[name] ?? ''))).join('');
     case 'limit':
       return String(value ?? NO_LIMIT);
     case 'flag':
@@ -44,11 +48,15 @@ function encoded(field: Field, operation: WireAccountOperation): Encoded {
     case 'enum':
       return numberedValues(field.enumeration).indexOf(String(value));
     case 'key': {
-      // A key has at most 64 bytes, so its length is one byte.
       const { kind, bytes } = value as WireKey;
-      return String.fromCharCode(kind === 'generated' ? F1_BYTES : F2_BYTES, bytes.length) + latin1(bytes);
+      return shortField(kind === 'generated' ? 1 : 2, latin1(bytes));
     }
   }
+}
+
+/** A field of a nested message. Keys and amounts have fewer than 128 bytes, so the length is one byte. */
+function shortField(number: number, text: ByteString): ByteString {
+  return text === '' ? '' : String.fromCharCode(tag(number, WIRE_BYTES), text.length) + text;
 }
 
 function fieldsBytes(operation: WireAccountOperation): number {

@@ -1,8 +1,8 @@
 // The one description of the account operations. The SDK's validation, the writer, the parser and the HTTP schemas read
 // it at run time. `make proto` generates their part of client.proto and their types from it: run it after a change.
 // docs/internals/accounts.md has the steps for a new field.
-import { type Enumeration, type Field, fieldsOf, type OperationDescription } from './account-fields.ts';
-import type { AccountStatus } from './types/account-operations.gen.ts';
+import { type Enumeration, type Field, fieldsOf, isSet, type OperationDescription } from './account-fields.ts';
+import type { AccountCaptureExcess, AccountStatus } from './types/account-operations.gen.ts';
 
 export const ACCOUNT_STATUS: Enumeration<AccountStatus> = {
   name: 'AccountStatus',
@@ -12,6 +12,19 @@ export const ACCOUNT_STATUS: Enumeration<AccountStatus> = {
     open: { doc: 'the account can be debited and credited.', protoDoc: null },
     frozen: { doc: 'no new transfers or holds from the account.' },
     closed: { doc: 'no transfers, holds or captures from or to the account.' },
+  },
+};
+
+const CAPTURE_EXCESS: Enumeration<AccountCaptureExcess> = {
+  name: 'AccountCaptureExcess',
+  doc: 'How a capture posts an amount that exceeds the hold.',
+  httpDoc:
+    '`checked` posts the excess if a transfer of it would succeed. `forced` posts it with `force`, and also clears a released or expired hold, at most once.',
+  values: {
+    checked: { doc: 'the excess is posted if a transfer of it would succeed. Otherwise the whole capture is declined.' },
+    forced: {
+      doc: 'the excess is posted with `force`. It also clears a released or expired hold, at most once, which needs `amount`.',
+    },
   },
 };
 
@@ -147,6 +160,33 @@ const HOLD: OperationDescription = {
       protoDoc: 'Counted from the timestamp of the transaction. At most 2^52. Absent: the hold never expires.',
       httpDoc: 'The lifetime of the hold. Default: it never expires.',
     },
+    expiresAt: {
+      number: 8,
+      type: 'time',
+      optional: true,
+      excludes: 'expiresInMs',
+      doc: 'The time at which the hold expires, as an alternative to `expiresInMs`. With a past time, it expires at once.',
+      protoDoc: 'Milliseconds since 1970. An alternative to `expires_in_ms`. With a past time, the hold expires at once.',
+    },
+    upTo: {
+      number: 6,
+      type: 'flag',
+      doc: 'Reserves as much of `amount` as the limits of both accounts allow. Fails with INVALID inside `transact`. Default: false.',
+      protoDoc: 'Reserves as much of `amount` as the limits of both accounts allow.',
+      httpDoc: 'Reserves as much of `amount` as the limits allow.',
+    },
+    atLeast: {
+      number: 7,
+      type: 'amount',
+      optional: true,
+      doc: 'With `upTo`, the smallest amount to reserve. If the limits allow less, the hold is declined. Default: 1.',
+      protoDoc: 'Only with `up_to`, and at most `amount`. If the limits allow less, the hold is declined. Empty: 1.',
+    },
+  },
+  check({ amount, upTo, atLeast }, quote) {
+    if (!upTo) return atLeast === undefined ? undefined : `${quote('atLeast')} needs ${quote('upTo')}`;
+    if (((atLeast ?? 1n) as bigint) <= (amount as bigint)) return undefined;
+    return `${quote('atLeast')} (${atLeast ?? '1 by default'}) is above ${quote('amount')} (${amount})`;
   },
 };
 
@@ -170,6 +210,14 @@ const CAPTURE: OperationDescription = {
       doc: 'Keeps the remainder on hold. Default: false, which releases it.',
       protoDoc: 'Keeps the hold open while anything is left. Otherwise the rest is released.',
       httpDoc: 'Keeps the remainder on hold.',
+    },
+    excess: {
+      number: 4,
+      type: 'enum',
+      enumeration: CAPTURE_EXCESS,
+      optional: true,
+      doc: 'Allows an `amount` above the hold. `forced` needs the role that changes limits, and is recorded in the audit log. Default: an excess is declined with EXCEEDS_HOLD.',
+      httpDoc: null,
     },
   },
 };
@@ -213,6 +261,41 @@ const CLOSE_PERIOD: OperationDescription = {
   },
 };
 
+const ADJUST: OperationDescription = {
+  number: 9,
+  input: 'AccountAdjust',
+  doc: 'A change to the amount or the expiry time of an open hold.',
+  fields: {
+    hold: { number: 1, type: 'holdId', doc: 'The id of the hold.' },
+    by: {
+      number: 2,
+      type: 'signedAmount',
+      doc: 'The amount to add to the hold. A negative amount reduces the hold, and releases it if nothing is left. Zero changes only the expiry time.',
+    },
+    expiresAt: {
+      number: 3,
+      type: 'time',
+      optional: true,
+      doc: 'The new expiry time. Default: unchanged.',
+      protoDoc: 'The new expiry time, in milliseconds since 1970. Absent: unchanged.',
+    },
+  },
+};
+
+const REQUIRE: OperationDescription = {
+  number: 10,
+  input: 'AccountRequire',
+  doc: 'A condition on an account, checked after the earlier operations of the transaction. Unless the account meets all of it, the transaction is declined with CONDITION_FAILED.',
+  fields: {
+    account: { number: 1, type: 'accountId', doc: 'The id of the account.', httpDoc: null },
+    status: { number: 2, type: 'enum', enumeration: ACCOUNT_STATUS, optional: true, doc: 'The required status.', httpDoc: null },
+    balance: { number: 3, type: 'bounds', optional: true, doc: 'Bounds on the balance.' },
+    available: { number: 4, type: 'bounds', optional: true, doc: 'Bounds on the available balance.' },
+    heldDebits: { number: 5, type: 'bounds', optional: true, doc: 'Bounds on the sum of the open holds from the account.' },
+    heldCredits: { number: 6, type: 'bounds', optional: true, doc: 'Bounds on the sum of the open holds to the account.' },
+  },
+};
+
 export const OPERATIONS = {
   leg: LEG,
   open: OPEN,
@@ -222,6 +305,8 @@ export const OPERATIONS = {
   release: RELEASE,
   reverse: REVERSE,
   closePeriod: CLOSE_PERIOD,
+  adjust: ADJUST,
+  require: REQUIRE,
 };
 
 export type OperationKind = keyof typeof OPERATIONS;
@@ -239,9 +324,6 @@ const OTHER_LEG_FIELDS = Object.keys(LEG.fields).filter((name) => !['from', 'to'
 
 /** Whether the fast paths can handle this leg, which is either the SDK's input or an operation. */
 export function isPlainLeg(leg: object): boolean {
-  for (const name of OTHER_LEG_FIELDS) {
-    const value: unknown = Reflect.get(leg, name);
-    if (value !== undefined && value !== false) return false;
-  }
+  for (const name of OTHER_LEG_FIELDS) if (isSet(Reflect.get(leg, name))) return false;
   return true;
 }

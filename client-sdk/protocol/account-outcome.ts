@@ -28,6 +28,7 @@ export const DECLINE_REASONS = [
   'UNKNOWN_TRANSFER',
   'ALREADY_REVERSED',
   'PERIOD_CLOSED',
+  'CONDITION_FAILED',
 ] as const;
 export const HOLD_STATES = [undefined, 'open', 'captured', 'released', 'expired'] as const;
 
@@ -39,6 +40,7 @@ const F3_VARINT = tag(3, WIRE_VARINT);
 const F3_BYTES = tag(3, WIRE_BYTES);
 const F4_VARINT = tag(4, WIRE_VARINT);
 const F4_BYTES = tag(4, WIRE_BYTES);
+const F5_VARINT = tag(5, WIRE_VARINT);
 const F5_BYTES = tag(5, WIRE_BYTES);
 const F6_VARINT = tag(6, WIRE_VARINT);
 
@@ -83,17 +85,19 @@ export function decodeDecline(reader: WireReader): WireDecline {
   let exactCode = 0;
   let leg = 0;
   let account = '';
+  let operation: number | undefined;
   while (!reader.isAtEnd) {
     const fieldTag = reader.varint();
     if (fieldTag === F1_VARINT) code = reader.varint();
     else if (fieldTag === F2_VARINT) leg = reader.uint32();
     else if (fieldTag === F3_BYTES) account = latin1(reader.view());
     else if (fieldTag === F4_VARINT) exactCode = reader.varint();
+    else if (fieldTag === F5_VARINT) operation = reader.uint32();
     else reader.skip(fieldTag);
   }
   const reason = DECLINE_REASONS[exactCode] ?? DECLINE_REASONS[code];
   if (reason === undefined) throw new WireError(`decline reason ${code} is unknown`);
-  return { reason, leg, account };
+  return operation === undefined ? { reason, leg, account } : { reason, leg, account, operation };
 }
 
 export function publicDecline({ reason, leg, account }: WireDecline): AccountDecline {

@@ -95,12 +95,13 @@ const declineFields = message({
   leg: uint32,
   account: byteString,
   exactReason: optional(openEnumeration(DECLINE_REASONS)),
+  operation: omitted(optional(uint32)),
 });
 /** Clients of version 0.2.0 reject a reason that they do not know, so later reasons have a field of their own. */
 export const decline = omitted(
   optional(
     convert(declineFields, {
-      decode: ({ reason, leg, account, exactReason }): WireDecline => ({ reason: exactReason ?? reason, leg, account }),
+      decode: ({ reason, exactReason, ...position }): WireDecline => ({ reason: exactReason ?? reason, ...position }),
       encode: (value) =>
         DECLINE_REASONS.indexOf(value.reason) > DECLINE_REASONS.indexOf('ALREADY_REVERSED')
           ? { ...value, reason: 'LIMIT_EXCEEDED' as const, exactReason: value.reason }

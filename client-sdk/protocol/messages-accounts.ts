@@ -10,6 +10,8 @@ export interface WireDecline {
   readonly leg: number;
   /** Empty if the reason applies to a hold or to the transaction to be reversed. */
   readonly account: ByteString;
+  /** The index of the failing operation. Absent before cluster format 3. */
+  readonly operation?: number;
 }
 
 /** An operation as a client sends it. A node converts hold ids and keys to the digests by which it looks them up. */

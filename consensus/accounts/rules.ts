@@ -106,6 +106,9 @@ function run(operation: AccountOperation, context: RuleContext): Failure | undef
     case 'closePeriod':
       context.draft.close(operation.before);
       return undefined;
+    case 'adjust':
+    case 'require':
+      return 'unavailable';
     default:
       return unreachable(operation);
   }

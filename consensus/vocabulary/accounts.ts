@@ -23,6 +23,8 @@ export interface Decline {
   readonly leg: number;
   /** Empty if the reason applies to a hold or to the transaction to be reversed. */
   readonly account: ByteString;
+  /** The index of the failing operation. Absent before cluster format 3. */
+  readonly operation?: number;
 }
 
 export interface HoldId {

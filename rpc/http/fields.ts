@@ -41,12 +41,17 @@ function amountError({ input }: { readonly input?: unknown }): string {
 }
 
 const AMOUNT = /^\d{1,39}$/;
+const SIGNED_AMOUNT = /^-?\d{1,39}$/;
 const LIMIT = /^(-?\d{1,39}|none)$/;
 const AMOUNT_NOTE = 'in the smallest unit of the asset, as a string of digits. A JSON number is also accepted if it is a safe integer';
 
 export const amount = z
   .custom<string | number>((value) => isInteger(value, AMOUNT), { error: amountError })
   .meta({ type: 'string', pattern: AMOUNT.source, examples: ['1250'], description: `An amount ${AMOUNT_NOTE}.` });
+
+export const signedAmount = z
+  .custom<string | number>((value) => isInteger(value, SIGNED_AMOUNT), { error: amountError })
+  .meta({ type: 'string', pattern: SIGNED_AMOUNT.source, description: `An amount that may be negative, ${AMOUNT_NOTE}.` });
 
 /** `null` is accepted but not published, because generated clients send it for a nullable field that is not set. */
 export function balanceLimit(description: string) {

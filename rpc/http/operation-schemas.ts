@@ -2,7 +2,7 @@
 import type { AccountKey } from '@ledgerline/client';
 import { z } from 'zod';
 import { type FieldDescription, isRequired, OPERATIONS, type OperationKind } from '#protocol';
-import { accountId, amount, balanceLimit, base64, generatedKey, instant, metadata, text } from './fields.ts';
+import { accountId, amount, balanceLimit, base64, generatedKey, instant, metadata, signedAmount, text } from './fields.ts';
 import { enumerationSchema } from './response-schemas.ts';
 
 type Shape<Input> = {
@@ -10,6 +10,8 @@ type Shape<Input> = {
 };
 
 const key = z.union([text, z.strictObject({ base64 }), z.strictObject({ generated: generatedKey })]);
+
+const bounds = z.strictObject({ eq: signedAmount, gte: signedAmount, lte: signedAmount }).partial();
 
 function keyOf(given: z.infer<typeof key>): AccountKey {
   if (typeof given === 'string') return given;
@@ -29,6 +31,10 @@ function valueSchema(field: FieldDescription): z.ZodType {
       return described(metadata);
     case 'amount':
       return described(amount);
+    case 'signedAmount':
+      return described(signedAmount);
+    case 'bounds':
+      return described(bounds);
     case 'limit':
       return balanceLimit(httpDoc ?? 'A limit, or `none`.');
     case 'flag':

@@ -24,6 +24,7 @@ export const REASONS = [
   'UNKNOWN_TRANSFER',
   'ALREADY_REVERSED',
   'PERIOD_CLOSED',
+  'CONDITION_FAILED',
 ] as const;
 
 export type Reason = (typeof REASONS)[number];

@@ -54,7 +54,7 @@ export type AccountDeclineReason =
   | 'HOLD_RELEASED'
   /** The hold has expired. */
   | 'HOLD_EXPIRED'
-  /** The amount to capture exceeds the remaining amount of the hold. */
+  /** The amount to capture, or the reduction of an adjustment, exceeds the remaining amount of the hold. */
   | 'EXCEEDS_HOLD'
   /** `of` is not the idempotency key of a transfer, capture or `transact`. */
   | 'UNKNOWN_TRANSFER'
@@ -73,7 +73,9 @@ export type AccountDeclineReason =
   /** The available balance of `from` would fall below its `min`. */
   | 'INSUFFICIENT_FUNDS'
   /** The balance of `to`, including held credits, would exceed its `max`. */
-  | 'LIMIT_EXCEEDED';
+  | 'LIMIT_EXCEEDED'
+  /** The account does not meet the condition of a `require`. */
+  | 'CONDITION_FAILED';
 
 /** Why an account operation was declined. The decline is committed under the idempotency key. */
 export interface AccountDecline {

@@ -9,6 +9,16 @@
  */
 export type AccountStatus = 'open' | 'frozen' | 'closed';
 
+/**
+ * How a capture posts an amount that exceeds the hold.
+ * - `checked`: the excess is posted if a transfer of it would succeed. Otherwise the whole capture is declined.
+ * - `forced`: the excess is posted with `force`. It also clears a released or expired hold, at most once, which needs
+ * `amount`.
+ */
+export type AccountCaptureExcess = 'checked' | 'forced';
+
+export type AmountBounds = Readonly<Record<'eq' | 'gte' | 'lte', bigint | undefined>>;
+
 /** Text is UTF-8, with one character for each byte. A limit of `null` is no limit. An absent flag is false. */
 export type SubmittedOperation<Hold, Key> =
   | {
@@ -42,12 +52,16 @@ export type SubmittedOperation<Hold, Key> =
       readonly to: string;
       readonly amount: bigint;
       readonly expiresInMs?: number | undefined;
+      readonly upTo?: boolean | undefined;
+      readonly atLeast?: bigint | undefined;
+      readonly expiresAt?: number | undefined;
     }
   | {
       readonly kind: 'capture';
       readonly hold: Hold;
       readonly amount?: bigint | undefined;
       readonly keepRest?: boolean | undefined;
+      readonly excess?: AccountCaptureExcess | undefined;
     }
   | {
       readonly kind: 'release';
@@ -61,4 +75,19 @@ export type SubmittedOperation<Hold, Key> =
   | {
       readonly kind: 'closePeriod';
       readonly before: number;
+    }
+  | {
+      readonly kind: 'adjust';
+      readonly hold: Hold;
+      readonly by: bigint;
+      readonly expiresAt?: number | undefined;
+    }
+  | {
+      readonly kind: 'require';
+      readonly account: string;
+      readonly status?: AccountStatus | undefined;
+      readonly balance?: AmountBounds | undefined;
+      readonly available?: AmountBounds | undefined;
+      readonly heldDebits?: AmountBounds | undefined;
+      readonly heldCredits?: AmountBounds | undefined;
     };

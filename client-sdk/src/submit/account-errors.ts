@@ -32,6 +32,10 @@ const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
     'fund the account, release its holds, lower its `min`, or use a smaller amount',
   ],
   LIMIT_EXCEEDED: (account) => [`account ${account} would exceed its \`max\``, 'raise the `max` of the account, or use a smaller amount'],
+  CONDITION_FAILED: (account) => [
+    `account ${account} does not meet a required condition`,
+    'read the account, and compare it with the `require` at the index in `operation`',
+  ],
   ACCOUNT_EXISTS: (account) => [
     `account ${account} exists with another asset, \`min\` or \`max\``,
     'open it with its asset and its current or original limits, and change limits with `update`',

@@ -7,16 +7,19 @@ import {
   ACCOUNT_METADATA_BYTES_MAX,
   ASSET_BYTES_MAX,
   absentValue,
+  BOUND_NAMES,
   type Field,
   type FieldValue,
   HOLD_EXPIRY_MS_MAX,
   isRequired,
+  isSet,
   listed,
   withTypesFirst,
 } from '../../protocol/account-fields.ts';
-import { byOperation, isPlainLeg, OPERATION_FIELDS, type OperationKind } from '../../protocol/account-operations.ts';
+import { byOperation, isPlainLeg, OPERATION_FIELDS, OPERATIONS, type OperationKind } from '../../protocol/account-operations.ts';
 import type { WireKey } from '../../protocol/messages.ts';
 import { type ByteString, byteStringOf, type WireAccountOperation } from '../../protocol/messages-accounts.ts';
+import type { AmountBounds } from '../../protocol/types/account-operations.gen.ts';
 import { latin1 } from '../../protocol/wire.ts';
 import type { AccountKey, AccountLegInput, AccountOpen } from '../api/api-account-inputs.gen.ts';
 import type { AccountTransfer } from '../api/api-accounts.ts';
@@ -112,7 +115,7 @@ function operationOf(kind: OperationKind, input: object, what: string, context: 
   }
   for (const { name, property, differsFrom, notBelow, excludes } of CHECKED_FIELDS[kind]) {
     const value = operation[property];
-    if (excludes !== undefined && value === true && operation[excludes] === true)
+    if (excludes !== undefined && isSet(value) && isSet(operation[excludes]))
       throw invalid(`${what}: \`${name}\` cannot be combined with \`${excludes}\``);
     if (differsFrom !== undefined && value === operation[differsFrom])
       throw sameAccount(Reflect.get(input, name), what, [differsFrom, name]);
@@ -120,6 +123,8 @@ function operationOf(kind: OperationKind, input: object, what: string, context: 
     if (typeof bound === 'bigint' && typeof value === 'bigint' && value < bound)
       throw invalid(`${what}: \`${name}\` (${value}) is below \`${notBelow}\` (${bound})`);
   }
+  const error = OPERATIONS[kind].check?.(operation, (name) => `\`${name}\``);
+  if (error !== undefined) throw invalid(`${what}: ${error}`);
   // The type is generated from the same description.
   return operation as WireAccountOperation;
 }
@@ -137,8 +142,12 @@ function checkValue(value: unknown, field: Field, what: string, { key, partition
       return checkMetadata(value as object, `${what}: \`${name}\``);
     case 'amount':
       return checkAmount(value, what, name);
+    case 'signedAmount':
+      return checkSigned(value, what, name);
+    case 'bounds':
+      return checkBounds(value as object, what, name);
     case 'limit':
-      return checkLimit(value, what, name);
+      return value === null ? null : checkSigned(value, what, name, 'null for no limit, or ');
     case 'flag':
       return checkFlag(value, what, name);
     case 'duration':
@@ -200,13 +209,21 @@ function checkAmount(value: unknown, what: string, name: string): bigint {
   throw wrongValue(value, { what, name, expected });
 }
 
-function checkLimit(value: unknown, what: string, name: string): bigint | null {
-  if (value === null) return null;
-  const limit = maybeInteger(value);
-  if (limit !== undefined && limit >= -ACCOUNT_AMOUNT_MAX && limit <= ACCOUNT_AMOUNT_MAX) return limit;
-  const expected =
-    'null for no limit, or an integer within ±(2^128 - 1) in the smallest unit of the asset, as a bigint, a safe integer or a string of digits';
+function checkSigned(value: unknown, what: string, name: string, alternative = ''): bigint {
+  const amount = maybeInteger(value);
+  if (amount !== undefined && amount >= -ACCOUNT_AMOUNT_MAX && amount <= ACCOUNT_AMOUNT_MAX) return amount;
+  const expected = `${alternative}an integer within ±(2^128 - 1) in the smallest unit of the asset, as a bigint, a safe integer or a string of digits`;
   throw wrongValue(value, { what, name, expected });
+}
+
+function checkBounds(bounds: object, what: string, name: string): AmountBounds {
+  checkFields(bounds, `${what}: \`${name}\``, BOUND_NAMES);
+  const [eq, gte, lte] = BOUND_NAMES.map((bound) => {
+    const value: unknown = Reflect.get(bounds, bound);
+    return value === undefined ? undefined : checkSigned(value, what, `${name}.${bound}`);
+  });
+  if ((eq ?? gte ?? lte) === undefined) throw invalid(`${what}: \`${name}\` is empty: set ${listed(BOUND_NAMES, 'or')}`);
+  return { eq, gte, lte };
 }
 
 /** `BigInt` alone would also accept an empty string, white space and hexadecimal. */

@@ -12,6 +12,7 @@ const REASONS: Readonly<Record<AccountDeclineReason, string>> = {
   PERIOD_CLOSED: 'The value date was in a closed period',
   INSUFFICIENT_FUNDS: 'had insufficient funds',
   LIMIT_EXCEEDED: 'would have exceeded its maximum balance',
+  CONDITION_FAILED: 'did not meet a required condition',
   UNKNOWN_ACCOUNT: 'did not exist',
   ACCOUNT_EXISTS: 'already existed with another asset or other limits',
   ACCOUNT_CLOSED: 'was closed',

@@ -55,6 +55,8 @@ function stringBytesOf(operation: AccountOperation): number {
       return operation.id.length + (operation.metadata?.length ?? 0);
     case 'hold':
       return operation.hold.id.length + operation.from.length + operation.to.length;
+    case 'require':
+      return operation.account.length;
     case 'reverse':
     case 'closePeriod':
       return 0;

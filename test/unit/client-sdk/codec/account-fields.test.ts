@@ -26,6 +26,14 @@ function sampleOf(name: string, field: codec.FieldDescription): readonly [given:
     case 'amount':
     case 'limit':
       return ['7', '7', 7n];
+    case 'signedAmount':
+      return ['-7', '-7', -7n];
+    case 'bounds':
+      return [
+        { eq: '0', lte: '-7' },
+        { eq: '0', lte: '-7' },
+        { eq: 0n, gte: undefined, lte: -7n },
+      ];
     case 'flag':
       return [true, true, true];
     case 'duration':
@@ -54,7 +62,9 @@ function submitted(kind: codec.OperationKind, input: object): Buffer {
 for (const kind of Object.keys(codec.OPERATIONS) as codec.OperationKind[]) {
   const fields = Object.entries(codec.OPERATIONS[kind].fields);
   for (const [name, field] of fields) {
-    const present = fields.filter(([other, description]) => other === name || codec.isRequired(description));
+    const present = fields.filter(
+      ([other, description]) => other === name || (name === 'atLeast' && other === 'upTo') || codec.isRequired(description),
+    );
     const sample = (form: 0 | 1) => Object.fromEntries(present.map((entry) => [entry[0], sampleOf(...entry)[form]]));
 
     test(`\`${name}\` of ${kind} passes the HTTP schema, is encoded as client.proto declares it, and is parsed`, () => {

@@ -36,6 +36,13 @@ const id = fc.oneof(ascii, text.map(codec.byteStringOf));
 const amount = fc.oneof(fc.constantFrom(0n, 10n ** 15n - 1n, 10n ** 15n, 2n ** 53n + 1n, MAX), fc.bigInt(0n, 99_999n), fc.bigInt(0n, MAX));
 const min = fc.option(amount.map((value) => -value));
 const max = fc.option(amount);
+const signed = fc.oneof(
+  amount,
+  amount.map((value) => -value),
+);
+const bounds = maybe(
+  record({ eq: maybe(signed), gte: maybe(signed), lte: maybe(signed) }).filter(({ eq, gte, lte }) => (eq ?? gte ?? lte) !== undefined),
+);
 const metadata = fc.oneof(
   kind('{}'),
   text.map((name) => codec.byteStringOf(JSON.stringify({ name }))),
@@ -60,6 +67,8 @@ const operation: fc.Arbitrary<Operation> = fc.oneof(
   ),
   record({ kind: kind('capture'), hold: id, amount: maybe(amount), keepRest: fc.boolean() }),
   record({ kind: kind('release'), hold: id }),
+  record({ kind: kind('adjust'), hold: id, by: signed, expiresAt: fc.constantFrom(undefined, 0, -1, 2 ** 41) }),
+  record({ kind: kind('require'), account: id, balance: bounds, available: bounds, heldDebits: bounds, heldCredits: bounds }),
   record({
     kind: kind('reverse'),
     of: fc.oneof(
@@ -125,6 +134,14 @@ function messageOf(one: Operation): Message {
         return { of: { [one.of.kind]: one.of.bytes }, force: one.force || undefined };
       case 'closePeriod':
         return { before: one.before };
+      case 'adjust':
+        return { hold: utf8(one.hold), by: `${one.by}`, expiresAt: one.expiresAt };
+      case 'require': {
+        const [balance, available, heldDebits, heldCredits] = [one.balance, one.available, one.heldDebits, one.heldCredits].map(
+          (given) => given && { eq: given.eq?.toString(), gte: given.gte?.toString(), lte: given.lte?.toString() },
+        );
+        return { account: utf8(one.account), balance, available, heldDebits, heldCredits };
+      }
     }
   };
   return { [one.kind]: fields() };
