@@ -1,5 +1,6 @@
 // The postings that a report over a past time excludes, summed by account. Subtracting them from a view of the table
 // gives the counters of that time (docs/internals/bookkeeping.md).
+import { assert } from '../vocabulary/assert.ts';
 import { batchRows, EFFECTS_HEADER_BYTES, uint32At } from '../vocabulary/batch.ts';
 import type { Entry } from '../vocabulary/types.ts';
 import { ByteReader } from './bytes.ts';
@@ -46,6 +47,7 @@ export class UndonePostings {
   /** Adds the entry's transactions from `nextOffset` to `lastOffset`. Their accounts are below `accountCount`. */
   add({ payload, count, firstOffset, timestamp }: Entry, { lastOffset, accountCount }: { lastOffset: number; accountCount: number }): void {
     if (count === 0) return;
+    assert(firstOffset <= this.nextOffset, 'the sums skip no offset');
     if (this.#sums.length < 2 * accountCount) {
       const larger = new Float64Array(2 * Math.ceil(1.1 * accountCount));
       larger.set(this.#sums);
@@ -107,8 +109,16 @@ export class UndonePostings {
         continue;
       }
       const exact = new ByteReader(bytes, amountAt).u128();
-      for (const counter of [debits, credits]) this.#large.set(counter, (this.#large.get(counter) ?? 0n) + exact);
+      for (const counter of [debits, credits]) this.#addExactly(counter, exact);
     }
+  }
+
+  /** A sum that overflows moves to `#large`, so that small amounts fit in its `number` again. */
+  #addExactly(counter: number, amount: bigint): void {
+    const sum = BigInt(this.#sums[counter] as number) + amount;
+    const fits = sum <= Number.MAX_SAFE_INTEGER;
+    this.#sums[counter] = fits ? Number(sum) : 0;
+    if (!fits) this.#large.set(counter, (this.#large.get(counter) ?? 0n) + sum);
   }
 
   #sumAt(counter: number): bigint {
