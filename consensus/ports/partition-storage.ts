@@ -7,8 +7,11 @@ export interface EntryRange {
   readonly from: number;
   readonly to: number;
   readonly bytesMax: number;
-  /** The caller does not use `digest`, which may then be empty. Checksums are verified, but the chain is not. */
-  readonly omitsDigests?: boolean | undefined;
+  /**
+   * Takes an entry's digest from the header of the next entry, where possible, instead of hashing its payload.
+   * Checksums, terms and offsets are still verified. Not for entries that are replicated, archived or applied.
+   */
+  readonly usesStoredDigests?: boolean | undefined;
 }
 
 /** What recovery found, for the start-up log and for operators. */

@@ -291,6 +291,27 @@ function firstRows(payload: Uint8Array, count: number): BatchRow[] {
   return rows;
 }
 
+/** Random access to the transactions of a batch that `isBatch` accepts. It creates only the rows that are requested. */
+export function batchReader(payload: Uint8Array, count: number): (number: number) => { row: BatchRow; transaction: Uint8Array } {
+  const view = new DataView(payload.buffer, payload.byteOffset, payload.length);
+  const bytes = new Uint8Array(payload.buffer, payload.byteOffset, payload.length);
+  // For each transaction, the positions of its row and of its encoding.
+  const positions = new Uint32Array(2 * count);
+  let at = HEADER_BYTES;
+  for (let row = 0, bodyAt = HEADER_BYTES + view.getUint32(0, true); row < count; row++) {
+    positions[2 * row] = at;
+    positions[2 * row + 1] = bodyAt;
+    bodyAt += view.getUint32(at, true);
+    at += ROW_BYTES + slotsAt(bytes, at) * LOCK_BYTES;
+  }
+  assert(isEndOfRows(bytes, at), 'the rows of a batch end at the declared length');
+  return (number) => {
+    const row = new BatchRow(bytes, view, positions[2 * number] as number);
+    const bodyAt = positions[2 * number + 1] as number;
+    return { row, transaction: payload.subarray(bodyAt, bodyAt + row.bytes) };
+  };
+}
+
 /** Returns a subarray with the concatenated encoded transactions of a batch. */
 export function batchTransactions(payload: Uint8Array): Uint8Array {
   const view = new DataView(payload.buffer, payload.byteOffset, payload.length);

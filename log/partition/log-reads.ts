@@ -54,7 +54,7 @@ export class LogReads {
 
   /** As `PartitionStorage.read`. */
   async read(options: EntryRange): Promise<Entry[]> {
-    const { from, to, bytesMax, omitsDigests } = options;
+    const { from, to, bytesMax } = options;
     const { start, end, version } = this.#segments;
     assert(
       from > start.lastIndex && from <= to && to <= end.lastIndex,
@@ -71,10 +71,10 @@ export class LogReads {
       const segment = this.#segments.of(next);
       const upTo = Math.min(last, segment.lastIndex);
       const isFirst = entries.length === 0;
-      const read = await this.#readIn(segment, { from: next, to: upTo, bytesMax: bytesLeft, omitsDigests, isFirst });
+      const read = await this.#readIn(segment, { ...options, from: next, to: upTo, bytesMax: bytesLeft, isFirst });
       const first = read[0];
       if (first === undefined || (!isFirst && first.payload.length > bytesLeft)) break;
-      if (!omitsDigests) checkContinues(entries.at(-1), first, segment.path);
+      checkContinues(entries.at(-1), first, segment.path);
       for (const entry of read) {
         entries.push(entry);
         bytesLeft -= entry.payload.length;
@@ -85,10 +85,14 @@ export class LogReads {
   }
 
   async #readIn(segment: LiveSegment, options: ReadInOptions): Promise<Entry[]> {
+    // A valid frame in a damaged range may belong to another history, and so may the digest in its header.
+    const usesStoredDigests = options.usesStoredDigests && !this.damage.isIn(segment);
     // Retry once if the scan finds no damage, because the read error may have been transient.
     for (let attempt = 1; ; attempt++) {
       try {
-        return await this.#withFile(segment, (file) => this.#reader.read(segment, file, { ...options, isRetry: attempt > 1 }));
+        return await this.#withFile(segment, (file) =>
+          this.#reader.read(segment, file, { ...options, usesStoredDigests, isRetry: attempt > 1 }),
+        );
       } catch (error) {
         if (!(error instanceof BadFrameError)) throw error;
         if (!options.isFirst) return [];

@@ -74,6 +74,12 @@ export class FrameWalk {
     return step.header.payloadBytes > bytesMax ? { kind: 'longer' } : this.#advancePast(this.#withPayload(step.header, step.position));
   }
 
+  /** The header of the next frame, if it is valid and already loaded. Does not advance past the frame. */
+  peekHeader(): FrameHeader | undefined {
+    const step = this.#step(false);
+    return step.kind === 'frame' ? step.header : undefined;
+  }
+
   /** Loads the bytes that the previous step needed. */
   async load(): Promise<void> {
     if (this.#needed !== undefined) await this.#window.bytes(this.#needed.position, this.#needed.length);

@@ -13,7 +13,7 @@ import type { Entry } from '../../consensus/vocabulary/types.ts';
 import { FileWindow } from '../disk/file-window.ts';
 import { readWithFiller } from '../disk/unreadable.ts';
 import { entryOf } from '../format/chain-digest.ts';
-import type { FrameHeader } from '../format/frame.ts';
+import { FRAME_HEADER_BYTES, type FrameHeader } from '../format/frame.ts';
 import { logEndAfter, mismatch } from '../format/log-end.ts';
 import { FrameWalk, type Step } from './frame-walk.ts';
 import type { LiveSegment } from './live-segments.ts';
@@ -35,8 +35,6 @@ export class BadFrameError extends Error {
 
 /** An upper bound for the distance between two indexed locations, unless there is damage between them. */
 const CHUNK_BYTES_MAX = SEGMENT_READ_BYTES + ENTRY_PAYLOAD_BYTES_MAX;
-
-const NO_DIGEST = new Uint8Array(0);
 
 interface ReadOptions extends EntryRange {
   /** This is a retry after a verification failure, so read-ahead data must not be used. */
@@ -113,6 +111,8 @@ export class SegmentReader {
    */
   async indexOfOffset(segment: LiveSegment, file: DiskFile, offset: number): Promise<number> {
     const location = requireLocation(segment, segment.index.locationBeforeOffset(offset));
+    // A large entry is the only one between two locations, so no header has to be read.
+    if (segment.index.locationAfter(location.index)?.index === location.index + 1) return location.index;
     const walk = walkFrom(segment, file, location);
     let found = location.index;
     for (let index = found; index <= segment.lastIndex; index++) {
@@ -156,7 +156,7 @@ export class SegmentReader {
  */
 async function collectEntries(
   walk: FrameWalk,
-  { from, to, bytesMax, omitsDigests }: EntryRange,
+  { from, to, bytesMax, usesStoredDigests }: EntryRange,
   collected: Entry[],
 ): Promise<BadFrameError | undefined> {
   let bytesLeft = bytesMax;
@@ -169,8 +169,9 @@ async function collectEntries(
     if (step.kind === 'longer') return undefined;
     const frame = frameOf(step, index);
     if (frame instanceof BadFrameError) return frame;
-    const entry = entryOf(frame.header, frame.payload, omitsDigests ? NO_DIGEST : undefined);
-    const last = omitsDigests ? undefined : collected.at(-1);
+    const next = usesStoredDigests ? walk.peekHeader() : undefined;
+    const entry = entryOf(frame.header, frame.payload, next?.index === index + 1 ? next.previousDigest : undefined);
+    const last = collected.at(-1);
     const problem = last === undefined ? undefined : mismatch(logEndAfter(last), entry);
     if (problem !== undefined) return new BadFrameError(problem, { position: step.position, index });
     bytesLeft -= entry.payload.length;
@@ -187,17 +188,18 @@ function windowOf(segment: LiveSegment, file: DiskFile, chunkBytes = 1): FileWin
 
 /**
  * Chooses the chunk to read from the frame of entry `index`. It ends at the last indexed location within `bytesMax`, or
- * at the next location if there is none, and is limited to the entries up to `to`.
+ * at the next location if there is none, and is limited to the entries up to `to`. With `usesStoredDigests` it also
+ * has the next frame header.
  */
 function chunkAt(
   segmentIndex: SegmentIndex,
   { index, position }: Pick<FrameLocation, 'index' | 'position'>,
-  { to, bytesMax }: Pick<ReadOptions, 'to' | 'bytesMax'>,
+  { to, bytesMax, usesStoredDigests }: EntryRange,
 ): Chunk {
   const within = segmentIndex.locationUpTo(position + Math.min(bytesMax, SEGMENT_READ_BYTES));
   const after = within !== undefined && within.index > index ? within : segmentIndex.locationAfter(index);
   const next = after === undefined || after.index > to ? undefined : after;
-  const end = next?.position ?? segmentIndex.boundAfter(to);
+  const end = (next?.position ?? segmentIndex.boundAfter(to)) + (usesStoredDigests ? FRAME_HEADER_BYTES : 0);
   return { bytes: Math.min(end - position, CHUNK_BYTES_MAX), last: next === undefined ? to : next.index - 1, next };
 }
 

@@ -7,7 +7,7 @@ import { DamagedEntriesError } from '../../ports/errors.ts';
 import type { RangeRead, RangeRows } from '../../ports/key-index.ts';
 import type { Decline } from '../../vocabulary/accounts.ts';
 import { defined } from '../../vocabulary/assert.ts';
-import { type BatchRow, batchRows, batchTransactions, ID_BYTES } from '../../vocabulary/batch.ts';
+import { batchReader, ID_BYTES } from '../../vocabulary/batch.ts';
 import { compareIds, KEY_ROW_BYTES, type KeyRows, orderedRowsIn } from '../../vocabulary/key-rows.ts';
 import type { Entry, NamedKeyRecord } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
@@ -40,10 +40,7 @@ export interface AccountHistoryParts {
 
 interface ParsedEntry {
   readonly entry: Entry;
-  readonly rows: readonly BatchRow[];
-  readonly transactions: Uint8Array;
-  /** Where each transaction begins in `transactions`. */
-  readonly starts: readonly number[];
+  readonly read: ReturnType<typeof batchReader>;
 }
 
 /** Consecutive lines of a statement, and consecutive duplicates, are often in the same entry. */
@@ -94,10 +91,9 @@ export class AccountHistory {
     const parsed =
       this.#parsed.find(({ entry }) => holds(entry, offset)) ?? (await this.#readIfAvailable(() => this.#readEntry(offset, wait)));
     if (typeof parsed !== 'object') return offset < this.firstOffset ? 'compacted' : UNAVAILABLE;
-    const { entry, rows, transactions, starts } = parsed;
-    const row = rows[offset - entry.firstOffset] as BatchRow;
-    const start = starts[offset - entry.firstOffset] as number;
-    return { offset, entry, bytes: transactions.subarray(start, start + row.bytes), isVoid: row.isVoid, effects: row.effects };
+    const { entry, read } = parsed;
+    const { row, transaction } = read(offset - entry.firstOffset);
+    return { offset, entry, bytes: transaction, isVoid: row.isVoid, effects: row.effects };
   }
 
   /** Reads derived records by id. It finds the records of all transactions that were applied before the call. */
@@ -140,12 +136,9 @@ export class AccountHistory {
   async #readEntry(offset: number, wait: ArchiveWait): Promise<ParsedEntry | undefined> {
     const { reader } = this.#parts;
     const index = await reader.indexOfOffset(offset, wait);
-    const [entry] = index === undefined ? [] : await reader.read({ from: index, to: index, bytesMax: 1 }, wait);
+    const [entry] = index === undefined ? [] : await reader.read({ from: index, to: index, bytesMax: 1, usesStoredDigests: true }, wait);
     if (entry === undefined || !holds(entry, offset)) return undefined;
-    const rows = batchRows(entry.payload, entry.count);
-    const starts = [0];
-    for (const { bytes } of rows) starts.push((starts.at(-1) as number) + bytes);
-    const parsed = { entry, rows, transactions: batchTransactions(entry.payload), starts };
+    const parsed = { entry, read: batchReader(entry.payload, entry.count) };
     this.#parsed = [parsed, ...this.#parsed].slice(0, PARSED_ENTRIES_MAX);
     return parsed;
   }
@@ -175,6 +168,7 @@ function narrowed(read: RangeRead, rows: KeyRows): RangeRead {
   return read.isDescending ? { ...read, from: id } : { ...read, to: id };
 }
 
-function holds({ firstOffset, count }: Entry, offset: number): boolean {
+/** Whether the entry has the transaction at this offset. */
+export function holds({ firstOffset, count }: Entry, offset: number): boolean {
   return offset >= firstOffset && offset < firstOffset + count;
 }

@@ -8,7 +8,7 @@ import type { ReportQuery, ScanPart } from '../../ports/account-reads.ts';
 import { DamagedEntriesError } from '../../ports/errors.ts';
 import { READ_BYTES_MAX } from '../../vocabulary/limits.ts';
 import type { Entry } from '../../vocabulary/types.ts';
-import { UNAVAILABLE } from './account-history.ts';
+import { holds, UNAVAILABLE } from './account-history.ts';
 import { HistoryError } from './leg-chain.ts';
 import { type AppliedLog, firstOffsetAt } from './offset-at-time.ts';
 import { PROGRESS, type ScannedView, ScanSteps } from './scan-steps.ts';
@@ -93,8 +93,8 @@ async function entriesFrom({ reader, wait, lastIndex }: AppliedLog, offset: numb
   try {
     const from = offset < reader.start.nextOffset ? undefined : await reader.indexOfOffset(offset, wait);
     const entries =
-      from === undefined ? [] : await reader.read({ from, to: lastIndex, bytesMax: READ_BYTES_MAX, omitsDigests: true }, wait);
-    if (entries.length > 0) return entries;
+      from === undefined ? [] : await reader.read({ from, to: lastIndex, bytesMax: READ_BYTES_MAX, usesStoredDigests: true }, wait);
+    if (entries[0] !== undefined && holds(entries[0], offset)) return entries;
   } catch (error) {
     if (!(error instanceof DamagedEntriesError)) throw error;
   }

@@ -6,6 +6,7 @@ import {
   type BatchRow,
   batchBytesOf,
   batchPrefix,
+  batchReader,
   batchRows,
   batchTransactions,
   encodeBatch,
@@ -61,6 +62,9 @@ test('a batch returns its rows, transactions and size at any position in a buffe
       assert.ok(isBatch(payload, submissions.length));
       assert.deepEqual(batchRows(payload, submissions.length).map(fieldsOf).map(plain), submissions.map(expectedRow).map(plain));
       assert.deepEqual(plain(batchTransactions(payload)), plain(Buffer.concat(submissions.map((one) => one.bytes))));
+      const read = batchReader(payload, submissions.length);
+      for (const [at, one] of submissions.entries())
+        assert.deepEqual([plain(fieldsOf(read(at).row)), plain(read(at).transaction)], [plain(expectedRow(one)), plain(one.bytes)]);
       assert.equal(
         payload.length,
         submissions.reduce((bytes, one) => bytes + batchBytesOf(one), 4),

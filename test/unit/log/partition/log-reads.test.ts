@@ -9,6 +9,7 @@ import type { PartitionStorage } from '../../../../consensus/ports/partition-sto
 import { SEQUENTIAL_READERS_MAX } from '../../../../consensus/vocabulary/limits.ts';
 import type { Entry } from '../../../../consensus/vocabulary/types.ts';
 import { openDataDirectory } from '../../../../log/data-directory.ts';
+import { encodeFrameHeader, FRAME_HEADER_BYTES } from '../../../../log/format/frame.ts';
 import { parseSegmentName, segmentSeed } from '../../../../log/format/segment-header.ts';
 import { encodeWrite } from '../../../../log/format/write-unit.ts';
 import {
@@ -71,7 +72,7 @@ function rangesOf(log: PartitionStorage): unknown {
 }
 
 /** Opens the log on a disk that returns wrong bytes whenever `isWrong` returns true. */
-async function openWith(disk: MemoryDisk, isWrong: () => boolean): Promise<PartitionStorage> {
+async function openWith(disk: MemoryDisk, isWrong: () => boolean, sizes = SIZES): Promise<PartitionStorage> {
   const mounted = disk.mount();
   const wrong: Disk = {
     ...mounted,
@@ -84,7 +85,7 @@ async function openWith(disk: MemoryDisk, isWrong: () => boolean): Promise<Parti
       return { ...file, read };
     },
   };
-  const data = await openDataDirectory({ disk: wrong, path: ROOT, nodeId: NODE, newIncarnation: () => INCARNATION, ...SIZES });
+  const data = await openDataDirectory({ disk: wrong, path: ROOT, nodeId: NODE, newIncarnation: () => INCARNATION, ...sizes });
   return data.openPartition(1);
 }
 
@@ -108,19 +109,54 @@ describe('a read', () => {
     const seed = segmentSeed({ incarnation: INCARNATION, partition: 1, sequence });
     const forged = encodeWrite([{ ...entry, previousDigest: entry.digest }], { seed, position: 4096 });
     disk.file(path).cache.set(Buffer.concat(forged.parts), 4096);
-    const error = await rejectsWith(log.read({ from: firstIndex - 1, to: firstIndex, bytesMax: 99_999 }), 'CORRUPT');
-    assert.match(error.message, /does not continue the digest chain/);
-    assert.deepEqual([error.file, error.index], [path, firstIndex]);
+    for (const usesStoredDigests of [false, true]) {
+      const error = await rejectsWith(log.read({ from: firstIndex - 1, to: firstIndex, bytesMax: 99_999, usesStoredDigests }), 'CORRUPT');
+      assert.match(error.message, /does not continue the digest chain/);
+      assert.deepEqual([error.file, error.index], [path, firstIndex]);
+    }
   });
 
-  test('verifies checksums and crosses segments when it omits the digests', async () => {
+  test('verifies checksums and crosses segments when it uses the stored digests', async () => {
     const scene = await segmentedLog();
     const log = await openLog(scene.disk);
-    const options = { to: log.lastIndex, bytesMax: 99_999, omitsDigests: true };
-    const withoutDigest = ({ index, payload }: Entry) => [index, Buffer.from(payload)];
-    assert.deepEqual((await log.read({ from: 1, ...options })).map(withoutDigest), scene.entries.map(withoutDigest));
+    const options = { to: log.lastIndex, bytesMax: 99_999, usesStoredDigests: true };
+    assertSameEntries(await log.read({ from: 1, ...options }), scene.entries);
     rot(scene, 3, 'payload');
     await assert.rejects(log.read({ from: 3, ...options }), DamagedEntriesError);
+  });
+
+  test('computes the digest if the next header is damaged, or is known to be of another history', async () => {
+    const scene = await segmentedLog();
+    const { disk, entries, segments } = scene;
+    const log = await openLog(disk);
+    const readOne = (index: number) => log.read({ from: index, to: index, bytesMax: 1, usesStoredDigests: true });
+    const { path, firstIndex, sequence } = segments[1] ?? assert.fail();
+    const { at } = frameOf(scene, firstIndex + 1);
+    const next = entries[firstIndex] ?? assert.fail();
+    const seed = segmentSeed({ incarnation: INCARNATION, partition: 1, sequence });
+    const target = disk.file(path).cache.subarray(at, at + FRAME_HEADER_BYTES);
+    encodeFrameHeader({ ...next, previousDigest: next.digest }, { target, seed, position: at });
+    rot(scene, firstIndex + 2, 'payload');
+    await assert.rejects(readOne(firstIndex + 2), DamagedEntriesError);
+    assertSameEntries(await readOne(firstIndex), entries.slice(firstIndex - 1, firstIndex));
+    rot(scene, 2, 'header');
+    assertSameEntries(await readOne(1), entries.slice(0, 1));
+  });
+
+  test('of a large entry by its offset reads the disk once', async () => {
+    const disk = new MemoryDisk();
+    let reads = 0;
+    const log = await openWith(disk, () => ++reads < 0, { firstSegmentBytes: 2 ** 20, segmentBytes: 2 ** 20 });
+    const entries = entriesAfter(undefined, { term: 1, sizes: [70_000, 70_001, 100, 70_002, 70_003] });
+    for (const entry of entries) await log.append([entry]);
+    const readsOfEach: number[] = [];
+    for (const entry of entries.toReversed()) {
+      reads = 0;
+      const index = (await log.indexOfOffset(entry.firstOffset + entry.count - 1)) ?? assert.fail();
+      assertSameEntries(await log.read({ from: index, to: index, bytesMax: 1, usesStoredDigests: true }), [entry]);
+      readsOfEach.unshift(reads);
+    }
+    assert.deepEqual(readsOfEach.slice(0, 2), [1, 1]);
   });
 
   test('returns the right entries to each of many concurrent sequential readers', async () => {

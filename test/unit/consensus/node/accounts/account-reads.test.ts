@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type AccountStatementOptions, type Accounts, Ledgerline } from '@ledgerline/client';
-import type { AccountScan } from '../../../../../consensus/ports/account-reads.ts';
+import type { AccountScan, AccountScanQuery } from '../../../../../consensus/ports/account-reads.ts';
+import type { EntryRange } from '../../../../../consensus/ports/partition-storage.ts';
 import type { StorageOptions } from '../../../../../consensus/ports/storage-options.ts';
 import { worldOf } from '../../../../support/account-cluster.ts';
 import { collect } from '../../../../support/account-journal.ts';
@@ -256,4 +257,22 @@ test('the next page of a statement by value date includes a late posting in its 
   await pay(5);
   const [second] = await run(collect(accounts.statement('b', { by: 'effectiveAt', after: first?.cursor })));
   assert.deepEqual([first?.balance, second?.balance], [10n, 35n]);
+});
+
+test('a past report is refused if an entry does not hold the offset at which it continues', async (t) => {
+  const { cluster, follower, run, connect, pay } = await worldOf(t);
+  for (let payments = 0; payments < 3; payments++) await pay('b');
+  await cluster.snapshot();
+  await cluster.stop(follower);
+  await cluster.start(follower);
+  await run((await connect([follower])).get('b'));
+  const read = follower.log.read.bind(follower.log);
+  t.mock.method(follower.log, 'read', async (range: EntryRange) =>
+    (await read(range)).map((entry) => ({ ...entry, firstOffset: entry.firstOffset + 1 })),
+  );
+  const report = { kind: 'totals', prefix: '' } as const;
+  const query: AccountScanQuery = { kind: 'past', asOf: { kind: 'offset', offset: 1 }, effectiveBefore: undefined, report };
+  const scan = (await run(cluster.partition(follower).scanAccounts(query, 1_000))) as AccountScan;
+  await run(scan.next());
+  assert.equal((await run(scan.next())).kind, 'refused');
 });
