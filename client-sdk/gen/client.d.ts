@@ -8045,8 +8045,11 @@ export namespace ledgerline {
                 /** ReadAccountsRequest transactions. */
                 transactions: (ledgerline.client.v1.ReadAccountsRequest.Transactions|null);
 
+                /** ReadAccountsRequest hold. */
+                hold: (ledgerline.client.v1.ReadAccountsRequest.Hold|null);
+
                 /** ReadAccountsRequest query. */
-                query?: ("get"|"balances"|"statement"|"datedBalances"|"datedStatement"|"transaction"|"transactions");
+                query?: ("get"|"balances"|"statement"|"datedBalances"|"datedStatement"|"transaction"|"transactions"|"hold");
 
                 /**
                  * Creates a new ReadAccountsRequest instance using the specified properties.
@@ -8110,8 +8113,11 @@ export namespace ledgerline {
                     /** ReadAccountsRequest transactions */
                     transactions?: (ledgerline.client.v1.ReadAccountsRequest.Transactions.$Properties|null);
 
+                    /** ReadAccountsRequest hold */
+                    hold?: (ledgerline.client.v1.ReadAccountsRequest.Hold.$Properties|null);
+
                     /** ReadAccountsRequest query */
-                    query?: ("get"|"balances"|"statement"|"datedBalances"|"datedStatement"|"transaction"|"transactions");
+                    query?: ("get"|"balances"|"statement"|"datedBalances"|"datedStatement"|"transaction"|"transactions"|"hold");
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -8129,9 +8135,10 @@ export namespace ledgerline {
                   datedStatement?: ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape|null;
                   transaction?: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape|null;
                   transactions?: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape|null;
+                  hold?: ledgerline.client.v1.ReadAccountsRequest.Hold.$Shape|null;
                   $unknowns?: Uint8Array[];
                 } & (
-                  ({ query?: undefined; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null }|{ query?: "get"; get: ledgerline.client.v1.ReadAccountsRequest.Get.$Shape; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null }|{ query?: "balances"; get?: null; balances: ledgerline.client.v1.ReadAccountsRequest.Balances.$Shape; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null }|{ query?: "statement"; get?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsRequest.Statement.$Shape; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null }|{ query?: "datedBalances"; get?: null; balances?: null; statement?: null; datedBalances: ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Shape; datedStatement?: null; transaction?: null; transactions?: null }|{ query?: "datedStatement"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement: ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape; transaction?: null; transactions?: null }|{ query?: "transaction"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape; transactions?: null }|{ query?: "transactions"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape })
+                  ({ query?: undefined; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null }|{ query?: "get"; get: ledgerline.client.v1.ReadAccountsRequest.Get.$Shape; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null }|{ query?: "balances"; get?: null; balances: ledgerline.client.v1.ReadAccountsRequest.Balances.$Shape; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null }|{ query?: "statement"; get?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsRequest.Statement.$Shape; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null }|{ query?: "datedBalances"; get?: null; balances?: null; statement?: null; datedBalances: ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Shape; datedStatement?: null; transaction?: null; transactions?: null; hold?: null }|{ query?: "datedStatement"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement: ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape; transaction?: null; transactions?: null; hold?: null }|{ query?: "transaction"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape; transactions?: null; hold?: null }|{ query?: "transactions"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape; hold?: null }|{ query?: "hold"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold: ledgerline.client.v1.ReadAccountsRequest.Hold.$Shape })
                 );
 
                 /**
@@ -8752,6 +8759,9 @@ export namespace ledgerline {
                     /** Transactions declined. */
                     declined: boolean;
 
+                    /** Transactions hold. */
+                    hold: string;
+
                     /**
                      * Creates a new Transactions instance using the specified properties.
                      * @param [properties] Properties to set
@@ -8805,6 +8815,9 @@ export namespace ledgerline {
                         /** Transactions declined */
                         declined?: boolean;
 
+                        /** Transactions hold */
+                        hold?: string;
+
                         /** Unknown fields preserved while decoding when enabled */
                         $unknowns?: Uint8Array[];
                     }
@@ -8818,8 +8831,74 @@ export namespace ledgerline {
                       limit?: number;
                       newestFirst?: boolean;
                       declined?: boolean;
+                      hold?: string;
                       $unknowns?: Uint8Array[];
                     };
+                }
+
+                /**
+                 * Properties of a Hold.
+                 * @deprecated Use ledgerline.client.v1.ReadAccountsRequest.Hold.$Properties instead.
+                 */
+                interface IHold extends ledgerline.client.v1.ReadAccountsRequest.Hold.$Properties {
+                }
+
+                /** Represents a Hold. */
+                class Hold {
+
+                    /**
+                     * Constructs a new Hold.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.ReadAccountsRequest.Hold.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** Hold id. */
+                    id: string;
+
+                    /**
+                     * Creates a new Hold instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns Hold instance
+                     */
+                    static create(properties: ledgerline.client.v1.ReadAccountsRequest.Hold.$Shape): ledgerline.client.v1.ReadAccountsRequest.Hold & ledgerline.client.v1.ReadAccountsRequest.Hold.$Shape;
+                    static create(properties?: ledgerline.client.v1.ReadAccountsRequest.Hold.$Properties): ledgerline.client.v1.ReadAccountsRequest.Hold;
+
+                    /**
+                     * Encodes the specified Hold message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsRequest.Hold.verify|verify} messages.
+                     * @param message Hold message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.ReadAccountsRequest.Hold.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Hold message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsRequest.Hold & ledgerline.client.v1.ReadAccountsRequest.Hold.$Shape} Hold
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsRequest.Hold & ledgerline.client.v1.ReadAccountsRequest.Hold.$Shape;
+                }
+
+                namespace Hold {
+
+                    /** Properties of a Hold. */
+                    interface $Properties {
+
+                        /** Hold id */
+                        id?: string;
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of a Hold. */
+                    type $Shape = ledgerline.client.v1.ReadAccountsRequest.Hold.$Properties;
                 }
             }
 
@@ -8860,8 +8939,11 @@ export namespace ledgerline {
                 /** ReadAccountsResponse transactions. */
                 transactions: (ledgerline.client.v1.ReadAccountsResponse.Transactions|null);
 
+                /** ReadAccountsResponse hold. */
+                hold: (ledgerline.client.v1.ReadAccountsResponse.Hold|null);
+
                 /** ReadAccountsResponse answer. */
-                answer?: ("accounts"|"balances"|"statement"|"refusal"|"transactions");
+                answer?: ("accounts"|"balances"|"statement"|"refusal"|"transactions"|"hold");
 
                 /**
                  * Creates a new ReadAccountsResponse instance using the specified properties.
@@ -8913,8 +8995,11 @@ export namespace ledgerline {
                     /** ReadAccountsResponse transactions */
                     transactions?: (ledgerline.client.v1.ReadAccountsResponse.Transactions.$Properties|null);
 
+                    /** ReadAccountsResponse hold */
+                    hold?: (ledgerline.client.v1.ReadAccountsResponse.Hold.$Properties|null);
+
                     /** ReadAccountsResponse answer */
-                    answer?: ("accounts"|"balances"|"statement"|"refusal"|"transactions");
+                    answer?: ("accounts"|"balances"|"statement"|"refusal"|"transactions"|"hold");
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -8928,10 +9013,183 @@ export namespace ledgerline {
                   statement?: ledgerline.client.v1.ReadAccountsResponse.Statement.$Shape|null;
                   refusal?: ledgerline.client.v1.Refusal.$Shape|null;
                   transactions?: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape|null;
+                  hold?: ledgerline.client.v1.ReadAccountsResponse.Hold.$Shape|null;
                   $unknowns?: Uint8Array[];
                 } & (
-                  ({ answer?: undefined; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions?: null }|{ answer?: "accounts"; accounts: ledgerline.client.v1.ReadAccountsResponse.Accounts.$Shape; balances?: null; statement?: null; refusal?: null; transactions?: null }|{ answer?: "balances"; accounts?: null; balances: ledgerline.client.v1.ReadAccountsResponse.Balances.$Shape; statement?: null; refusal?: null; transactions?: null }|{ answer?: "statement"; accounts?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsResponse.Statement.$Shape; refusal?: null; transactions?: null }|{ answer?: "refusal"; accounts?: null; balances?: null; statement?: null; refusal: ledgerline.client.v1.Refusal.$Shape; transactions?: null }|{ answer?: "transactions"; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape })
+                  ({ answer?: undefined; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions?: null; hold?: null }|{ answer?: "accounts"; accounts: ledgerline.client.v1.ReadAccountsResponse.Accounts.$Shape; balances?: null; statement?: null; refusal?: null; transactions?: null; hold?: null }|{ answer?: "balances"; accounts?: null; balances: ledgerline.client.v1.ReadAccountsResponse.Balances.$Shape; statement?: null; refusal?: null; transactions?: null; hold?: null }|{ answer?: "statement"; accounts?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsResponse.Statement.$Shape; refusal?: null; transactions?: null; hold?: null }|{ answer?: "refusal"; accounts?: null; balances?: null; statement?: null; refusal: ledgerline.client.v1.Refusal.$Shape; transactions?: null; hold?: null }|{ answer?: "transactions"; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape; hold?: null }|{ answer?: "hold"; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions?: null; hold: ledgerline.client.v1.ReadAccountsResponse.Hold.$Shape })
                 );
+
+                /**
+                 * Properties of a Hold.
+                 * @deprecated Use ledgerline.client.v1.ReadAccountsResponse.Hold.$Properties instead.
+                 */
+                interface IHold extends ledgerline.client.v1.ReadAccountsResponse.Hold.$Properties {
+                }
+
+                /** Represents a Hold. */
+                class Hold {
+
+                    /**
+                     * Constructs a new Hold.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.ReadAccountsResponse.Hold.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** Hold hold. */
+                    hold: ledgerline.client.v1.ReadAccountsResponse.FoundHold;
+
+                    /**
+                     * Creates a new Hold instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns Hold instance
+                     */
+                    static create(properties: ledgerline.client.v1.ReadAccountsResponse.Hold.$Shape): ledgerline.client.v1.ReadAccountsResponse.Hold & ledgerline.client.v1.ReadAccountsResponse.Hold.$Shape;
+                    static create(properties?: ledgerline.client.v1.ReadAccountsResponse.Hold.$Properties): ledgerline.client.v1.ReadAccountsResponse.Hold;
+
+                    /**
+                     * Encodes the specified Hold message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsResponse.Hold.verify|verify} messages.
+                     * @param message Hold message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.ReadAccountsResponse.Hold.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Hold message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsResponse.Hold & ledgerline.client.v1.ReadAccountsResponse.Hold.$Shape} Hold
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsResponse.Hold & ledgerline.client.v1.ReadAccountsResponse.Hold.$Shape;
+                }
+
+                namespace Hold {
+
+                    /** Properties of a Hold. */
+                    interface $Properties {
+
+                        /** Hold hold */
+                        hold?: ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Properties;
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of a Hold. */
+                    type $Shape = ledgerline.client.v1.ReadAccountsResponse.Hold.$Properties;
+                }
+
+                /**
+                 * Properties of a FoundHold.
+                 * @deprecated Use ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Properties instead.
+                 */
+                interface IFoundHold extends ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Properties {
+                }
+
+                /** Represents a FoundHold. */
+                class FoundHold {
+
+                    /**
+                     * Constructs a new FoundHold.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** FoundHold id. */
+                    id: string;
+
+                    /** FoundHold from. */
+                    from: string;
+
+                    /** FoundHold to. */
+                    to: string;
+
+                    /** FoundHold amount. */
+                    amount: string;
+
+                    /** FoundHold expiresAt. */
+                    expiresAt: (number|null);
+
+                    /** FoundHold placedAt. */
+                    placedAt: number;
+
+                    /** FoundHold state. */
+                    state: ledgerline.client.v1.HoldState;
+
+                    /** FoundHold captured. */
+                    captured: string;
+
+                    /**
+                     * Creates a new FoundHold instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns FoundHold instance
+                     */
+                    static create(properties: ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Shape): ledgerline.client.v1.ReadAccountsResponse.FoundHold & ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Shape;
+                    static create(properties?: ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Properties): ledgerline.client.v1.ReadAccountsResponse.FoundHold;
+
+                    /**
+                     * Encodes the specified FoundHold message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsResponse.FoundHold.verify|verify} messages.
+                     * @param message FoundHold message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a FoundHold message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsResponse.FoundHold & ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Shape} FoundHold
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsResponse.FoundHold & ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Shape;
+                }
+
+                namespace FoundHold {
+
+                    /** Properties of a FoundHold. */
+                    interface $Properties {
+
+                        /** FoundHold id */
+                        id?: string;
+
+                        /** FoundHold from */
+                        from?: string;
+
+                        /** FoundHold to */
+                        to?: string;
+
+                        /** FoundHold amount */
+                        amount?: string;
+
+                        /** FoundHold expiresAt */
+                        expiresAt?: (number|null);
+
+                        /** FoundHold placedAt */
+                        placedAt?: number;
+
+                        /** FoundHold state */
+                        state?: ledgerline.client.v1.HoldState;
+
+                        /** FoundHold captured */
+                        captured?: string;
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of a FoundHold. */
+                    type $Shape = ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Properties;
+                }
 
                 /**
                  * Properties of an Accounts.

@@ -19799,7 +19799,8 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Properties|null} [datedStatement] ReadAccountsRequest datedStatement
                  * @property {ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Properties|null} [transaction] ReadAccountsRequest transaction
                  * @property {ledgerline.client.v1.ReadAccountsRequest.Transactions.$Properties|null} [transactions] ReadAccountsRequest transactions
-                 * @property {"get"|"balances"|"statement"|"datedBalances"|"datedStatement"|"transaction"|"transactions"} [query] ReadAccountsRequest query
+                 * @property {ledgerline.client.v1.ReadAccountsRequest.Hold.$Properties|null} [hold] ReadAccountsRequest hold
+                 * @property {"get"|"balances"|"statement"|"datedBalances"|"datedStatement"|"transaction"|"transactions"|"hold"} [query] ReadAccountsRequest query
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -19824,9 +19825,10 @@ export const ledgerline = $root.ledgerline = (() => {
                  *   datedStatement?: ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape|null;
                  *   transaction?: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape|null;
                  *   transactions?: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape|null;
+                 *   hold?: ledgerline.client.v1.ReadAccountsRequest.Hold.$Shape|null;
                  *   $unknowns?: Array.<Uint8Array>;
                  * } & (
-                 *   ({ query?: undefined; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null }|{ query?: "get"; get: ledgerline.client.v1.ReadAccountsRequest.Get.$Shape; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null }|{ query?: "balances"; get?: null; balances: ledgerline.client.v1.ReadAccountsRequest.Balances.$Shape; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null }|{ query?: "statement"; get?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsRequest.Statement.$Shape; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null }|{ query?: "datedBalances"; get?: null; balances?: null; statement?: null; datedBalances: ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Shape; datedStatement?: null; transaction?: null; transactions?: null }|{ query?: "datedStatement"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement: ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape; transaction?: null; transactions?: null }|{ query?: "transaction"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape; transactions?: null }|{ query?: "transactions"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape })
+                 *   ({ query?: undefined; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null }|{ query?: "get"; get: ledgerline.client.v1.ReadAccountsRequest.Get.$Shape; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null }|{ query?: "balances"; get?: null; balances: ledgerline.client.v1.ReadAccountsRequest.Balances.$Shape; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null }|{ query?: "statement"; get?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsRequest.Statement.$Shape; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null }|{ query?: "datedBalances"; get?: null; balances?: null; statement?: null; datedBalances: ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Shape; datedStatement?: null; transaction?: null; transactions?: null; hold?: null }|{ query?: "datedStatement"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement: ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape; transaction?: null; transactions?: null; hold?: null }|{ query?: "transaction"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape; transactions?: null; hold?: null }|{ query?: "transactions"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape; hold?: null }|{ query?: "hold"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold: ledgerline.client.v1.ReadAccountsRequest.Hold.$Shape })
                  * )} ledgerline.client.v1.ReadAccountsRequest.$Shape
                  */
 
@@ -19925,17 +19927,25 @@ export const ledgerline = $root.ledgerline = (() => {
                  */
                 ReadAccountsRequest.prototype.transactions = null;
 
+                /**
+                 * ReadAccountsRequest hold.
+                 * @member {ledgerline.client.v1.ReadAccountsRequest.Hold|null} hold
+                 * @memberof ledgerline.client.v1.ReadAccountsRequest
+                 * @instance
+                 */
+                ReadAccountsRequest.prototype.hold = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
                 /**
                  * ReadAccountsRequest query.
-                 * @member {"get"|"balances"|"statement"|"datedBalances"|"datedStatement"|"transaction"|"transactions"|undefined} query
+                 * @member {"get"|"balances"|"statement"|"datedBalances"|"datedStatement"|"transaction"|"transactions"|"hold"|undefined} query
                  * @memberof ledgerline.client.v1.ReadAccountsRequest
                  * @instance
                  */
                 $Object.defineProperty(ReadAccountsRequest.prototype, "query", {
-                    get: $util.oneOfGetter($oneOfFields = ["get", "balances", "statement", "datedBalances", "datedStatement", "transaction", "transactions"]),
+                    get: $util.oneOfGetter($oneOfFields = ["get", "balances", "statement", "datedBalances", "datedStatement", "transaction", "transactions", "hold"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -19991,6 +20001,8 @@ export const ledgerline = $root.ledgerline = (() => {
                         $root.ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.encode(message.transaction, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
                     if (message.transactions != null && $Object.hasOwnProperty.call(message, "transactions"))
                         $root.ledgerline.client.v1.ReadAccountsRequest.Transactions.encode(message.transactions, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
+                    if (message.hold != null && $Object.hasOwnProperty.call(message, "hold"))
+                        $root.ledgerline.client.v1.ReadAccountsRequest.Hold.encode(message.hold, writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -20106,6 +20118,13 @@ export const ledgerline = $root.ledgerline = (() => {
                                     break;
                                 message.transactions = $root.ledgerline.client.v1.ReadAccountsRequest.Transactions.decode(reader, reader.size(), $undefined, _depth + 1, message.transactions);
                                 message.query = "transactions";
+                                continue;
+                            }
+                        case 11: {
+                                if (wireType !== 2)
+                                    break;
+                                message.hold = $root.ledgerline.client.v1.ReadAccountsRequest.Hold.decode(reader, reader.size(), $undefined, _depth + 1, message.hold);
+                                message.query = "hold";
                                 continue;
                             }
                         }
@@ -21558,6 +21577,7 @@ export const ledgerline = $root.ledgerline = (() => {
                      * @property {number} [limit] Transactions limit
                      * @property {boolean} [newestFirst] Transactions newestFirst
                      * @property {boolean} [declined] Transactions declined
+                     * @property {string} [hold] Transactions hold
                      * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                      */
 
@@ -21579,6 +21599,7 @@ export const ledgerline = $root.ledgerline = (() => {
                      *   limit?: number;
                      *   newestFirst?: boolean;
                      *   declined?: boolean;
+                     *   hold?: string;
                      *   $unknowns?: Array.<Uint8Array>;
                      * }} ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape
                      */
@@ -21656,6 +21677,14 @@ export const ledgerline = $root.ledgerline = (() => {
                     Transactions.prototype.declined = false;
 
                     /**
+                     * Transactions hold.
+                     * @member {string} hold
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Transactions
+                     * @instance
+                     */
+                    Transactions.prototype.hold = "";
+
+                    /**
                      * Creates a new Transactions instance using the specified properties.
                      * @function create
                      * @memberof ledgerline.client.v1.ReadAccountsRequest.Transactions
@@ -21702,6 +21731,8 @@ export const ledgerline = $root.ledgerline = (() => {
                             writer.uint32(/* id 6, wireType 0 =*/48).bool(message.newestFirst);
                         if (message.declined != null && $Object.hasOwnProperty.call(message, "declined") && message.declined !== false)
                             writer.uint32(/* id 7, wireType 0 =*/56).bool(message.declined);
+                        if (message.hold != null && $Object.hasOwnProperty.call(message, "hold") && message.hold !== "")
+                            writer.uint32(/* id 8, wireType 2 =*/66).string(message.hold);
                         if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                             for (let i = 0; i < message.$unknowns.length; ++i)
                                 writer.raw(message.$unknowns[i]);
@@ -21802,6 +21833,15 @@ export const ledgerline = $root.ledgerline = (() => {
                                         delete message.declined;
                                     continue;
                                 }
+                            case 8: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.hold = value;
+                                    else
+                                        delete message.hold;
+                                    continue;
+                                }
                             }
                             reader.skipType(wireType, _depth, tag);
                             if (!reader.discardUnknown) {
@@ -21822,6 +21862,158 @@ export const ledgerline = $root.ledgerline = (() => {
                     return Transactions;
                 })();
 
+                ReadAccountsRequest.Hold = (function() {
+
+                    /**
+                     * Properties of a Hold.
+                     * @typedef {Object} ledgerline.client.v1.ReadAccountsRequest.Hold.$Properties
+                     * @property {string} [id] Hold id
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a Hold.
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest
+                     * @interface IHold
+                     * @augments ledgerline.client.v1.ReadAccountsRequest.Hold.$Properties
+                     * @deprecated Use ledgerline.client.v1.ReadAccountsRequest.Hold.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of a Hold.
+                     * @typedef {ledgerline.client.v1.ReadAccountsRequest.Hold.$Properties} ledgerline.client.v1.ReadAccountsRequest.Hold.$Shape
+                     */
+
+                    /**
+                     * Constructs a new Hold.
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest
+                     * @classdesc Represents a Hold.
+                     * @constructor
+                     * @param {ledgerline.client.v1.ReadAccountsRequest.Hold.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const Hold = function (properties) {
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * Hold id.
+                     * @member {string} id
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Hold
+                     * @instance
+                     */
+                    Hold.prototype.id = "";
+
+                    /**
+                     * Creates a new Hold instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Hold
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsRequest.Hold.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.ReadAccountsRequest.Hold} Hold instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.ReadAccountsRequest.Hold.$Shape): ledgerline.client.v1.ReadAccountsRequest.Hold & ledgerline.client.v1.ReadAccountsRequest.Hold.$Shape;
+                     *   (properties?: ledgerline.client.v1.ReadAccountsRequest.Hold.$Properties): ledgerline.client.v1.ReadAccountsRequest.Hold;
+                     * }}
+                     */
+                    Hold.create = function(properties) {
+                        return new Hold(properties);
+                    };
+
+                    /**
+                     * Encodes the specified Hold message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsRequest.Hold.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Hold
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsRequest.Hold.$Properties} message Hold message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Hold.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                            writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Hold message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Hold
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsRequest.Hold & ledgerline.client.v1.ReadAccountsRequest.Hold.$Shape} Hold
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Hold.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.ReadAccountsRequest.Hold();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.id = value;
+                                    else
+                                        delete message.id;
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return Hold;
+                })();
+
                 return ReadAccountsRequest;
             })();
 
@@ -21836,7 +22028,8 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {ledgerline.client.v1.ReadAccountsResponse.Statement.$Properties|null} [statement] ReadAccountsResponse statement
                  * @property {ledgerline.client.v1.Refusal.$Properties|null} [refusal] ReadAccountsResponse refusal
                  * @property {ledgerline.client.v1.ReadAccountsResponse.Transactions.$Properties|null} [transactions] ReadAccountsResponse transactions
-                 * @property {"accounts"|"balances"|"statement"|"refusal"|"transactions"} [answer] ReadAccountsResponse answer
+                 * @property {ledgerline.client.v1.ReadAccountsResponse.Hold.$Properties|null} [hold] ReadAccountsResponse hold
+                 * @property {"accounts"|"balances"|"statement"|"refusal"|"transactions"|"hold"} [answer] ReadAccountsResponse answer
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -21857,9 +22050,10 @@ export const ledgerline = $root.ledgerline = (() => {
                  *   statement?: ledgerline.client.v1.ReadAccountsResponse.Statement.$Shape|null;
                  *   refusal?: ledgerline.client.v1.Refusal.$Shape|null;
                  *   transactions?: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape|null;
+                 *   hold?: ledgerline.client.v1.ReadAccountsResponse.Hold.$Shape|null;
                  *   $unknowns?: Array.<Uint8Array>;
                  * } & (
-                 *   ({ answer?: undefined; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions?: null }|{ answer?: "accounts"; accounts: ledgerline.client.v1.ReadAccountsResponse.Accounts.$Shape; balances?: null; statement?: null; refusal?: null; transactions?: null }|{ answer?: "balances"; accounts?: null; balances: ledgerline.client.v1.ReadAccountsResponse.Balances.$Shape; statement?: null; refusal?: null; transactions?: null }|{ answer?: "statement"; accounts?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsResponse.Statement.$Shape; refusal?: null; transactions?: null }|{ answer?: "refusal"; accounts?: null; balances?: null; statement?: null; refusal: ledgerline.client.v1.Refusal.$Shape; transactions?: null }|{ answer?: "transactions"; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape })
+                 *   ({ answer?: undefined; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions?: null; hold?: null }|{ answer?: "accounts"; accounts: ledgerline.client.v1.ReadAccountsResponse.Accounts.$Shape; balances?: null; statement?: null; refusal?: null; transactions?: null; hold?: null }|{ answer?: "balances"; accounts?: null; balances: ledgerline.client.v1.ReadAccountsResponse.Balances.$Shape; statement?: null; refusal?: null; transactions?: null; hold?: null }|{ answer?: "statement"; accounts?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsResponse.Statement.$Shape; refusal?: null; transactions?: null; hold?: null }|{ answer?: "refusal"; accounts?: null; balances?: null; statement?: null; refusal: ledgerline.client.v1.Refusal.$Shape; transactions?: null; hold?: null }|{ answer?: "transactions"; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape; hold?: null }|{ answer?: "hold"; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions?: null; hold: ledgerline.client.v1.ReadAccountsResponse.Hold.$Shape })
                  * )} ledgerline.client.v1.ReadAccountsResponse.$Shape
                  */
 
@@ -21926,17 +22120,25 @@ export const ledgerline = $root.ledgerline = (() => {
                  */
                 ReadAccountsResponse.prototype.transactions = null;
 
+                /**
+                 * ReadAccountsResponse hold.
+                 * @member {ledgerline.client.v1.ReadAccountsResponse.Hold|null} hold
+                 * @memberof ledgerline.client.v1.ReadAccountsResponse
+                 * @instance
+                 */
+                ReadAccountsResponse.prototype.hold = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
                 /**
                  * ReadAccountsResponse answer.
-                 * @member {"accounts"|"balances"|"statement"|"refusal"|"transactions"|undefined} answer
+                 * @member {"accounts"|"balances"|"statement"|"refusal"|"transactions"|"hold"|undefined} answer
                  * @memberof ledgerline.client.v1.ReadAccountsResponse
                  * @instance
                  */
                 $Object.defineProperty(ReadAccountsResponse.prototype, "answer", {
-                    get: $util.oneOfGetter($oneOfFields = ["accounts", "balances", "statement", "refusal", "transactions"]),
+                    get: $util.oneOfGetter($oneOfFields = ["accounts", "balances", "statement", "refusal", "transactions", "hold"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -21984,6 +22186,8 @@ export const ledgerline = $root.ledgerline = (() => {
                         $root.ledgerline.client.v1.Refusal.encode(message.refusal, writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
                     if (message.transactions != null && $Object.hasOwnProperty.call(message, "transactions"))
                         $root.ledgerline.client.v1.ReadAccountsResponse.Transactions.encode(message.transactions, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
+                    if (message.hold != null && $Object.hasOwnProperty.call(message, "hold"))
+                        $root.ledgerline.client.v1.ReadAccountsResponse.Hold.encode(message.hold, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -22069,6 +22273,13 @@ export const ledgerline = $root.ledgerline = (() => {
                                 message.answer = "transactions";
                                 continue;
                             }
+                        case 7: {
+                                if (wireType !== 2)
+                                    break;
+                                message.hold = $root.ledgerline.client.v1.ReadAccountsResponse.Hold.decode(reader, reader.size(), $undefined, _depth + 1, message.hold);
+                                message.answer = "hold";
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -22085,6 +22296,454 @@ export const ledgerline = $root.ledgerline = (() => {
                         throw $Error("missing end group");
                     return message;
                 };
+
+                ReadAccountsResponse.Hold = (function() {
+
+                    /**
+                     * Properties of a Hold.
+                     * @typedef {Object} ledgerline.client.v1.ReadAccountsResponse.Hold.$Properties
+                     * @property {ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Properties} [hold] Hold hold
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a Hold.
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse
+                     * @interface IHold
+                     * @augments ledgerline.client.v1.ReadAccountsResponse.Hold.$Properties
+                     * @deprecated Use ledgerline.client.v1.ReadAccountsResponse.Hold.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of a Hold.
+                     * @typedef {ledgerline.client.v1.ReadAccountsResponse.Hold.$Properties} ledgerline.client.v1.ReadAccountsResponse.Hold.$Shape
+                     */
+
+                    /**
+                     * Constructs a new Hold.
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse
+                     * @classdesc Represents a Hold.
+                     * @constructor
+                     * @param {ledgerline.client.v1.ReadAccountsResponse.Hold.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const Hold = function (properties) {
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * Hold hold.
+                     * @member {ledgerline.client.v1.ReadAccountsResponse.FoundHold} hold
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.Hold
+                     * @instance
+                     */
+                    Hold.prototype.hold = null;
+
+                    /**
+                     * Creates a new Hold instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.Hold
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsResponse.Hold.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.ReadAccountsResponse.Hold} Hold instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.ReadAccountsResponse.Hold.$Shape): ledgerline.client.v1.ReadAccountsResponse.Hold & ledgerline.client.v1.ReadAccountsResponse.Hold.$Shape;
+                     *   (properties?: ledgerline.client.v1.ReadAccountsResponse.Hold.$Properties): ledgerline.client.v1.ReadAccountsResponse.Hold;
+                     * }}
+                     */
+                    Hold.create = function(properties) {
+                        return new Hold(properties);
+                    };
+
+                    /**
+                     * Encodes the specified Hold message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsResponse.Hold.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.Hold
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsResponse.Hold.$Properties} message Hold message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Hold.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.hold != null && $Object.hasOwnProperty.call(message, "hold"))
+                            $root.ledgerline.client.v1.ReadAccountsResponse.FoundHold.encode(message.hold, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Hold message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.Hold
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsResponse.Hold & ledgerline.client.v1.ReadAccountsResponse.Hold.$Shape} Hold
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Hold.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.ReadAccountsResponse.Hold();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 2)
+                                        break;
+                                    message.hold = $root.ledgerline.client.v1.ReadAccountsResponse.FoundHold.decode(reader, reader.size(), $undefined, _depth + 1, message.hold);
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return Hold;
+                })();
+
+                ReadAccountsResponse.FoundHold = (function() {
+
+                    /**
+                     * Properties of a FoundHold.
+                     * @typedef {Object} ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Properties
+                     * @property {string} [id] FoundHold id
+                     * @property {string} [from] FoundHold from
+                     * @property {string} [to] FoundHold to
+                     * @property {string} [amount] FoundHold amount
+                     * @property {number|null} [expiresAt] FoundHold expiresAt
+                     * @property {number} [placedAt] FoundHold placedAt
+                     * @property {ledgerline.client.v1.HoldState} [state] FoundHold state
+                     * @property {string} [captured] FoundHold captured
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a FoundHold.
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse
+                     * @interface IFoundHold
+                     * @augments ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Properties
+                     * @deprecated Use ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of a FoundHold.
+                     * @typedef {ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Properties} ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Shape
+                     */
+
+                    /**
+                     * Constructs a new FoundHold.
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse
+                     * @classdesc Represents a FoundHold.
+                     * @constructor
+                     * @param {ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const FoundHold = function (properties) {
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * FoundHold id.
+                     * @member {string} id
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.FoundHold
+                     * @instance
+                     */
+                    FoundHold.prototype.id = "";
+
+                    /**
+                     * FoundHold from.
+                     * @member {string} from
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.FoundHold
+                     * @instance
+                     */
+                    FoundHold.prototype.from = "";
+
+                    /**
+                     * FoundHold to.
+                     * @member {string} to
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.FoundHold
+                     * @instance
+                     */
+                    FoundHold.prototype.to = "";
+
+                    /**
+                     * FoundHold amount.
+                     * @member {string} amount
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.FoundHold
+                     * @instance
+                     */
+                    FoundHold.prototype.amount = "";
+
+                    /**
+                     * FoundHold expiresAt.
+                     * @member {number|null} expiresAt
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.FoundHold
+                     * @instance
+                     */
+                    FoundHold.prototype.expiresAt = null;
+
+                    /**
+                     * FoundHold placedAt.
+                     * @member {number} placedAt
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.FoundHold
+                     * @instance
+                     */
+                    FoundHold.prototype.placedAt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                    /**
+                     * FoundHold state.
+                     * @member {ledgerline.client.v1.HoldState} state
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.FoundHold
+                     * @instance
+                     */
+                    FoundHold.prototype.state = 0;
+
+                    /**
+                     * FoundHold captured.
+                     * @member {string} captured
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.FoundHold
+                     * @instance
+                     */
+                    FoundHold.prototype.captured = "";
+
+                    // OneOf field names bound to virtual getters and setters
+                    let $oneOfFields;
+
+                    // Virtual OneOf for proto3 optional field
+                    $Object.defineProperty(FoundHold.prototype, "_expiresAt", {
+                        get: $util.oneOfGetter($oneOfFields = ["expiresAt"]),
+                        set: $util.oneOfSetter($oneOfFields)
+                    });
+
+                    /**
+                     * Creates a new FoundHold instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.FoundHold
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.ReadAccountsResponse.FoundHold} FoundHold instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Shape): ledgerline.client.v1.ReadAccountsResponse.FoundHold & ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Shape;
+                     *   (properties?: ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Properties): ledgerline.client.v1.ReadAccountsResponse.FoundHold;
+                     * }}
+                     */
+                    FoundHold.create = function(properties) {
+                        return new FoundHold(properties);
+                    };
+
+                    /**
+                     * Encodes the specified FoundHold message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsResponse.FoundHold.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.FoundHold
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Properties} message FoundHold message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    FoundHold.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                            writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                        if (message.from != null && $Object.hasOwnProperty.call(message, "from") && message.from !== "")
+                            writer.uint32(/* id 2, wireType 2 =*/18).string(message.from);
+                        if (message.to != null && $Object.hasOwnProperty.call(message, "to") && message.to !== "")
+                            writer.uint32(/* id 3, wireType 2 =*/26).string(message.to);
+                        if (message.amount != null && $Object.hasOwnProperty.call(message, "amount") && message.amount !== "")
+                            writer.uint32(/* id 4, wireType 2 =*/34).string(message.amount);
+                        if (message.expiresAt != null && $Object.hasOwnProperty.call(message, "expiresAt"))
+                            writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.expiresAt);
+                        if (message.placedAt != null && $Object.hasOwnProperty.call(message, "placedAt") && (typeof message.placedAt === "object" ? message.placedAt.low || message.placedAt.high : message.placedAt !== 0))
+                            writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.placedAt);
+                        if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== 0)
+                            writer.uint32(/* id 7, wireType 0 =*/56).int32(message.state);
+                        if (message.captured != null && $Object.hasOwnProperty.call(message, "captured") && message.captured !== "")
+                            writer.uint32(/* id 8, wireType 2 =*/66).string(message.captured);
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a FoundHold message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.FoundHold
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsResponse.FoundHold & ledgerline.client.v1.ReadAccountsResponse.FoundHold.$Shape} FoundHold
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    FoundHold.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.ReadAccountsResponse.FoundHold();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.id = value;
+                                    else
+                                        delete message.id;
+                                    continue;
+                                }
+                            case 2: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.from = value;
+                                    else
+                                        delete message.from;
+                                    continue;
+                                }
+                            case 3: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.to = value;
+                                    else
+                                        delete message.to;
+                                    continue;
+                                }
+                            case 4: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.amount = value;
+                                    else
+                                        delete message.amount;
+                                    continue;
+                                }
+                            case 5: {
+                                    if (wireType !== 0)
+                                        break;
+                                    message.expiresAt = reader.uint64();
+                                    message._expiresAt = "expiresAt";
+                                    continue;
+                                }
+                            case 6: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                        message.placedAt = value;
+                                    else
+                                        delete message.placedAt;
+                                    continue;
+                                }
+                            case 7: {
+                                    if (wireType !== 0)
+                                        break;
+                                    if (value = reader.int32())
+                                        message.state = value;
+                                    else
+                                        delete message.state;
+                                    continue;
+                                }
+                            case 8: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.captured = value;
+                                    else
+                                        delete message.captured;
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return FoundHold;
+                })();
 
                 ReadAccountsResponse.Accounts = (function() {
 

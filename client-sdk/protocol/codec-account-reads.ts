@@ -1,6 +1,7 @@
 // The messages of ReadAccounts and ScanAccounts.
 
 import { balanceLimit, loggedTags, requestedTags, status, transactionRef } from './account-annotations.ts';
+import { HOLD_STATES } from './account-outcome.ts';
 import { answer, hasMoreElements, key, refused, request, response } from './codec-parts.ts';
 import {
   checked,
@@ -21,7 +22,7 @@ import {
   unrolled,
   type ValueOf,
 } from './description.ts';
-import { amount, bool, byteString, bytes, digest, string, time, uint32, uint64 } from './fields.ts';
+import { amount, bool, byteString, bytes, digest, enumeration, integerOf, string, time, uint32, uint64 } from './fields.ts';
 import { v1 } from './generated.ts';
 import { textOfBytes } from './messages-accounts.ts';
 import { tag, WIRE_BYTES, WireError } from './wire.ts';
@@ -129,7 +130,9 @@ const query = oneof(
       limit: nonDefault(uint32),
       newestFirst: bool,
       declined: bool,
+      hold: optionalKey(nonDefault(byteString)),
     }),
+    hold: message({ id: byteString }),
   },
   'the query is missing',
 );
@@ -214,6 +217,10 @@ const logged = message({
   reversedBy: optional(transactionRef),
 });
 export type WireLoggedTransaction = ValueOf<typeof logged>;
+const holdFields = { id: byteString, from: byteString, to: byteString, amount, expiresAt: optional(uint64), placedAt: uint64 };
+const captured = convert(string, { decode: (text) => (text ? integerOf(text) : undefined), encode: (sum) => String(sum ?? '') });
+const foundHold = message({ ...holdFields, state: enumeration(HOLD_STATES, 'hold state'), captured });
+export type WireFoundHold = ValueOf<typeof foundHold>;
 
 export const readAccountsResponseCodec = codec(
   v1,
@@ -224,6 +231,7 @@ export const readAccountsResponseCodec = codec(
       balances: message({ offset: uint64, balances: repeated(ifFound(balance, 'asset')), final: bool }),
       statement: message({ untilOffset: uint64, lines: repeated(line), more: bool }),
       transactions: message({ transactions: repeated(logged), rest: optional(message({ since: uint64, until: uint64 })) }),
+      hold: message({ hold: optional(foundHold) }),
     }),
   }),
 );
@@ -264,7 +272,7 @@ export function decodeScanAccountsRequest(encoded: Uint8Array): ValueOf<typeof s
   return scanAccountsRequestCodec.decode(encoded);
 }
 
-const hold = message({ id: byteString, from: byteString, to: byteString, amount, expiresAt: optional(uint64), placedAt: uint64 });
+const hold = message(holdFields);
 export type WireOpenHold = ValueOf<typeof hold>;
 const total = message({ asset: byteString, debits: amount, credits: amount });
 export type WireAssetTotal = ValueOf<typeof total>;

@@ -1,13 +1,14 @@
 // The applied accounts and open holds of a partition. Every node applies the effects of committed transactions here, in
 // log order. Applying never declines: it throws if the effects contradict the state.
 import type { ByteString, DeclineReason, EncodedTags } from '../vocabulary/accounts.ts';
-import { assert, defined, unreachable } from '../vocabulary/assert.ts';
+import { assert, unreachable } from '../vocabulary/assert.ts';
 import { EFFECTS_HEADER_BYTES, uint32At } from '../vocabulary/batch.ts';
 import { AccountTable } from './account-table.ts';
 import { ByteReader, int32At } from './bytes.ts';
 import {
   CHECKPOINT_TRANSACTIONS,
   checkpointId,
+  clearedHoldId,
   declinePartId,
   declineParts,
   endedHoldContent,
@@ -28,17 +29,19 @@ import {
   readPosting,
 } from './effects.ts';
 import { type Hold, HoldTable } from './holds.ts';
-import { dateRecord, linkRecord, type OrderedRecord, orderedId, tagPrefix } from './ordered-records.ts';
+import { amountRecord, dateRecord, holdPrefix, linkRecord, type OrderedRecord, orderedId, tagPrefix } from './ordered-records.ts';
 import type { Account } from './table-view.ts';
 import { splitTags } from './tags.ts';
 
 type StatePosting = Exclude<Posting, { readonly kind: 'leg' | 'date' | 'tags' }>;
+type ChangePosting = Extract<Posting, { readonly kind: 'change' | 'revision' }>;
 
 /** Running totals of the transfers and declines that a node has applied, for metrics. */
 export class AccountCounters {
   /** Transactions with at least one leg. */
   transfers = 0;
   legs = 0;
+  forcedLegs = 0;
   readonly declines = new Map<DeclineReason, number>();
 }
 
@@ -61,6 +64,8 @@ export class AccountBook {
   /** Whether any applied transaction has a posting that only cluster format 3 writes. */
   hasFormat3Data = false;
   #lastDatedOffsets: Float64Array | undefined;
+  /** By hold prefix: how much the current transaction adds to the sum of the held and the captured amount. */
+  readonly #holdTotals = new Map<ByteString, bigint>();
 
   /** The seed affects only the hash index. */
   constructor(seed = 0) {
@@ -93,6 +98,7 @@ export class AccountBook {
       if (kind === KIND_LEG || kind === KIND_REVERSAL_LEG) {
         assert(next + LEG_BYTES <= end, 'a leg is complete');
         this.#applyLeg(bytes, next, offset, sink);
+        sink.counters.forcedLegs += bytes[next + LEG_AT.isForced] as number;
         next += LEG_BYTES;
         legs++;
       } else {
@@ -110,6 +116,10 @@ export class AccountBook {
       // The hashes of two tags may be equal.
       for (const prefix of new Set(splitTags(tags).map(tagPrefix)))
         sink.deriveOrdered({ id: orderedId(prefix, offset), offset, content: NO_CONTENT, isMarked: isDecline });
+    }
+    if (this.#holdTotals.size > 0) {
+      for (const [prefix, amount] of this.#holdTotals) sink.deriveOrdered(amountRecord(prefix, offset, amount));
+      this.#holdTotals.clear();
     }
     sink.counters.legs += legs;
     if (legs > 0) sink.counters.transfers++;
@@ -157,15 +167,9 @@ export class AccountBook {
       this.table.update(posting.account, posting.settings);
     } else if (posting.kind === 'hold') {
       this.addHold(posting.hold, { placedAt: offset, tags });
-    } else if (posting.kind === 'change' || posting.kind === 'end') {
-      const { digest, state, amount } = posting;
-      const hold = defined(this.holds.get(digest), 'the hold that a transaction changes');
-      this.#beforeHoldChange(hold);
-      if (state === 'open') this.holds.reduce(digest, amount);
-      else {
-        this.holds.remove(digest);
-        sink.derive(endedHoldId(digest), endedHoldContent({ state, placedAt: posting.kind === 'end' ? hold.placedAt : 0 }), offset);
-      }
+      if (posting.isIndexed) this.#addToTotal(posting.hold.digest, posting.hold.amount);
+    } else if (posting.kind === 'change' || posting.kind === 'revision') {
+      this.#changeHold(posting, offset, sink);
     } else if (posting.kind === 'close') {
       assert(posting.time >= this.closedBefore, 'a closed period stays closed');
       this.closedBefore = posting.time;
@@ -176,6 +180,31 @@ export class AccountBook {
       declines.set(posting.decline.reason, (declines.get(posting.decline.reason) ?? 0) + 1);
       for (const [part, content] of declineParts(posting.decline).entries()) sink.derive(declinePartId(offset, part), content, offset);
     } else unreachable(posting);
+  }
+
+  #changeHold(posting: ChangePosting, offset: number, sink: EffectsSink): void {
+    const { digest, state, amount } = posting;
+    const isRevision = posting.kind === 'revision';
+    const hold = this.holds.get(digest);
+    if (isRevision) this.#addToTotal(digest, posting.captured + amount - (hold?.amount ?? 0n));
+    if (hold === undefined) {
+      assert(isRevision && (state === 'released' || state === 'expired'), 'only a late clearing changes a hold that has ended');
+      sink.derive(clearedHoldId(digest), NO_CONTENT, offset);
+      return;
+    }
+    this.#beforeHoldChange(hold);
+    if (state === 'open') {
+      assert(isRevision || amount <= hold.amount, 'only an adjustment increases a hold');
+      this.holds.change(digest, { amount, expiresAt: isRevision ? posting.expiresAt : hold.expiresAt });
+    } else {
+      this.holds.remove(digest);
+      sink.derive(endedHoldId(digest), endedHoldContent({ state, placedAt: isRevision ? hold.placedAt : 0 }), offset);
+    }
+  }
+
+  #addToTotal(digest: ByteString, amount: bigint): void {
+    const prefix = holdPrefix(digest);
+    this.#holdTotals.set(prefix, (this.#holdTotals.get(prefix) ?? 0n) + amount);
   }
 
   addHold(

@@ -5,7 +5,7 @@ import { type ByteString, type Decline, HOLD_STATES, type HoldState } from '../v
 import { assert, defined } from '../vocabulary/assert.ts';
 import { ID_BYTES } from '../vocabulary/batch.ts';
 import { ByteReader, ByteWriter, bytesOf } from './bytes.ts';
-import { readPosting, writePosting } from './effects.ts';
+import { KIND_OPERATION_DECLINE, readPosting, writePosting } from './effects.ts';
 import type { EndedHold } from './holds.ts';
 
 /** The checkpoint interval: checkpoint k of an account stores the offset of its (k * interval)-th transaction. */
@@ -27,13 +27,20 @@ export function endedHoldId(digest: ByteString): Uint8Array {
   return id;
 }
 
+/** The record exists if a late clearing has been posted against the hold. */
+export function clearedHoldId(digest: ByteString): Uint8Array {
+  const id = bytesOf(digest);
+  id[1] = ~(id[1] as number);
+  return id;
+}
+
 export function endedHoldContent({ state, placedAt }: { readonly state: HoldState; readonly placedAt: number }): Uint8Array {
   writer.u64(HOLD_STATES.indexOf(state));
   writer.u64(placedAt);
   return writer.take();
 }
 
-export function endedHoldOf(content: Uint8Array): EndedHold {
+export function endedHoldOf(content: Uint8Array): Pick<EndedHold, 'state' | 'placedAt'> {
   const reader = new ByteReader(content);
   return { state: defined(HOLD_STATES[reader.u64()], 'the state of an ended hold') as EndedHold['state'], placedAt: reader.u64() };
 }
@@ -62,7 +69,8 @@ export function declineParts(decline: Decline): Uint8Array[] {
 }
 
 export function declinePartCount(firstPart: Uint8Array): number {
-  return Math.ceil((DECLINE_HEAD_BYTES + new ByteReader(firstPart, DECLINE_HEAD_BYTES - 2).u16()) / ID_BYTES);
+  const operationBytes = firstPart[0] === KIND_OPERATION_DECLINE ? 2 : 0;
+  return Math.ceil((DECLINE_HEAD_BYTES + new ByteReader(firstPart, DECLINE_HEAD_BYTES - 2).u16() + operationBytes) / ID_BYTES);
 }
 
 export function declineOfParts(parts: readonly Uint8Array[]): Decline {

@@ -40,7 +40,6 @@ export interface DraftBase {
 interface DraftLeg extends LegPosting {
   readonly fromPosition: number;
   readonly toPosition: number;
-  readonly isForced: boolean;
 }
 
 /** A leg or a hold that an operation tries to post, as far as it is known. */
@@ -164,15 +163,30 @@ export class Draft {
 
   placeHold(hold: Hold): void {
     this.postings.push({ kind: 'hold', hold });
-    this.#setHold(hold, 'open', { reserves: hold.amount, reported: hold.amount });
+    this.#setHold(hold, hold, { reserves: hold.amount, reported: hold.amount });
   }
 
-  /** `captured` is posted separately. Unless the hold stays open, the remaining amount is released. */
-  changeHold(hold: Hold, state: HoldState, captured: bigint): void {
-    const rest = hold.amount - captured;
+  adjustHold(hold: Hold, { amount, expiresAt }: Pick<Hold, 'amount' | 'expiresAt'>): void {
+    const adjusted = { ...hold, amount, expiresAt };
+    this.postings.push({ kind: 'revision', digest: hold.digest, state: 'open', amount, captured: 0n, expiresAt });
+    this.#setHold(adjusted, adjusted, { reserves: amount - hold.amount, reported: amount });
+  }
+
+  /** `captured` is posted separately, and may exceed the hold. Unless the hold stays open, the rest is released. */
+  changeHold(hold: Hold, state: HoldState, captured: bigint): Hold | EndedHold {
+    const { digest, expiresAt, placedAt } = hold;
+    const rest = captured < hold.amount ? hold.amount - captured : 0n;
     const amount = state === 'open' ? rest : 0n;
-    this.postings.push({ kind: 'change', digest: hold.digest, state, amount });
-    this.#setHold({ ...hold, amount }, state, { reserves: amount - hold.amount, reported: rest });
+    const after = state === 'open' ? { ...hold, amount } : { state, placedAt, endedAt: this.offset, isCleared: false, last: hold };
+    this.postings.push({ kind: 'revision', digest, state, amount, captured, expiresAt });
+    this.#setHold(hold, after, { reserves: amount - hold.amount, reported: rest });
+    return after;
+  }
+
+  /** Records a late clearing, whose leg is posted separately. */
+  clearHold(hold: Hold, ended: EndedHold, captured: bigint): void {
+    this.postings.push({ kind: 'revision', digest: hold.digest, state: ended.state, amount: 0n, captured, expiresAt: hold.expiresAt });
+    this.#setHold(hold, { ...ended, isCleared: true }, { reserves: 0n, reported: 0n });
   }
 
   markReversed(offset: number, key: OtherKey): void {
@@ -181,13 +195,14 @@ export class Draft {
     this.postings.push({ kind: 'reversed', offset });
   }
 
-  #setHold(hold: Hold, state: HoldState, { reserves, reported }: { readonly reserves: bigint; readonly reported: bigint }): void {
+  #setHold(hold: Hold, after: Hold | EndedHold, { reserves, reported }: { readonly reserves: bigint; readonly reported: bigint }): void {
     const from = this.accountAt(hold.from);
     const to = this.accountAt(hold.to);
     from.heldDebits += reserves;
     to.heldCredits += reserves;
     this.holds ??= new Map();
-    this.holds.set(hold.digest, state === 'open' ? hold : { state, placedAt: hold.placedAt });
+    this.holds.set(hold.digest, after);
+    const state = 'state' in after ? after.state : 'open';
     this.holdChanges ??= [];
     this.holdChanges.push({ id: hold.id, from: from.position, to: to.position, state, amount: reported, expiresAt: hold.expiresAt });
   }

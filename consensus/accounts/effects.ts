@@ -18,15 +18,31 @@ const KIND_DECLINE = 8;
 export const KIND_DATE = 9;
 export const KIND_TAGS = 10;
 const KIND_CLOSE = 11;
-const KIND_END = 12;
+const KIND_REVISION = 12;
+const KIND_INDEXED_HOLD = 13;
+export const KIND_OPERATION_DECLINE = 14;
+
+/** How much longer a revision is than a change. */
+export const REVISION_EXTRA_BYTES = 24;
 
 /** The size of a leg, and the positions of its fields. */
 export const LEG_BYTES = 48;
-export const LEG_AT = { from: 4, to: 8, amount: 12, previousOfFrom: 28, previousOfTo: 34, checkOfFrom: 40, checkOfTo: 44 } as const;
+export const LEG_AT = {
+  isForced: 1,
+  from: 4,
+  to: 8,
+  amount: 12,
+  previousOfFrom: 28,
+  previousOfTo: 34,
+  checkOfFrom: 40,
+  checkOfTo: 44,
+} as const;
 
 export interface LegPosting {
   readonly kind: 'leg';
   readonly isReversal: boolean;
+  /** Readers of the log skip it. */
+  readonly isForced?: boolean;
   /** Account numbers. */
   readonly from: number;
   readonly to: number;
@@ -39,15 +55,24 @@ export interface LegPosting {
   readonly checkOfTo: number;
 }
 
+export type PlacedHold = Omit<Hold, 'placedAt' | 'tags'>;
+
+interface HoldChange {
+  readonly digest: ByteString;
+  readonly state: HoldState;
+  /** The amount that the hold reserves from now on. */
+  readonly amount: bigint;
+}
+
 export type Posting =
   | LegPosting
   | { readonly kind: 'open'; readonly id: ByteString; readonly settings: ByteString }
   | { readonly kind: 'update'; readonly account: number; readonly settings: ByteString }
-  | { readonly kind: 'hold'; readonly hold: Omit<Hold, 'placedAt' | 'tags'> }
-  /** `amount` is the amount that the hold still reserves. */
-  | { readonly kind: 'change'; readonly digest: ByteString; readonly state: HoldState; readonly amount: bigint }
-  /** A change that ends the hold. Its record in the key index also has the offset at which it was placed. */
-  | { readonly kind: 'end'; readonly digest: ByteString; readonly state: HoldState; readonly amount: bigint }
+  /** Cluster format 3 indexes the transactions of a hold. */
+  | { readonly kind: 'hold'; readonly hold: PlacedHold; readonly isIndexed?: boolean }
+  | ({ readonly kind: 'change' } & HoldChange)
+  /** Replaces a change in cluster format 3. `captured` is the amount that the next leg posts against the hold. */
+  | ({ readonly kind: 'revision'; readonly captured: bigint; readonly expiresAt: number | undefined } & HoldChange)
   /** The value date and the tags precede all other postings, in this order. */
   | { readonly kind: 'date'; readonly time: number }
   | { readonly kind: 'tags'; readonly tags: EncodedTags }
@@ -57,7 +82,7 @@ export type Posting =
   | { readonly kind: 'decline'; readonly decline: Decline };
 
 export function writeLeg(writer: ByteWriter, leg: Omit<LegPosting, 'kind' | 'amount'> & { readonly amount: bigint | number }): void {
-  writer.u32(leg.isReversal ? KIND_REVERSAL_LEG : KIND_LEG);
+  writer.u32((leg.isReversal ? KIND_REVERSAL_LEG : KIND_LEG) | (leg.isForced ? 1 << 8 : 0));
   writer.u32(leg.from);
   writer.u32(leg.to);
   writer.u128(leg.amount);
@@ -80,12 +105,12 @@ export function writePosting(writer: ByteWriter, posting: Posting): void {
     writer.text(posting.settings);
   } else if (posting.kind === 'hold') {
     const { digest, from, to, amount, expiresAt, id } = posting.hold;
-    writer.u8(KIND_HOLD);
+    writer.u8(posting.isIndexed ? KIND_INDEXED_HOLD : KIND_HOLD);
     writer.raw(digest);
     writer.u32(from);
     writer.u32(to);
     writer.u128(amount);
-    writer.u64(expiresAt === undefined ? 0 : expiresAt + 1);
+    writeExpiry(writer, expiresAt);
     writer.text(id);
   } else if (posting.kind === 'date' || posting.kind === 'close') {
     writer.u8(posting.kind === 'date' ? KIND_DATE : KIND_CLOSE);
@@ -93,20 +118,37 @@ export function writePosting(writer: ByteWriter, posting: Posting): void {
   } else if (posting.kind === 'tags') {
     writer.u8(KIND_TAGS);
     writer.text(posting.tags);
-  } else if (posting.kind === 'change' || posting.kind === 'end') {
-    writer.u8(posting.kind === 'change' ? KIND_CHANGE : KIND_END);
+  } else if (posting.kind === 'change' || posting.kind === 'revision') {
+    writer.u8(posting.kind === 'change' ? KIND_CHANGE : KIND_REVISION);
     writer.raw(posting.digest);
     writer.u8(HOLD_STATES.indexOf(posting.state));
     writer.u128(posting.amount);
+    if (posting.kind === 'change') return;
+    writer.u128(posting.captured);
+    writeExpiry(writer, posting.expiresAt);
   } else if (posting.kind === 'reversed') {
     writer.u8(KIND_REVERSED);
     writer.u64(posting.offset);
   } else if (posting.kind === 'decline') {
-    writer.u8(KIND_DECLINE);
-    writer.u8(DECLINE_REASONS.indexOf(posting.decline.reason));
-    writer.u32(posting.decline.leg);
-    writer.text(posting.decline.account);
+    writeDecline(writer, posting.decline);
   } else unreachable(posting);
+}
+
+function writeDecline(writer: ByteWriter, { reason, leg, account, operation }: Decline): void {
+  writer.u8(operation === undefined ? KIND_DECLINE : KIND_OPERATION_DECLINE);
+  writer.u8(DECLINE_REASONS.indexOf(reason));
+  writer.u32(leg);
+  writer.text(account);
+  if (operation !== undefined) writer.u16(operation);
+}
+
+function writeExpiry(writer: ByteWriter, expiresAt: number | undefined): void {
+  writer.u64(expiresAt === undefined ? 0 : expiresAt + 1);
+}
+
+function readExpiry(reader: ByteReader): number | undefined {
+  const expiry = reader.u64();
+  return expiry === 0 ? undefined : expiry - 1;
 }
 
 /** Throws if the posting is incomplete, or of an unknown kind. */
@@ -131,10 +173,10 @@ export function readPosting(reader: ByteReader): Posting {
       return { kind: 'open', id: reader.text(), settings: reader.text() };
     case KIND_UPDATE:
       return { kind: 'update', account: reader.u32(), settings: reader.text() };
-    case KIND_HOLD: {
+    case KIND_HOLD:
+    case KIND_INDEXED_HOLD: {
       const head = { digest: reader.raw(ID_BYTES), from: reader.u32(), to: reader.u32(), amount: reader.u128() };
-      const expiry = reader.u64();
-      return { kind: 'hold', hold: { ...head, expiresAt: expiry === 0 ? undefined : expiry - 1, id: reader.text() } };
+      return { kind: 'hold', hold: { ...head, expiresAt: readExpiry(reader), id: reader.text() }, isIndexed: kind === KIND_INDEXED_HOLD };
     }
     case KIND_DATE:
       return { kind: 'date', time: reader.i64() };
@@ -143,19 +185,18 @@ export function readPosting(reader: ByteReader): Posting {
     case KIND_CLOSE:
       return { kind: 'close', time: reader.i64() };
     case KIND_CHANGE:
-    case KIND_END:
-      return {
-        kind: kind === KIND_CHANGE ? 'change' : 'end',
-        digest: reader.raw(ID_BYTES),
-        state: defined(HOLD_STATES[reader.u8()], 'a hold state'),
-        amount: reader.u128(),
-      };
+    case KIND_REVISION: {
+      const change = { digest: reader.raw(ID_BYTES), state: defined(HOLD_STATES[reader.u8()], 'a hold state'), amount: reader.u128() };
+      if (kind === KIND_CHANGE) return { kind: 'change', ...change };
+      return { kind: 'revision', ...change, captured: reader.u128(), expiresAt: readExpiry(reader) };
+    }
     case KIND_REVERSED:
       return { kind: 'reversed', offset: reader.u64() };
     default: {
-      assert(kind === KIND_DECLINE, `posting kind ${kind} is known`);
+      assert(kind === KIND_DECLINE || kind === KIND_OPERATION_DECLINE, `posting kind ${kind} is known`);
       const reason = defined(DECLINE_REASONS[reader.u8()], 'a decline reason');
-      return { kind: 'decline', decline: { reason, leg: reader.u32(), account: reader.text() } };
+      const decline = { reason, leg: reader.u32(), account: reader.text() };
+      return { kind: 'decline', decline: kind === KIND_DECLINE ? decline : { ...decline, operation: reader.u16() } };
     }
   }
 }
@@ -179,4 +220,14 @@ export function legsIn(postings: readonly Posting[]): LegPosting[] {
 
 export function tagsIn(postings: readonly Posting[]): EncodedTags {
   return postings.find((posting) => posting.kind === 'tags')?.tags ?? '';
+}
+
+export function placementIn(postings: readonly Posting[], digest: ByteString): PlacedHold | undefined {
+  return postings.filter((posting) => posting.kind === 'hold').find(({ hold }) => hold.digest === digest)?.hold;
+}
+
+/** The digest of the hold that a posting places or changes. */
+export function holdDigestOf(posting: Posting): ByteString | undefined {
+  if (posting.kind === 'hold') return posting.hold.digest;
+  return 'digest' in posting ? posting.digest : undefined;
 }

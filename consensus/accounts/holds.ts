@@ -2,7 +2,7 @@
 import type { ByteString, EncodedTags, HoldState } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
 
-/** Immutable: a partial capture replaces the object. */
+/** Immutable: a partial capture or an adjustment replaces the object. */
 export interface Hold {
   /** The 16 bytes of the id's digest. */
   readonly digest: ByteString;
@@ -24,6 +24,12 @@ export interface EndedHold {
   readonly state: Exclude<HoldState, 'open'>;
   /** 0 if the hold ended before cluster format 3. */
   readonly placedAt: number;
+  /** The offset of the transaction that ended it. */
+  readonly endedAt: number;
+  /** Whether a late clearing has been posted against it. Absent if that must be looked up. */
+  readonly isCleared?: boolean;
+  /** The hold just before its end, while that transaction is pending. */
+  readonly last?: Hold | undefined;
 }
 
 export interface HeldAmounts {
@@ -49,6 +55,10 @@ const HOLD_BYTES = 640;
 
 export function holdMemoryBytes({ id, tags }: Pick<Hold, 'id' | 'tags'>): number {
   return HOLD_BYTES + id.length + tags.length;
+}
+
+export function isDue({ expiresAt }: Hold, timestamp: number): boolean {
+  return expiresAt !== undefined && timestamp >= expiresAt;
 }
 
 export class HoldTable {
@@ -111,12 +121,15 @@ export class HoldTable {
     if (hold.expiresAt !== undefined) this.#sift(slot, this.#heap.push(slot) - 1);
   }
 
-  /** Reduces the reserved amount to `amount`. The hold stays open. */
-  reduce(digest: ByteString, amount: bigint): void {
+  /** The hold stays open. */
+  change(digest: ByteString, { amount, expiresAt }: Pick<Hold, 'amount' | 'expiresAt'>): void {
     const slot = defined(this.#slots.get(digest), 'an open hold');
-    assert(amount <= slot.hold.amount, 'a hold never grows');
-    this.#reserve(slot.hold, amount - slot.hold.amount);
-    slot.hold = { ...slot.hold, amount };
+    const before = slot.hold;
+    this.#reserve(before, amount - before.amount);
+    slot.hold = { ...before, amount, expiresAt };
+    if (expiresAt === before.expiresAt) return;
+    assert(expiresAt !== undefined, 'a hold never loses its expiry time');
+    this.#sift(slot, before.expiresAt === undefined ? this.#heap.push(slot) - 1 : slot.heapAt);
   }
 
   remove(digest: ByteString): void {

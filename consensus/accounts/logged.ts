@@ -7,7 +7,7 @@ import type { Key, Submission } from '../vocabulary/types.ts';
 import { ByteWriter, bytesOf } from './bytes.ts';
 import { NO_CONTENT } from './derived-records.ts';
 import type { Attempt, Draft } from './draft.ts';
-import { writeLeg, writePosting } from './effects.ts';
+import { REVISION_EXTRA_BYTES, writeLeg, writePosting } from './effects.ts';
 import type { Hold } from './holds.ts';
 import {
   type Annotations,
@@ -31,10 +31,13 @@ const writer = new ByteWriter();
 
 /** In each of these functions, `annotations` is `undefined` before cluster format 3. */
 export function acceptedTransaction(submission: Submission, draft: Draft, annotations: Annotations | undefined): Decided {
-  const annotationBytes = beginEffects(annotations);
+  let annotationBytes = beginEffects(annotations);
+  const isFormat3 = annotations !== undefined;
   for (const posting of draft.postings) {
-    const isEnd = annotations !== undefined && posting.kind === 'change' && posting.state !== 'open';
-    writePosting(writer, isEnd ? { ...posting, kind: 'end' } : posting);
+    if (posting.kind === 'hold') writePosting(writer, { ...posting, isIndexed: isFormat3 });
+    else if (posting.kind === 'revision' && !isFormat3) writePosting(writer, { ...posting, kind: 'change' });
+    else writePosting(writer, posting);
+    if (posting.kind === 'revision' && isFormat3) annotationBytes += REVISION_EXTRA_BYTES;
   }
   const outcomeAt = writer.length;
   writeOutcome(writer, draft);

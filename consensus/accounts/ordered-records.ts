@@ -1,5 +1,5 @@
-// The ids and contents of the ordered records in the key index, which index transactions by tag and by value date
-// (log/FORMAT.md, "Account effects"). Their numbers are big-endian, so that ids sort by date and by offset.
+// The ids and contents of the ordered records in the key index, which index transactions by tag, by hold and by
+// value date (log/FORMAT.md, "Account effects"). Their numbers are big-endian, so that ids sort by date and offset.
 import type { ByteString } from '../vocabulary/accounts.ts';
 import { ID_BYTES } from '../vocabulary/batch.ts';
 import { hashId } from '../vocabulary/key-rows.ts';
@@ -17,7 +17,7 @@ export interface OrderedRecord {
   readonly id: ByteString;
   readonly offset: number;
   readonly content: Uint8Array;
-  /** In a tag record: the transaction is a decline. In a date record: the amount is negative. */
+  /** In a tag record: the transaction is a decline. In a date or hold record: the amount is negative. */
   readonly isMarked: boolean;
 }
 
@@ -57,8 +57,17 @@ export function datePrefix(account: number, effectiveAt: number): ByteString {
 /** A date record holds the net amount of its transaction on the account. */
 export function dateRecord(link: { account: number; offset: number; effectiveAt: number }, amount: bigint): OrderedRecord {
   const { account, offset, effectiveAt } = link;
+  return amountRecord(datePrefix(account, effectiveAt), offset, amount);
+}
+
+/** The first two bits are 01, which no tag and no account number has. */
+export function holdPrefix(digest: ByteString): ByteString {
+  return String.fromCharCode(0x40 | (digest.charCodeAt(0) & 0x3f)) + digest.slice(1, PREFIX_BYTES);
+}
+
+export function amountRecord(prefix: ByteString, offset: number, amount: bigint): OrderedRecord {
   writer.u128(amount < 0n ? -amount : amount);
-  return { id: orderedId(datePrefix(account, effectiveAt), offset), offset, content: writer.take(), isMarked: amount < 0n };
+  return { id: orderedId(prefix, offset), offset, content: writer.take(), isMarked: amount < 0n };
 }
 
 export function amountOf({ content, isMarked }: OrderedRecord): bigint {

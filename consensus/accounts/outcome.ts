@@ -25,7 +25,7 @@ export function writeOutcome(writer: ByteWriter, { accounts, postings, holdChang
   for (const posting of postings) {
     if (posting.kind !== 'leg') continue;
     const { fromPosition: from, toPosition: to, amount, isForced } = posting;
-    writeMessage(writer, 2, [from, to, amount.toString(), Number(isForced)]);
+    writeMessage(writer, 2, [from, to, amount.toString(), isForced ? 1 : 0]);
   }
   if (holdChanges === undefined) return;
   for (const { id, from, to, state, amount, expiresAt } of holdChanges) {
@@ -38,9 +38,7 @@ export function writeOutcome(writer: ByteWriter, { accounts, postings, holdChang
     writeNumber(writer, 3, to);
     writeNumber(writer, 4, code);
     writeText(writer, 5, digits);
-    if (expiresAt === undefined) continue;
-    writer.u8(6 << 3);
-    writer.varint(expiresAt);
+    writeOptionalNumber(writer, 6, expiresAt);
   }
 }
 
@@ -66,11 +64,18 @@ export function writePlainOutcome(writer: ByteWriter, { bytes, accounts, legs }:
 }
 
 /** Writes the body of the `AccountOutcome` of a decline. */
-export function writeDeclineOutcome(writer: ByteWriter, { reason, leg, account }: Decline): void {
+export function writeDeclineOutcome(writer: ByteWriter, { reason, leg, account, operation }: Decline): void {
   const isReleased = DECLINE_REASONS.indexOf(reason) <= DECLINE_REASONS.indexOf('ALREADY_REVERSED');
   // Clients of version 0.2.0 reject a reason that they do not know.
   const code = DECLINE_REASONS.indexOf(isReleased ? reason : 'LIMIT_EXCEEDED');
-  writeMessage(writer, 4, [code, leg, account, isReleased ? 0 : DECLINE_REASONS.indexOf(reason)]);
+  const exactCode = isReleased ? 0 : DECLINE_REASONS.indexOf(reason);
+  const operationBytes = operation === undefined ? 0 : 1 + varintBytes(operation);
+  writeHeader(writer, 4, numberBytes(code) + numberBytes(leg) + textBytes(account) + numberBytes(exactCode) + operationBytes);
+  writeNumber(writer, 1, code);
+  writeNumber(writer, 2, leg);
+  writeText(writer, 3, account);
+  writeNumber(writer, 4, exactCode);
+  writeOptionalNumber(writer, 5, operation);
 }
 
 /** What cluster format 3 adds to the outcome of a transaction. */
@@ -121,9 +126,13 @@ function writeMessage(writer: ByteWriter, field: number, values: readonly (ByteS
 
 /** Writes an `optional sint64`. */
 function writeTime(writer: ByteWriter, field: number, time: number | undefined): void {
-  if (time === undefined) return;
+  if (time !== undefined) writeOptionalNumber(writer, field, time < 0 ? -2 * time - 1 : 2 * time);
+}
+
+function writeOptionalNumber(writer: ByteWriter, field: number, value: number | undefined): void {
+  if (value === undefined) return;
   writer.u8(field << 3);
-  writer.varint(time < 0 ? -2 * time - 1 : 2 * time);
+  writer.varint(value);
 }
 
 /** Writes a `Transaction` with only a type and a key, preceded by its tag and length. */

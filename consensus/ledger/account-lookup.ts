@@ -1,17 +1,25 @@
 // What the leader has read from the key index and the log to decide the account operations of one client message.
 // Records and postings are immutable, so a positive result stays valid. A negative one can expire (named-keys.ts).
 import type { Posting } from '../accounts/effects.ts';
-import type { UnreadableLegs } from '../accounts/rules.ts';
+import type { ReportedHold } from '../accounts/reported-holds.ts';
+import type { UnreadableLegs } from '../accounts/rule-context.ts';
 import type { AccountOperation } from '../vocabulary/accounts.ts';
 import type { NamedKeyLookup } from './admission.ts';
 
 export class AccountLookup {
   /** Keyed by the id as a byte string. */
   readonly records = new Map<string, NamedKeyLookup>();
-  /** Keyed by the offset of a transaction to be reversed, or of one that placed a hold. */
+  /** Keyed by the offset of a transaction to be reversed, or of one that placed or ended a hold. */
   readonly postings = new Map<number, readonly Posting[] | UnreadableLegs>();
+  /** The holds in the outcomes of those transactions, if they changed any. */
+  readonly holds = new Map<number, readonly ReportedHold[]>();
   /** Offsets whose postings the rules have missed. A probe cannot foresee a hold that ends in the same request. */
   readonly missed = new Set<number>();
+
+  forgetTransactions(): void {
+    this.postings.clear();
+    this.holds.clear();
+  }
 }
 
 /** The lookups that are required before account operations can be decided. */
@@ -24,5 +32,5 @@ export interface RequiredLookups {
 
 /** Whether the decision can depend on the key index or the log. */
 export function needsAccountLookup({ kind }: AccountOperation): boolean {
-  return kind !== 'leg' && kind !== 'open' && kind !== 'update' && kind !== 'closePeriod';
+  return kind !== 'leg' && kind !== 'open' && kind !== 'update' && kind !== 'require' && kind !== 'closePeriod';
 }

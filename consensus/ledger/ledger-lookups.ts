@@ -1,11 +1,12 @@
 // Serves the lookups that the account rules need, from the ledger's memory and from what the leader has read from disk.
 // It can also list the lookups that a request still requires, so that they can run in one batch.
 import { byteString } from '../accounts/bytes.ts';
-import { endedHoldId, endedHoldOf, reversedId } from '../accounts/derived-records.ts';
+import { clearedHoldId, endedHoldId, endedHoldOf, reversedId } from '../accounts/derived-records.ts';
 import type { Posting } from '../accounts/effects.ts';
 import type { EndedHold } from '../accounts/holds.ts';
 import type { PendingAccounts } from '../accounts/pending-accounts.ts';
-import { LOOKUP_NEEDED, type LookupOutcome, type RuleLookups, type UnreadableLegs } from '../accounts/rules.ts';
+import type { ReportedHold } from '../accounts/reported-holds.ts';
+import { LOOKUP_NEEDED, type LookupOutcome, type RuleLookups, type UnreadableLegs } from '../accounts/rule-context.ts';
 import type { AccountOperation, ByteString } from '../vocabulary/accounts.ts';
 import type { Key } from '../vocabulary/types.ts';
 import type { AccountLookup, RequiredLookups } from './account-lookup.ts';
@@ -41,7 +42,11 @@ export class LedgerLookups implements RuleLookups {
     } else if ('hold' in operation) {
       const digest = byteString(operation.hold.digest);
       const hold = this.#sources.pending().hold(digest) ?? this.endedHold(digest);
-      if (operation.kind !== 'hold' && typeof hold === 'object' && 'state' in hold) this.#probePostings(hold.placedAt);
+      if (operation.kind === 'hold' || typeof hold !== 'object' || !('state' in hold)) return;
+      this.#probePostings(hold.placedAt);
+      if (operation.kind !== 'capture' || hold.state === 'captured') return;
+      this.isCleared(digest);
+      if (operation.excess === 'forced') this.#probePostings(hold.endedAt);
     }
   }
 
@@ -52,7 +57,11 @@ export class LedgerLookups implements RuleLookups {
 
   endedHold(digest: ByteString): LookupOutcome<EndedHold | undefined> {
     const record = this.#holderOf({ kind: 'named', id: endedHoldId(digest) });
-    return typeof record === 'object' ? endedHoldOf(record.content as Uint8Array) : record;
+    return typeof record === 'object' ? { ...endedHoldOf(record.content as Uint8Array), endedAt: record.offset } : record;
+  }
+
+  isCleared(digest: ByteString): LookupOutcome<boolean> {
+    return this.#hasRecord(clearedHoldId(digest));
   }
 
   offsetOf(key: Key): LookupOutcome<number | undefined | 'compacted'> {
@@ -63,9 +72,7 @@ export class LedgerLookups implements RuleLookups {
   }
 
   isReversed(offset: number): LookupOutcome<boolean> {
-    if (offset > this.#sources.appliedOffset()) return false;
-    const record = this.#holderOf({ kind: 'named', id: reversedId(offset) });
-    return record === LOOKUP_NEEDED ? record : record !== undefined;
+    return offset <= this.#sources.appliedOffset() && this.#hasRecord(reversedId(offset));
   }
 
   postingsAt(offset: number): LookupOutcome<readonly Posting[] | UnreadableLegs> {
@@ -73,6 +80,16 @@ export class LedgerLookups implements RuleLookups {
     const postings = this.#lookup?.postings.get(offset);
     if (postings === undefined) (this.#wanted?.offsets ?? this.#lookup?.missed)?.add(offset);
     return postings ?? LOOKUP_NEEDED;
+  }
+
+  holdsAt(offset: number): LookupOutcome<readonly ReportedHold[] | UnreadableLegs> {
+    const postings = this.postingsAt(offset);
+    return typeof postings === 'string' ? postings : (this.#lookup?.holds.get(offset) ?? []);
+  }
+
+  #hasRecord(id: Uint8Array): LookupOutcome<boolean> {
+    const record = this.#holderOf({ kind: 'named', id });
+    return record === LOOKUP_NEEDED ? record : record !== undefined;
   }
 
   #holderOf(key: Key): LookupOutcome<KeyHolder | undefined> {

@@ -6,7 +6,7 @@
 
 import { AccountBook, AccountCounters, type EffectsSink } from '../accounts/account-book.ts';
 import { Draft } from '../accounts/draft.ts';
-import type { Hold } from '../accounts/holds.ts';
+import { type Hold, isDue } from '../accounts/holds.ts';
 import { acceptedTransaction, declinedTransaction, plainTransaction } from '../accounts/logged.ts';
 import type { Annotations } from '../accounts/outcome.ts';
 import { PendingAccounts } from '../accounts/pending-accounts.ts';
@@ -164,9 +164,12 @@ export class Ledger {
     return this.#accounts.memoryBytes + this.#pendingAccounts.memoryBytes;
   }
 
-  /** At most `max` open holds that are due at `timestamp`, excluding those that a pending transaction ends. */
+  /** At most `max` open holds that are due at `timestamp`, also after the pending transactions. */
   dueHolds(timestamp: number, max: number): Hold[] {
-    return this.#accounts.holds.due(timestamp, max).filter(({ digest }) => 'id' in defined(this.#pendingAccounts.hold(digest), 'a hold'));
+    return this.#accounts.holds.due(timestamp, max).filter(({ digest }) => {
+      const hold = defined(this.#pendingAccounts.hold(digest), 'a hold');
+      return 'id' in hold && isDue(hold, timestamp);
+    });
   }
 
   /** Whether no applied or pending transaction has this generated key. */
@@ -280,11 +283,13 @@ export class Ledger {
     const draft = new Draft(this.#pendingAccounts, this.lastOffset + 1);
     const lookups = new LedgerLookups(this.#lookupSources, lookup);
     const { effectiveAt, tags: ownTags = '' } = request.annotations ?? {};
-    const decline = runOperations(request.operations, { draft, lookups, timestamp, effectiveAt });
-    if (typeof decline === 'string') return UNDECIDED[decline];
+    const failure = runOperations(request.operations, { draft, lookups, timestamp, effectiveAt });
+    if (typeof failure === 'string') return UNDECIDED[failure];
     const tags = draft.inheritedTags.size === 0 ? ownTags : mergeTags([ownTags, ...draft.inheritedTags]);
     if (tags === undefined) return TOO_MANY_TAGS;
     const annotations = this.#annotationsOf(request, tags);
+    // Earlier formats cannot record the index of the operation.
+    const decline = failure && annotations === undefined ? { reason: failure.reason, leg: failure.leg, account: failure.account } : failure;
     const logged =
       decline === undefined
         ? acceptedTransaction(submission, draft, annotations)

@@ -1,5 +1,5 @@
 // The results of admission for submissions that are not appended: refusals, and the responses for a key that is used.
-import type { Undecided } from '../accounts/rules.ts';
+import type { Undecided } from '../accounts/rule-context.ts';
 import { LOGGED_TAGS_MAX } from '../accounts/tags.ts';
 import type { Refusal, Submission } from '../vocabulary/types.ts';
 import type { AdmissionDecision } from './admission.ts';
@@ -10,9 +10,19 @@ export const LOOKUP_NEEDED = { kind: 'lookup-needed' } as const;
 export const UNDECIDED: Readonly<Record<Undecided, AdmissionDecision>> = {
   'lookup-needed': LOOKUP_NEEDED,
   compacted: answered(refused({ code: 'COMPACTED', detail: 'the transaction to be reversed is no longer retained' })),
+  'hold-compacted': answered(
+    refused({ code: 'COMPACTED', detail: 'the end of the hold is no longer retained: post the late clearing as a forced transfer' }),
+  ),
+  'incomplete-clearing': answered(
+    refused({ code: 'INVALID', detail: 'the hold was released or has expired, so its late clearing needs `amount` and no `keepRest`' }),
+  ),
   unavailable: answered(refused({ code: 'OVERLOADED', blockedBy: 'read' })),
   'archive-unavailable': answered(
-    refused({ code: 'OVERLOADED', blockedBy: 'read', detail: 'a reversal needs the archive, which is slow or unavailable' }),
+    refused({
+      code: 'OVERLOADED',
+      blockedBy: 'read',
+      detail: 'a late clearing or a reversal needs the archive, which is slow or unavailable',
+    }),
   ),
   'too-large': answered(refused({ code: 'TOO_LARGE', detail: 'the effects of the account operations exceed 1 MiB' })),
   'future-close': answered(refused({ code: 'INVALID', detail: "`before` is after the cluster's time: only a past period can be closed" })),

@@ -1,6 +1,6 @@
 // The account reads that a partition offers to the client port. client.proto documents each request and response.
 
-import type { AccountStatus, ByteString, EncodedTags } from '../vocabulary/accounts.ts';
+import type { AccountStatus, ByteString, EncodedTags, HoldId, HoldState } from '../vocabulary/accounts.ts';
 import type { EntryRef, Key, Refusal } from '../vocabulary/types.ts';
 
 export interface AccountState {
@@ -56,6 +56,8 @@ export interface DatedStatementQuery extends Pick<StatementQuery, 'account' | 'l
 export interface SearchQuery extends Pick<StatementQuery, 'since' | 'until' | 'limit' | 'newestFirst'> {
   readonly kind: 'transactions';
   readonly tags: EncodedTags;
+  /** Selects the transactions that placed or changed this hold. */
+  readonly hold?: HoldId | undefined;
   readonly afterOffset: number | undefined;
   readonly declined: boolean;
 }
@@ -65,6 +67,7 @@ export type HistoryQuery =
   | StatementQuery
   | DatedStatementQuery
   | SearchQuery
+  | { readonly kind: 'hold'; readonly hold: HoldId }
   | { readonly kind: 'transaction'; readonly key: Key };
 export type AccountQuery = { readonly kind: 'get'; readonly ids: readonly ByteString[] } | HistoryQuery;
 
@@ -114,6 +117,7 @@ export interface PastBalance {
 export type AccountAnswer =
   | { readonly kind: 'accounts'; readonly offset: number; readonly accounts: readonly (AccountState | undefined)[] }
   | { readonly kind: 'balances'; readonly offset: number; readonly balances: readonly (PastBalance | undefined)[]; readonly final: boolean }
+  | { readonly kind: 'hold'; readonly hold: FoundHold | undefined }
   | { readonly kind: 'transactions'; readonly transactions: readonly FoundTransaction[]; readonly rest: OffsetRange | undefined }
   | { readonly kind: 'statement'; readonly untilOffset: number; readonly lines: readonly StatementLine[]; readonly more: boolean };
 
@@ -161,6 +165,12 @@ export interface ListedHold {
   readonly amount: bigint;
   readonly expiresAt: number | undefined;
   readonly placedAt: number;
+}
+
+export interface FoundHold extends ListedHold {
+  readonly state: HoldState;
+  /** `undefined` for an open hold from before cluster format 3 whose placement is compacted. */
+  readonly captured: bigint | undefined;
 }
 
 export interface AssetTotal {

@@ -77,10 +77,15 @@ export interface AccountRequest {
 export function requiredFormat(request: AccountRequest | undefined): 1 | 2 | 3 {
   if (request === undefined) return 1;
   if (request.annotations !== undefined) return 3;
-  const isNew = (operation: AccountOperation): boolean => operation.kind === 'closePeriod' || isForced(operation);
-  return request.packed === undefined && request.operations.some(isNew) ? 3 : 2;
+  return request.packed === undefined && request.operations.some(needsFormat3) ? 3 : 2;
+}
+
+function needsFormat3(operation: AccountOperation): boolean {
+  if (operation.kind === 'hold') return operation.upTo === true || operation.expiresAt !== undefined;
+  if (operation.kind === 'capture') return operation.excess !== undefined;
+  return operation.kind === 'closePeriod' || operation.kind === 'adjust' || operation.kind === 'require' || isForced(operation);
 }
 
 export function isForced(operation: AccountOperation): boolean {
-  return 'force' in operation && operation.force === true;
+  return operation.kind === 'capture' ? operation.excess === 'forced' : 'force' in operation && operation.force === true;
 }

@@ -122,6 +122,10 @@ const NO_LOCKS: readonly EnvelopeLock[] = [];
 /** The placeholder content digest for a generated key. It is never compared: the key alone identifies a retry. */
 const NO_CONTENT = new Uint8Array(ID_BYTES);
 
+export function envelopeHold(id: ByteString): EnvelopeHold {
+  return { id, digest: shortDigest(Buffer.from(id, 'latin1')) };
+}
+
 /** Converts a key to the id by which a node looks it up. Throws EnvelopeError on a malformed generated key. */
 export function envelopeKey(key: WireKey): EnvelopeKey {
   if (key.kind === 'named') return { kind: 'named', id: shortDigest(key.bytes) };
@@ -245,8 +249,7 @@ function envelopeOperation(operation: WireAccountOperation): EnvelopeOperation {
   for (const { type, property } of OPERATION_FIELDS[operation.kind]) {
     const value = converted[property];
     if (type === 'key' && value !== undefined) converted[property] = { ...envelopeKey(value as WireKey), bytes: (value as WireKey).bytes };
-    if (type === 'holdId' && typeof value === 'string')
-      converted[property] = { id: value, digest: shortDigest(Buffer.from(value, 'latin1')) };
+    if (type === 'holdId' && typeof value === 'string') converted[property] = envelopeHold(value);
   }
   return converted as EnvelopeOperation;
 }

@@ -28,6 +28,7 @@ import { linearizableOffset } from '../state/read-index.ts';
 import type { AccountHistory } from './account-history.ts';
 import { DatedStatements } from './dated-statements.ts';
 import { HistoryQueries, resolveAsOf } from './history-queries.ts';
+import { HoldPlacements } from './hold-placements.ts';
 import { HistoryError } from './leg-chain.ts';
 import type { AppliedLog } from './offset-at-time.ts';
 import { OpenScans, type Steps } from './open-scans.ts';
@@ -37,7 +38,7 @@ import { ScanSteps, stateOf } from './scan-steps.ts';
 
 type Kind = (AccountQuery | AccountScanQuery)['kind'];
 
-const FORMAT_3_KINDS: readonly Kind[] = ['datedBalances', 'datedStatement', 'transaction', 'transactions', 'past'];
+const FORMAT_3_KINDS: readonly Kind[] = ['datedBalances', 'datedStatement', 'transaction', 'transactions', 'hold', 'past'];
 /** What needs the history, in the detail of COMPACTED. */
 const SUBJECTS: Partial<Record<Kind, string>> = {
   balances: '`asOf`',
@@ -45,6 +46,7 @@ const SUBJECTS: Partial<Record<Kind, string>> = {
   datedStatement: 'the statement',
   transaction: 'the key is used, but its transaction',
   transactions: 'the search',
+  hold: 'the hold has ended, and reading it',
 };
 
 const SHUTTING_DOWN: Refusal = { kind: 'refused', code: 'SHUTTING_DOWN', outcome: 'none' };
@@ -74,6 +76,7 @@ export class AccountReads {
   readonly #pacer: ReadPacer;
   readonly #scans: OpenScans;
   readonly #datedStatements = new DatedStatements();
+  readonly #placements = new HoldPlacements();
   #kept: { readonly undone: UndonePostings; readonly cancel: Cancel } | undefined;
 
   constructor(context: PartitionContext, replica: ReadReplica, service: PartitionService) {
@@ -196,8 +199,8 @@ export class AccountReads {
       };
       const log = this.#appliedLog({ ms: ARCHIVE_REQUEST_MS, onWait });
       const { ledger, history } = this.#replica;
-      const parts = { ledger, history, pacer: this.#pacer, datedStatements: this.#datedStatements, decoder, log };
-      const read = new HistoryQueries({ ...parts, isTimeUp: this.#startTimeBudget() }).run(query);
+      const parts = { ledger, history, pacer: this.#pacer, datedStatements: this.#datedStatements, placements: this.#placements };
+      const read = new HistoryQueries({ ...parts, decoder, log, isTimeUp: this.#startTimeBudget() }).run(query);
       void read.then(resolve, reject).then(() => cancel?.());
     });
   }

@@ -1,5 +1,5 @@
-// One query that reads the history of the accounts: past balances, a page of a statement, or transactions. It converts
-// the bounds of the query to offsets, and sees the log as it was when the query started.
+// One query that reads the history of the accounts: past balances, a page of a statement, transactions, or a hold. It
+// converts the bounds of the query to offsets, and sees the log as it was when the query started.
 import type { AccountBook } from '../../accounts/account-book.ts';
 import type { Account } from '../../accounts/table-view.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
@@ -16,12 +16,14 @@ import type {
   StatementLine,
   StatementQuery,
 } from '../../ports/account-reads.ts';
-import type { ByteString } from '../../vocabulary/accounts.ts';
+import type { ByteString, HoldId } from '../../vocabulary/accounts.ts';
 import { ACCOUNT_PAGE_BYTES_MAX } from '../../vocabulary/limits.ts';
 import type { Key, Refusal } from '../../vocabulary/types.ts';
 import { type AccountHistory, UNAVAILABLE } from './account-history.ts';
 import { balanceAtCut, cutAt } from './dated-balance.ts';
 import type { DatedStatements } from './dated-statements.ts';
+import type { HoldPlacements } from './hold-placements.ts';
+import { HoldReader } from './hold-reader.ts';
 import { HistoryError, LegChain } from './leg-chain.ts';
 import { type AppliedLog, firstOffsetAt, hasPassed } from './offset-at-time.ts';
 import type { ReadPacer } from './read-pacer.ts';
@@ -36,6 +38,7 @@ export interface QueryParts {
   readonly history: AccountHistory;
   readonly pacer: ReadPacer;
   readonly datedStatements: DatedStatements;
+  readonly placements: HoldPlacements;
   readonly decoder: LoggedDecoder;
   /** Read in the synchronous step that creates the query. */
   readonly log: AppliedLog;
@@ -65,6 +68,7 @@ export class HistoryQueries {
   run(query: HistoryQuery): Promise<AccountAnswer | Refusal> {
     if (query.kind === 'statement') return this.#statement(query);
     if (query.kind === 'datedStatement') return this.#datedStatement(query);
+    if (query.kind === 'hold') return this.#hold(query.hold);
     if (query.kind === 'transaction') return this.#transaction(query.key);
     return query.kind === 'transactions' ? this.#transactions(query) : this.#balances(query);
   }
@@ -106,6 +110,10 @@ export class HistoryQueries {
     return statementOf(source === undefined ? EMPTY_PAGE : await datedStatements.page(this.#book, { ...source, log, end }, query), end);
   }
 
+  async #hold(hold: HoldId): Promise<AccountAnswer> {
+    return { kind: 'hold', hold: await this.#readerOf(hold).read() };
+  }
+
   async #transaction(key: Key): Promise<AccountAnswer | Refusal> {
     const { ledger, history, log } = this.#parts;
     const records = key.kind === 'named' ? await history.records([key.id]) : [];
@@ -119,11 +127,12 @@ export class HistoryQueries {
 
   async #transactions(query: SearchQuery): Promise<AccountAnswer | Refusal> {
     const { afterOffset, newestFirst } = query;
+    const hold = query.hold && this.#readerOf(query.hold);
     const range = await this.#rangeOf(query, afterOffset);
     if ('kind' in range) return range;
     const since = newestFirst ? range.since : Math.max(range.since, (afterOffset ?? 0) + 1);
     const until = newestFirst ? Math.min(range.until, afterOffset ?? range.until) : range.until;
-    return this.#search().page(query, { since, until }, this.#parts.isTimeUp);
+    return this.#search().page({ ...query, candidates: await hold?.candidates(since) }, { since, until }, this.#parts.isTimeUp);
   }
 
   /** A time in the compacted prefix has no known offset. The range is then wider, so that a read yields COMPACTED. */
@@ -148,6 +157,10 @@ export class HistoryQueries {
   #chainOf(account: Account): LegChain {
     const { history, pacer, log } = this.#parts;
     return new LegChain(account, history, pacer, log.wait);
+  }
+
+  #readerOf(hold: HoldId): HoldReader {
+    return new HoldReader(hold, { ...this.#parts, book: this.#book });
   }
 
   #search(): TransactionSearch {

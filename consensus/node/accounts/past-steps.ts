@@ -5,11 +5,7 @@ import { FUTURE_DATE_MS_MAX } from '../../accounts/rules.ts';
 import type { TableView } from '../../accounts/table-view.ts';
 import { type PastBounds, UndonePostings } from '../../accounts/undone-postings.ts';
 import type { ReportQuery, ScanPart } from '../../ports/account-reads.ts';
-import { DamagedEntriesError } from '../../ports/errors.ts';
-import { READ_BYTES_MAX } from '../../vocabulary/limits.ts';
-import type { Entry } from '../../vocabulary/types.ts';
-import { holds, UNAVAILABLE } from './account-history.ts';
-import { HistoryError } from './leg-chain.ts';
+import { entriesFrom } from './log-scan.ts';
 import { type AppliedLog, firstOffsetAt } from './offset-at-time.ts';
 import { PROGRESS, type ScannedView, ScanSteps } from './scan-steps.ts';
 
@@ -87,18 +83,6 @@ export class PastSteps {
     const firstDated = Number.isFinite(effectiveBefore) ? await firstOffsetAt(log, effectiveBefore - FUTURE_DATE_MS_MAX) : asOf + 1;
     return Math.min(Math.max(firstOpened, Math.min(asOf + 1, firstDated ?? 1)), log.lastOffset + 1);
   }
-}
-
-async function entriesFrom({ reader, wait, lastIndex }: AppliedLog, offset: number): Promise<Entry[]> {
-  try {
-    const from = offset < reader.start.nextOffset ? undefined : await reader.indexOfOffset(offset, wait);
-    const entries =
-      from === undefined ? [] : await reader.read({ from, to: lastIndex, bytesMax: READ_BYTES_MAX, usesStoredDigests: true }, wait);
-    if (entries[0] !== undefined && holds(entries[0], offset)) return entries;
-  } catch (error) {
-    if (!(error instanceof DamagedEntriesError)) throw error;
-  }
-  throw new HistoryError(offset < reader.start.nextOffset ? 'compacted' : UNAVAILABLE);
 }
 
 /** The accounts that were open at `offset`, without the undone postings. */

@@ -1,8 +1,9 @@
 // Finds account transactions by their tags, and reads them from the log with their assets and their reversal. The cost
 // of a search follows its rarest tag (docs/internals/bookkeeping.md). A read rejects rather than omit a match.
 import type { AccountTable } from '../../accounts/account-table.ts';
+import { byteString } from '../../accounts/bytes.ts';
 import { reversedId } from '../../accounts/derived-records.ts';
-import { postingsOf, tagsIn } from '../../accounts/effects.ts';
+import { holdDigestOf, postingsOf, tagsIn } from '../../accounts/effects.ts';
 import { offsetInId, orderedId, tagPrefix } from '../../accounts/ordered-records.ts';
 import { splitTags } from '../../accounts/tags.ts';
 import type { AnswerOf, FoundTransaction, LoggedDecoder, OffsetRange, SearchQuery } from '../../ports/account-reads.ts';
@@ -30,6 +31,11 @@ export interface SearchParts {
   readonly lastOffset: number;
 }
 
+interface PageQuery extends SearchQuery {
+  /** With `hold`: ascending offsets that include all of its transactions. */
+  readonly candidates: readonly number[] | undefined;
+}
+
 /** The offsets in a part of a range that may match, in the direction of the search. */
 interface Candidates extends OffsetRange {
   readonly offsets: readonly number[];
@@ -48,7 +54,7 @@ export class TransactionSearch {
   }
 
   /** Ends early if `isTimeUp`, even without a match. */
-  async page(query: SearchQuery, range: OffsetRange, isTimeUp: () => boolean): Promise<AnswerOf<'transactions'>> {
+  async page(query: PageQuery, range: OffsetRange, isTimeUp: () => boolean): Promise<AnswerOf<'transactions'>> {
     const tags = splitTags(query.tags);
     const prefixes = tags.map(tagPrefix);
     const countMax = Math.min(query.limit ?? STATEMENT_PAGE_LINES_MAX, STATEMENT_PAGE_LINES_MAX);
@@ -60,7 +66,8 @@ export class TransactionSearch {
     };
     const answer = () => ({ kind: 'transactions', transactions, rest: rest.since < rest.until ? rest : undefined }) as const;
     while (rest.since < rest.until) {
-      const candidates = tags.length === 0 ? consecutiveOffsets(rest, query) : await this.#taggedOffsets(prefixes, rest, query);
+      const candidates =
+        tags.length === 0 || query.candidates ? untaggedOffsets(rest, query) : await this.#taggedOffsets(prefixes, rest, query);
       for (const offset of candidates.offsets) {
         const logged = (await this.#mayMatch(prefixes, offset)) ? await this.#read(offset) : undefined;
         if (logged !== undefined && isMatch(logged, tags, query)) {
@@ -130,14 +137,17 @@ export class TransactionSearch {
   }
 }
 
-function consecutiveOffsets({ since, until }: OffsetRange, { newestFirst }: SearchQuery): Candidates {
+function untaggedOffsets({ since, until }: OffsetRange, { newestFirst, candidates }: PageQuery): Candidates {
+  const given = candidates?.filter((offset) => offset >= since && offset < until);
+  if (given !== undefined) return { since, until, offsets: newestFirst ? given.reverse() : given };
   const length = Math.min(until - since, CONSECUTIVE_CANDIDATES);
   const offsets = Array.from({ length }, (_, at) => (newestFirst ? until - 1 - at : since + at));
   return newestFirst ? { since: until - length, until, offsets } : { since, until: since + length, offsets };
 }
 
-function isMatch({ effects, isVoid }: LoggedTransaction, tags: readonly ByteString[], { declined }: SearchQuery): boolean {
+function isMatch({ effects, isVoid }: LoggedTransaction, tags: readonly ByteString[], { declined, hold }: SearchQuery): boolean {
   if (effects === undefined || (isVoid && !declined)) return false;
+  if (hold !== undefined && !postingsOf(effects).map(holdDigestOf).includes(byteString(hold.digest))) return false;
   const own = tags.length === 0 ? [] : splitTags(tagsIn(postingsOf(effects)));
   return tags.every((tag) => own.includes(tag));
 }

@@ -371,7 +371,7 @@ export class Admission {
   #runAccountLookups(message: WaitingMessage): Promise<void> | undefined {
     const { ledger, history } = this.#parts;
     // Frees the postings that were loaded, if the message has advanced since the previous read.
-    if (message.next > message.nextAtLastLookup) message.accountLookup?.postings.clear();
+    if (message.next > message.nextAtLastLookup) message.accountLookup?.forgetTransactions();
     message.nextAtLastLookup = message.next;
     let wanted: RequiredLookups | undefined;
     for (let at = message.next; at < message.submissions.length; at++) {
@@ -388,7 +388,7 @@ export class Admission {
 }
 
 function notFinalized(format: ClusterFormat): AdmissionDecision {
-  const features = format === 2 ? 'accounts' : 'tags, value dates, `force` and `closePeriod`';
+  const features = format === 2 ? 'accounts' : 'tags, value dates, `force`, `closePeriod`, conditions and changes of holds';
   const detail = `${features} are not enabled in this upgraded cluster until \`ledgerline upgrade finalize\` is run`;
   return {
     kind: 'answered',

@@ -132,7 +132,7 @@ test('a pending transfer is reversed once, and an applied one only after its leg
 
 test('the records of one decline go into the key index together', () => {
   const leader = new Leader();
-  leader.admit(request(2, [leg('x'.repeat(40), 'shop', 1n)]));
+  leader.admit(request(2, [leg('x'.repeat(38), 'shop', 1n)]));
   leader.admit(request(3, [leg('alice', 'shop', 101n)]));
   leader.commit();
   const { rows, appliedOffset } = leader.ledger.namedKeysToIndex(1);

@@ -1,0 +1,168 @@
+// The rules of the operations on holds. docs/internals/accounts.md has their states.
+import type { ByteString, HoldId } from '../vocabulary/accounts.ts';
+import { assert, defined } from '../vocabulary/assert.ts';
+import { byteString } from './bytes.ts';
+import { placementIn, tagsIn } from './effects.ts';
+import { type EndedHold, type Hold, isDue } from './holds.ts';
+import { checkMovement, checkNotClosed, largestAllowed } from './movement-checks.ts';
+import {
+  declined,
+  type Failure,
+  LOOKUP_NEEDED,
+  type LookupOutcome,
+  type OperationOf,
+  type RuleContext,
+  type Undecided,
+  type UnreadableLegs,
+} from './rule-context.ts';
+
+/** A request examines about this many earlier postings for the details of ended holds. */
+const DETAIL_POSTINGS_MAX = 32 * 1024;
+const ENDED_REASONS = { captured: 'HOLD_CAPTURED', released: 'HOLD_RELEASED', expired: 'HOLD_EXPIRED' } as const;
+
+export function hold(operation: OperationOf<'hold'>, context: RuleContext): Failure | undefined {
+  const { draft, timestamp } = context;
+  const { upTo, atLeast = 1n, expiresInMs } = operation;
+  const existing = findHold(operation.hold, context);
+  if (existing !== undefined) return existing === LOOKUP_NEEDED ? existing : declined('HOLD_EXISTS');
+  const from = draft.account(operation.from);
+  if (from === undefined) return declined('UNKNOWN_ACCOUNT', operation.from);
+  const to = draft.account(operation.to);
+  if (to === undefined) return declined('UNKNOWN_ACCOUNT', operation.to);
+  const amount = upTo ? largestAllowed(from, to, operation.amount) : operation.amount;
+  const failure = checkMovement(from, to, upTo && amount < atLeast ? atLeast : amount);
+  if (failure !== undefined) return failure;
+  const expiresAt = expiresInMs === undefined ? expiryOf(operation) : timestamp + expiresInMs;
+  const [digest, id] = [byteString(operation.hold.digest), operation.hold.id];
+  draft.placeHold({ digest, id, from: from.number, to: to.number, amount, expiresAt, placedAt: draft.offset, tags: '' });
+  return undefined;
+}
+
+export function adjust(operation: OperationOf<'adjust'>, context: RuleContext): Failure | undefined {
+  const { draft } = context;
+  const { by } = operation;
+  const held = usableHold({ hold: operation.hold, amount: by < 0n ? -by : by }, context);
+  if (typeof held === 'string' || 'reason' in held) return held;
+  const amount = held.amount + by;
+  if (amount < 0n) return declined('EXCEEDS_HOLD');
+  const failure = by > 0n ? checkMovement(draft.accountAt(held.from), draft.accountAt(held.to), by) : undefined;
+  if (failure !== undefined) return failure;
+  if (by < 0n && amount === 0n) draft.changeHold(held, 'released', 0n);
+  else draft.adjustHold(held, { amount, expiresAt: expiryOf(operation) ?? held.expiresAt });
+  return undefined;
+}
+
+/** For the held amount, limits, overflow and `frozen` were checked when it was reserved. */
+export function capture(operation: OperationOf<'capture'>, context: RuleContext): Failure | undefined {
+  const { draft, lookups } = context;
+  const force = operation.excess === 'forced';
+  const found = findHold(operation.hold, context);
+  const isUncaptured = typeof found === 'object' && ('state' in found ? found.state !== 'captured' : isDue(found, context.timestamp));
+  const isCleared = isUncaptured && 'state' in found && (found.isCleared ?? lookups.isCleared(byteString(operation.hold.digest)));
+  if (isCleared === LOOKUP_NEEDED) return isCleared;
+  if (force && isUncaptured && !isCleared) return clearLate(operation, found, context);
+  const held = usableHold(operation, context);
+  if (typeof held === 'string') return held;
+  if ('reason' in held) return isCleared ? declined('HOLD_CAPTURED') : held;
+  const { amount = held.amount, keepRest } = operation;
+  if (amount > held.amount && operation.excess === undefined) return declined('EXCEEDS_HOLD');
+  const from = draft.accountAt(held.from);
+  const to = draft.accountAt(held.to);
+  const failure = amount > held.amount ? checkMovement(from, to, amount - held.amount, { force }) : checkNotClosed(from, to);
+  if (failure !== undefined) return failure;
+  draft.changeHold(held, keepRest && amount < held.amount ? 'open' : 'captured', amount);
+  draft.post(from, to, amount, { isForced: force });
+  return undefined;
+}
+
+export function release(operation: OperationOf<'release'>, context: RuleContext): Failure | undefined {
+  const held = usableHold(operation, context);
+  if (typeof held === 'string' || 'reason' in held) return held;
+  context.draft.changeHold(held, 'released', 0n);
+  return undefined;
+}
+
+export function expire(operation: OperationOf<'expire'>, { draft, timestamp }: RuleContext): undefined {
+  const held = draft.hold(byteString(operation.hold.digest));
+  assert(held !== undefined && 'id' in held && isDue(held, timestamp), 'only an open hold that is due expires');
+  draft.inheritedTags.add(held.tags);
+  draft.changeHold(held, 'expired', 0n);
+}
+
+/** Posts a forced leg against a hold that reserves nothing any more. A hold that is due is expired first. */
+function clearLate(operation: OperationOf<'capture'>, found: Hold | EndedHold, context: RuleContext): Failure | undefined {
+  const { draft } = context;
+  const { amount } = operation;
+  if (amount === undefined || operation.keepRest) return 'incomplete-clearing';
+  const ended = 'state' in found ? found : draft.changeHold(found, 'expired', 0n);
+  assert('state' in ended, 'an expired hold has ended');
+  const held = 'state' in found ? lastStateOf(operation.hold, found, context) : found;
+  if (typeof held === 'string') return held;
+  const from = draft.accountAt(held.from);
+  const to = draft.accountAt(held.to);
+  draft.inheritedTags.add(held.tags);
+  draft.attempts.push({ from: from.id, to: to.id, amount });
+  const failure = checkMovement(from, to, amount, { force: true });
+  if (failure !== undefined) return failure;
+  draft.clearHold(held, ended, amount);
+  draft.post(from, to, amount, { isForced: true });
+  return undefined;
+}
+
+/** An ended hold just before its end. It lacks its tags if its placement is compacted. */
+function lastStateOf(hold: HoldId, ended: EndedHold, context: RuleContext): Hold | Undecided {
+  const { draft, lookups } = context;
+  if (draft.postingsRead >= DETAIL_POSTINGS_MAX) return 'too-large';
+  const digest = byteString(hold.digest);
+  const placed = placementOf(digest, ended, context);
+  if (typeof placed === 'string' && placed !== 'compacted') return placed;
+  const tags = typeof placed === 'object' ? placed.tags : '';
+  if (ended.last !== undefined) return { ...ended.last, tags: ended.last.tags || tags };
+  const reported = lookups.holdsAt(ended.endedAt);
+  if (typeof reported === 'string') return reported === 'compacted' ? 'hold-compacted' : reported;
+  draft.postingsRead += reported.length;
+  const { id, from, to, amount, expiresAt } = defined(
+    reported.findLast((other) => other.id === hold.id),
+    'the end of a hold',
+  );
+  const numberOf = (account: ByteString): number => defined(draft.account(account), 'an account of a hold').number;
+  return { digest, id, from: numberOf(from), to: numberOf(to), amount, expiresAt, placedAt: ended.placedAt, tags };
+}
+
+function findHold(hold: HoldId, { draft, lookups }: RuleContext): LookupOutcome<Hold | EndedHold | undefined> {
+  const digest = byteString(hold.digest);
+  return draft.hold(digest) ?? lookups.endedHold(digest);
+}
+
+/** A hold past its expiry time is treated as expired, even if its expiry transaction has not been proposed yet. */
+function usableHold(operation: { readonly hold: HoldId; readonly amount?: bigint | undefined }, context: RuleContext): Hold | Failure {
+  const { draft, timestamp } = context;
+  const held = findHold(operation.hold, context);
+  if (held === LOOKUP_NEEDED) return held;
+  const placement = held !== undefined && 'state' in held ? placementOf(byteString(operation.hold.digest), held, context) : held;
+  if (placement === LOOKUP_NEEDED) return placement;
+  // A decline lacks its details rather than wait for history that is unreadable.
+  const placed = typeof placement === 'string' ? undefined : placement;
+  const accounts = placed && { from: draft.accountAt(placed.from).id, to: draft.accountAt(placed.to).id };
+  draft.attempts.push({ ...accounts, amount: operation.amount ?? placed?.amount });
+  if (placed !== undefined) draft.inheritedTags.add(placed.tags);
+  if (held === undefined) return declined('UNKNOWN_HOLD');
+  if ('state' in held) return declined(ENDED_REASONS[held.state]);
+  return isDue(held, timestamp) ? declined('HOLD_EXPIRED') : held;
+}
+
+/** An ended hold as it was placed. `undefined` if that offset is unknown, or the request has read too much. */
+function placementOf(digest: ByteString, { placedAt }: EndedHold, context: RuleContext): LookupOutcome<Hold | UnreadableLegs | undefined> {
+  const { draft, lookups } = context;
+  if (placedAt === 0 || draft.postingsRead >= DETAIL_POSTINGS_MAX) return undefined;
+  const postings = placedAt === draft.offset ? draft.postings : lookups.postingsAt(placedAt);
+  if (typeof postings === 'string') return postings;
+  draft.postingsRead += postings.length;
+  const placed = placementIn(postings, digest);
+  return placed && { ...placed, placedAt, tags: tagsIn(postings) };
+}
+
+/** The log cannot record a time before 1970. */
+function expiryOf({ expiresAt }: { readonly expiresAt?: number | undefined }): number | undefined {
+  return expiresAt === undefined ? undefined : Math.max(0, expiresAt);
+}

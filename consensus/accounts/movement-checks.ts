@@ -1,0 +1,49 @@
+// Whether an amount may move, or be reserved, between two accounts: their assets, statuses and limits.
+import { AMOUNT_MAX, type Decline } from '../vocabulary/accounts.ts';
+import { assert } from '../vocabulary/assert.ts';
+import type { DraftAccount } from './draft.ts';
+import { declined } from './rule-context.ts';
+
+/** The checks of a leg or a new hold, in the documented order. */
+export function checkMovement(
+  from: DraftAccount,
+  to: DraftAccount,
+  amount: bigint,
+  { force }: { readonly force?: boolean | undefined } = {},
+): Decline | undefined {
+  assert(from !== to, 'a leg has two different accounts');
+  if (from.settings.asset !== to.settings.asset) return declined('ASSET_MISMATCH', from.id);
+  const closed = checkNotClosed(from, to);
+  if (closed !== undefined) return closed;
+  if (from.settings.status === 'frozen' && !force) return declined('ACCOUNT_FROZEN', from.id);
+  if (from.debits + from.heldDebits + amount > AMOUNT_MAX) return declined('OVERFLOW', from.id);
+  if (to.credits + to.heldCredits + amount > AMOUNT_MAX) return declined('OVERFLOW', to.id);
+  if (force) return undefined;
+  if (amount > spendable(from, amount)) return declined('INSUFFICIENT_FUNDS', from.id);
+  if (amount > receivable(to, amount)) return declined('LIMIT_EXCEEDED', to.id);
+  return undefined;
+}
+
+export function checkNotClosed(from: DraftAccount, to: DraftAccount): Decline | undefined {
+  if (from.settings.status === 'closed') return declined('ACCOUNT_CLOSED', from.id);
+  return to.settings.status === 'closed' ? declined('ACCOUNT_CLOSED', to.id) : undefined;
+}
+
+export function largestAllowed(from: DraftAccount, to: DraftAccount, amount: bigint): bigint {
+  return receivable(to, spendable(from, amount));
+}
+
+/** How much of `amount` the lower limit allows. Held debits count, and held credits do not. */
+function spendable({ settings: { min }, credits, debits, heldDebits }: DraftAccount, amount: bigint): bigint {
+  return min === null ? amount : clamp(credits - debits - heldDebits - min, amount);
+}
+
+/** How much of `amount` the upper limit allows. Held credits count, and held debits do not. */
+function receivable({ settings: { max }, credits, debits, heldCredits }: DraftAccount, amount: bigint): bigint {
+  return max === null ? amount : clamp(max - (credits - debits) - heldCredits, amount);
+}
+
+function clamp(headroom: bigint, amount: bigint): bigint {
+  if (headroom >= amount) return amount;
+  return headroom > 0n ? headroom : 0n;
+}

@@ -1,0 +1,49 @@
+// What the rules of accounts can read, and how they report a failure.
+import type { AccountOperation, ByteString, Decline, DeclineReason } from '../vocabulary/accounts.ts';
+import type { Key } from '../vocabulary/types.ts';
+import type { Draft } from './draft.ts';
+import type { Posting } from './effects.ts';
+import type { EndedHold } from './holds.ts';
+import type { ReportedHold } from './reported-holds.ts';
+
+/** The result is not in memory, and must first be read from the key index or the log. */
+export const LOOKUP_NEEDED = 'lookup-needed';
+export type LookupOutcome<T> = T | typeof LOOKUP_NEEDED;
+
+/** The lookups that the rules need from the key index and the log. */
+export interface RuleLookups {
+  /** `undefined`: no hold with this digest has ended in an applied transaction. */
+  endedHold(digest: ByteString): LookupOutcome<EndedHold | undefined>;
+  /** Whether an applied transaction has posted a late clearing against the hold. */
+  isCleared(digest: ByteString): LookupOutcome<boolean>;
+  /** The offset of the applied or pending transaction with this key. `undefined` if there is none or it is a void. */
+  offsetOf(key: Key): LookupOutcome<number | undefined | 'compacted'>;
+  /** Whether an applied transaction has reversed the one at this offset. */
+  isReversed(offset: number): LookupOutcome<boolean>;
+  postingsAt(offset: number): LookupOutcome<readonly Posting[] | UnreadableLegs>;
+  /** The holds in the outcome of an applied transaction. */
+  holdsAt(offset: number): LookupOutcome<readonly ReportedHold[] | UnreadableLegs>;
+}
+
+export interface RuleContext {
+  readonly draft: Draft;
+  readonly lookups: RuleLookups;
+  /** The timestamp of the entry that will hold the transaction. */
+  readonly timestamp: number;
+  /** The value date, if the request has one. */
+  readonly effectiveAt?: number | undefined;
+}
+
+/** The reason why the operations can be neither accepted nor declined. The key stays unused. */
+export type Undecided = typeof LOOKUP_NEEDED | UnreadableLegs | 'too-large' | 'future-close' | 'hold-compacted' | 'incomplete-clearing';
+
+/** Why the legs of a transaction cannot be read. Only `compacted` is permanent. */
+export type UnreadableLegs = 'compacted' | 'unavailable' | 'archive-unavailable';
+
+/** In a decline, `leg` is relative to the first leg of the operation. */
+export type Failure = Decline | Undecided;
+export type OperationOf<Kind> = Extract<AccountOperation, { readonly kind: Kind }>;
+
+export function declined(reason: DeclineReason, account: ByteString = ''): Decline {
+  return { reason, leg: 0, account };
+}

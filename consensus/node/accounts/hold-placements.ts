@@ -1,0 +1,66 @@
+// Finds the transaction that placed a hold which ended before cluster format 3, because no record has its offset.
+import { bytesOf } from '../../accounts/bytes.ts';
+import { placementIn, postingsOf } from '../../accounts/effects.ts';
+import type { ByteString } from '../../vocabulary/accounts.ts';
+import { batchRows } from '../../vocabulary/batch.ts';
+import { type AccountHistory, UNAVAILABLE } from './account-history.ts';
+import { HistoryError } from './leg-chain.ts';
+import { entriesFrom } from './log-scan.ts';
+import type { AppliedLog } from './offset-at-time.ts';
+import type { ReadPacer } from './read-pacer.ts';
+
+/** The log is searched backward in ranges of this many transactions. */
+const RANGE_TRANSACTIONS = 4_096;
+/** The number of searches whose position is remembered. */
+const POSITIONS_MAX = 1_024;
+
+export interface PlacementSource {
+  readonly history: AccountHistory;
+  readonly pacer: ReadPacer;
+  readonly log: AppliedLog;
+  readonly isTimeUp: () => boolean;
+}
+
+export class HoldPlacements {
+  /** By digest: an offset at or before which the hold was placed. The oldest first. */
+  readonly #positions = new Map<ByteString, number>();
+
+  /** Rejects with `HistoryError`, also when the time is up. The client's retry then continues the search. */
+  async find(digest: ByteString, endedAt: number, source: PlacementSource): Promise<number> {
+    const { history, isTimeUp } = source;
+    // The id of a hold defaults to the key of its transaction, and both have the same digest.
+    const records = await history.records([bytesOf(digest)]);
+    if (records === UNAVAILABLE) throw new HistoryError(records);
+    const keyed = records[0]?.offset ?? 0;
+    if (keyed >= history.firstOffset && keyed <= endedAt && (await placementWithin(digest, { from: keyed, to: keyed }, source)))
+      return keyed;
+    for (let to = this.#positions.get(digest) ?? endedAt; to >= history.firstOffset; ) {
+      const from = Math.max(history.firstOffset, to - RANGE_TRANSACTIONS + 1);
+      const found = await placementWithin(digest, { from, to }, source);
+      to = found ?? from - 1;
+      this.#positions.set(digest, to);
+      if (this.#positions.size > POSITIONS_MAX) this.#positions.delete(this.#positions.keys().next().value as ByteString);
+      if (found !== undefined) return found;
+      if (isTimeUp()) throw new HistoryError(UNAVAILABLE);
+    }
+    throw new HistoryError('compacted');
+  }
+}
+
+async function placementWithin(
+  digest: ByteString,
+  { from, to }: { readonly from: number; readonly to: number },
+  { log, pacer }: PlacementSource,
+): Promise<number | undefined> {
+  for (let next = from; next <= to; ) {
+    for (const { payload, count, firstOffset } of await entriesFrom(log, next)) {
+      if (count === 0 || next > to) continue;
+      const found = await pacer.run(() =>
+        batchRows(payload, count).findIndex(({ effects }, row) => firstOffset + row <= to && placementIn(postingsOf(effects), digest)),
+      );
+      if (found >= 0 && firstOffset + found >= from) return firstOffset + found;
+      next = firstOffset + count;
+    }
+  }
+  return undefined;
+}
