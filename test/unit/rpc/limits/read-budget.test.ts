@@ -1,10 +1,15 @@
 // The order in which reads start when they compete for memory.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { CLIENT_READS_BYTES_MAX, CLIENT_UNSENT_BYTES_MAX, CLIENT_UNSENT_MS } from '../../../../consensus/vocabulary/limits.ts';
 import { ClientUsage, DEFAULT_CLIENT_LIMITS, type Rates } from '../../../../rpc/limits/client-usage.ts';
 import { ReadBudget } from '../../../../rpc/limits/read-budget.ts';
+
+/** Runs all microtasks, but no timer: those of other files in this process would use the mocked functions. */
+async function settled(): Promise<void> {
+  await Promise.resolve();
+  await new Promise((resolve) => process.nextTick(resolve));
+}
 
 /** Reads that run until the test finishes them. `share` is a fraction of the budget. */
 function manualReads() {
@@ -18,7 +23,7 @@ function manualReads() {
     },
     async finish(name: string): Promise<void> {
       (finishers.get(name) ?? assert.fail(`${name} has not started`))();
-      await nextTurn();
+      await settled();
     },
   };
 }
@@ -61,11 +66,11 @@ test('the reads of a suspended client start when its suspension ends, and do not
   suspended.suspend(1_000);
   reads.request('suspended', suspended, 0.1);
   reads.request('other', new ClientUsage('b').reads, 0.1);
-  await nextTurn();
+  await settled();
   assert.equal(reads.started(), 'other');
   now = 1_000;
   t.mock.timers.tick(1_000);
-  await nextTurn();
+  await settled();
   assert.equal(reads.started(), 'other suspended');
 });
 
@@ -78,12 +83,12 @@ test('unsent replies delay only the reads of their client, until they are sent o
   reads.request('stalled', stalled, 0.1);
   reads.request('slow', slow, 0.1);
   reads.request('other', new ClientUsage('c').calls, 0.1);
-  await nextTurn();
+  await settled();
   assert.equal(reads.started(), 'other');
   sent();
-  await nextTurn();
+  await settled();
   assert.equal(reads.started(), 'other slow');
   t.mock.timers.tick(CLIENT_UNSENT_MS);
-  await nextTurn();
+  await settled();
   assert.equal(reads.started(), 'other slow stalled');
 });
