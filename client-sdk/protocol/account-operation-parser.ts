@@ -77,9 +77,15 @@ class Occurrences {
       if (field === undefined) throw unknownField(`the ${this.layout.kind}`, fieldTag);
       if (field.type === 'key') this.#mergeKey(reader.field(), field);
       else if (field.type === 'bounds') this.#mergeBounds(reader.field(), field);
-      else if (!isVarint(field)) this.#readRange(reader, field);
+      else if (!isVarint(field)) this.#readText(reader, field);
       else this.#values[field.number] = field.type === 'flag' ? Number(reader.boolean()) : reader.varint();
     }
+  }
+
+  /** Checks every occurrence, as other protobuf parsers do. */
+  #readText(reader: WireReader, field: Field): void {
+    this.#readRange(reader, field);
+    checkUtf8(field, this.view(field));
   }
 
   #readRange(reader: WireReader, { number }: Field): void {
@@ -104,7 +110,7 @@ class Occurrences {
     while (!reader.isAtEnd) {
       const boundTag = reader.varint();
       if (!BOUND_TAGS.includes(boundTag)) throw unknownField(quoted(field), boundTag);
-      bounds[BOUND_TAGS.indexOf(boundTag)] = latin1(reader.view());
+      bounds[BOUND_TAGS.indexOf(boundTag)] = latin1(checkUtf8(field, reader.view()));
     }
   }
 
@@ -222,8 +228,12 @@ function parsedValue(field: Field, found: Occurrences): FieldValue {
 function parseText(field: Field, bytes: Uint8Array, bytesMax: number): ByteString {
   if (bytes.length < 1 || bytes.length > bytesMax)
     throw new WireError(`${quoted(field)} has ${bytes.length} bytes: expected 1 to ${bytesMax}`);
-  if (!isUtf8(bytes)) throw new WireError(`${quoted(field)} is not valid UTF-8`);
   return latin1(bytes);
+}
+
+function checkUtf8(field: Field, bytes: Uint8Array): Uint8Array {
+  if (!isUtf8(bytes)) throw new WireError(`${quoted(field)} is not valid UTF-8`);
+  return bytes;
 }
 
 function parseAmount(field: Field, text: ByteString): bigint {

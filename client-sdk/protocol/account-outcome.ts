@@ -100,8 +100,10 @@ export function decodeDecline(reader: WireReader): WireDecline {
   return operation === undefined ? { reason, leg, account } : { reason, leg, account, operation };
 }
 
-export function publicDecline({ reason, leg, account }: WireDecline): AccountDecline {
-  return { reason, leg, account: account === '' ? undefined : textOfBytes(account) };
+/** `operation` is not enumerable, because it is public only as a field of `LedgerlineError`. */
+export function publicDecline({ reason, leg, account, operation }: WireDecline): AccountDecline {
+  const decline = { reason, leg, account: account === '' ? undefined : textOfBytes(account) };
+  return Object.defineProperty(decline, 'operation', { value: operation });
 }
 
 /** The accounts of one outcome. */

@@ -43,7 +43,7 @@ const LEG_AFTER_ALL = 2 ** 32 - 1;
 const HOLD_CURSOR = /^h1-([1-9]\d{0,9})-([1-9]\d{0,14})-([\w-]{2,})$/;
 const TREE_DELIMITERS = ':/';
 const TREE_LIMIT = 100;
-const SEARCH_FIELDS = ['tags', 'since', 'until', 'after', 'limit', 'newestFirst', 'declined', 'deadlineMs', 'signal'];
+const SEARCH_FIELDS = ['tags', 'hold', 'since', 'until', 'after', 'limit', 'newestFirst', 'declined', 'deadlineMs', 'signal'];
 
 export type HoldPosition = Pick<WireOpenHold, 'placedAt' | 'id'>;
 
@@ -71,15 +71,15 @@ export function checkReadOptions(options: CallOptions, partition: number): Accou
   return { partition, deadlineMs: deadlineMs === undefined ? undefined : checkDeadline(deadlineMs), signal };
 }
 
-export function checkAccountId(id: unknown): ByteString {
-  const bytes = textBytes(id, 'an account id');
+export function checkAccountId(id: unknown, what = 'an account id'): ByteString {
+  const bytes = textBytes(id, what);
   if (bytes.length < 1 || bytes.length > ID_BYTES_MAX)
-    throw invalid(`an account id has 1 to ${ID_BYTES_MAX} bytes, but ${shown(id)} has ${bytes.length}`);
+    throw invalid(`${what} has 1 to ${ID_BYTES_MAX} bytes, but ${shown(id)} has ${bytes.length}`);
   return bytes;
 }
 
 export function checkAccountIds(ids: readonly unknown[]): ByteString[] {
-  const checked = Array.from(ids, checkAccountId);
+  const checked = Array.from(ids, (id) => checkAccountId(id));
   if (checked.length > ACCOUNT_SCAN_IDS_MAX || checked.reduce((bytes, id) => bytes + id.length, 0) > IDS_BYTES_MAX)
     throw invalid(`one \`get\` takes at most ${ACCOUNT_SCAN_IDS_MAX} ids with ${IDS_BYTES_MAX} bytes together: use \`list\` for more`);
   return checked;
@@ -155,12 +155,15 @@ export function checkStatement(id: unknown, options: AccountStatementOptions, pa
 
 /** Rejects unknown options, because a search that ignored a condition would return other transactions. */
 export function checkSearch(options: AccountTransactionsOptions, partition: number): Search {
-  const { tags, since, until, after, limit, newestFirst, declined } = checkFields(options, 'transactions', SEARCH_FIELDS, ['partition']);
+  const { tags, hold, since, until, after, limit, newestFirst, declined } = checkFields(options, 'transactions', SEARCH_FIELDS, [
+    'partition',
+  ]);
   const mark = after === undefined ? undefined : parseLogCursor(after);
   if (mark !== undefined) checkCursorPartition(mark.partition, partition);
   const query = {
     kind: 'transactions',
     tags: checkTags(tags, 'transactions'),
+    hold: hold === undefined ? undefined : checkAccountId(hold, 'a hold id'),
     since: checkBound(since, 'since'),
     until: checkBound(until, 'until'),
     afterOffset: mark?.offset,

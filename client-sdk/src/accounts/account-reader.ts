@@ -18,6 +18,7 @@ import type {
   AccountBalance,
   AccountGetOptions,
   AccountHold,
+  AccountHoldDetails,
   AccountHoldsOptions,
   AccountListOptions,
   AccountPrefixOptions,
@@ -112,6 +113,17 @@ export class AccountReader {
     const after = options.after === undefined ? undefined : parseHoldCursor(options.after, this.#partition);
     const page = { after, limit: checkLimit(options.limit) };
     return { [Symbol.asyncIterator]: () => this.#holds(account, page, call) };
+  }
+
+  async getHold(id: string, options: CallOptions = {}): Promise<AccountHoldDetails | undefined> {
+    const call = checkReadOptions(options, this.#partition);
+    checkNoAsOf(options, 'read the history of the hold with `transactions({ hold })`');
+    checkAnnotationNames(options, []);
+    const query = { kind: 'hold', id: checkAccountId(id, 'a hold id') } as const;
+    const { hold } = (await queryAccounts(this.#context, { query, kind: 'hold' }, call)).answer;
+    if (hold === undefined) return undefined;
+    const { from, to, state, amount, captured, expiresAt, placedAt } = hold;
+    return withJson({ id, from: textOfBytes(from), to: textOfBytes(to), state, amount, captured, expiresAt, offset: placedAt });
   }
 
   statement(id: string, options: AccountStatementOptions = {}): AsyncIterable<AccountStatementLine> {

@@ -6,6 +6,7 @@ import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import type { CallOptions, RetryInput, TransactionInput } from '../api/api.ts';
 import type { AnnotationOptions } from '../api/api-account-annotations.ts';
 import type {
+  AccountAdjust,
   AccountCapture,
   AccountClosePeriod,
   AccountHoldInput,
@@ -24,7 +25,7 @@ import { checkOptions, checkRecord, NO_OPTIONS, shown } from '../input/arguments
 import { ACCOUNT_OPERATIONS, ANNOTATIONS, copyInput } from '../input/copy-input.ts';
 import { isKeyHandle } from '../input/keys.ts';
 import { routed } from '../input/route.ts';
-import { checkPartition, checkType } from '../input/transaction-input.ts';
+import { checkCommitBefore, checkPartition, checkType } from '../input/transaction-input.ts';
 import { checkFields, openOperations, singleOperation, transferOperations } from '../submit/account-input.ts';
 import { itemError, type OrderedItem, OrderedSubmit } from '../submit/submit-in-order.ts';
 import type { Submits } from '../submit/submits.ts';
@@ -36,6 +37,7 @@ interface WriteFields extends CallOptions, AnnotationOptions {
   readonly type?: string | undefined;
   readonly data?: string | Uint8Array | undefined;
   readonly payload?: unknown;
+  readonly commitBefore?: TransactionInput['commitBefore'];
 }
 
 interface Write<Operation> {
@@ -46,7 +48,7 @@ interface Write<Operation> {
 }
 
 const OPTION_FIELDS = ['deadlineMs', 'signal'];
-const WRITE_FIELDS = ['key', 'type', 'data', 'payload', 'tags', ...OPTION_FIELDS];
+const WRITE_FIELDS = ['key', 'type', 'data', 'payload', 'tags', 'commitBefore', ...OPTION_FIELDS];
 const POSTING_FIELDS = [...WRITE_FIELDS, 'effectiveAt'];
 const NO_DATA = new Uint8Array(0);
 
@@ -62,6 +64,7 @@ const HOLD: Write<AccountHoldInput> = {
   operations: (input) => singleOperation('hold', input, { others: WRITE_FIELDS, key: checkKey(input.key, 'hold') }),
 };
 const UPDATE = singleWrite('update');
+const ADJUST = singleWrite('adjust');
 const CAPTURE = singleWrite('capture', POSTING_FIELDS);
 const RELEASE = singleWrite('release');
 const REVERSE = singleWrite('reverse', POSTING_FIELDS);
@@ -80,6 +83,7 @@ export class LedgerAccounts implements AccountReads {
   readonly get: AccountReads['get'];
   readonly list: AccountReads['list'];
   readonly holds: AccountReads['holds'];
+  readonly getHold: AccountReads['getHold'];
   readonly statement: AccountReads['statement'];
   readonly transaction: AccountReads['transaction'];
   readonly transactions: AccountReads['transactions'];
@@ -96,6 +100,7 @@ export class LedgerAccounts implements AccountReads {
     this.get = reader.get.bind(reader) as AccountReads['get'];
     this.list = reader.list.bind(reader) as AccountReads['list'];
     this.holds = reader.holds.bind(reader);
+    this.getHold = reader.getHold.bind(reader);
     this.statement = reader.statement.bind(reader);
     this.transaction = reader.transaction.bind(reader);
     this.transactions = reader.transactions.bind(reader);
@@ -129,6 +134,10 @@ export class LedgerAccounts implements AccountReads {
 
   hold(input: AccountHoldInput & WriteFields, options?: CallOptions): Promise<AccountReceipt> {
     return this.#write(HOLD, input, options);
+  }
+
+  adjust(input: AccountAdjust & WriteFields, options?: CallOptions): Promise<AccountReceipt> {
+    return this.#write(ADJUST, input, options);
   }
 
   capture(input: AccountCapture & WriteFields, options?: CallOptions): Promise<AccountReceipt> {
@@ -188,7 +197,7 @@ export class LedgerAccounts implements AccountReads {
   }
 
   #transaction(write: typeof OPEN, fields: WriteFields, operations: WireAccountOperation[]): TransactionInput | RetryInput {
-    const { key, type = write.type, data, payload } = fields;
+    const { key, type = write.type, data, payload, commitBefore } = fields;
     if (type !== write.type) checkType(type);
     const hasSchema = this.#context.payloads.has(type);
     if (payload !== undefined && !hasSchema)
@@ -200,6 +209,7 @@ export class LedgerAccounts implements AccountReads {
       type,
       partition,
       key,
+      commitBefore: commitBefore === undefined ? undefined : checkCommitBefore(commitBefore),
       data: data === undefined && !hasSchema ? NO_DATA : data,
       [ACCOUNT_OPERATIONS]: operations,
       [ANNOTATIONS]: checkAnnotations(fields, write.name),

@@ -1,6 +1,6 @@
 // The public types of account reads: balances, listings, open holds, statements, transactions, totals and the tree.
 
-import type { AccountDecline, AccountEffects } from '../../protocol/types/account-effects.ts';
+import type { AccountDecline, AccountEffects, AccountHoldChange } from '../../protocol/types/account-effects.ts';
 import type { AccountStatus } from '../../protocol/types/account-operations.gen.ts';
 import type { CallOptions, KeyInput } from './api.ts';
 import type { AccountAnnotations, Tags, TransactionRef } from './api-account-annotations.ts';
@@ -68,6 +68,19 @@ export interface AccountHold {
   /** Identifies the hold. Pass it as `after` to continue with the next hold, even if this one has ended. */
   readonly cursor: string;
   /** The log offset at which the hold was read. */
+  readonly offset: number;
+}
+
+/** The result of `accounts.getHold()`: a hold in any state. One that is due is `open` until its expiry commits. */
+export interface AccountHoldDetails extends Omit<AccountHoldChange, 'amount'> {
+  /** The amount that is still reserved. It is zero once the hold has ended. */
+  readonly amount: bigint;
+  /**
+   * The sum of all captures, including any excess and a late clearing. `undefined` only for an open hold from before
+   * cluster format 3 whose captures may be compacted.
+   */
+  readonly captured: bigint | undefined;
+  /** The offset of the transaction that placed the hold. */
   readonly offset: number;
 }
 
@@ -246,6 +259,8 @@ export interface AccountStatementOptions extends CallOptions {
 export interface AccountTransactionsOptions extends CallOptions {
   /** Selects the transactions that have all of these tags, at most 8. Default: every account transaction. */
   readonly tags?: Tags | undefined;
+  /** The id of a hold. Selects the committed transactions that placed or changed it, and never declines. */
+  readonly hold?: string | undefined;
   /** The start of the search: a commit time or an offset, inclusive. Default: the start of the log. */
   readonly since?: Date | number | undefined;
   /** The end of the search: a commit time or an offset, exclusive. Default: the end of the log when it starts. */
@@ -305,6 +320,11 @@ export interface AccountReads {
    * account that does not exist has none.
    */
   holds(id: string, options?: AccountHoldsOptions): AsyncIterable<AccountHold>;
+  /**
+   * Returns a hold, even one that has ended, or `undefined` if it does not exist. Rejects with COMPACTED if it has
+   * ended and its history is neither retained nor archived.
+   */
+  getHold(id: string, options?: CallOptions): Promise<AccountHoldDetails | undefined>;
   /**
    * Yields one line for each posted leg of the account, oldest first by default. An account that does not exist has no
    * lines. Rejects with COMPACTED if a requested line may be neither retained nor archived; a statement is never

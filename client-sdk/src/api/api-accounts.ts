@@ -1,9 +1,10 @@
 // The public types of `ledger.accounts()` and of account writes. The types of their operations are generated.
 
 import type { AccountEffects } from '../../protocol/types/account-effects.ts';
-import type { CallOptions, SubmitReceipt } from './api.ts';
+import type { CallOptions, SubmitReceipt, TransactionInput } from './api.ts';
 import type { AnnotationOptions } from './api-account-annotations.ts';
 import type {
+  AccountAdjust,
   AccountCapture,
   AccountClosePeriod,
   AccountHoldInput,
@@ -11,6 +12,7 @@ import type {
   AccountLegInput,
   AccountOpen,
   AccountRelease,
+  AccountRequire,
   AccountReverse,
   AccountUpdate,
 } from './api-account-inputs.gen.ts';
@@ -59,8 +61,12 @@ export type AccountContent<Types = NoTypes> = Pick<AnnotationOptions, 'tags'> &
       }[keyof Types & string]
   );
 
+/** The time limit of a write in the cluster, and the options of its call. */
+export type AccountWriteOptions = Pick<TransactionInput, 'commitBefore'> & CallOptions;
+
 /** The input of a write: the operation, its idempotency key and its content. */
-export type AccountWrite<Operation, Types = NoTypes> = Operation & { readonly key: AccountKey } & AccountContent<Types> & CallOptions;
+export type AccountWrite<Operation, Types = NoTypes> = Operation & { readonly key: AccountKey } & AccountContent<Types> &
+  AccountWriteOptions;
 
 /**
  * The result of an account write. The receipt of a retry lacks the effects if the original entry was compacted and
@@ -87,16 +93,21 @@ export interface AccountWrites<Types = NoTypes> {
    * Opens accounts. Idempotent: an account that has, or was opened with, the same `asset`, `min` and `max` is left as
    * it is. Otherwise the call is declined with ACCOUNT_EXISTS. The receipt lists the ids that were `created`.
    */
-  open(account: AccountOpen & AccountContent<Types> & CallOptions, options?: CallOptions): Promise<AccountReceipt>;
+  open(account: AccountOpen & AccountContent<Types> & AccountWriteOptions, options?: CallOptions): Promise<AccountReceipt>;
   /** Opens one or several accounts atomically. `options` also takes the type and content of the transaction. */
-  open(accounts: AccountOpen | readonly AccountOpen[], options?: AccountContent<Types> & CallOptions): Promise<AccountReceipt>;
+  open(accounts: AccountOpen | readonly AccountOpen[], options?: AccountContent<Types> & AccountWriteOptions): Promise<AccountReceipt>;
   /** Changes the limits, status or metadata of an account. It commits even if it changes nothing. */
   update(input: AccountWrite<AccountUpdate, Types>, options?: CallOptions): Promise<AccountReceipt>;
   /** Moves money atomically. The legs apply in order, and each is checked against the result of the earlier ones. */
   transfer(input: AccountWrite<AccountTransfer & AnnotationOptions, Types>, options?: CallOptions): Promise<AccountReceipt>;
   /** Reserves an amount on both accounts until it is captured, is released or expires. */
   hold(input: AccountWrite<AccountHoldInput, Types>, options?: CallOptions): Promise<AccountReceipt>;
-  /** Posts a held amount. It succeeds regardless of account limits, and even if an account is frozen. */
+  /**
+   * Changes the amount or the expiry time of an open hold. An increase is checked like a new hold of the difference. A
+   * decrease is never declined for a limit or a status.
+   */
+  adjust(input: AccountWrite<AccountAdjust, Types>, options?: CallOptions): Promise<AccountReceipt>;
+  /** Posts a held amount, regardless of account limits and even if an account is frozen. More needs `excess`. */
   capture(input: AccountWrite<AccountCapture & AnnotationOptions, Types>, options?: CallOptions): Promise<AccountReceipt>;
   /** Ends a hold and frees its remaining amount. */
   release(input: AccountWrite<AccountRelease, Types>, options?: CallOptions): Promise<AccountReceipt>;
@@ -112,9 +123,9 @@ export interface AccountWrites<Types = NoTypes> {
   closePeriod(input: AccountWrite<AccountClosePeriod, Types>, options?: CallOptions): Promise<AccountReceipt>;
   /**
    * Commits transfers in list order, each under its own key, and resolves with one result for each. It is not atomic:
-   * a declined or invalid item does not affect the others. After any other failure, such as a missed deadline, no
-   * further item is sent: retry the list with the same keys. `deadlineMs` covers the whole list. By default, the
-   * client's deadline applies to each batch of up to 1,024 items.
+   * an item that is declined, invalid or past its `commitBefore` does not affect the others. After any other failure,
+   * such as a missed deadline, no further item is sent: retry the list with the same keys. `deadlineMs` covers the
+   * whole list. By default, the client's deadline applies to each batch of up to 1,024 items.
    */
   transferMany(
     list: readonly AccountWrite<AccountTransfer & AnnotationOptions, Types>[],
@@ -142,10 +153,14 @@ export interface AccountOperations {
   transfer(input: AccountTransfer): this;
   /** Reserves an amount on both accounts. The id of the hold is required. */
   hold(input: AccountHoldInput & { readonly id: string }): this;
+  /** Changes the amount or the expiry time of an open hold. */
+  adjust(input: AccountAdjust): this;
   /** Posts a held amount. */
   capture(input: AccountCapture): this;
   /** Ends a hold and frees its remaining amount. */
   release(input: AccountRelease): this;
   /** Posts the legs of an earlier transaction in the opposite direction. */
   reverse(input: AccountReverse): this;
+  /** Declines the transaction with CONDITION_FAILED unless the account meets the condition at this point. */
+  require(input: AccountRequire): this;
 }

@@ -163,6 +163,11 @@ export class LedgerlineError extends Error {
    */
   declare readonly leg?: number;
   /**
+   * With DECLINED: the index of the failing operation, from 0. Each leg of a transfer and each account of an `open` is
+   * one operation. Absent if the decline was committed before cluster format 3.
+   */
+  declare readonly operation?: number;
+  /**
    * With DECLINED: the account that caused the decline. `undefined` if the cause is a hold or the transaction to be
    * reversed.
    */
@@ -192,6 +197,8 @@ export class LedgerlineError extends Error {
     if (code !== 'DECLINED') return;
     this.reason = declined.reason;
     this.leg = declined.leg;
+    const { operation } = declined as { readonly operation?: number };
+    if (operation !== undefined) this.operation = operation;
     this.account = declined.account;
     this.duplicate = duplicate;
   }

@@ -1,6 +1,8 @@
 // The errors of transactions with account operations: declines, and rejections that write nothing.
 
+import { isSet } from '../../protocol/account-fields.ts';
 import type { WireRefusal } from '../../protocol/codec-parts.ts';
+import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import type { Writable } from '../../protocol/transaction.ts';
 import type { AccountDecline, AccountDeclineReason } from '../../protocol/types/account-effects.ts';
 import { type ErrorDetails, LedgerlineError } from '../api/errors.ts';
@@ -53,7 +55,7 @@ const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
   HOLD_EXPIRED: () => ['the hold has expired', 'its funds are freed automatically: place a new hold, or use `transfer`'],
   EXCEEDS_HOLD: () => [
     'the amount exceeds what is left of the hold',
-    'the hold is unchanged: capture less, or omit `amount` for all of it',
+    'the hold is unchanged: use a smaller amount, or capture with `excess`',
   ],
   UNKNOWN_TRANSFER: (_, partition) => [
     'no transfer is committed under the key in `of`',
@@ -67,6 +69,10 @@ const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
 
 /** How earlier releases reject a field of a transaction or of an account operation: before 0.2.0, and since then. */
 const UNKNOWN_FIELD = /^field \d+ is unknown|^(?:the transaction|account operation \d+: [\w ]+) has the unknown field \d+/;
+
+const FORMAT_3_KINDS = ['closePeriod', 'adjust', 'require'];
+const FORMAT_3_FIELDS = ['force', 'excess', 'expiresAt'];
+const FORMAT_3_FEATURES = 'conditions, adjustable holds, tags, value dates, `force` and `closePeriod`';
 
 interface DeclineDetails extends Pick<ErrorDetails, 'key' | 'offset' | 'attempts'> {
   readonly partition: number;
@@ -93,7 +99,11 @@ export function declinedKeyError(
 }
 
 function needsFormat3({ accountOperations = [], annotations }: Pick<Writable, 'accountOperations' | 'annotations'>): boolean {
-  return annotations !== undefined || accountOperations.some((one) => one.kind === 'closePeriod' || ('force' in one && one.force));
+  const isNew = (one: WireAccountOperation): boolean =>
+    FORMAT_3_KINDS.includes(one.kind) ||
+    FORMAT_3_FIELDS.some((name) => isSet(Reflect.get(one, name))) ||
+    (one.kind === 'hold' && one.upTo === true);
+  return annotations !== undefined || accountOperations.some(isNew);
 }
 
 /**
@@ -110,7 +120,7 @@ export function maybeAccountRefusal(
   if (code === 'NOT_FINALIZED' || isOldLeader) {
     const why = isOldLeader ? 'the leader runs an earlier release' : 'the upgrade of the cluster is not finalized';
     const unknownHint = 'upgrade every node, run `ledgerline upgrade finalize`, then retry with the same key';
-    const features = needsFormat3(call) ? 'tags, value dates, `force` and `closePeriod`' : 'accounts';
+    const features = needsFormat3(call) ? FORMAT_3_FEATURES : 'accounts';
     return new LedgerlineError('NOT_FINALIZED', `${why}: ${features} require \`ledgerline upgrade finalize\``, { ...details, unknownHint });
   }
   switch (code) {
@@ -123,8 +133,13 @@ export function maybeAccountRefusal(
       return new LedgerlineError(code, detail ?? message, { ...details, hint });
     }
     case 'COMPACTED': {
-      const hint = 'post the opposite legs with `transfer`, under the same key: a new key could refund twice';
-      return new LedgerlineError(code, detail ?? 'the transaction to reverse is no longer retained', { ...details, hint });
+      const hint = call.accountOperations?.some(({ kind }) => kind === 'reverse')
+        ? 'post the opposite legs with `transfer`, under the same key: a new key could refund twice'
+        : 'check that the hold was not cleared, then use `transfer` under the same key: a new key could pay twice';
+      return new LedgerlineError(code, detail ?? 'the transaction to reverse, or the history of the hold, is no longer retained', {
+        ...details,
+        hint,
+      });
     }
     case 'TOO_LARGE':
     case 'INVALID':

@@ -8,7 +8,7 @@ import { OutgoingMessage, TRANSACTIONS_MAX } from './outgoing-message.ts';
 import type { OrderedCalls, SubmitCall } from './submit-call.ts';
 
 /** The same request would fail again with these codes, so later calls gain nothing by waiting for it. */
-const FINAL_CODES: readonly ErrorCode[] = ['DECLINED', 'KEY_REUSED', 'VOID', 'INVALID', 'TOO_LARGE'];
+const FINAL_CODES: readonly ErrorCode[] = ['DECLINED', 'KEY_REUSED', 'VOID', 'INVALID', 'TOO_LARGE', 'TOO_LATE'];
 
 /** The size of a transfer with one leg and typical ids. A message grows if it needs more. */
 const CALL_BYTES = 128;

@@ -5,10 +5,12 @@ import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import type { CallOptions, DeltaInput, LockMode, SubmitReceipt, TransactionInput } from '../api/api.ts';
 import type { AnnotationOptions } from '../api/api-account-annotations.ts';
 import type {
+  AccountAdjust,
   AccountCapture,
   AccountHoldInput,
   AccountOpen,
   AccountRelease,
+  AccountRequire,
   AccountReverse,
   AccountUpdate,
 } from '../api/api-account-inputs.gen.ts';
@@ -93,6 +95,11 @@ export class OpenTransaction implements AccountOperations, AsyncDisposable {
     return this.#addOperations(singleOperation('hold', input));
   }
 
+  /** Changes the amount or the expiry time of an open hold. */
+  adjust(input: AccountAdjust): this {
+    return this.#addOperations(singleOperation('adjust', input));
+  }
+
   /** Posts a held amount. */
   capture(input: AccountCapture): this {
     return this.#addOperations(singleOperation('capture', input));
@@ -108,6 +115,11 @@ export class OpenTransaction implements AccountOperations, AsyncDisposable {
     const { key } = this.#input;
     const partition = this.#input.partition ?? (isKeyHandle(key) ? key.partition : undefined) ?? 1;
     return this.#addOperations(singleOperation('reverse', input, { partition }));
+  }
+
+  /** Declines the transaction with CONDITION_FAILED unless the account meets the condition at this point. */
+  require(input: AccountRequire): this {
+    return this.#addOperations(singleOperation('require', input));
   }
 
   /** Adds a conflict key of 1 to 256 bytes. A `read` lock requires `seen` in the options of `begin`. */

@@ -8,10 +8,12 @@ import type { WireLock } from '../../protocol/transaction.ts';
 import { asBuffer, latin1 } from '../../protocol/wire.ts';
 import type { DeltaInput } from '../api/api.ts';
 import type {
+  AccountAdjust,
   AccountCapture,
   AccountHoldInput,
   AccountOpen,
   AccountRelease,
+  AccountRequire,
   AccountReverse,
   AccountUpdate,
 } from '../api/api-account-inputs.gen.ts';
@@ -66,11 +68,13 @@ export class RunContext implements Decision, RowsDecision {
   readonly log = (record: string | Uint8Array): this => this.#add({ record: copyBytes(record) });
   readonly open = (accounts: AccountOpen | readonly AccountOpen[]): this => this.#addOperations(openOperations, accounts);
   readonly update = (input: AccountUpdate): this => this.#addOperation('update', input);
-  readonly transfer = (input: AccountTransfer): this => this.#addOperations(exactTransferOperations, input);
+  readonly transfer = (input: AccountTransfer): this => this.#addOperations(transferOperations, input);
   readonly hold = (input: AccountHoldInput): this => this.#addOperation('hold', input);
+  readonly adjust = (input: AccountAdjust): this => this.#addOperation('adjust', input);
   readonly capture = (input: AccountCapture): this => this.#addOperation('capture', input);
   readonly release = (input: AccountRelease): this => this.#addOperation('release', input);
   readonly reverse = (input: AccountReverse): this => this.#addOperation('reverse', input);
+  readonly require = (input: AccountRequire): this => this.#addOperation('require', input);
   readonly payload = (value: unknown): this => {
     if (this.#isRefused) return this;
     this.#checkOpen();
@@ -183,7 +187,7 @@ export class RunContext implements Decision, RowsDecision {
   #addOperations<Input>(operationsOf: (input: Input) => readonly WireAccountOperation[], input: Input): this {
     if (this.#isRefused) return this;
     this.#checkOpen();
-    for (const operation of operationsOf(input)) this.#operations.push(operation);
+    for (const operation of checkExact(operationsOf(input))) this.#operations.push(operation);
     return this;
   }
 
@@ -324,13 +328,14 @@ export class RunContext implements Decision, RowsDecision {
   }
 }
 
-function exactTransferOperations(input: AccountTransfer): WireAccountOperation[] {
-  const legs = transferOperations(input);
-  if (legs.some((leg) => leg.kind === 'leg' && leg.upTo))
-    throw invalid(
-      'transfer: a transaction function cannot use `upTo`, because it would not know the amount: call `accounts.transfer` instead',
-    );
-  return legs;
+/** A transaction function would not know the amount of an operation with `upTo`. */
+function checkExact(operations: readonly WireAccountOperation[]): readonly WireAccountOperation[] {
+  const inexact = operations.find((operation) => 'upTo' in operation && operation.upTo);
+  if (inexact === undefined) return operations;
+  const call = inexact.kind === 'hold' ? 'hold' : 'transfer';
+  throw invalid(
+    `${call}: a transaction function cannot use \`upTo\`, because it would not know the amount: call \`accounts.${call}\` instead`,
+  );
 }
 
 function textOf(value: Uint8Array | undefined): string | undefined {
