@@ -57,6 +57,7 @@ const SLOW = [
   'unit/cmd/server/tracing/node-tracing.test.ts',
   'unit/consensus/ledger/model.test.ts',
   'unit/consensus/node/accounts/account-reads.test.ts',
+  'unit/consensus/node/accounts/hold-reads.test.ts',
   'unit/consensus/node/log/history-reader.test.ts',
   'unit/consensus/node/snapshots/thin-compaction.test.ts',
   'unit/consensus/node/snapshots/thin-faults.test.ts',

@@ -5,11 +5,14 @@ import { listOf } from './account-history.ts';
 import { until } from './processes.ts';
 
 export const [BANK, ALICE, SHOP] = ['dated:bank', 'dated:alice', 'dated:shop'] as const;
+const [CARD, NETWORK] = ['card:wallet', 'card:network'] as const;
+const FAR_EXPIRY = new Date('2200-01-01T00:00Z');
+const CLEARING = { hold: 'card:cleared', amount: 60n, excess: 'forced' } as const;
 const on = (day: string): Date => new Date(`2024-${day}T00:00Z`);
 const CLOSED_BEFORE = on('02-01');
 const TOO_LATE = { key: 'dated:too-late', from: ALICE, to: SHOP, amount: 1n, effectiveAt: on('01-31'), tags: { order: '4' } };
 
-/** Commits tags, value dates, a tagged hold, a forced leg, a closed period and its decline, around a snapshot. */
+/** Commits tags, value dates, holds of every kind, a forced leg, a closed period and a decline, around a snapshot. */
 export async function writeFormat3History(ledger: Ledgerline): Promise<void> {
   const accounts = ledger.accounts();
   await accounts.open([
@@ -21,6 +24,15 @@ export async function writeFormat3History(ledger: Ledgerline): Promise<void> {
   await accounts.transfer({ key: 'dated:order', from: ALICE, to: SHOP, amount: 100n, effectiveAt: on('02-10'), tags: { order: '1' } });
   await accounts.hold({ key: 'dated:hold', from: ALICE, to: SHOP, amount: 200n, tags: { order: '2' } });
   await accounts.transfer({ key: 'dated:chargeback', from: SHOP, to: BANK, amount: 150n, force: true });
+  await accounts.open([
+    { id: CARD, asset: 'EUR/2', min: null },
+    { id: NETWORK, asset: 'EUR/2' },
+  ]);
+  for (const key of ['card:open', 'card:cleared']) await accounts.hold({ key, from: CARD, to: NETWORK, amount: 50n });
+  await accounts.adjust({ key: 'card:increment', hold: 'card:open', by: 25n, expiresAt: FAR_EXPIRY });
+  await accounts.capture({ key: 'card:part', hold: 'card:open', amount: 10n, keepRest: true });
+  await accounts.release({ key: 'card:release', hold: 'card:cleared' });
+  await accounts.capture({ key: 'card:clearing', ...CLEARING });
   await accounts.closePeriod({ key: 'dated:close', before: CLOSED_BEFORE });
   await assert.rejects(accounts.transfer(TOO_LATE), { reason: 'PERIOD_CLOSED', duplicate: false });
   const index = await ledger.snapshots().take();
@@ -43,8 +55,12 @@ export async function checkFormat3History(ledger: Ledgerline): Promise<void> {
   const amountsOf = async (order: string) =>
     (await listOf(accounts.transactions({ tags: { order } }))).flatMap(({ legs }) => legs.map(({ amount }) => amount));
   assert.deepEqual(await amountsOf('1'), [100n, 7n]);
-  await assert.rejects(accounts.transfer(TOO_LATE), { reason: 'PERIOD_CLOSED', duplicate: true });
+  await assert.rejects(accounts.transfer(TOO_LATE), { reason: 'PERIOD_CLOSED', duplicate: true, operation: 0 });
   await assert.rejects(accounts.transfer({ ...TOO_LATE, key: 'dated:still-closed' }), { reason: 'PERIOD_CLOSED', duplicate: false });
+  const [open, cleared] = [await accounts.getHold('card:open'), await accounts.getHold('card:cleared')];
+  assert.deepEqual([open?.amount, open?.captured, open?.expiresAt], [65n, 10n, FAR_EXPIRY.getTime()]);
+  assert.deepEqual([cleared?.state, cleared?.captured], ['released', 60n]);
+  await assert.rejects(accounts.capture({ key: 'card:second-clearing', ...CLEARING }), { reason: 'HOLD_CAPTURED' });
   await accounts.capture({ key: 'dated:capture', hold: 'dated:hold' });
   assert.deepEqual(await amountsOf('2'), [200n], 'the capture inherits the tags of its hold');
 }

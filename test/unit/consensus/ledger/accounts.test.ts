@@ -259,3 +259,40 @@ test('a release inherits the tags of a hold that is still pending', () => {
   assert.deepEqual([leader.admit(hold), leader.admit(request(3, [{ kind: 'release', hold: HOLD }]))], ['accepted', 'accepted']);
   assert.equal(decodeAnnotations(outcomeOf(defined(leader.pending[1]?.effects, 'the effects of the release'))).tags, annotations.tags);
 });
+
+test('a hold does not expire while a later expiry time is pending, and expires at a new earlier one', () => {
+  const leader = new Leader();
+  const other = { id: 'other', digest: idOf(98) };
+  const holds = request(2, [
+    { kind: 'hold', hold: HOLD, from: 'alice', to: 'shop', amount: 5n, expiresInMs: 10 },
+    { kind: 'hold', hold: other, from: 'alice', to: 'shop', amount: 5n },
+  ]);
+  leader.lookUp(holds);
+  leader.admit(holds);
+  leader.commit();
+  const dueAt = (time: number) => leader.ledger.dueHolds(time, 9).map(({ id }) => id);
+  assert.deepEqual(dueAt(1010), ['hold']);
+  leader.admit(request(3, [{ kind: 'adjust', hold: HOLD, by: 0n, expiresAt: 3000 }]), 1009);
+  leader.admit(request(4, [{ kind: 'adjust', hold: other, by: 0n, expiresAt: 2000 }]), 1009);
+  assert.deepEqual(dueAt(1010), []);
+  leader.commit();
+  assert.deepEqual([dueAt(1999), dueAt(2000), dueAt(3000)], [[], ['other'], ['other', 'hold']]);
+});
+
+test('the most releases that fit in cluster format 2 fit in format 3', () => {
+  const holds = Array.from({ length: 26_000 }, (_, at) => ({ id: `${at}`, digest: idOf(100 + at) }));
+  const decide = (format: number, count: number): string => {
+    const leader = new Leader({ clusterFormat: () => format });
+    for (const [key, part] of [holds.slice(0, 13_000), holds.slice(13_000)].entries()) {
+      const placement = request(
+        2 + key,
+        part.map((hold) => ({ kind: 'hold', hold, from: 'bank', to: 'shop', amount: 1n })),
+      );
+      leader.lookUp(placement);
+      assert.equal(leader.admit(placement), 'accepted');
+    }
+    const releases = holds.slice(0, count).map((hold) => ({ kind: 'release', hold }) as const);
+    return leader.admit(request(4, releases));
+  };
+  assert.deepEqual([decide(2, 21_000), decide(3, 21_000), decide(3, 26_000)], ['accepted', 'accepted', 'TOO_LARGE']);
+});

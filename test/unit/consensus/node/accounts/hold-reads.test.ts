@@ -1,0 +1,77 @@
+// Reads and late clearings of holds whose transactions precede cluster format 3, or are compacted.
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { HoldPlacements } from '../../../../../consensus/node/accounts/hold-placements.ts';
+import type { ClusterFormat } from '../../../../../consensus/ports/cluster-format.ts';
+import type { StorageOptions } from '../../../../../consensus/ports/storage-options.ts';
+import { worldOf } from '../../../../support/account-cluster.ts';
+import { collect } from '../../../../support/account-journal.ts';
+
+const HOLD = { from: 'a', to: 'b', amount: 100n };
+
+async function upgradingWorld(t: TestContext, storage: Partial<StorageOptions> = {}) {
+  let format: ClusterFormat = 2;
+  const world = await worldOf(t, storage, (cluster) => {
+    cluster.clusterFormat = () => format;
+  });
+  const finalize = () => {
+    format = 3;
+    return world.connect([world.leader]);
+  };
+  return { ...world, finalize };
+}
+
+test('the search for the placement of an earlier hold continues in the retries of a call that runs out of time', async (t) => {
+  const { accounts: before, run, finalize } = await upgradingWorld(t);
+  const { offset } = await run(before.hold({ key: 'place', id: 'custom', ...HOLD }));
+  await run(before.capture({ key: 'part', hold: 'custom', amount: 30n, keepRest: true }));
+  await run(before.transferMany(Array.from({ length: 9_000 }, (_, at) => ({ key: `other-${at}`, from: 'a', to: 'c', amount: 1n }))));
+  // Its key equals the id of the hold, but it did not place it.
+  await run(before.release({ key: 'custom', hold: 'custom' }));
+  const accounts = await finalize();
+  const { find } = HoldPlacements.prototype;
+  const calls = t.mock.method(
+    HoldPlacements.prototype,
+    'find',
+    function (this: HoldPlacements, ...[digest, endedAt, source]: Parameters<typeof find>) {
+      return find.call(this, digest, endedAt, { ...source, isTimeUp: () => true });
+    },
+  );
+  const found = await run(accounts.getHold('custom'));
+  assert.deepEqual({ ...found }, { id: 'custom', ...HOLD, state: 'released', amount: 0n, captured: 30n, expiresAt: undefined, offset });
+  assert.equal(calls.mock.callCount(), 3);
+  const history = await run(collect(accounts.transactions({ hold: 'custom' })));
+  assert.deepEqual(
+    history.map(({ key }) => key),
+    ['place', 'part', 'custom'],
+  );
+});
+
+test('without its history, an open hold can be read and changed, and an ended one is COMPACTED', async (t) => {
+  const { cluster, accounts: before, run, load, finalize } = await upgradingWorld(t, { retention: { keep: 'snapshot' } });
+  await run(before.hold({ key: 'earlier', ...HOLD }));
+  await run(before.hold({ key: 'untouched', ...HOLD, to: 'dormant' }));
+  const accounts = await finalize();
+  for (const key of ['open', 'ended', 'ends-late']) await run(accounts.hold({ key, ...HOLD }));
+  await run(accounts.capture({ key: 'part', hold: 'open', amount: 30n, keepRest: true }));
+  await run(accounts.release({ key: 'release', hold: 'ended' }));
+  for (let round = 0; round < 3; round++) {
+    await load(120);
+    await cluster.snapshot();
+  }
+  await run(accounts.adjust({ key: 'increment', hold: 'earlier', by: 5n }));
+  await run(accounts.release({ key: 'late-release', hold: 'ends-late' }));
+  await run(accounts.capture({ key: 'clearing', hold: 'ends-late', amount: 7n, excess: 'forced' }));
+  const amountsOf = async (id: string) => {
+    const hold = await run(accounts.getHold(id));
+    return [hold?.amount, hold?.captured];
+  };
+  assert.deepEqual(await amountsOf('earlier'), [105n, undefined]);
+  assert.deepEqual(await amountsOf('untouched'), [100n, 0n]);
+  assert.deepEqual(await amountsOf('open'), [70n, 30n]);
+  assert.deepEqual(await amountsOf('ends-late'), [0n, 7n]);
+  await assert.rejects(run(accounts.getHold('ended')), { code: 'COMPACTED' });
+  await assert.rejects(run(collect(accounts.transactions({ hold: 'open' }))), { code: 'COMPACTED' });
+  await assert.rejects(run(accounts.capture({ key: 'too-late', hold: 'ended', amount: 1n, excess: 'forced' })), { code: 'COMPACTED' });
+  assert.equal(await run(accounts.transaction('too-late')), undefined);
+});
