@@ -1,16 +1,24 @@
-// The flags of `accounts`, `transfer`, `hold`, `capture`, `release` and `reverse`. Every value is declared as a string,
-// so that the parser never converts an amount, an id or a key to a number. Handlers are loaded on demand.
+// The flags of `accounts`, and of the commands for transfers and holds. Every value is declared as a string, so that
+// the parser never converts an amount, an id or a key to a number. Handlers are loaded on demand.
 import type { Argv } from 'yargs';
 import { type CommandHost, handler, KEY, KEY_FORMS, PARTITION, SHARED, TAG_FILTER, text, texts, toggle } from '../common/flags.ts';
 
 const CONNECTION = { ...SHARED, partition: PARTITION } as const;
-const TAG = texts('Tag as NAME=VALUE, such as order=17, which can never be erased; repeatable');
-const WRITE = {
+const ANY_WRITE = {
+  tag: texts('Tag as NAME=VALUE, such as order=17, which can never be erased; repeatable'),
+  'commit-before': text('Commit only before this time of the cluster, e.g. 2026-12-23T14:03Z'),
+} as const;
+const KEYED_WRITE = {
   key: { ...text('Idempotency key, at most 64 bytes: a retry with the same key commits only once'), demandOption: true },
   type: text('Type of the transaction (default: ledgerline.account.COMMAND)'),
   data: text('Data to store in the transaction, such as a memo'),
-  tag: TAG,
+  ...ANY_WRITE,
 } as const;
+const WRITE = {
+  ...KEYED_WRITE,
+  require: texts("Decline unless an account meets these conditions first, e.g. 'alice:status=open,available>=5.00'; repeatable"),
+} as const;
+const WRITE_LISTS = ['tag', 'require'];
 const EFFECTIVE_AT = { 'effective-at': text('Value date, e.g. 2026-01-30 or 2026-01-30T00:00Z (default: the time of the commit)') };
 const FORCE = { force: toggle('Ignore limits and the status frozen, for money that has already moved elsewhere') };
 const PAST = {
@@ -38,7 +46,7 @@ export function addAccountCommands(parser: Argv, host: CommandHost): Argv {
   const withAccounts = parser.command('accounts', 'Open, change and read accounts', (command) =>
     addExportCommand(addHistoryCommands(addReadCommands(addChangeCommands(command, host), host), host), host).demandCommand(
       1,
-      'name a command: open, update, close-period, show, list, totals, tree, statement, transaction, transactions or export',
+      'name a command: open, update, close-period, show, list, totals, tree, hold, statement, transaction, transactions or export',
     ),
   );
   return addHoldCommands(addTransferCommands(withAccounts, host), host);
@@ -58,7 +66,7 @@ function addChangeCommands(parser: Argv, host: CommandHost): Argv {
             min: text('Lowest available balance, e.g. -100.00, or none (default: 0)'),
             max: text('Highest balance, e.g. 5000.00, or none (default: none)'),
             metadata: text('A JSON object of at most 1 KiB'),
-            tag: TAG,
+            ...ANY_WRITE,
           })
           .options(CONNECTION)
           .example('$0 accounts open alice bob --asset EUR/2', ''),
@@ -80,7 +88,7 @@ function addChangeCommands(parser: Argv, host: CommandHost): Argv {
           .options(WRITE)
           .options(CONNECTION)
           .example('$0 accounts update alice --key freeze-1 --status frozen', ''),
-      handler(host.done, ['tag'], async (argv) => (await import('./changes.ts')).runUpdate(argv, host)),
+      handler(host.done, WRITE_LISTS, async (argv) => (await import('./changes.ts')).runUpdate(argv, host)),
     )
     .command(
       'close-period',
@@ -88,7 +96,7 @@ function addChangeCommands(parser: Argv, host: CommandHost): Argv {
       (command) =>
         command
           .option('before', { ...text('End of the period, exclusive, e.g. 2026-02-01T00:00Z'), demandOption: true })
-          .options(WRITE)
+          .options(KEYED_WRITE)
           .options(CONNECTION),
       handler(host.done, ['tag'], async (argv) => (await import('./changes.ts')).runClosePeriod(argv, host)),
     );
@@ -101,6 +109,12 @@ function addReadCommands(parser: Argv, { context, done }: CommandHost): Argv {
       'Print accounts and their open holds; exit 1 if one does not exist',
       (command) => command.positional('accounts', IDS).option('id', texts(POSITIONAL_ALIAS)).options(PAST).options(CONNECTION),
       handler(done, ['accounts', 'id'], async (argv) => (await import('./reads.ts')).runShow(argv, context)),
+    )
+    .command(
+      'hold <hold-id>',
+      'Print the present state of a hold, even if it has ended; exit 1 if it does not exist',
+      (command) => command.positional('hold-id', { ...HOLD_ID, demandOption: true }).options(CONNECTION),
+      handler(done, [], async (argv) => (await import('./reads.ts')).runShowHold(argv, context)),
     )
     .command(
       'list',
@@ -146,8 +160,15 @@ function addHistoryCommands(parser: Argv, { context, done }: CommandHost): Argv 
     )
     .command(
       'transactions',
-      'Print account transactions in log order, or search them by tag',
-      (command) => command.options({ tag: TAG_FILTER, declined: toggle('Include declines'), ...RANGE, ...CONNECTION }),
+      'Print account transactions in log order, or search them by tag or hold',
+      (command) =>
+        command.options({
+          tag: TAG_FILTER,
+          hold: text('Only transactions that placed or changed this hold'),
+          declined: toggle('Include declines'),
+          ...RANGE,
+          ...CONNECTION,
+        }),
       handler(done, ['tag'], async (argv) => (await import('./transactions.ts')).runTransactions(argv, context)),
     );
 }
@@ -187,7 +208,7 @@ function addTransferCommands(parser: Argv, host: CommandHost): Argv {
           .options({ ...EFFECTIVE_AT, ...FORCE, ...WRITE })
           .options(CONNECTION)
           .example('$0 transfer --key invoice-1 --from alice --to shop --amount 12.00', ''),
-      handler(host.done, ['from', 'to', 'amount', 'units', 'tag'], async (argv) =>
+      handler(host.done, ['from', 'to', 'amount', 'units', ...WRITE_LISTS], async (argv) =>
         (await import('./transfers.ts')).runTransfer(argv, host),
       ),
     )
@@ -201,7 +222,7 @@ function addTransferCommands(parser: Argv, host: CommandHost): Argv {
           .options({ ...EFFECTIVE_AT, ...FORCE, ...WRITE })
           .options(CONNECTION)
           .example('$0 reverse --key refund-1 --of invoice-1', ''),
-      handler(host.done, ['tag'], async (argv) => (await import('./transfers.ts')).runReverse(argv, host)),
+      handler(host.done, WRITE_LISTS, async (argv) => (await import('./transfers.ts')).runReverse(argv, host)),
     );
 }
 
@@ -219,12 +240,31 @@ function addHoldCommands(parser: Argv, host: CommandHost): Argv {
             to: { ...text(TO), demandOption: true },
             amount: text(AMOUNT),
             units: text(UNITS),
+            'up-to': toggle('Reserve as much of the amount as the limits allow'),
+            'at-least': text('With --up-to: decline below this decimal amount (default: the smallest unit)'),
             'expires-in': text('Time until the hold expires, e.g. 30s, 15m, 12h or 7d (default: never)'),
+            'expires-at': text('Instead of --expires-in: the time of the expiry, e.g. 2026-12-30T00:00Z'),
           })
           .options(WRITE)
           .options(CONNECTION)
           .example('$0 hold --key auth-7 --from alice --to shop --amount 20.00 --expires-in 7d', ''),
-      handler(host.done, ['tag'], async (argv) => (await import('./holds.ts')).runHold(argv, host)),
+      handler(host.done, WRITE_LISTS, async (argv) => (await import('./holds.ts')).runHold(argv, host)),
+    )
+    .command(
+      'adjust [hold-id]',
+      'Increase or reduce an open hold, or change its expiry',
+      (command) =>
+        command
+          .positional('hold-id', HOLD_ID)
+          .options({
+            hold: text(POSITIONAL_ALIAS),
+            by: text('Decimal difference, e.g. 5.00, or -5.00 to reduce the hold'),
+            units: text('Instead of --by: the difference in the smallest unit, e.g. -500'),
+            'expires-at': text('New time of the expiry, e.g. 2026-12-30T00:00Z (default: unchanged)'),
+          })
+          .options({ ...WRITE, ...CONNECTION })
+          .example('$0 adjust --key more-7 --hold auth-7 --by 5.00', ''),
+      handler(host.done, WRITE_LISTS, async (argv) => (await import('./holds.ts')).runAdjust(argv, host)),
     )
     .command(
       'capture [hold-id]',
@@ -237,16 +277,20 @@ function addHoldCommands(parser: Argv, host: CommandHost): Argv {
             amount: text(`${AMOUNT} (default: all that is left)`),
             units: text(UNITS),
             'keep-rest': toggle('Keep the rest on hold'),
+            excess: {
+              ...text('Allow more than is held: checked like a transfer, or forced, even after an expiry or a release'),
+              choices: ['checked', 'forced'],
+            } as const,
           })
           .options({ ...EFFECTIVE_AT, ...WRITE })
           .options(CONNECTION)
           .example('$0 capture --key capture-7 --hold auth-7 --amount 15.00', ''),
-      handler(host.done, ['tag'], async (argv) => (await import('./holds.ts')).runCapture(argv, host)),
+      handler(host.done, WRITE_LISTS, async (argv) => (await import('./holds.ts')).runCapture(argv, host)),
     )
     .command(
       'release [hold-id]',
       'Release the remaining amount of a hold',
       (command) => command.positional('hold-id', HOLD_ID).option('hold', text(POSITIONAL_ALIAS)).options(WRITE).options(CONNECTION),
-      handler(host.done, ['tag'], async (argv) => (await import('./holds.ts')).runRelease(argv, host)),
+      handler(host.done, WRITE_LISTS, async (argv) => (await import('./holds.ts')).runRelease(argv, host)),
     );
 }

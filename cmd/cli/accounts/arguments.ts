@@ -1,9 +1,13 @@
 // Parses the arguments that several account commands share: ids, amounts, limits, metadata and positions in the log.
+import type { AccountStatus } from '@ledgerline/client';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { AmountError, decimalText, parseDecimal, parseUnits, paymentUnitsOf, unitsOf } from '../../../rpc/formats/amounts.ts';
 import { usageError } from '../../shared/exit.ts';
 import { type ClientFlags, parseInteger } from '../common/client-settings.ts';
 import { parseTime, type TimeOptions } from '../common/parse-time.ts';
+
+const STATUSES: readonly AccountStatus[] = ['open', 'frozen', 'closed'];
+const USE_UNITS = 'nothing was sent: give the amount in the smallest unit with --units';
 
 export interface AccountFlags extends ClientFlags {
   readonly partition: string;
@@ -62,7 +66,7 @@ export function maybeAmount({ amount, units }: AmountFlags): TypedAmount | undef
     () => 'write digits and a decimal point only, without a sign',
   );
   const hintFor = (asset: string, { problem }: AmountError): string => {
-    if (problem === 'unknown-decimals') return 'nothing was sent: give the amount in the smallest unit with --units';
+    if (problem === 'unknown-decimals') return USE_UNITS;
     return problem === 'no-point'
       ? `write --amount ${wholeText(amount, asset)}, or --units ${amount} for ${decimalText(BigInt(amount), asset)}`
       : `write the amount like ${wholeText('12', asset)}; amounts are never rounded`;
@@ -86,25 +90,39 @@ export async function inUnits(amount: TypedAmount, findAsset: () => Promise<stri
   return typeof amount === 'bigint' ? amount : amount(await findAsset());
 }
 
-/** Parses `--min` or `--max`: a signed decimal, or `none` for `null`. Zero needs no decimal point. */
+/** Parses `--min` or `--max`: a signed decimal, or `none` for `null`. */
 export function parseLimit(text: string | undefined, { flag }: { flag: string }): TypedAmount | null | undefined {
   if (text === undefined) return undefined;
-  if (text === 'none') return null;
+  return text === 'none' ? null : parseSigned(text, { flag, noun: 'limit' });
+}
+
+/** Parses a decimal that may have a sign. Zero needs no decimal point. */
+export function parseSigned(text: string, { flag, noun }: { flag: string; noun: 'difference' | 'limit' | 'amount' }): TypedAmount {
   if (text === '0') return 0n;
   const what = `${flag} '${text}'`;
   const decimal = asUsageError(
     what,
-    () => parseDecimal(text.replace(/^-/, '')),
-    () => 'write a decimal such as -100.00, or none',
+    () => parseDecimal(text.replace(/^[+-]/, '')),
+    () => (noun === 'limit' ? 'write a decimal such as -100.00, or none' : 'write a decimal such as 5.00'),
   );
   const sign = text.startsWith('-') ? -1n : 1n;
   return (asset) =>
     sign *
     asUsageError(
       what,
-      () => unitsOf(decimal, asset),
-      () => `write the limit like ${wholeText(text.replace(/\..*/, '').replace(/^-?$/, '$&0'), asset)}`,
+      () => (noun === 'difference' ? paymentUnitsOf : unitsOf)(decimal, asset),
+      ({ problem }) =>
+        problem === 'unknown-decimals'
+          ? USE_UNITS
+          : `write the ${noun} like ${wholeText(text.replace(/\..*/, '').replace(/^[+-]?$/, '$&0'), asset)}`,
     );
+}
+
+export function parseStatus(text: string | undefined, flag: string): AccountStatus | undefined {
+  const status = STATUSES.find((known) => known === text);
+  if (text !== undefined && status === undefined)
+    throw usageError(`${flag} '${text}' is not recognized`, `use one of ${STATUSES.join(', ')}`);
+  return status;
 }
 
 export function parseMetadata(text: string | undefined): object | undefined {
@@ -131,11 +149,17 @@ export function parsePosition(text: string | undefined, options: TimeOptions): n
   return new Date(parseTime(text, { ...options, now: Date.now() }));
 }
 
-/** Parses a value date that is written. A time that depends on the clock would make a retry a different request. */
-export function parseValueDate(text: string, name: string): Date {
+/** Parses a time that a write sends. One that depends on the clock would make a retry a different request. */
+export function parseFixedTime(text: string, name: string): Date;
+export function parseFixedTime(text: string | undefined, name: string): Date | undefined;
+export function parseFixedTime(text: string | undefined, name: string): Date | undefined {
+  if (text === undefined) return undefined;
   const date = new Date(parseTime(text, { name, now: Date.now(), mayBeFuture: true, isUtc: true }));
   if (/^\s*(\d{4}[-/]|@?\d+\s*$)/.test(text)) return date;
-  throw usageError(`${name} '${text}' has no date, so a retry could mean another time`, `write ${name} ${date.toISOString()}`);
+  throw usageError(
+    `${name} '${text}' has no date, so a retry could mean another time`,
+    `write a date and a time; at present it means ${date.toISOString()}`,
+  );
 }
 
 export interface RangeFlags {

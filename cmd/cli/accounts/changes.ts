@@ -1,22 +1,20 @@
 // `ledgerline accounts open`, `update` and `close-period`.
-import type { AccountStatus } from '@ledgerline/client';
 import { hasKnownDecimals } from '../../../rpc/formats/amounts.ts';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
-import { type CommandHost, parseTags } from '../common/flags.ts';
+import type { CommandHost } from '../common/flags.ts';
 import {
-  type AccountFlags,
   accountIds,
   either,
   type IdsFlags,
+  parseFixedTime,
   parseLimit,
   parseMetadata,
-  parseValueDate,
+  parseStatus,
   type TypedAmount,
 } from './arguments.ts';
-import { receiptJson, runWrite, type WriteFlags, withAccounts } from './write.ts';
+import { type AnyWriteFlags, parseAnyWrite, receiptJson, runWrite, type WriteFlags, withAccounts } from './write.ts';
 
-const STATUSES: readonly AccountStatus[] = ['open', 'frozen', 'closed'];
 const STRAY = 'has control characters, or white space at an end';
 
 interface SettingFlags {
@@ -25,7 +23,7 @@ interface SettingFlags {
   readonly metadata?: string | undefined;
 }
 
-export interface OpenArguments extends AccountFlags, IdsFlags, SettingFlags, Pick<WriteFlags, 'tag'> {
+export interface OpenArguments extends AnyWriteFlags, IdsFlags, SettingFlags {
   readonly asset: string;
 }
 
@@ -44,13 +42,13 @@ export async function runOpen(args: OpenArguments, host: CommandHost): Promise<E
   const min = limitIn(asset, parseLimit(args.min, { flag: '--min' }));
   const max = limitIn(asset, parseLimit(args.max, { flag: '--max' }));
   const metadata = parseMetadata(args.metadata);
-  const tags = parseTags(args.tag);
+  const common = parseAnyWrite(args);
   const opened = ids.map((id) => ({ id, asset, min, max, metadata }));
   return withAccounts(args, host, async ({ accounts, render, signal, send }) => {
     for (const id of ids.filter(hasStrayCharacters)) render.note(`warning: the id '${id}' ${STRAY}`);
     if (!hasKnownDecimals(asset))
       render.note(`warning: the suffix of '${asset}' is not a number of decimals, as in EUR/2: amounts must be given with --units`);
-    const receipt = await send(() => accounts.open(opened, { tags, signal }));
+    const receipt = await send(() => accounts.open(opened, { ...common, signal }));
     const created = new Set(receipt.created);
     const line = (id: string): string => (created.has(id) ? `opened ${id} (${asset})` : `${id} already exists and was not changed`);
     render.jsonDocument(receiptJson(receipt), () => ids.map((id) => escapedLine(line(id))).join('\n'));
@@ -62,22 +60,18 @@ export async function runUpdate(args: UpdateArguments, host: CommandHost): Promi
   const min = parseLimit(args.min, { flag: '--min' });
   const max = parseLimit(args.max, { flag: '--max' });
   const metadata = parseMetadata(args.metadata);
-  const status = STATUSES.find((known) => known === args.status);
-  if (args.status !== undefined && status === undefined)
-    throw usageError(`--status '${args.status}' is not recognized`, `use one of ${STATUSES.join(', ')}`);
+  const status = parseStatus(args.status, '--status');
   if ([min, max, metadata, status].every((value) => value === undefined))
     throw usageError('no change was given', 'give at least one of --min, --max, --status and --metadata');
-  return runWrite(args, host, async ({ accounts, assets }, common) => {
+  return runWrite(args, host, async ({ assets }) => {
     const asset = typeof min === 'function' || typeof max === 'function' ? await assets.find([id]) : '';
-    return accounts.update({ ...common, id, min: limitIn(asset, min), max: limitIn(asset, max), status, metadata });
+    return ['update', { id, min: limitIn(asset, min), max: limitIn(asset, max), status, metadata }];
   });
 }
 
 export async function runClosePeriod(args: WriteFlags & { readonly before: string }, host: CommandHost): Promise<ExitCode> {
-  const before = parseValueDate(args.before, '--before');
-  return runWrite(args, host, ({ accounts }, common) => accounts.closePeriod({ ...common, before }), [
-    `closed before ${before.toISOString()}`,
-  ]);
+  const before = parseFixedTime(args.before, '--before');
+  return runWrite(args, host, async () => ['closePeriod', { before }], [`closed before ${before.toISOString()}`]);
 }
 
 function hasStrayCharacters(text: string): boolean {

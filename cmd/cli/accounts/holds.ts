@@ -1,13 +1,23 @@
-// `ledgerline hold`, `ledgerline capture` and `ledgerline release`.
+// `ledgerline hold`, `adjust`, `capture` and `release`.
 import { LedgerlineError } from '@ledgerline/client';
 import { decimalsOf, hasKnownDecimals } from '../../../rpc/formats/amounts.ts';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
 import { parseMilliseconds } from '../../shared/units.ts';
 import type { CommandHost } from '../common/flags.ts';
-import { type AmountFlags, either, inUnits, maybeAmount, maybeEither, requiredAmount } from './arguments.ts';
+import {
+  type AmountFlags,
+  either,
+  inUnits,
+  maybeAmount,
+  maybeEither,
+  parseFixedTime,
+  parseSigned,
+  requiredAmount,
+  type TypedAmount,
+} from './arguments.ts';
 import { runWrite, type WriteContext, type WriteFlags } from './write.ts';
 
-/** `capture --amount` searches at most this many accounts for a hold, which takes a fraction of a second. */
+/** Without `getHold`, `capture --amount` searches at most this many accounts for a hold. */
 const SEARCHED_ACCOUNTS_MAX = 10_000;
 
 export interface HoldArguments extends WriteFlags, AmountFlags {
@@ -15,7 +25,10 @@ export interface HoldArguments extends WriteFlags, AmountFlags {
   readonly id?: string | undefined;
   readonly from: string;
   readonly to: string;
+  readonly upTo: boolean;
+  readonly atLeast?: string | undefined;
   readonly expiresIn?: string | undefined;
+  readonly expiresAt?: string | undefined;
 }
 
 export interface ReleaseArguments extends WriteFlags {
@@ -25,35 +38,67 @@ export interface ReleaseArguments extends WriteFlags {
 
 export interface CaptureArguments extends ReleaseArguments, AmountFlags {
   readonly keepRest: boolean;
+  readonly excess?: 'checked' | 'forced' | undefined;
+}
+
+export interface AdjustArguments extends ReleaseArguments {
+  readonly by?: string | undefined;
+  readonly units?: string | undefined;
+  readonly expiresAt?: string | undefined;
 }
 
 export async function runHold(args: HoldArguments, host: CommandHost): Promise<ExitCode> {
-  const { from, to } = args;
-  const id = maybeEither(args.holdId, args.id, { flag: '--id' });
+  const { from, to, upTo } = args;
+  const id = maybeEither(args.holdId, args.id, { flag: '--id' }) ?? args.key;
   const typed = requiredAmount(args);
   const expiresInMs = args.expiresIn === undefined ? undefined : parseExpiry(args.expiresIn);
-  return runWrite(args, host, async ({ accounts, assets }, common) => {
-    const amount = await inUnits(typed, () => assets.find([from, to]));
-    return accounts.hold({ ...common, id, from, to, amount, expiresInMs });
+  const expiresAt = parseFixedTime(args.expiresAt, '--expires-at');
+  const least = args.atLeast === undefined ? undefined : parseSigned(args.atLeast, { flag: '--at-least', noun: 'amount' });
+  if (expiresAt !== undefined && expiresInMs !== undefined)
+    throw usageError('--expires-in and --expires-at are mutually exclusive', 'give one of them');
+  if (least !== undefined && !upTo) throw usageError('--at-least needs --up-to', 'add --up-to, or omit --at-least');
+  return runWrite(args, host, async ({ assets }) => {
+    const findAsset = () => assets.find([from, to]);
+    const amount = await inUnits(typed, findAsset);
+    const atLeast = least && (await inUnits(least, findAsset));
+    return ['hold', { id, from, to, amount, upTo, atLeast, expiresInMs, expiresAt }];
+  });
+}
+
+export async function runAdjust(args: AdjustArguments, host: CommandHost): Promise<ExitCode> {
+  const hold = holdIdOf(args);
+  const typed = parseDifference(args);
+  const expiresAt = parseFixedTime(args.expiresAt, '--expires-at');
+  return runWrite(args, host, async (client) => {
+    const by = await inUnits(typed, () => assetOfHold(client, { hold, key: args.key }));
+    return ['adjust', { hold, by, expiresAt }];
   });
 }
 
 export async function runCapture(args: CaptureArguments, host: CommandHost): Promise<ExitCode> {
   const hold = holdIdOf(args);
   const typed = maybeAmount(args);
-  return runWrite(args, host, async (client, common) => {
+  return runWrite(args, host, async (client) => {
     const amount = typed === undefined ? undefined : await inUnits(typed, () => assetOfHold(client, { hold, key: args.key }));
-    return client.accounts.capture({ ...common, hold, amount, keepRest: args.keepRest });
+    return ['capture', { hold, amount, keepRest: args.keepRest, excess: args.excess }];
   });
 }
 
 export async function runRelease(args: ReleaseArguments, host: CommandHost): Promise<ExitCode> {
   const hold = holdIdOf(args);
-  return runWrite(args, host, ({ accounts }, common) => accounts.release({ ...common, hold }));
+  return runWrite(args, host, async () => ['release', { hold }]);
 }
 
 function holdIdOf({ holdId, hold }: ReleaseArguments): string {
   return either(holdId, hold, { flag: '--hold', what: 'the hold id' });
+}
+
+function parseDifference({ by, units, expiresAt }: AdjustArguments): TypedAmount {
+  if (by !== undefined && units !== undefined) throw usageError('--by and --units are mutually exclusive', 'give one of them');
+  if ((by ?? units ?? expiresAt) === undefined) throw usageError('no change was given', 'give --by 5.00, --units 500 or --expires-at');
+  if (units === undefined) return parseSigned(by ?? '0', { flag: '--by', noun: 'difference' });
+  if (/^[+-]?\d+$/.test(units)) return BigInt(units);
+  throw usageError(`--units '${units}' is not a whole number`, '--units takes the smallest unit, such as -500; --by takes a decimal');
 }
 
 function parseExpiry(text: string): number {
@@ -69,15 +114,16 @@ interface HoldAndKey {
 }
 
 /**
- * A hold cannot be read by its id. To find its accounts, this looks up the transaction that placed it (whose key is the
- * hold id by default), then an earlier attempt of this capture. If neither is found, it searches the open holds.
+ * `getHold` needs cluster format 3, and the history of an ended hold. Without them, this looks up the transaction that
+ * placed the hold (whose key is the hold id by default), then an earlier attempt of this write, then the open holds.
  */
 async function assetOfHold(client: WriteContext, { hold, key }: HoldAndKey): Promise<string> {
-  const account = (await debitedAccount(client, { hold, key: hold })) ?? (await debitedAccount(client, { hold, key }));
+  const found = await client.accounts.getHold(hold, { signal: client.signal }).catch(ignoring('NOT_FINALIZED', 'COMPACTED'));
+  const account = found?.from ?? (await debitedAccount(client, { hold, key: hold })) ?? (await debitedAccount(client, { hold, key }));
   const asset = account === undefined ? await searchOpenHolds(client, hold) : await client.assets.find([account]);
   if (asset !== undefined) return asset;
   throw usageError(
-    `the asset of hold '${hold}' was not found, so the decimals of --amount are unknown`,
+    `the asset of hold '${hold}' was not found, so the decimals of the amount are unknown`,
     'nothing was sent: check the hold id and --partition, or give the amount in the smallest unit with --units',
   );
 }
@@ -85,15 +131,17 @@ async function assetOfHold(client: WriteContext, { hold, key }: HoldAndKey): Pro
 /** The account that the hold debits, if the transaction with this key changed the hold and is still retained. */
 async function debitedAccount({ ledger, accounts, signal }: WriteContext, { hold, key }: HoldAndKey): Promise<string | undefined> {
   const options = { partition: accounts.partition, signal };
-  try {
-    const answer = await ledger.lookup(key, options);
-    if (answer.kind !== 'committed') return undefined;
-    return (await ledger.get(answer.offset, options))?.holds?.find(({ id }) => id === hold)?.from;
-  } catch (error) {
-    // INVALID: a hold id may be longer than a key.
-    if (LedgerlineError.is(error) && (error.code === 'COMPACTED' || error.code === 'INVALID')) return undefined;
-    throw error;
-  }
+  // INVALID: a hold id may be longer than a key.
+  const answer = await ledger.lookup(key, options).catch(ignoring('COMPACTED', 'INVALID'));
+  if (answer?.kind !== 'committed') return undefined;
+  return (await ledger.get(answer.offset, options).catch(ignoring('COMPACTED')))?.holds?.find(({ id }) => id === hold)?.from;
+}
+
+/** For `catch`: resolves with `undefined` after an error with one of these codes. */
+function ignoring(...codes: readonly LedgerlineError['code'][]): (error: unknown) => undefined {
+  return (error) => {
+    if (!LedgerlineError.is(error) || !codes.includes(error.code)) throw error;
+  };
 }
 
 /** If the hold is not open, but all assets have the same number of decimals, returns any one of those assets. */

@@ -1,4 +1,4 @@
-// `ledgerline accounts show`, `list`, `totals` and `tree`.
+// `ledgerline accounts show`, `hold`, `list`, `totals` and `tree`.
 import type { Account, AccountAssetTotals, AccountBalance, AccountHold, Accounts, AccountTotals } from '@ledgerline/client';
 import { decimalText } from '../../../rpc/formats/amounts.ts';
 import { jsonText } from '../../../rpc/formats/transaction-json.ts';
@@ -8,6 +8,7 @@ import { type ClientContext, type Context, withClient } from '../common/context.
 import { parsePartition } from '../common/flags.ts';
 import { parseTime } from '../common/parse-time.ts';
 import { type AccountFlags, accountIds, type IdsFlags, parsePosition } from './arguments.ts';
+import { Assets } from './assets.ts';
 import { type Column, type Listing, printListing, tableOf, timeText } from './listing.ts';
 
 /** The largest page that the SDK allows. */
@@ -81,7 +82,7 @@ const DETAIL_COLUMNS: readonly Column<Account>[] = [
   amountColumn('credits', ({ credits }) => credits),
   { name: 'metadata', cell: ({ metadata }) => JSON.stringify(metadata) },
 ];
-const HOLD_COLUMNS: readonly Column<AccountHold & { readonly asset: string }>[] = [
+const HOLD_COLUMNS: readonly Column<Omit<AccountHold, 'cursor'> & { readonly asset: string }>[] = [
   { name: 'hold', cell: ({ id }) => id },
   { name: 'from', cell: ({ from }) => from },
   { name: 'to', cell: ({ to }) => to },
@@ -140,6 +141,34 @@ async function showPast(
 
 function pastBalances(past: Past): Listing<AccountBalance> {
   return { columns: [...BALANCE_COLUMNS, ...pastColumns(past)], json: (row) => ({ ...row, ...instantsOf(past) }) };
+}
+
+export async function runShowHold(args: AccountFlags & { readonly holdId: string }, context: Context): Promise<ExitCode> {
+  const partition = parsePartition(args.partition);
+  return withClient(context, args, async ({ ledger, render, signal }) => {
+    const accounts = ledger.accounts({ partition });
+    const hold = await accounts.getHold(args.holdId, { signal });
+    if (hold === undefined)
+      throw new CommandError(`partition ${partition} has no hold '${args.holdId}'`, {
+        exit: EXIT.failed,
+        code: 'UNKNOWN_HOLD',
+        hint: 'check the id and --partition; the id defaults to the key of the `hold` command',
+      });
+    const { state, captured, expiresAt, offset } = hold;
+    const asset = await new Assets(accounts, signal).find([hold.from]);
+    const table = tableOf(
+      [{ ...hold, asset }],
+      [
+        ...HOLD_COLUMNS,
+        { name: 'state', cell: () => state },
+        { name: 'captured', isNumber: true, cell: () => (captured === undefined ? 'unknown' : decimalText(captured, asset)) },
+        { name: 'asset', cell: () => asset },
+        { name: 'offset', isNumber: true, cell: () => String(offset) },
+      ],
+    );
+    render.jsonDocument(jsonText({ ...hold, captured: captured ?? null, expiresAt: expiresAt ?? null }), () => table);
+    return EXIT.ok;
+  });
 }
 
 export async function runList(args: PrefixArguments, context: Context): Promise<ExitCode> {

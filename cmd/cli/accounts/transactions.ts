@@ -18,6 +18,7 @@ export interface TransactionArguments extends AccountFlags {
 
 export interface SearchArguments extends AccountFlags, RangeFlags {
   readonly tag?: readonly string[] | undefined;
+  readonly hold?: string | undefined;
   readonly declined: boolean;
 }
 
@@ -54,7 +55,7 @@ export async function runTransaction(args: TransactionArguments, context: Contex
 }
 
 export async function runTransactions(args: SearchArguments, context: Context): Promise<ExitCode> {
-  const search = { ...parseRange(args), tags: parseTags(args.tag), declined: args.declined };
+  const search = { ...parseRange(args), tags: parseTags(args.tag), hold: args.hold, declined: args.declined };
   const partition = parsePartition(args.partition);
   return withClient(context, args, async ({ ledger, render, signal }) => {
     const rows = ledger.accounts({ partition }).transactions({ ...search, signal });

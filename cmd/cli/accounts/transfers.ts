@@ -27,16 +27,16 @@ type TypedLeg = Omit<AccountLegInput, 'amount'> & { readonly amount: TypedAmount
 
 export async function runTransfer(args: TransferArguments, host: CommandHost): Promise<ExitCode> {
   const typed = args.legs === undefined ? legsOfFlags(args) : legsOfJson(args.legs, args);
-  return runWrite(args, host, async ({ accounts, assets }, common) => {
+  return runWrite(args, host, async ({ assets }) => {
     const legs: AccountLegInput[] = [];
     for (const leg of typed) legs.push({ ...leg, amount: await inUnits(leg.amount, () => assets.find([leg.from, leg.to])) });
-    return accounts.transfer({ ...common, legs, force: args.force });
+    return ['transfer', { legs, force: args.force }];
   });
 }
 
 export async function runReverse(args: ReverseArguments, host: CommandHost): Promise<ExitCode> {
   const of = either(args.original, args.of, { flag: '--of', what: 'the key of the transaction to reverse' });
-  return runWrite(args, host, ({ accounts }, common) => accounts.reverse({ ...common, of, force: args.force }));
+  return runWrite(args, host, async () => ['reverse', { of, force: args.force }]);
 }
 
 /** The nth `--from`, `--to` and amount form the nth leg. */

@@ -1,6 +1,6 @@
 // Shared code of the account write commands: the connection, the printed receipt, and the command that retries a write
 // whose outcome is unknown.
-import type { AccountHoldChange, AccountReceipt, Accounts } from '@ledgerline/client';
+import type { AccountClosePeriod, AccountHoldChange, AccountOperations, Accounts, SubmitReceipt } from '@ledgerline/client';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
 import { jsonText, keyJson } from '../../../rpc/formats/transaction-json.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
@@ -9,15 +9,21 @@ import { type ClientContext, withClient } from '../common/context.ts';
 import { type CommandHost, parsePartition, parseTags } from '../common/flags.ts';
 import { repeatedCommand } from '../common/printed-commands.ts';
 import { moneyText } from '../common/transaction-text.ts';
-import { type AccountFlags, parseValueDate } from './arguments.ts';
+import { type AccountFlags, parseFixedTime } from './arguments.ts';
 import { Assets } from './assets.ts';
+import { parseConditions } from './conditions.ts';
 import { tableOf, timeText } from './listing.ts';
 
-export interface WriteFlags extends AccountFlags {
+export interface AnyWriteFlags extends AccountFlags {
+  readonly tag?: readonly string[] | undefined;
+  readonly commitBefore?: string | undefined;
+}
+
+export interface WriteFlags extends AnyWriteFlags {
   readonly key: string;
   readonly type?: string | undefined;
   readonly data?: string | undefined;
-  readonly tag?: readonly string[] | undefined;
+  readonly require?: readonly string[] | undefined;
   readonly effectiveAt?: string | undefined;
 }
 
@@ -25,7 +31,12 @@ export interface WriteContext extends ClientContext {
   readonly accounts: Accounts;
   readonly assets: Assets;
   /** Runs a write. An unknown outcome is reported with the command that retries it. */
-  readonly send: (write: () => Promise<AccountReceipt>) => Promise<AccountReceipt>;
+  readonly send: (write: () => Promise<SubmitReceipt>) => Promise<SubmitReceipt>;
+}
+
+/** Parses the flags that every write takes, including `accounts open`. */
+export function parseAnyWrite({ tag, commitBefore }: AnyWriteFlags) {
+  return { tags: parseTags(tag), commitBefore: parseFixedTime(commitBefore, '--commit-before') };
 }
 
 /** Connects and runs `body`. */
@@ -44,24 +55,33 @@ export async function withAccounts(
   return EXIT.ok;
 }
 
-/** The fields common to all writes with an idempotency key. */
-type Common = Pick<WriteFlags, 'key' | 'type' | 'data'> & {
-  readonly tags: Record<string, string> | undefined;
-  readonly effectiveAt?: Date;
-  readonly signal: AbortSignal;
-};
+/** The kinds of write that can be combined with conditions. */
+type Kind = 'update' | 'transfer' | 'hold' | 'adjust' | 'capture' | 'release' | 'reverse';
+type Operation =
+  | { [Name in Kind]: [kind: Name, input: Parameters<AccountOperations[Name]>[0]] }[Kind]
+  | [kind: 'closePeriod', input: AccountClosePeriod];
 
-/** Runs a write with a key, and prints its receipt. */
+/** Runs a write with a key, and prints its receipt. Any conditions precede the operation in its transaction. */
 export function runWrite(
   flags: WriteFlags,
   host: CommandHost,
-  write: (client: WriteContext, common: Common) => Promise<AccountReceipt>,
+  operation: (client: WriteContext) => Promise<Operation>,
   moreLines: readonly string[] = [],
 ): Promise<ExitCode> {
-  const dated = flags.effectiveAt === undefined ? {} : { effectiveAt: parseValueDate(flags.effectiveAt, '--effective-at') };
-  const common = { key: flags.key, type: flags.type, data: flags.data, tags: parseTags(flags.tag), ...dated };
+  const { key, type, data } = flags;
+  const common = { key, type, data, effectiveAt: parseFixedTime(flags.effectiveAt, '--effective-at'), ...parseAnyWrite(flags) };
+  const conditions = parseConditions(flags.require);
+  const write = async (client: WriteContext): Promise<SubmitReceipt> => {
+    const { ledger, accounts, assets, signal } = client;
+    const [kind, input] = await operation(client);
+    // The compiler does not correlate `kind` with `input`.
+    if (conditions.length === 0 || kind === 'closePeriod') return accounts[kind]({ ...common, ...input, signal } as never);
+    const transaction = ledger.begin({ ...common, type: type ?? `ledgerline.account.${kind}`, partition: accounts.partition });
+    for (const condition of conditions) transaction.require(await condition(assets));
+    return transaction[kind](input as never).commit({ signal });
+  };
   return withAccounts(flags, host, async (client) => {
-    const receipt = await client.send(() => write(client, { ...common, signal: client.signal }));
+    const receipt = await client.send(() => write(client));
     const { render, assets } = client;
     // The write has committed, so a failed read must not fail the command. Amounts then appear in the smallest unit.
     if (render.format === 'table') await assets.load(Object.keys(receipt.balances ?? {})).catch(() => undefined);
@@ -70,12 +90,12 @@ export function runWrite(
   });
 }
 
-export function receiptJson({ partition, offset, place, duplicate, durable, key, legs, balances, holds, created }: AccountReceipt): string {
+export function receiptJson({ partition, offset, place, duplicate, durable, key, legs, balances, holds, created }: SubmitReceipt): string {
   const changed = holds?.map((hold) => ({ ...hold, expiresAt: hold.expiresAt ?? null }));
   return jsonText({ partition, offset, place, duplicate, durable, key: keyJson(key), legs, balances, holds: changed, created });
 }
 
-function effectLines({ legs = [], holds = [], balances = {} }: AccountReceipt, assets: Assets): string[] {
+function effectLines({ legs = [], holds = [], balances = {} }: SubmitReceipt, assets: Assets): string[] {
   const money = (amount: bigint, account: string): string => moneyText(amount, assets.of(account));
   const changes = [
     ...legs.map(({ from, to, amount }) => `moved ${money(amount, from)} from ${from} to ${to}`),

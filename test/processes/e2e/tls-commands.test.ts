@@ -23,6 +23,7 @@ test('every command that connects uses the certificates of its flags', { timeout
   const { place } = (await commandsOf(cluster).json('submit', '--deltas', '[{"put":"a","value":"1"}]')) as { place: string };
   await commandsOf(cluster).json('accounts', 'open', 'c', 'd', '--asset', 'EUR/2', '--min', 'none');
   await commandsOf(cluster).json('transfer', '--key', 'earlier', '--from', 'c', '--to', 'd', '--amount', '3.00');
+  await commandsOf(cluster).json('hold', '--key', 'earlier-hold', '--from', 'c', '--to', 'd', '--amount', '1.00');
   await cp(cluster.dataDirectory('n1'), join(directory, 'copy'), { recursive: true, filter: (path) => !/key-index|\/state$/.test(path) });
   await writeFile(join(directory, 'payments.ndjson'), '{"id":"p1"}\n');
   const commands = join(directory, 'commands.yaml');
@@ -52,6 +53,8 @@ test('every command that connects uses the certificates of its flags', { timeout
     'accounts close-period': [['--key', 'close', '--before', '2026-01-01T00:00Z'], /committed at/],
     reverse: [['transfer', '--key', 'reverse'], /moved 1.00/],
     hold: [['--key', 'hold', '--from', 'a', '--to', 'b', '--amount', '2.00'], /reserves 2.00/],
+    adjust: [['hold', '--key', 'adjust', '--expires-at', '2100-01-01'], /until 2100/],
+    'accounts hold': [['earlier-hold'], /open/],
     capture: [['hold', '--key', 'capture', '--amount', '0.50', '--keep-rest'], /moved 0.50/],
     release: [['hold', '--key', 'release'], /1.50 EUR\/2 freed/],
     submit: [['x'], /committed at/],
