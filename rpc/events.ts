@@ -62,7 +62,7 @@ export interface ActionDetails {
   readonly min?: string;
   readonly max?: string;
   readonly status?: string;
-  /** A forced leg moves this from `account` to `to`. */
+  /** The amount of a forced capture, or of a forced leg from `account` to `to`. */
   readonly amount?: string;
   /** The end of a closed period, in RFC 3339. */
   readonly before?: string;
@@ -82,6 +82,7 @@ export interface ClientAction extends CallerFields, ActionDetails {
     | 'open-account'
     | 'update-account'
     | 'force-transfer'
+    | 'force-capture'
     | 'force-reversal'
     | 'close-period'
     | 'read-entries'

@@ -162,6 +162,7 @@ export interface AccountStats {
   /** Totals since the partition started on this node, including the replay of its log. */
   readonly transfers: number;
   readonly legs: number;
+  readonly forcedLegs: number;
   readonly declines: ReadonlyMap<DeclineReason, number>;
 }
 

@@ -16,6 +16,7 @@ const ACTS = {
   open: 'open-account',
   update: 'update-account',
   leg: 'force-transfer',
+  capture: 'force-capture',
   reverse: 'force-reversal',
   closePeriod: 'close-period',
 } as const;
@@ -92,6 +93,7 @@ export class AccountGuard {
 
 function actionOf(operation: PrivilegedOperation): string {
   if (operation.kind === 'closePeriod') return 'closing a period';
+  if (operation.kind === 'capture') return "a capture with `excess: 'forced'`";
   if (operation.kind === 'leg' || operation.kind === 'reverse') return 'a posting with `force`';
   const account = JSON.stringify(textOfBytes(operation.id));
   return operation.kind === 'open'
@@ -99,9 +101,10 @@ function actionOf(operation: PrivilegedOperation): string {
     : `changing a limit or the status of account ${account}`;
 }
 
-/** Metadata and keys are the application's data, and are omitted. */
+/** Metadata, keys and hold ids are the application's data, and are omitted. */
 function valuesOf(operation: PrivilegedOperation): ActionDetails {
   if (operation.kind === 'reverse') return {};
+  if (operation.kind === 'capture') return operation.amount === undefined ? {} : { amount: String(operation.amount) };
   if (operation.kind === 'closePeriod') return { before: new Date(operation.before).toISOString() };
   if (operation.kind === 'leg')
     return { account: textOfBytes(operation.from), to: textOfBytes(operation.to), amount: String(operation.amount) };

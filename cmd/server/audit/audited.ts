@@ -38,7 +38,14 @@ export function auditedOf(event: string, fields: Fields): Audited | undefined {
 }
 
 const CHANGES: readonly unknown[] = ['change-members', 'transfer-leadership', 'take-snapshot', 'finalize-upgrade'];
-const ACCOUNT_ACTS: readonly unknown[] = ['open-account', 'update-account', 'force-transfer', 'force-reversal', 'close-period'];
+const ACCOUNT_ACTS: readonly unknown[] = [
+  'open-account',
+  'update-account',
+  'force-transfer',
+  'force-capture',
+  'force-reversal',
+  'close-period',
+];
 /** With these outcomes an account operation has, or may have, an offset in the log. They are never aggregated. */
 const LOGGED_OUTCOMES: readonly unknown[] = ['done', 'declined', 'unknown'];
 

@@ -291,9 +291,10 @@ function accountMetrics(registry: Registry): (node: NodeService | undefined) => 
     'partition',
   );
   const legs = counter('ledgerline_account_legs_total', 'Posted legs of the applied transactions.', 'partition');
+  const forced = counter('ledgerline_account_forced_legs_total', 'Posted legs that were forced, and so ignored limits.', 'partition');
   const declines = counter('ledgerline_account_declines_total', 'Applied declines. Retries are not counted.', 'partition', 'reason');
   return (node) => {
-    for (const metric of [accounts, holds, memory, transfers, legs, declines]) metric.reset();
+    for (const metric of [accounts, holds, memory, transfers, legs, forced, declines]) metric.reset();
     limit.remove();
     for (let partition = 1; node !== undefined && partition <= node.genesis.partitions; partition++) {
       const stats = node.partition(partition)?.accountStats();
@@ -304,6 +305,7 @@ function accountMetrics(registry: Registry): (node: NodeService | undefined) => 
       limit.set(stats.memoryBytesMax);
       transfers.inc({ partition }, stats.transfers);
       legs.inc({ partition }, stats.legs);
+      forced.inc({ partition }, stats.forcedLegs);
       // Initialize every series to 0, because Prometheus misses the first increase of a new series.
       for (const reason of DECLINE_REASONS) if (reason !== undefined) declines.inc({ partition, reason }, stats.declines.get(reason) ?? 0);
     }

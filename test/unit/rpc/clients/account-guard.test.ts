@@ -36,13 +36,22 @@ type Operation = sdk.WireAccountOperation;
 const LEG = { kind: 'leg', from: 'bank', to: 'alice', amount: 1n, upTo: false } as const;
 const OPEN = { kind: 'open', id: 'bank', asset: 'EUR/2', min: 0n, max: null, metadata: '{"secret":1}' } as const;
 const UPDATE = { kind: 'update', id: 'bank', min: undefined, max: undefined, status: undefined, metadata: '{"secret":1}' } as const;
+const CAPTURE = { kind: 'capture', hold: 'h', amount: 7n, keepRest: false } as const;
 const MINT = { ...OPEN, min: null };
-const ORDINARY: readonly Operation[] = [LEG, OPEN, { ...OPEN, min: 5n, max: 9n }, UPDATE, { kind: 'release', hold: 'h' }];
+const ORDINARY: readonly Operation[] = [
+  LEG,
+  OPEN,
+  { ...OPEN, min: 5n, max: 9n },
+  UPDATE,
+  { kind: 'release', hold: 'h' },
+  { ...CAPTURE, excess: 'checked' },
+];
 const PRIVILEGED: readonly Operation[] = [
   MINT,
   { ...OPEN, min: -1n },
   ...[{ min: 0n }, { min: null }, { max: 0n }, { max: null }, { status: 'open' as const }].map((change) => ({ ...UPDATE, ...change })),
   { ...LEG, force: true },
+  { ...CAPTURE, excess: 'forced' },
   { kind: 'reverse', of: { kind: 'named', bytes: Buffer.from('k') }, force: true },
 ];
 const CLOSE = { kind: 'closePeriod', before: 1000 } as const;
@@ -179,11 +188,14 @@ test('an admin, a node, a client without TLS and, if configured, a writer may us
 test('closing a period needs an admin even if writers may change limits, and is reported with its time', async (t) => {
   const [writer, admin] = await Promise.all([tlsWorldOf(t, 'writer', { limitsRole: 'writer' }), tlsWorldOf(t, 'admin')]);
   assert.deepEqual(codesOf(await submit(writer, [withOperations(MINT, CLOSE)])), ['FORBIDDEN']);
-  assert.deepEqual(codesOf(await submit(admin, [withOperations(CLOSE, { ...LEG, force: true })])), ['committed']);
+  assert.deepEqual(codesOf(await submit(admin, [withOperations(CLOSE, { ...LEG, force: true }, { ...CAPTURE, excess: 'forced' })])), [
+    'committed',
+  ]);
   const common = { who: 'operator', role: 'admin', partition: 1, outcome: 'done', offset: 1 };
   assert.deepEqual(actsOf(admin), [
     { act: 'close-period', before: '1970-01-01T00:00:01.000Z', ...common },
     { act: 'force-transfer', account: 'bank', to: 'alice', amount: '1', ...common },
+    { act: 'force-capture', amount: '7', ...common },
   ]);
 });
 

@@ -88,7 +88,7 @@ test('accounts, holds, memory, transfers and declines are read from each partiti
   const metrics = new NodeMetrics('n1');
   const node = new FakeNode();
   const declines = new Map([['INSUFFICIENT_FUNDS', 6]]);
-  const stats = { accounts: 1, openHolds: 2, memoryBytes: 3, memoryBytesMax: 1000, transfers: 4, legs: 5, declines };
+  const stats = { accounts: 1, openHolds: 2, memoryBytes: 3, memoryBytesMax: 1000, transfers: 4, legs: 5, forcedLegs: 2, declines };
   Object.assign(node.partitions[0] ?? assert.fail(), { accountStats: () => stats });
   metrics.serve({ node, openStreams: () => [] });
   const accountLines = async () => (await metrics.text()).split('\n').filter((line) => line.startsWith('ledgerline_account'));
@@ -103,6 +103,7 @@ test('accounts, holds, memory, transfers and declines are read from each partiti
       'ledgerline_account_memory_limit_bytes{node="n1"} 1000',
       'ledgerline_account_transfers_total{partition="1",node="n1"} 4',
       'ledgerline_account_legs_total{partition="1",node="n1"} 5',
+      'ledgerline_account_forced_legs_total{partition="1",node="n1"} 2',
       'ledgerline_account_declines_total{partition="1",reason="INSUFFICIENT_FUNDS",node="n1"} 6',
     ],
   );
