@@ -87,6 +87,8 @@ export interface OperationDescription extends Documented {
   readonly number: number;
   /** The name of the SDK's input type. */
   readonly input: string;
+  /** The description in /openapi.json. Default: `doc`. */
+  readonly httpDoc?: string;
   /** By their names in the SDK and in HTTP, in the order in which the references list them. */
   readonly fields: Readonly<Record<string, FieldDescription>>;
   /** Returns the error message if the values break a rule that the fields do not describe. */

@@ -97,6 +97,7 @@ const UPDATE: OperationDescription = {
   number: 3,
   input: 'AccountUpdate',
   doc: 'The input of `accounts.update()`. A field that is absent or `undefined` stays unchanged.',
+  httpDoc: 'A change to an account. An absent field stays unchanged.',
   protoDoc: 'Fields as in Open, except that an empty field leaves the value unchanged.',
   fields: {
     id: { number: 1, type: 'accountId', doc: 'The id of the account.', httpDoc: null },

@@ -225,11 +225,15 @@ export function shown(value: unknown): string {
 }
 
 /** Validates one part of a request. Throws INVALID. */
-export function checked<Schema extends z.ZodType>(schema: Schema, value: unknown, part: 'body' | 'query' | 'path'): z.output<Schema> {
+export function checked<Schema extends z.ZodType>(
+  schema: Schema,
+  value: unknown,
+  part: 'body' | 'item' | 'query' | 'path',
+): z.output<Schema> {
   const result = schema.safeParse(value);
   if (result.success) return result.data;
   const issue = firstIssue(result.error.issues);
-  const kind = part === 'body' ? 'field' : 'parameter';
+  const kind = part === 'body' || part === 'item' ? 'field' : 'parameter';
   const found = issue.path.reduce((parent: unknown, name) => Reflect.get(Object(parent), name), value);
   const subject = issue.path.length === 0 ? `the ${part}` : `the ${kind} \`${z.core.toDotPath(issue.path)}\``;
   if (issue.code === 'unrecognized_keys') {
@@ -238,7 +242,7 @@ export function checked<Schema extends z.ZodType>(schema: Schema, value: unknown
     throw new Problem('INVALID', `${subject} has the unknown ${kind} ${shown(issue.keys[0])}`, { hint });
   }
   if (part === 'query' && Array.isArray(found)) throw new Problem('INVALID', `${subject} is repeated`);
-  if (found === undefined && part === 'body') throw new Problem('INVALID', `${subject} is missing`);
+  if (found === undefined && kind === 'field') throw new Problem('INVALID', `${subject} is missing`);
   if (issue.code === 'custom' || issue.code === 'invalid_format') throw new Problem('INVALID', `${subject} ${issue.message}`);
   const expected = issue.message.replace(/^[A-Z][a-z ]+: /, '').replace(/, received .*/, '');
   throw new Problem('INVALID', `${subject} is ${shown(found)}: ${expected}`);

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { VERSION } from '../version.ts';
 import { PROBLEM_TYPE } from './problem.ts';
-import { ProblemDocument } from './response-schemas.ts';
+import { ProblemDocument, Receipt } from './response-schemas.ts';
 import type { Route } from './route.ts';
 
 type JsonSchema = z.core.JSONSchema.JSONSchema;
@@ -29,7 +29,7 @@ const PROBLEMS = {
   Invalid: { status: '400', description: 'The request is invalid.' },
   Unauthenticated: { status: '401', description: 'The token or certificate is missing, invalid or revoked.' },
   Forbidden: { status: '403', description: 'The role of the caller does not permit the request.' },
-  NotFound: { status: '404', description: 'There is no such account, transaction or state key.' },
+  NotFound: { status: '404', description: 'There is no such account, hold, transaction or state key.' },
   Conflict: { status: '409', description: 'The request conflicts with the state of the ledger: see `code` and `hint`.' },
   Declined: { status: '422', description: 'No money moved, and the key is consumed. Resolve the `reason`, then use a new key.' },
   RateLimited: { status: '429', description: 'The caller has exceeded a limit. Repeat the request later.', headers: RETRY_AFTER },
@@ -70,12 +70,12 @@ function simplify({ jsonSchema }: { readonly jsonSchema: z.core.JSONSchema.BaseS
 }
 
 function operation(route: Route, components: Components): object {
-  const { operationId, summary, description, tag, role, body } = route;
+  const { operationId, summary, description, tag, role, publishedBody: body = route.body } = route;
   const headers = z.object({ ...(route.needsKey ? { 'Idempotency-Key': KEY_HEADER } : {}), ...route.headers });
   const content = Object.entries(route.responses).map(([type, schema]) => [type, { schema: components.convert(schema) }]);
   const problems = Object.entries(PROBLEMS)
     .filter(([name]) => name !== 'NotFound' || (role === 'reader' && route.params !== undefined))
-    .filter(([name]) => name !== 'Declined' || (role === 'writer' && (tag === 'Payments' || tag === 'Accounts')))
+    .filter(([name]) => name !== 'Declined' || (role === 'writer' && route.responses['application/json'] === Receipt))
     .filter(([name]) => name !== 'Conflict' || tag !== 'Cluster')
     .map(([name, { status }]) => [status, { $ref: `#/components/responses/${name}` }]);
   return {

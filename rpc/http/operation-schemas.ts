@@ -1,9 +1,13 @@
 // The request fields of each account operation, from its description. A valid value is an argument for the SDK.
-import type { AccountKey } from '@ledgerline/client';
+import type { AccountKey, AccountLegInput, AccountOpen } from '@ledgerline/client';
 import { z } from 'zod';
 import { type FieldDescription, isRequired, OPERATIONS, type OperationKind } from '#protocol';
-import { accountId, amount, balanceLimit, base64, generatedKey, instant, metadata, signedAmount, text } from './fields.ts';
+import { accountId, amount, balanceLimit, base64, generatedKey, instant, list, metadata, signedAmount, text } from './fields.ts';
+import { Problem } from './problem.ts';
 import { enumerationSchema } from './response-schemas.ts';
+
+/** The most accounts, legs or locks in one request. The cluster can have lower limits. */
+export const COUNT_MAX = 0xffff;
 
 type Shape<Input> = {
   [Name in keyof Input]-?: undefined extends Input[Name] ? z.ZodOptional<z.ZodType<Input[Name]>> : z.ZodType<Input[Name]>;
@@ -11,7 +15,10 @@ type Shape<Input> = {
 
 const key = z.union([text, z.strictObject({ base64 }), z.strictObject({ generated: generatedKey })]);
 
-const bounds = z.strictObject({ eq: signedAmount, gte: signedAmount, lte: signedAmount }).partial();
+const bounds = z
+  .strictObject({ eq: signedAmount, gte: signedAmount, lte: signedAmount })
+  .partial()
+  .meta({ id: 'AmountBounds', description: 'At least one bound. `gte` and `lte` are inclusive.' });
 
 function keyOf(given: z.infer<typeof key>): AccountKey {
   if (typeof given === 'string') return given;
@@ -57,4 +64,26 @@ export function operationShape<Input>(kind: OperationKind): Shape<Input> {
     return [name, isRequired(field) && field.defaultsToKey === undefined ? schema : schema.optional()];
   });
   return Object.fromEntries(entries);
+}
+
+export const NewAccount = z
+  .strictObject(operationShape<AccountOpen>('open'))
+  .meta({ id: 'NewAccount', description: 'An account to open.' });
+
+const LegRequest = z
+  .strictObject(operationShape<AccountLegInput>('leg'))
+  .meta({ id: 'LegRequest', description: 'A movement between two accounts with the same asset.' });
+export const transferShape = { ...LegRequest.partial().shape, legs: list(LegRequest, COUNT_MAX).optional() };
+export const TRANSFER_DOC = 'Either `from`, `to` and `amount`, or `legs`, which apply atomically and in order.';
+
+/** `force` beside `legs` applies to all of them. */
+const LEG_FIELDS = LegRequest.keyof().exclude(['force']).options;
+
+export function checkTransfer(body: z.infer<z.ZodObject<typeof transferShape>>): void {
+  const { from, to, amount, legs } = body;
+  if (legs === undefined && from !== undefined && to !== undefined && amount !== undefined) return;
+  if (legs !== undefined && LEG_FIELDS.every((name) => body[name] === undefined)) return;
+  const missing = from === undefined ? 'from' : to === undefined ? 'to' : 'amount';
+  const detail = legs === undefined ? `the field \`${missing}\` is missing` : 'the transfer has both `legs` and the fields of a single leg';
+  throw new Problem('INVALID', detail, { hint: 'send either `from`, `to` and `amount`, or `legs`' });
 }

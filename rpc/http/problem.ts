@@ -7,6 +7,8 @@ import { CORRECT_REQUEST, type FailedRequest, httpHint, RETRY_READ, RETRY_WRITE 
 import { declineFields, type ProblemDocument } from './response-schemas.ts';
 
 export const PROBLEM_TYPE = 'application/problem+json';
+/** The property of a decline that has the index of the failing element of `operations`. */
+export const OPERATION_INDEX = Symbol('operation index');
 const RETRY_AFTER_SECONDS = '1';
 
 /** The status and the default hint of each code that the gateway itself reports. */
@@ -133,7 +135,8 @@ function sdkStatus({ code, outcome }: LedgerlineError): number {
   return outcome === 'unknown' ? 503 : (SDK_STATUSES[code] ?? 503);
 }
 
-function sdkMembers({ reason, leg, account, lock, duplicate, declined }: LedgerlineError) {
+function sdkMembers(error: LedgerlineError & { readonly [OPERATION_INDEX]?: number }) {
+  const { reason, leg, [OPERATION_INDEX]: operation, account, lock, duplicate, declined } = error;
   const lockMember = lock === undefined ? {} : bytesMember('lock', lock);
-  return { reason: reason ?? null, leg, account, ...lockMember, duplicate, declined: declined && declineFields(declined) };
+  return { reason: reason ?? null, leg, operation, account, ...lockMember, duplicate, declined: declined && declineFields(declined) };
 }

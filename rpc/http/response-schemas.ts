@@ -270,6 +270,7 @@ export const ProblemDocument = z
     hint: z.string().describe('The next step, in English.'),
     offset: integer.optional().describe('The offset that `detail` refers to.'),
     leg: integer.optional(),
+    operation: integer.optional().describe('With `DECLINED`, the index of the failing element of `operations`, from 0.'),
     account: z.string().optional(),
     lock: bytes,
     lockBase64: base64,
@@ -277,3 +278,10 @@ export const ProblemDocument = z
     declined: Decline.optional(),
   })
   .meta({ id: 'Problem', description: 'An RFC 9457 problem document.' });
+
+const TransferResult = z
+  .object({ ok: z.boolean(), receipt: Receipt.optional(), error: ProblemDocument.optional() })
+  .meta({ id: 'TransferResult', description: 'It has `receipt` if `ok` is true, and otherwise `error`.' });
+export const TransferBatch = z
+  .object({ results: z.array(TransferResult) })
+  .meta({ id: 'TransferBatch', description: 'One result for each transfer, in the order of the request.' });

@@ -37,6 +37,8 @@ interface RouteFields<Params, Query, Body> {
   /** Request headers to document, by name. */
   readonly headers?: Readonly<Record<string, z.ZodType>>;
   readonly body?: z.ZodType<Body>;
+  /** Replaces `body` in /openapi.json, if the handler validates parts of the body itself. */
+  readonly publishedBody?: z.ZodType;
   /** The schema of the 200 response for each media type. */
   readonly responses: Readonly<Record<string, z.ZodType>>;
   readonly hints?: RouteHints;

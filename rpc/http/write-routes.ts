@@ -4,8 +4,6 @@ import type {
   AccountCapture,
   AccountClosePeriod,
   AccountHoldInput,
-  AccountLegInput,
-  AccountOpen,
   AccountRelease,
   AccountReverse,
   Accounts,
@@ -27,6 +25,7 @@ import {
   accountId,
   base64,
   bytesField,
+  checked,
   idParameter,
   instant,
   isTime,
@@ -43,14 +42,15 @@ import {
 } from './fields.ts';
 import { KEY_HINTS } from './hints.ts';
 import { resolveKey } from './key-forms.ts';
-import { operationShape } from './operation-schemas.ts';
-import { Problem } from './problem.ts';
+import { commitOperations, operationList } from './operation-list.ts';
+import { COUNT_MAX, checkTransfer, NewAccount, operationShape, TRANSFER_DOC, transferShape } from './operation-schemas.ts';
+import { Problem, problemResponse } from './problem.ts';
 import { keyAnswerText, receiptText } from './response-json.ts';
-import { KeyResolution, LockMode, Receipt } from './response-schemas.ts';
+import { KeyResolution, LockMode, Receipt, TransferBatch } from './response-schemas.ts';
 import { type Call, json, type Route, route } from './route.ts';
 
-/** The most accounts, legs or locks in one request. The cluster can have lower limits. */
-const COUNT_MAX = 0xffff;
+/** Bounds the size of a response, and how much work counts as one request for the limits of a caller. */
+const BATCH_TRANSFERS_MAX = 1_000;
 
 const WRITE = { method: 'POST', role: 'writer', query: partitionQuery, responses: json(Receipt) } as const;
 const PAYMENT = { ...WRITE, tag: 'Payments', needsKey: true } as const;
@@ -61,6 +61,18 @@ const content = {
   dataBase64: base64.optional().describe('Instead of `data`, for bytes that are not UTF-8.'),
   partition: partitionField,
   tags: tags.optional(),
+  commitBefore: z
+    .custom<number | string>(
+      (value) => Number.isSafeInteger(value) || isTime(value),
+      'is neither milliseconds since 1970 nor an RFC 3339 time',
+    )
+    .transform((time) => (typeof time === 'string' ? new Date(time) : time))
+    .optional()
+    .meta({
+      type: 'integer',
+      format: 'int64',
+      description: 'Fails with TOO_LATE from this time on, in milliseconds since 1970. An RFC 3339 time is also accepted.',
+    }),
 };
 const datedContent = {
   ...content,
@@ -69,11 +81,9 @@ const datedContent = {
 
 type Content = z.infer<z.ZodObject<typeof content>>;
 
-const account = operationShape<AccountOpen>('open');
-const NewAccount = z.strictObject(account).meta({ id: 'NewAccount', description: 'An account to open.' });
 const OpenRequest = z
   .union([
-    z.strictObject({ ...account, ...content }).meta({ id: 'OpenAccountRequest', description: 'One account.' }),
+    z.strictObject({ ...NewAccount.shape, ...content }).meta({ id: 'OpenAccountRequest', description: 'One account.' }),
     z
       .strictObject({ accounts: list(NewAccount, COUNT_MAX), ...content })
       .meta({ id: 'OpenAccountsRequest', description: 'Several accounts.' }),
@@ -86,12 +96,15 @@ const UpdateRequest = z
   .omit({ id: true })
   .meta({ id: 'UpdateRequest', description: 'An absent field stays unchanged. `metadata` replaces all existing metadata.' });
 
-const LegRequest = z
-  .strictObject(operationShape<AccountLegInput>('leg'))
-  .meta({ id: 'LegRequest', description: 'A movement between two accounts with the same asset.' });
-const TransferRequest = z
-  .strictObject({ ...LegRequest.partial().shape, legs: list(LegRequest, COUNT_MAX).optional(), ...datedContent })
-  .meta({ id: 'TransferRequest', description: 'Either `from`, `to` and `amount`, or `legs`, which apply atomically and in order.' });
+const TransferRequest = z.strictObject({ ...transferShape, ...datedContent }).meta({ id: 'TransferRequest', description: TRANSFER_DOC });
+const BatchTransfer = z
+  .strictObject({ key: text.describe('The idempotency key: 1 to 64 bytes, the same in every retry.'), ...TransferRequest.shape })
+  .omit({ partition: true })
+  .meta({ id: 'BatchTransfer', description: TRANSFER_DOC });
+
+function batchOf<Item extends z.ZodType>(item: Item) {
+  return z.strictObject({ transfers: list(item, BATCH_TRANSFERS_MAX), partition: partitionField });
+}
 
 const HoldRequest = z
   .strictObject({ ...operationShape<AccountHoldInput>('hold'), ...content })
@@ -130,23 +143,13 @@ const TransactionRequest = z
   .strictObject({
     ...datedContent,
     type: z.string().describe('The type of the transaction, 1 to 64 bytes, such as `order.v1`.'),
+    operations: operationList.optional(),
     deltas: list(DeltaRequest, DELTAS_MAX).optional().describe('Changes to the state, applied atomically and in order.'),
     locks: list(LockRequest, COUNT_MAX).optional().describe('Each key that a delta writes gets a write lock automatically.'),
     seen: z.int().min(0).optional().meta({ format: 'int64', description: 'Fails with CONFLICT if a lock was written after this offset.' }),
     header: uint32.optional().meta({ format: 'int64', description: "A number for the application's own use. Default: 0." }),
-    commitBefore: z
-      .custom<number | string>(
-        (value) => Number.isSafeInteger(value) || isTime(value),
-        'is neither milliseconds since 1970 nor an RFC 3339 time',
-      )
-      .optional()
-      .meta({
-        type: 'integer',
-        format: 'int64',
-        description: 'Fails with TOO_LATE from this time on, in milliseconds since 1970. An RFC 3339 time is also accepted.',
-      }),
   })
-  .meta({ id: 'TransactionRequest', description: 'A transaction with either data or `deltas`.' });
+  .meta({ id: 'TransactionRequest', description: 'A transaction with account `operations`, and either data or `deltas`.' });
 
 interface Partitioned {
   readonly partition?: number | undefined;
@@ -175,16 +178,30 @@ function inputOf<Body extends Content>({ body, key }: Call<unknown, unknown, Bod
   return Object.assign(fieldsOf(body), { key });
 }
 
-/** `force` beside `legs` applies to all of them. */
-const LEG_FIELDS = LegRequest.keyof().exclude(['force']).options;
+/** Returns the input of `transferMany`, or the reason why the item is invalid. */
+function batchItem(given: unknown): AccountWrite<AccountTransfer> | Problem {
+  try {
+    const item = checked(BatchTransfer, given, 'item');
+    checkTransfer(item);
+    return fieldsOf(item) as AccountWrite<AccountTransfer>;
+  } catch (error) {
+    if (error instanceof Problem) return error;
+    throw error;
+  }
+}
 
-function checkTransfer(body: z.infer<typeof TransferRequest>): void {
-  const { from, to, amount, legs } = body;
-  if (legs === undefined && from !== undefined && to !== undefined && amount !== undefined) return;
-  if (legs !== undefined && LEG_FIELDS.every((name) => body[name] === undefined)) return;
-  const missing = from === undefined ? 'from' : to === undefined ? 'to' : 'amount';
-  const detail = legs === undefined ? `the field \`${missing}\` is missing` : 'the body has both `legs` and the fields of a single leg';
-  throw new Problem('INVALID', detail, { hint: 'send either `from`, `to` and `amount`, or `legs`' });
+async function transferBatch(accounts: Accounts, transfers: readonly unknown[], { options, reply }: Call): Promise<string> {
+  const items = transfers.map(batchItem);
+  const valid = items.filter((item): item is AccountWrite<AccountTransfer> => !(item instanceof Problem));
+  const sent = (await accounts.transferMany(valid, options)).values();
+  const results = items.map((item) => {
+    const result = item instanceof Problem ? ({ ok: false, error: item } as const) : sent.next().value;
+    if (result?.ok) return `{"ok":true,"receipt":${receiptText(result.receipt)}}`;
+    const { headers, document } = problemResponse(result?.error, { isWrite: true, partition: accounts.partition });
+    if ('retry-after' in headers) reply.header('retry-after', headers['retry-after']);
+    return JSON.stringify({ ok: false, error: { ...document, hint: document.hint.replace('Idempotency-Key', '`key`') } });
+  });
+  return `{"results":[${results.join(',')}]}`;
 }
 
 function lockOf(lock: z.infer<typeof LockRequest>): Lock {
@@ -201,7 +218,7 @@ function deltasOf(deltas: unknown): DeltaInput[] {
   }
 }
 
-/** `submit` takes neither tags nor a value date. */
+/** `submit` takes no operations, tags or value date. */
 function begun(ledger: Ledgerline, { deltas = [], ...input }: TransactionInput & AnnotationOptions): OpenTransaction {
   const transaction = ledger.begin(input);
   for (const delta of deltas) {
@@ -259,6 +276,19 @@ export const WRITE_ROUTES: readonly Route[] = [
       const input = inputOf(call) as AccountWrite<AccountTransfer>;
       return receiptText(await accountsOf(ledger, call).transfer(input, call.options));
     },
+  }),
+  route({
+    ...WRITE,
+    path: '/v1/transfer-batches',
+    tag: 'Payments',
+    operationId: 'transferMany',
+    summary: 'Make many transfers',
+    description:
+      'Commits transfers in order, each under its own `key`. It is not atomic, and the status is 200 even if some fail: check each result. If any has the outcome `unknown`, repeat the request with the same keys.',
+    body: batchOf(z.unknown()),
+    publishedBody: batchOf(BatchTransfer).meta({ id: 'TransferBatchRequest', description: 'Independent transfers in one partition.' }),
+    responses: json(TransferBatch),
+    handle: async (ledger, call) => transferBatch(accountsOf(ledger, call), call.body.transfers, call),
   }),
   route({
     ...PAYMENT,
@@ -326,15 +356,14 @@ export const WRITE_ROUTES: readonly Route[] = [
     tag: 'Log',
     operationId: 'submit',
     summary: 'Submit a transaction',
-    description: 'Appends a transaction with opaque data, or with deltas that change the key-value state.',
+    description: 'Commits account operations atomically with opaque data, or with deltas that change the key-value state.',
     body: TransactionRequest,
     handle: async (ledger, { query, body, key, options }) => {
-      const { type, seen, header, tags, effectiveAt, commitBefore: time } = body;
-      const commitBefore = typeof time === 'string' ? new Date(time) : time;
+      const { type, seen, header, tags, effectiveAt, commitBefore, operations } = body;
       const parts = { data: bytesField(body, 'data'), deltas: body.deltas && deltasOf(body.deltas), locks: body.locks?.map(lockOf) };
       const input = { type, seen, header, commitBefore, key, ...parts, ...partitionOf(query, body) };
-      if ((tags ?? effectiveAt) === undefined) return receiptText(await ledger.submit(input, options));
-      return receiptText(await begun(ledger, { ...input, tags, effectiveAt }).commit(options));
+      if ((operations ?? tags ?? effectiveAt) === undefined) return receiptText(await ledger.submit(input, options));
+      return receiptText(await commitOperations(begun(ledger, { ...input, tags, effectiveAt }), operations ?? [], options));
     },
   }),
   route({

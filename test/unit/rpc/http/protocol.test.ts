@@ -124,6 +124,7 @@ const VALID_BODIES: Readonly<Record<string, object>> = {
   release: { hold: 'a' },
   reverse: { of: 'a' },
   closePeriod: { before: '1970-01-01T00:00:00Z' },
+  transferMany: { transfers: [{ key: 'item', from: 'a', to: 'b', amount: '0' }, null] },
   submit: { type: 't', data: '' },
 };
 const TEXTS = [
@@ -179,6 +180,8 @@ const VALUES = [
 const LISTS = [
   [{ put: '', value: '' }],
   [{ put: 'a' }],
+  [{ transfer: {} }],
+  [{ release: { hold: '' } }],
   [{ mode: 'read' }],
   [{ mode: 'write', name: '' }],
   [{ from: 'a', to: 'a', amount: 1 }],
