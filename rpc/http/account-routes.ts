@@ -1,4 +1,4 @@
-// The routes that read accounts: balances, lists, open holds, statements and totals.
+// The routes that read accounts: balances, lists, holds, statements and totals.
 
 import type { Account, Accounts, CallOptions } from '@ledgerline/client';
 import { z } from 'zod';
@@ -117,6 +117,25 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
       const last = await page.fill(accounts.holds(id, { ...options, after: query.cursor, limit: query.limit + 1 }), jsonText);
       if (page.isEmpty) await existingAccount(accounts, id, options);
       return page.text(last?.cursor);
+    },
+  }),
+  route({
+    ...READ,
+    path: '/v1/holds/{id}',
+    tag: 'Payments',
+    operationId: 'getHold',
+    summary: 'Get a hold',
+    description: 'Returns the hold, even if it has ended. The read is linearizable.',
+    params: z.object({ id: z.string().describe('The id of the hold.') }),
+    query: z.strictObject({ id: idParameter, partition }),
+    responses: json(schemas.HoldDetails),
+    hints: { COMPACTED: 'the hold has ended, and its history is no longer retained: restore a backup to read it' },
+    handle: async (ledger, { params, query, options }) => {
+      const id = segmentOr(params.id, [query.id]);
+      const accounts = ledger.accounts({ partition: query.partition });
+      const hold = await accounts.getHold(id, options);
+      if (hold === undefined) throw new Problem('NOT_FOUND', `partition ${accounts.partition} has no hold ${shown(id)} so far`);
+      return jsonText(hold);
     },
   }),
   route({

@@ -58,6 +58,7 @@ export const ACCOUNT_TRANSACTION_ROUTES: readonly Route[] = [
       declined: booleanParameter('Includes declines. Default: false.').optional(),
       ...pageParameters,
       partition,
+      hold: z.string().optional().describe('Selects the committed transactions that placed or changed the hold with this id.'),
     }),
     responses: json(schemas.AccountTransactionPage),
     hints: { COMPACTED: 'the retained log begins at `offset`: pass it as `since`, or restore a backup to search the earlier history' },

@@ -39,6 +39,8 @@ function declineAdvice(reason: AccountDeclineReason | undefined, partition: numb
       return `open it with its asset and its current limits, and change limits with ${UPDATE}`;
     case 'UNKNOWN_HOLD':
       return `partition ${partition} has no such hold: pass its \`id\`, which defaults to the key of the request that placed it`;
+    case 'CONDITION_FAILED':
+      return 'compare `GET /v1/accounts/{id}` with the `require` at the index in `operation`';
     case 'HOLD_CAPTURED':
       return 'to return the money, reverse the capture with `POST /v1/reversals`, or transfer it back';
     case 'HOLD_RELEASED':

@@ -17,9 +17,11 @@ const MEMBERS = {
   update: operationSchema('update', 'UpdateOperation'),
   transfer: z.strictObject(transferShape).meta({ id: 'TransferOperation', description: TRANSFER_DOC }),
   hold: operationSchema('hold', 'HoldOperation', { id: z.string().describe('The id of the hold, 1 to 256 bytes. It cannot be reused.') }),
+  adjust: operationSchema('adjust', 'AdjustOperation'),
   capture: operationSchema('capture', 'CaptureOperation'),
   release: operationSchema('release', 'ReleaseOperation'),
   reverse: operationSchema('reverse', 'ReverseOperation'),
+  require: operationSchema('require', 'RequireOperation'),
 } satisfies Record<keyof AccountOperations, z.ZodType>;
 
 /** Optional members rather than a union, which code generators translate poorly. */
@@ -48,10 +50,7 @@ function add(transaction: AccountOperations, operation: Operation, at: number): 
  * The element that was declined. The cluster counts each leg of a transfer as an operation. Before format 3 it records
  * only `leg`, which also counts each leg of a reversal, and their number is unknown here.
  */
-function declinedIndex(
-  { operation, leg = 0 }: LedgerlineError & { operation?: number },
-  operations: readonly Operation[],
-): number | undefined {
+function declinedIndex({ operation, leg = 0 }: LedgerlineError, operations: readonly Operation[]): number | undefined {
   let position = operation ?? leg;
   for (const [at, { transfer, reverse }] of operations.entries()) {
     if (reverse !== undefined && operation === undefined) break;

@@ -139,6 +139,14 @@ const Hold = z
   .object({ ...holdFields, offset: readAt, cursor: z.string() })
   .meta({ id: 'Hold', description: 'An open hold, with the amount that it still reserves.' });
 
+export const HoldDetails = z
+  .object({
+    ...HoldChange.shape,
+    captured: amount.optional().describe('The sum of its captures. It can be absent for an open hold from before cluster format 3.'),
+    offset: integer.describe('The offset of the transaction that placed it.'),
+  })
+  .meta({ id: 'HoldDetails', description: 'A hold in any state. `amount` is what it still reserves.' });
+
 const StatementLine = z
   .object({
     offset: integer,

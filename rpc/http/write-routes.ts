@@ -1,6 +1,7 @@
 // The routes that write to the ledger. Each validates its whole request first, and then makes exactly one SDK call, so
 // no error of the gateway's own can follow a commit.
 import type {
+  AccountAdjust,
   AccountCapture,
   AccountClosePeriod,
   AccountHoldInput,
@@ -109,6 +110,9 @@ function batchOf<Item extends z.ZodType>(item: Item) {
 const HoldRequest = z
   .strictObject({ ...operationShape<AccountHoldInput>('hold'), ...content })
   .meta({ id: 'HoldRequest', description: 'An amount to reserve.' });
+const AdjustmentRequest = z
+  .strictObject({ ...operationShape<AccountAdjust>('adjust'), ...content })
+  .meta({ id: 'AdjustmentRequest', description: 'A change to an open hold.' });
 const CaptureRequest = z
   .strictObject({ ...operationShape<AccountCapture>('capture'), ...datedContent })
   .meta({ id: 'CaptureRequest', description: 'Without `amount`, the whole remaining amount is posted.' });
@@ -304,11 +308,24 @@ export const WRITE_ROUTES: readonly Route[] = [
   }),
   route({
     ...PAYMENT,
+    path: '/v1/adjustments',
+    operationId: 'adjust',
+    summary: 'Adjust a hold',
+    description: 'Increases or reduces an open hold, or changes its expiry time. A decline leaves the hold unchanged.',
+    body: AdjustmentRequest,
+    handle: async (ledger, call) => receiptText(await accountsOf(ledger, call).adjust(inputOf(call), call.options)),
+  }),
+  route({
+    ...PAYMENT,
     path: '/v1/captures',
     operationId: 'capture',
     summary: 'Capture a hold',
-    description: 'Posts all or part of a held amount, and releases the remainder unless `keepRest` is true.',
+    description:
+      'Posts all or part of a held amount, and releases the remainder unless `keepRest` is true. With `excess`, it can post more.',
     body: CaptureRequest,
+    hints: {
+      COMPACTED: 'check that the hold was not cleared, then use `POST /v1/transfers` under the same key: a new key could pay twice',
+    },
     handle: async (ledger, call) => {
       const input = inputOf(call);
       return receiptText(await accountsOf(ledger, call).capture(input, call.options));
@@ -358,6 +375,7 @@ export const WRITE_ROUTES: readonly Route[] = [
     summary: 'Submit a transaction',
     description: 'Commits account operations atomically with opaque data, or with deltas that change the key-value state.',
     body: TransactionRequest,
+    hints: { COMPACTED: 'replace the `reverse` or the late `capture` with a `transfer`, under the same key: a new key could pay twice' },
     handle: async (ledger, { query, body, key, options }) => {
       const { type, seen, header, tags, effectiveAt, commitBefore, operations } = body;
       const parts = { data: bytesField(body, 'data'), deltas: body.deltas && deltasOf(body.deltas), locks: body.locks?.map(lockOf) };

@@ -105,6 +105,23 @@ test('a caller has the role of its credentials, and both logs name it', async ()
   const force = (client: HttpClient) =>
     client.post('/v1/transfers', { from: 'bank', to: 'alice', amount: '0', force: true }, { 'idempotency-key': 'forced' });
   assert.deepEqual([(await force(writer)).status, (await force(admin)).status], [403, 200]);
+  const forced = { from: 'bank', to: 'alice', amount: '0', force: true };
+  const cards = await newToken('cards', 'admin');
+  for (const operation of [
+    { transfer: forced },
+    { capture: { hold: 'h', amount: '1', excess: 'forced' } },
+    { update: { id: 'bob', min: '-1' } },
+  ]) {
+    const body = { type: 't', operations: [{ hold: { id: 'h', from: 'bank', to: 'bob', amount: '0' } }, operation] };
+    assert.equal((await writer.post('/v1/transactions', body, { 'idempotency-key': 'operations' })).status, 403);
+  }
+  const transfers = [
+    { ...forced, key: 'plain-item', force: false },
+    { ...forced, key: 'forced-item' },
+  ];
+  const [plain, refused] = Object((await writer.post('/v1/transfer-batches', { transfers })).json.results);
+  assert.deepEqual([plain.ok, refused.error.status, refused.error.outcome], [true, 403, 'none']);
+  await cards.post('/v1/transactions', { type: 't', operations: [{ transfer: forced }] }, { 'idempotency-key': 'operations' });
   // Only the nodes check this rule, although the gateway's own certificate is an admin's.
   const mint = { id: 'mint', asset: 'EUR/2', min: null };
   assert.equal((await writer.post('/v1/accounts', mint)).status, 403);
@@ -116,6 +133,7 @@ test('a caller has the role of its credentials, and both logs name it', async ()
     return texts.some((text) => text.split('\n').some((line) => fields.every((field) => line.includes(field))));
   };
   await until('the audit log names both callers', async () => (await audited('treasury', 'admin')) && audited('billing', 'writer'));
+  await until('the audit log names the caller of a forced operation', () => audited('cards', 'admin'));
   const refusal = '"who":"support","role":"reader","remote":"127.0.0.1","call":"POST /v1/transfers","status":403';
   await until('the gateway logs the refusal', () => gateway.log().includes(refusal));
   assert.doesNotMatch(gateway.log(), /llt_|PRIVATE KEY|\/v1\/accounts\/alice|"status":200/);

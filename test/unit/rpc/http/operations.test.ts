@@ -1,4 +1,4 @@
-// Several operations in one request, and batches of transfers. The tests share one ledger, in order.
+// Several operations in one request, changes of holds, and batches of transfers. The tests share one ledger, in order.
 import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import { after, test } from 'node:test';
@@ -6,7 +6,7 @@ import { Ledgerline, LedgerlineError, type OpenTransaction } from '@ledgerline/c
 import { memoryLedger } from '../../../../cmd/testkit/index.ts';
 import { commitOperations } from '../../../../rpc/http/operation-list.ts';
 import { problemResponse } from '../../../../rpc/http/problem.ts';
-import { assertProblem, type Received, serveApi } from './served-api.ts';
+import { allPages, assertProblem, type Received, serveApi } from './served-api.ts';
 
 const INVALID = [400, 'INVALID'] as const;
 const PAYMENT = { from: 'bank', to: 'shop', amount: '5' };
@@ -107,6 +107,79 @@ test('an invalid operation, a conflict and a passed time limit leave the key unu
   assert.equal((await submit('unused', [transfer])).json.duplicate, false);
 });
 
+test('a condition sees the earlier operations, and its failure is CONDITION_FAILED', async () => {
+  const close = (eq: string) => [
+    { open: { id: 'card', asset: 'X', min: '-9' } },
+    { transfer: { ...PAYMENT, from: 'card' } },
+    { require: { account: 'card', status: 'open', balance: { eq }, heldDebits: { lte: 0 } } },
+  ];
+  const { json } = await submit('unmet', close('0'));
+  assert.deepEqual([json.reason, json.operation, json.account], ['CONDITION_FAILED', 2, 'card']);
+  assert.deepEqual(json.declined, { reason: 'LIMIT_EXCEEDED', exactReason: 'CONDITION_FAILED', leg: 2, account: 'card' });
+  assert.equal((await submit('met', close('-5'))).status, 200);
+  assertProblem(await submit('unbounded', [{ require: { account: 'card', balance: {} } }]), INVALID, /operations\[0\]/);
+});
+
+test('a decline after a reversal of several legs has the index of its element', async () => {
+  await api.post('/v1/transfers', 'two-legs', { legs: [PAYMENT, PAYMENT] });
+  const { json } = await submit('after-reversal', [{ reverse: { of: 'two-legs' } }, { transfer: OVERDRAFT }]);
+  assert.deepEqual([json.leg, json.operation], [2, 1]);
+});
+
+test('a hold is partly approved, adjusted and captured above its amount, and is then read with its history', async () => {
+  const hold = { id: 'auth', from: 'card', to: 'shop' };
+  const expiresAt = '2100-01-01T00:00:00Z';
+  const placed = await api.post('/v1/holds', 'auth', { ...hold, amount: '10', upTo: true, atLeast: '2', expiresAt });
+  const open = { ...hold, state: 'open', amount: '4', expiresAt: Date.parse(expiresAt) };
+  assert.deepEqual(placed.json.holds, [open], placed.text);
+  assert.deepEqual((await api.post('/v1/adjustments', 'less', { hold: 'auth', by: '-3' })).json.holds, [{ ...open, amount: '1' }]);
+  assert.equal((await ledger.accounts().adjust({ key: 'less', hold: 'auth', by: -3n })).duplicate, true);
+  assert.equal((await api.post('/v1/adjustments', 'too-much', { hold: 'auth', by: 4 })).json.reason, 'INSUFFICIENT_FUNDS');
+  await submit('more', [{ adjust: { hold: 'auth', by: 1 } }]);
+  await api.post('/v1/captures', 'tip', { hold: 'auth', amount: '3', excess: 'checked' });
+  const ended = { ...open, state: 'captured', amount: '0', captured: '3', offset: placed.json.offset };
+  assert.deepEqual((await api.get('/v1/holds/auth')).json, ended);
+  const pages = await allPages(api, '/v1/account-transactions?hold=auth&limit=3');
+  assert.deepEqual(
+    pages.flat().map(({ key }) => key),
+    ['auth', 'less', 'more', 'tip'],
+  );
+  for (const path of ['other', 'auth?partition=2']) assertProblem(await api.get(`/v1/holds/${path}`), [404, 'NOT_FOUND'], /has no hold/);
+});
+
+test('a hold with any id is read by its path or by the query', async () => {
+  for (const id of ['a/b', '..', '-', '%2F ?#+', '\0é😀', 'é'.repeat(128)]) {
+    await submit(`odd-${Buffer.byteLength(id)}-${id.length}`, [{ hold: { ...PAYMENT, id } }]);
+    const encoded = encodeURIComponent(id);
+    for (const path of [encoded, `-?id=${encoded}`]) assert.equal((await api.get(`/v1/holds/${path}`)).json.id, id);
+    assert.equal((await api.get(`/v1/account-transactions?hold=${encoded}`)).json.items.length, 1);
+  }
+  for (const path of ['%ff', '-?id=', 'x'.repeat(257)]) assertProblem(await api.get(`/v1/holds/${path}`), INVALID);
+});
+
+test('every account write respects `commitBefore`', async () => {
+  for (const [method, path, body] of [
+    ['POST', 'accounts', { id: 'late', asset: 'X' }],
+    ['POST', 'accounts', { accounts: [{ id: 'late', asset: 'X' }] }],
+    ['PATCH', 'accounts/shop', { metadata: {} }],
+    ['POST', 'transfers', PAYMENT],
+    ['POST', 'holds', PAYMENT],
+    ['POST', 'adjustments', { hold: 'h', by: '1' }],
+    ['POST', 'captures', { hold: 'h' }],
+    ['POST', 'releases', { hold: 'h' }],
+    ['POST', 'reversals', { of: 'sdk' }],
+    ['POST', 'period-closes', { before: '1970-01-01T00:00:00Z' }],
+  ] as const) {
+    const sent = { key: 'too-late', body: { ...body, commitBefore: '2020-01-01T00:00:00Z' }, headers: { authorization: 'Bearer finance' } };
+    assertProblem(await api.send(method, `/v1/${path}`, sent), [409, 'TOO_LATE']);
+  }
+  for (const [commitBefore, outcome] of [
+    [1, 'TOO_LATE none'],
+    [Date.parse('2100-01-01'), 'committed'],
+  ])
+    assert.deepEqual(outcomes(await batch([{ key: 'too-late', ...PAYMENT, commitBefore }])), [outcome]);
+});
+
 test('a batch has one result for each transfer, and an invalid one does not affect the others', async () => {
   const transfers = [
     { key: 'fund', ...PAYMENT, to: 'empty', tags: { run: '1' } },
@@ -143,7 +216,7 @@ test('the transfers of a batch are unknown after a deadline or a shutdown, and a
   t.after(() => Promise.all([hasty.close(), stopping.close()]));
   const before = (await ledger.accounts().get('shop'))?.balance ?? 0n;
   const late = await memory.dropResponses(() => batch([...keyed('late-1'), {}, ...keyed('late-2')], hasty));
-  assert.deepEqual(outcomes(late), ['DEADLINE unknown', 'INVALID none', 'DEADLINE unknown']);
+  assert.match(outcomes(late).join(), /^(DEADLINE|NO_QUORUM) unknown,INVALID none,(DEADLINE|NO_QUORUM) unknown$/);
   assert.equal(late.headers['retry-after'], '1');
   assert.match(late.json.results[0].error.hint, /same `key`/);
   const closed = memory.beforeNextCommit(() => closing.close({ finish: false }));

@@ -120,6 +120,7 @@ const VALID_BODIES: Readonly<Record<string, object>> = {
   openAccounts: { id: 'a', asset: 'X' },
   transfer: { from: 'a', to: 'b', amount: '0' },
   hold: { from: 'a', to: 'b', amount: '0' },
+  adjust: { hold: 'a', by: '-1' },
   capture: { hold: 'a' },
   release: { hold: 'a' },
   reverse: { of: 'a' },
