@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { type CommittedTransaction, Ledgerline, LedgerlineError, type SubmitReceipt } from '@ledgerline/client';
+import { cardTests } from './card-suite.ts';
 
 /** A ledger with at least two partitions. */
 export interface LedgerUnderTest {
@@ -35,6 +36,7 @@ export function ledgerSuite(name: string, open: () => Promise<LedgerUnderTest>):
     submitTests(on);
     readTests(on);
     transactTests(on);
+    cardTests(on);
   });
 }
 

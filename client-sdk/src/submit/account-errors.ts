@@ -72,7 +72,7 @@ const UNKNOWN_FIELD = /^field \d+ is unknown|^(?:the transaction|account operati
 
 const FORMAT_3_KINDS = ['closePeriod', 'adjust', 'require'];
 const FORMAT_3_FIELDS = ['force', 'excess', 'expiresAt'];
-const FORMAT_3_FEATURES = 'conditions, adjustable holds, tags, value dates, `force` and `closePeriod`';
+const FORMAT_3_FEATURES = 'tags, value dates, `force`, `closePeriod`, `require`, `adjust`, `excess` and holds with `upTo` or `expiresAt`';
 
 interface DeclineDetails extends Pick<ErrorDetails, 'key' | 'offset' | 'attempts'> {
   readonly partition: number;
@@ -135,7 +135,7 @@ export function maybeAccountRefusal(
     case 'COMPACTED': {
       const hint = call.accountOperations?.some(({ kind }) => kind === 'reverse')
         ? 'post the opposite legs with `transfer`, under the same key: a new key could refund twice'
-        : 'check that the hold was not cleared, then use `transfer` under the same key: a new key could pay twice';
+        : 'check that the hold was not cleared, then use `transfer` with `force`, under the same key: a new key could pay twice';
       return new LedgerlineError(code, detail ?? 'the transaction to reverse, or the history of the hold, is no longer retained', {
         ...details,
         hint,

@@ -46,6 +46,7 @@ function untilLogged(cluster: DevCluster, id: string, words: RegExp): Promise<vo
 /** The partition that gets accounts in format 2. The others stay empty until format 3. */
 const EARLIER = { partition: 3 };
 const DEPOSIT = { from: 'bank', to: 'alice', amount: 5n };
+const HOLD = { from: 'bank', to: 'shop', amount: 50n };
 const BACKDATED = { ...DEPOSIT, key: 'backdated', amount: 100n, effectiveAt: new Date('2024-01-10T00:00Z'), tags: { order: '1' } };
 
 interface Format2Steps extends Pick<UpgradedCluster, 'cluster' | 'restart'> {
@@ -63,21 +64,66 @@ async function checkFormat2({ cluster, ledger, restart, previous, blocked }: For
     assert.deepEqual([JSON.parse(text), await ledger.clusterFormat()], [{ format: 2, changed, pending: [] }, 2]);
   }
   assert.match((await commandsOf(cluster).run('status')).out, /^upgrade not finalized: rollback is possible, and tags, /m);
-  await accounts.open(ACCOUNTS);
+  await accounts.open([...ACCOUNTS, { id: HOLD.to, asset: 'EUR/2' }]);
   const deposit = async (key: string): Promise<void> => {
     await ready(cluster, { everyNode: true });
     await accounts.transfer({ key, ...DEPOSIT });
-    await assert.rejects(accounts.transfer(BACKDATED), { code: 'NOT_FINALIZED', outcome: 'none' });
+    const calls = [
+      () => accounts.transfer(BACKDATED),
+      () => accounts.hold({ key: 'refused', ...HOLD, upTo: true }),
+      () => accounts.hold({ key: 'refused', ...HOLD, expiresAt: new Date(0) }),
+      () => accounts.adjust({ key: 'refused', hold: 'open', by: 1n }),
+      () => accounts.capture({ key: 'refused', hold: 'open', excess: 'checked' }),
+      () =>
+        ledger
+          .begin({ type: 'check.v1', ...EARLIER })
+          .require({ account: 'bank' })
+          .commit(),
+      () => accounts.getHold('open'),
+      () => listOf(accounts.transactions({ hold: 'open' })),
+    ];
+    for (const call of calls) await assert.rejects(call, { code: 'NOT_FINALIZED', outcome: 'none' });
+    await assert.rejects(accounts.transfer({ key: 'late', ...DEPOSIT, commitBefore: 1 }), { code: 'TOO_LATE' });
   };
   await deposit('upgraded');
   await Promise.all(cluster.ids().map((id) => restart(id, previous)));
   await deposit('rolled-back');
+  await placeEarlierHolds(cluster);
   assert.deepEqual(await ledger.finalizeUpgrade(), { format: 2, changed: false, pending: [] });
   await Promise.all(['n1', 'n2'].map((id) => restart(id, MAIN)));
   await deposit('mixed');
   await blocked('n3 runs an earlier version', 2);
   await restart('n3', MAIN);
   await ready(cluster, { everyNode: true });
+}
+
+/** The client and the nodes of version 0.2.0 place three holds, capture a part of each, and end two. */
+async function placeEarlierHolds(cluster: DevCluster): Promise<void> {
+  await using old = await (await releasedVersion('568f56a')).Ledgerline.connect(cluster.url, { deadlineMs: READY_MS });
+  const accounts = old.accounts(EARLIER);
+  for (const id of ['open', 'captured', 'released']) {
+    await accounts.hold({ key: `place-${id}`, id, ...HOLD });
+    await accounts.capture({ key: `part-${id}`, hold: id, amount: 10n, keepRest: true });
+  }
+  await accounts.capture({ key: 'capture', hold: 'captured', amount: 5n });
+  await accounts.release({ key: 'release', hold: 'released' });
+}
+
+async function checkEarlierHolds(ledger: Ledgerline): Promise<void> {
+  const accounts = ledger.accounts(EARLIER);
+  const read = async (id: string) => {
+    const { state, amount, captured } = (await accounts.getHold(id)) ?? assert.fail(id);
+    return `${state} ${amount} ${captured}, ${(await listOf(accounts.transactions({ hold: id }))).length} transactions`;
+  };
+  const readAll = () => Promise.all(['open', 'captured', 'released'].map(read));
+  assert.deepEqual(await readAll(), ['open 40 10, 2 transactions', 'captured 0 15, 3 transactions', 'released 0 10, 3 transactions']);
+  assert.equal((await accounts.hold({ key: 'place-open', id: 'open', ...HOLD, upTo: false })).duplicate, true);
+  assert.equal((await accounts.capture({ key: 'capture', hold: 'captured', amount: 5n })).duplicate, true);
+  await accounts.adjust({ key: 'adjust', hold: 'open', by: 5n });
+  const clear = (key: string, hold: string) => accounts.capture({ key, hold, amount: 7n, excess: 'forced' });
+  await clear('clear', 'released');
+  for (const hold of ['released', 'captured']) await assert.rejects(clear(`clear-${hold}`, hold), { reason: 'HOLD_CAPTURED' });
+  assert.deepEqual(await readAll(), ['open 45 10, 3 transactions', 'captured 0 15, 3 transactions', 'released 0 17, 4 transactions']);
 }
 
 async function checkEarlierTransfers(ledger: Ledgerline): Promise<void> {
@@ -149,6 +195,8 @@ test('finalize needs every member, survives failover, and locks out a release', 
   });
 
   await context.test('reports by value date cover the transfers from before format 3', () => checkEarlierTransfers(ledger));
+
+  await context.test('holds from before format 3 are read, adjusted and cleared', () => checkEarlierHolds(ledger));
 
   await context.test('accounts work in every partition, and after a failover', async () => {
     for (const partition of [1, 2]) await ledger.accounts({ partition }).open(ACCOUNTS);

@@ -50,9 +50,28 @@ before(async () => {
     return 'paid';
   });
   await assert.rejects(declined, { code: 'DECLINED' });
+  await writeCardHistory();
   await writeFormat3History(ledger);
 });
 after(() => cleanups.run());
+
+/** Commits each operation and option of conditions and of holds that change. */
+async function writeCardHistory(): Promise<void> {
+  const accounts = ledger.accounts();
+  const [from, to, hold] = ['card:wallet', 'card:shop', 'card:hold'];
+  await accounts.open([
+    { id: from, asset: 'EUR/2', min: -50n },
+    { id: to, asset: 'EUR/2' },
+  ]);
+  await accounts.hold({ key: hold, from, to, amount: 80n, upTo: true, atLeast: 10n, expiresAt: new Date('2999-01-01T00:00Z') });
+  await accounts.adjust({ key: 'card:less', hold, by: -20n });
+  await accounts.capture({ key: 'card:tip', hold, amount: 35n, excess: 'checked' });
+  await accounts.hold({ key: 'card:due', from, to, amount: 5n, expiresAt: new Date(0) });
+  await accounts.capture({ key: 'card:late', hold: 'card:due', amount: 25n, excess: 'forced' });
+  const check = (key: string, eq: bigint) => ledger.begin({ type: 'check.v1', key }).require({ account: to, balance: { eq } }).commit();
+  await check('card:met', 60n);
+  await assert.rejects(check('card:failed', 0n), { reason: 'CONDITION_FAILED' });
+}
 
 const text = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? '').toString();
 const common = ({ offset, index, type, data, deltas, isVoid }: CommittedTransaction) => ({
@@ -202,6 +221,7 @@ describe('the release 568f56a, in a partition with data of cluster format 3', { 
     );
     const declined = { reason: 'LIMIT_EXCEEDED', leg: 0, account: undefined };
     assert.deepEqual(await old.resolve({ named: 'dated:too-late' }), { kind: 'void', declined });
+    assert.deepEqual(await old.resolve({ named: 'card:failed' }), { kind: 'void', declined: { ...declined, account: 'card:shop' } });
   });
 
   test('saves a complete backup, which its own node never serves, and from which this version adopts format 3', async (context) => {

@@ -70,7 +70,7 @@ describe('account reads', () => {
   });
 
   test('a query that a node does not know goes to the others, and then is NOT_FINALIZED', async () => {
-    for (const read of [() => accounts.transaction('k'), () => accounts.totals({ asOf: 1 })])
+    for (const read of [() => accounts.transaction('k'), () => accounts.getHold('h'), () => accounts.totals({ asOf: 1 })])
       await assert.rejects(read(), { code: 'NOT_FINALIZED', attempts: 3, message: /past reports are not enabled/ });
     cluster.node('n3').accountReadScript = () => ({ kind: 'transactions', transactions: [], rest: undefined });
     assert.equal(await accounts.transaction('k'), undefined);

@@ -167,7 +167,7 @@ test('malformed requests are INVALID, and write nothing', async (t) => {
     ['open', []],
     ['open', null],
     ['update', { key: 'k', id: 'alice', status: 'gone' }],
-    ['hold', { ...pay, upTo: true }],
+    ['hold', { ...pay, upTo: 1 }],
     ['hold', { ...pay, expiresIn: 5 }],
     ['hold', { ...pay, expiresInMs: -1 }],
     ['hold', { ...pay, key: Uint8Array.of(0xff) }],

@@ -229,9 +229,9 @@ describe('account operations', () => {
     assert.throws(() => many(65_536), { code: 'INVALID', message: 'more than 65535 account operations' });
   });
 
-  test('are required by the seven account types, and allow no other reserved type', () => {
+  test('are required by the account types, and allow no other reserved type', () => {
     const reserved = { code: 'INVALID', message: /reserved/ };
-    for (const call of ['open', 'update', 'transfer', 'hold', 'capture', 'release', 'reverse']) {
+    for (const call of ['open', 'update', 'transfer', 'hold', 'adjust', 'capture', 'release', 'reverse']) {
       const type = `ledgerline.account.${call}`;
       assert.equal(parseEnvelope(transactionOf([LEG], type), LIMITS).type, type);
       assert.throws(() => parseEnvelope(transactionOf([], type), LIMITS), reserved);
@@ -272,6 +272,13 @@ describe('account operations', () => {
       [{ hold: { id: 'h', from: 'a', to: 'a', amount: '1' } }, /must differ/],
       [{ hold: { id: 'h', from: 'a', to: 'b', amount: '1', expiresInMs: 2 ** 52 + 1 } }, /`expires_in_ms` is \d+: expected at most 2\^52/],
       [{ capture: { hold: 'h', amount: '-1' } }, /`amount` is "-1"/],
+      [{ hold: { id: 'h', from: 'a', to: 'b', amount: '1', atLeast: '1' } }, /`at_least` needs `up_to`/],
+      [{ hold: { id: 'h', from: 'a', to: 'b', amount: '0', upTo: true } }, /`at_least` \(1 by default\) is above `amount`/],
+      [{ hold: { id: 'h', from: 'a', to: 'b', amount: '1', expiresInMs: 0, expiresAt: 0 } }, /`expires_at` cannot be combined/],
+      [{ capture: { hold: 'h', excess: 3 as never } }, /`excess` 3 is unknown/],
+      ...['', '-0', 'none', `-${MAX + 1n}`].map((by) => [{ adjust: { hold: 'h', by } }, /`by` is ".*": expected an integer/] as const),
+      [{ require: { account: 'a', balance: {} } }, /`balance` is empty/],
+      [{ require: { account: 'a', heldDebits: { gte: '01' } } }, /`held_debits.gte` is "01"/],
       [{ release: {} }, /`hold` has 0 bytes/],
       [{ reverse: {} }, /`of` is missing/],
       [{ reverse: { of: { named: Buffer.alloc(65) } } }, /a named key has 1 to 64 bytes/],
@@ -290,6 +297,7 @@ describe('account operations', () => {
       ['0a0b0a01611201621a01357801', /the leg has the unknown field 15/],
       ['0a080a01611201621805', /the leg has the unknown field 3 \(wire type 0\)/],
       ['3a050a031a016b', /`of` has the unknown field 3/],
+      ['52080a01611a03220131', /`balance` has the unknown field 4/],
       ['0a090a01ff1201621a0135', /`from` is not valid UTF-8/],
       ['32050a03eda080', /`hold` is not valid UTF-8/],
     ] as const)
