@@ -19,6 +19,9 @@ const PROGRAMS: Readonly<Record<string, Prerequisite>> = {
   openssl: 'OpenSSL',
   curl: 'curl',
   hledger: 'hledger',
+  go: 'Go',
+  quicktype: 'quicktype',
+  'openapi-typescript': 'openapi-typescript',
 };
 /** The helpers that a test may call, with a part of the name of their prerequisites. */
 const USES: readonly (readonly [RegExp, string])[] = [

@@ -42,6 +42,9 @@ const PROBES = {
   promtool: () => areOnPath('promtool'),
   hledger: () => /^hledger (1\.(2[5-9]|[3-9]\d)|[2-9]\.)/.test(outputOf('hledger', '--version')),
   protoc: () => areOnPath('protoc'),
+  'openapi-typescript': () =>
+    ['openapi-typescript', 'openapi-fetch', 'typescript'].every((name) => existsSync(join(generatorModules(), name))),
+  quicktype: () => areOnPath('quicktype'),
   Chromium: () => chromiumPath() !== undefined,
 
   Python: () => /Python 3\.(9|\d\d)/.test(outputOf('python3', '--version')),
@@ -90,6 +93,11 @@ export async function containerEngine(): Promise<ContainerRuntimeClient | string
 
 export function chromiumPath(): string | undefined {
   return pathOf('chromium') ?? pathOf('chromium-browser') ?? pathOf('google-chrome');
+}
+
+/** The `node_modules` whose `.bin` is on PATH and has openapi-typescript, which needs an older TypeScript than ours. */
+export function generatorModules(): string {
+  return resolve(pathOf('openapi-typescript') ?? '/', '../..');
 }
 
 /** The bin directory of the newest PostgreSQL that Debian's packages have installed. */
