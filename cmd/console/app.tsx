@@ -2,6 +2,7 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { AccountView } from './accounts/account-view.tsx';
 import { AccountsView } from './accounts/accounts-view.tsx';
+import { HoldView } from './accounts/hold-view.tsx';
 import { storeToken, UNAUTHENTICATED_EVENT } from './api/session.ts';
 import { ClusterView } from './cluster/cluster-view.tsx';
 import { type ClusterState, useCluster } from './cluster/use-cluster.ts';
@@ -74,6 +75,7 @@ function View({ route, status }: { readonly route: Route; readonly status: Clust
   const committed = partitions?.find((one) => one.partition === partition)?.committed;
   const text = query.get('q') ?? '';
   if (view === 'accounts') return id === '' ? <AccountsView route={route} /> : <AccountView route={route} />;
+  if (view === 'holds' && id !== '') return <HoldView route={route} />;
   if (view === 'transactions' && id !== '') return <TransactionView route={route} committed={committed} />;
   if (view === '' && text !== '')
     return (

@@ -27,7 +27,7 @@ export async function openBrowser(scope: CleanupScope, origins: readonly string[
   page.setDefaultTimeout(TIMEOUT_MS);
   const problems: string[] = [];
   page.on('pageerror', (error) => problems.push(error.message));
-  page.on('console', (message) => void (message.type() === 'error' && problems.push(message.text())));
+  page.on('console', (message) => void (message.type() === 'error' && problems.push(`${message.text()} ${message.location().url}`)));
   const isAllowed = (url: string): boolean => url.startsWith('file:') || origins.includes(new URL(url).origin);
   page.on('request', (request) => void (isAllowed(request.url()) || problems.push(`requested ${request.url()}`)));
   return { page, problems };

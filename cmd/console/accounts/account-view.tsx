@@ -5,7 +5,7 @@ import { Card, Empty, Fact, Loaded, PageHeading, Table } from '../ui/page.tsx';
 import { Pager } from '../ui/pager.tsx';
 import { linkTo, type Route } from '../ui/route.ts';
 import { Text } from '../ui/text.tsx';
-import { AccountLink, Amount, Limit, StatusBadge, Time } from '../ui/values.tsx';
+import { AccountLink, Amount, HoldLink, Limit, StatusBadge, Time } from '../ui/values.tsx';
 import { BalanceChart } from './balance-chart.tsx';
 import { type Period, readHistory } from './history.ts';
 import { periodOf, REFRESH_MS, Statement } from './statement.tsx';
@@ -127,7 +127,7 @@ function Holds({ route, asset }: { readonly route: Route; readonly asset: string
               {items.map((hold) => (
                 <tr key={hold.id}>
                   <td class="name">
-                    <Text value={hold.id} />
+                    <HoldLink id={hold.id} partition={partition} />
                   </td>
                   <td class="name">
                     <AccountLink id={hold.from} partition={partition} />

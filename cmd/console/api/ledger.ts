@@ -8,6 +8,7 @@ type Json<T> = T extends bigint ? string : T extends object ? { readonly [Name i
 export type Key = string | { readonly base64: string } | { readonly generated: string };
 export type Account = Json<sdk.Account>;
 export type Hold = Json<sdk.AccountHold>;
+export type HoldDetails = Json<sdk.AccountHoldDetails>;
 export type Totals = Json<sdk.AccountTotals>;
 export type StatementLine = Json<Omit<sdk.AccountStatementLine, 'key' | 'reverses'>> & Keys;
 export type AccountTransaction = Json<Omit<sdk.AccountTransaction, 'key' | 'data' | 'reverses' | 'reversedBy'>> &
@@ -52,6 +53,10 @@ export interface List<Item> {
 /** The id goes in the query, because the browser would remove `.` and `..` from a path. */
 export function accountPath(id: string, resource: '' | '/holds' | '/statement', parameters: Parameters): string {
   return withQuery(`v1/accounts/-${resource}`, { id, ...parameters });
+}
+
+export function holdPath(id: string, partition: number): string {
+  return withQuery('v1/holds/-', { id, partition });
 }
 
 /** The query parameter that names a key. */

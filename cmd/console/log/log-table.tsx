@@ -8,7 +8,7 @@ import { firstPayment } from '../ui/examples.ts';
 import { counted, timeText } from '../ui/format.ts';
 import { Badge, Empty, Loaded, Table } from '../ui/page.tsx';
 import { Text } from '../ui/text.tsx';
-import { AccountLink, Amount, KeyText, OffsetLink, Time, TypeText } from '../ui/values.tsx';
+import { AccountLink, Amount, ForcedBadge, KeyText, OffsetLink, Time, TypeText } from '../ui/values.tsx';
 
 const PREVIEW_CHARACTERS = 60;
 
@@ -77,12 +77,15 @@ function Row({ transaction, assetOf }: { readonly transaction: LogRow; readonly 
         <TypeText type={transaction.type} />
       </td>
       <td>
-        <Badge tone={tone}>{title}</Badge>
+        <Badge tone={tone}>{title}</Badge> {transaction.forcedLegs !== undefined && <ForcedBadge />}
       </td>
       <td>
         <Summary transaction={transaction} />
       </td>
-      <td class="number">{movement !== undefined && <Amount units={movement.amount} asset={assetOf(movement.from)} />}</td>
+      <td class="number">
+        {title === 'Hold adjusted' && <span class="muted">to </span>}
+        {movement !== undefined && <Amount units={movement.amount} asset={assetOf(movement.from)} />}
+      </td>
     </tr>
   );
 }

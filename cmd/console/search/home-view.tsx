@@ -19,7 +19,7 @@ export function HomeView({ partition, committed }: { readonly partition: number;
     <>
       <div class="hero">
         <h1>Did it go through?</h1>
-        <p class="muted">Find a payment by its idempotency key, its offset or a tag such as order:17, or an account by its id.</p>
+        <p class="muted">Find a payment by its idempotency key, its offset or a tag such as order:17, or an account or a hold by its id.</p>
         <SearchBox text="" />
       </div>
       <Card title="Latest transactions" actions={all}>

@@ -24,9 +24,9 @@ export function SearchBox({ text }: { readonly text: string }) {
           id={SEARCH_INPUT_ID}
           type="text"
           enterKeyHint="search"
-          aria-label="Search by idempotency key, tag, account or offset"
+          aria-label="Search by idempotency key, tag, hold, account or offset"
           aria-keyshortcuts="/"
-          placeholder="Key, tag, account or offset"
+          placeholder="Key, tag, hold, account or offset"
           autocomplete="off"
           autocapitalize="off"
           spellcheck={false}

@@ -1,4 +1,5 @@
 // The results of a search. A text that matches several kinds of things shows all of them.
+import { HoldFigures } from '../accounts/hold-view.tsx';
 import { isTransient } from '../api/http.ts';
 import { useResource } from '../api/use-resource.ts';
 import { LogTable } from '../log/log-table.tsx';
@@ -7,11 +8,12 @@ import { Explanation, outcomeDetails, Verdict, verdictOf } from '../transactions
 import { Card, PageHeading, ProblemNotice, Table } from '../ui/page.tsx';
 import { Pager } from '../ui/pager.tsx';
 import { linkTo, type Route } from '../ui/route.ts';
-import { AccountLink, Amount, StatusBadge } from '../ui/values.tsx';
+import { AccountLink, Amount, HoldLink, StatusBadge } from '../ui/values.tsx';
 import {
   type AccountMatches,
   type Findings,
   findAccounts,
+  findHolds,
   findTagged,
   findTransactions,
   type Search,
@@ -32,10 +34,11 @@ export function SearchView({ text, partitions, route }: Omit<Search, 'signal'> &
   // This scans all accounts, so the verdict does not wait for it, and only a failure repeats it.
   const accounts = useResource(key, (signal) => findAccounts({ text, partitions, signal }), retryMs).value;
   const tagged = useResource(`${key} ${route.query}`, (signal) => findTagged({ text, partitions, signal }, route.query), REPEAT_MS).value;
+  const holds = useResource(key, (signal) => findHolds({ text, partitions, signal }), REPEAT_MS).value;
   const where = (partition: number): string => (partitions.length > 1 ? ` in partition ${partition}` : '');
-  const count = [transactions, tagged, accounts].reduce((sum, found) => sum + (found?.matches.length ?? 0), 0);
-  const isComplete = tagged !== undefined && accounts !== undefined;
-  const problem = transactions?.problem ?? tagged?.problem ?? accounts?.problem;
+  const count = [transactions, holds, tagged, accounts].reduce((sum, found) => sum + (found?.matches.length ?? 0), 0);
+  const isComplete = holds !== undefined && tagged !== undefined && accounts !== undefined;
+  const problem = transactions?.problem ?? holds?.problem ?? tagged?.problem ?? accounts?.problem;
   const isKeyAbsent = transactions !== undefined && transactions.problem === undefined && !hasKey(transactions);
   const isNotFound = isKeyAbsent && count === 0 && isComplete && problem === undefined;
   return (
@@ -59,6 +62,15 @@ export function SearchView({ text, partitions, route }: Omit<Search, 'signal'> &
             </p>
           )}
           <Match {...match} />
+        </div>
+      ))}
+      {holds?.matches.map((hold) => (
+        <div key={`${hold.partition} ${hold.id}`}>
+          <p class="match">
+            <strong>The hold with this id{where(hold.partition)}</strong>, placed at offset {hold.offset}. See the history of{' '}
+            <HoldLink id={hold.id} partition={hold.partition} />.
+          </p>
+          <HoldFigures hold={hold} partition={hold.partition} />
         </div>
       ))}
       {tagged?.matches.map((matches) => (
@@ -96,7 +108,7 @@ function NotFound() {
   return (
     <section class="card">
       <Verdict tone="unsure" title="Not found">
-        No idempotency key, tag, account or offset matches. Keys and tags must match exactly, including case.
+        No idempotency key, tag, hold, account or offset matches. Keys, tags and hold ids must match exactly, including case.
       </Verdict>
       <p class="card-body muted">
         <strong>This is not final:</strong> a payment that is still in flight can commit later, and will then appear here. Do not pay again

@@ -1,12 +1,12 @@
-// Looks up a text as an idempotency key, an offset, a tag and a prefix of account ids, in every partition.
+// Looks up a text as an idempotency key, an offset, a tag, a hold id and a prefix of account ids, in every partition.
 import type { LookupAnswer } from '@ledgerline/client';
 import { getJson, ignoring, type Parameters, type ProblemDocument, problemOf, withQuery } from '../api/http.ts';
-import type { Account, AccountTransaction, List, Transaction } from '../api/ledger.ts';
+import { type Account, type AccountTransaction, type HoldDetails, holdPath, type List, type Transaction } from '../api/ledger.ts';
 import { readTransaction } from '../transactions/read-transaction.ts';
 import type { Outcome } from '../transactions/verdict.tsx';
 
 const KEY_BYTES_MAX = 64;
-const ACCOUNT_ID_BYTES_MAX = 256;
+const ID_BYTES_MAX = 256;
 /** The number of accounts that are listed for a prefix, in each partition. */
 const ACCOUNTS_MAX = 10;
 const TAG_BYTES_MAX = { name: 32, value: 128 };
@@ -81,7 +81,15 @@ export function findAccounts({ text, partitions, signal }: Search): Promise<Find
     const list = await getJson<List<Account>>(withQuery('v1/accounts', { prefix, partition, limit: ACCOUNTS_MAX }), signal);
     return list.items.length === 0 ? undefined : { ...list, partition, prefix };
   };
-  return collect(partitions.flatMap((partition) => variantsOf(text, ACCOUNT_ID_BYTES_MAX).map((prefix) => byPrefix(partition, prefix))));
+  return collect(partitions.flatMap((partition) => variantsOf(text, ID_BYTES_MAX).map((prefix) => byPrefix(partition, prefix))));
+}
+
+export function findHolds({ text, partitions, signal }: Search): Promise<Findings<HoldDetails & { readonly partition: number }>> {
+  const byId = async (partition: number, id: string) => {
+    const hold = await getJson<HoldDetails>(holdPath(id, partition), signal).catch(ignoring('NOT_FOUND', 'NOT_FINALIZED'));
+    return hold && { ...hold, partition };
+  };
+  return collect(partitions.flatMap((partition) => variantsOf(text, ID_BYTES_MAX).map((id) => byId(partition, id))));
 }
 
 /** Finds the transactions with the tag `NAME:VALUE` or `NAME=VALUE`, including declines, newest first. */

@@ -8,7 +8,7 @@ import { DownloadButton } from '../ui/download.tsx';
 import { countText } from '../ui/format.ts';
 import { Fact, Part } from '../ui/page.tsx';
 import { Text, TextBlock } from '../ui/text.tsx';
-import { AccountLink, Amount, OffsetLink, Tags, Time, TransactionLink } from '../ui/values.tsx';
+import { AccountLink, Amount, ForcedBadge, HoldBadge, HoldLink, OffsetLink, Tags, Time, TransactionLink } from '../ui/values.tsx';
 import { AccountChanges } from './account-changes.tsx';
 import { Explanation, type Outcome, Verdict, verdictOf } from './verdict.tsx';
 
@@ -68,7 +68,7 @@ export function TransactionCard({ transaction }: Props) {
 }
 
 function Effects({ transaction, assetOf, rowsMax }: Props & { readonly assetOf: AssetOf; readonly rowsMax: number }) {
-  const { partition, legs = [], holds = [], balances = {}, attempted } = transaction;
+  const { partition, legs = [], holds = [], balances = {}, attempted, forcedLegs = [], presentHolds = [] } = transaction;
   const link = (id: string) => <AccountLink id={id} partition={partition} />;
   const amount = (units: string, id: string) => <Amount units={units} asset={assetOf(id)} />;
   return (
@@ -81,13 +81,29 @@ function Effects({ transaction, assetOf, rowsMax }: Props & { readonly assetOf: 
       <Part
         title="Legs"
         columns={['From', 'To', '>Amount']}
-        rows={legs.slice(0, rowsMax).map((leg) => [link(leg.from), link(leg.to), amount(leg.amount, leg.from)])}
+        rows={legs.slice(0, rowsMax).map((leg, at) => [
+          link(leg.from),
+          link(leg.to),
+          <>
+            {forcedLegs.includes(at) && <ForcedBadge />} {amount(leg.amount, leg.from)}
+          </>,
+        ])}
+      />
+      <Part
+        title="Holds now"
+        columns={['Hold', 'State', '>Reserved', '>Captured']}
+        rows={presentHolds.map((hold) => [
+          <HoldLink id={hold.id} partition={partition} />,
+          <HoldBadge state={hold.state} />,
+          amount(hold.amount, hold.from),
+          hold.captured === undefined ? 'Unknown' : amount(hold.captured, hold.from),
+        ])}
       />
       <Part
         title="Holds after this transaction"
         columns={['Hold', 'From', 'To', 'State', '>Reserved or freed']}
         rows={holds.slice(0, rowsMax).map((hold) => [
-          <Text value={hold.id} />,
+          <HoldLink id={hold.id} partition={partition} />,
           link(hold.from),
           link(hold.to),
           <>

@@ -1,11 +1,11 @@
 // States in plain words what became of a transaction.
 import type { AccountDeclineReason } from '@ledgerline/client';
 import type { ComponentChildren } from 'preact';
-import type { AccountTransaction, Transaction, TransactionRef } from '../api/ledger.ts';
+import type { AccountTransaction, HoldDetails, Transaction, TransactionRef } from '../api/ledger.ts';
 import type { AssetOf } from '../api/use-assets.ts';
 import { counted } from '../ui/format.ts';
 import type { Tone } from '../ui/page.tsx';
-import { AccountLink, Amount, Time, TransactionLink } from '../ui/values.tsx';
+import { AccountLink, Amount, HoldLink, Time, TransactionLink } from '../ui/values.tsx';
 
 /** Each text continues a sentence that begins with the account, if the decline names one. */
 const REASONS: Readonly<Record<AccountDeclineReason, string>> = {
@@ -38,7 +38,13 @@ const ICONS: Readonly<Record<Tone, string>> = {
 
 /** A key lookup reports the required fields even if the transaction itself is no longer retained. */
 export interface Outcome
-  extends Pick<Transaction, 'partition' | 'offset' | 'isVoid' | 'declined' | 'legs' | 'holds' | 'created' | 'changed' | 'closedBefore'> {
+  extends Pick<
+    Transaction,
+    'partition' | 'offset' | 'isVoid' | 'declined' | 'legs' | 'holds' | 'created' | 'changed' | 'closedBefore' | 'forcedLegs'
+  > {
+  readonly type?: string;
+  /** The holds of the transaction as they are now, if they could be read. */
+  readonly presentHolds?: readonly HoldDetails[];
   readonly reversedBy?: TransactionRef | undefined;
   /** The failing leg or hold of a decline. */
   readonly attempted?: { readonly from: string; readonly to: string; readonly amount: string } | undefined;
@@ -50,17 +56,21 @@ export function outcomeDetails({ reversedBy, declined }: AccountTransaction): Pi
   return { reversedBy, attempted: from === undefined || to === undefined || amount === undefined ? undefined : { from, to, amount } };
 }
 
-export function verdictOf({ declined, isVoid, reversedBy, legs = [], holds = [] }: Outcome): {
-  readonly tone: Tone;
-  readonly title: string;
-} {
+/** A placement and an adjustment have the same effects. Only a default type or the hold's offset distinguishes them. */
+function openHoldTitle({ type, offset, presentHolds: [present] = [] }: Outcome): string {
+  if (type === 'ledgerline.account.hold' || present?.offset === offset) return 'Hold placed';
+  return type === 'ledgerline.account.adjust' || present !== undefined ? 'Hold adjusted' : 'Funds reserved';
+}
+
+export function verdictOf(outcome: Outcome): { readonly tone: Tone; readonly title: string } {
+  const { declined, isVoid, reversedBy, legs = [], holds = [], presentHolds = [] } = outcome;
   if (declined !== undefined) return { tone: 'bad', title: 'Declined' };
   if (isVoid) return { tone: 'neutral', title: 'Void' };
   if (reversedBy !== undefined) return { tone: 'neutral', title: 'Reversed' };
   if (legs.length > 0) return { tone: 'good', title: 'Went through' };
-  const state = holds[0]?.state;
+  const state = (presentHolds.length === 1 ? presentHolds : holds)[0]?.state;
   if (state === undefined) return { tone: 'good', title: 'Committed' };
-  return state === 'open' ? { tone: 'unsure', title: 'Hold placed' } : { tone: 'neutral', title: `Hold ${state}` };
+  return state === 'open' ? { tone: 'unsure', title: openHoldTitle(outcome) } : { tone: 'neutral', title: `Hold ${state}` };
 }
 
 interface VerdictProps {
@@ -74,7 +84,7 @@ export function Verdict({ tone, title, children, actions }: VerdictProps) {
   return (
     <div class={`verdict ${tone}`}>
       <svg viewBox="0 0 16 16" aria-hidden="true" class="icon">
-        <path d={title === 'Hold placed' ? 'M6 4v8m4-8v8' : ICONS[tone]} />
+        <path d={tone === 'unsure' && title !== 'Not found' ? 'M6 4v8m4-8v8' : ICONS[tone]} />
       </svg>
       <div>
         <h2>{title}</h2>
@@ -126,15 +136,27 @@ export function Explanation({ outcome, assetOf }: { readonly outcome: Outcome; r
   const movement = legs[0] ?? holds[0];
   if (movement === undefined && created.length > 0) return <>Opened {counted(created.length, 'account')}.</>;
   if (movement === undefined) return <>{changed.length > 0 ? 'Updated the settings of an account.' : 'The transaction is in the log.'}</>;
-  const verb =
-    legs.length > 0 ? 'moved' : holds[0]?.state === 'open' ? 'was reserved for a payment' : 'was no longer reserved for a payment';
+  const isOpen = legs.length === 0 && holds[0]?.state === 'open';
+  const verb = legs.length > 0 ? 'moved' : isOpen ? 'was reserved for a payment' : 'was no longer reserved for a payment';
+  const last = holds.at(-1);
+  const isLate = outcome.forcedLegs !== undefined && last?.amount === '0' && (last.state === 'expired' || last.state === 'released');
+  const present = outcome.presentHolds?.find(({ id }) => id === holds[0]?.id);
   return (
     <>
+      {isOpen && openHoldTitle(outcome) === 'Hold adjusted' && 'After this adjustment, '}
       <strong>
         <Amount units={movement.amount} asset={assetOf(movement.from)} />
       </strong>{' '}
       {verb} from <AccountLink id={movement.from} partition={partition} /> to <AccountLink id={movement.to} partition={partition} />.
       {legs.length === 0 && ' This transaction moved no money.'}
+      {isLate && ` This was a late clearing: the hold was already ${last.state}.`}
+      {isOpen && present !== undefined && (present.state !== 'open' || present.amount !== movement.amount) && (
+        <>
+          {' '}
+          The hold <HoldLink id={present.id} partition={partition} />{' '}
+          {present.state === 'open' ? 'has changed since' : `is now ${present.state}`}.
+        </>
+      )}
     </>
   );
 }

@@ -1,5 +1,5 @@
 // Displays the values that all views share: amounts, times, and links to accounts and transactions.
-import type { Account, Key, TransactionRef } from '../api/ledger.ts';
+import type { Account, HoldDetails, Key, TransactionRef } from '../api/ledger.ts';
 import { amountText, parseAsset, timeText } from './format.ts';
 import { Badge } from './page.tsx';
 import { linkTo } from './route.ts';
@@ -26,6 +26,14 @@ export function Time({ at }: { readonly at: number }) {
 export function AccountLink({ id, partition }: { readonly id: string; readonly partition: number }) {
   return (
     <a href={linkTo('accounts', { id, partition })}>
+      <Text value={id} />
+    </a>
+  );
+}
+
+export function HoldLink({ id, partition }: { readonly id: string; readonly partition: number }) {
+  return (
+    <a href={linkTo('holds', { id, partition })}>
       <Text value={id} />
     </a>
   );
@@ -64,6 +72,16 @@ export function Tags({ tags, partition }: { readonly tags: Readonly<Record<strin
 /** Built-in types are shown without their prefix. */
 export function TypeText({ type }: { readonly type: string }) {
   return <Text value={type.replace(/^ledgerline\.(account\.)?/, '')} />;
+}
+
+const HOLD_TONES = { open: 'unsure', captured: 'good', released: 'neutral', expired: 'neutral' } as const;
+
+export function HoldBadge({ state }: Pick<HoldDetails, 'state'>) {
+  return <Badge tone={HOLD_TONES[state]}>{state}</Badge>;
+}
+
+export function ForcedBadge() {
+  return <Badge tone="unsure">Forced</Badge>;
 }
 
 export function StatusBadge({ status }: Pick<Account, 'status'>) {

@@ -19,7 +19,7 @@ import { accessibilityViolations, openBrowser, TRANSIENT_FAILURE } from '../../s
 import { startGateway } from '../../support/gateway.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandInProcess, exitOf, firstLine, MAIN, READY_MS, temporaryDirectory, until } from '../../support/processes.ts';
-import { fillSampleBooks, fillSampleLedger, type Post, poster } from './sample-ledger.ts';
+import { fillSampleBooks, fillSampleCards, fillSampleLedger, type Post, poster } from './sample-ledger.ts';
 
 const MANY_ACCOUNTS = Number(process.env.LEDGERLINE_CONSOLE_ACCOUNTS ?? 20_000);
 const UNUSUAL_IDS = [
@@ -30,6 +30,8 @@ const INVISIBLE_IDS = [
   ['pay\u202egpj.exe', 'pay\\u{202e}gpj.exe'],
   ['zero\u200bwidth ', 'zero\\u{200b}width␣'],
 ] as const;
+/** Every search also tries its text as the id of a hold. */
+const NO_SUCH_HOLD = /status of 404.*\/v1\/holds\//;
 
 const cleanups = new Cleanups();
 let http: string;
@@ -108,11 +110,12 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     post = poster(http);
     invoice = await fillSampleLedger(post);
     await fillSampleBooks(post, 2);
+    await fillSampleCards(post, 2);
   });
   afterEach(async () => {
     await page.goto('about:blank');
     // Filtered only now, because a view keeps sending requests until it is closed.
-    const expected = [TRANSIENT_FAILURE, ...expectedFailures.splice(0)];
+    const expected = [TRANSIENT_FAILURE, NO_SUCH_HOLD, ...expectedFailures.splice(0)];
     const unexpected = problems.splice(0).filter((problem) => !expected.some((pattern) => pattern.test(problem)));
     assert.deepEqual(unexpected, []);
   });
@@ -279,6 +282,41 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     await shows(rowsOf('Changes to books:carol'), ['Status open frozen', 'Minimum 0.00 GBP −500.00 GBP']);
   });
 
+  test('a hold is found by its id, and its page shows its state and history', async () => {
+    const history = rowsOf('History').locator('td:nth-child(3), td:nth-child(n+5)');
+    await open('');
+    await searchFor('hotel/1');
+    await shows(page.locator('.figures dd'), ['captured', '0.00 CHF', '230.00 CHF']);
+    await page.getByRole('link', { name: 'hotel/1' }).click();
+    await shows(history, [
+      ...['request-1', 'Placed', '', '200.00 CHF', 'minibar', 'Adjusted', '', '235.00 CHF'],
+      ...['first-night', 'Partly captured', '100.00 CHF', '135.00 CHF', 'check-out', 'Captured', '130.00 CHF', '0.00 CHF'],
+    ]);
+    await open('holds/fuel?partition=2');
+    await shows(page.locator('.figures dd'), ['released', '0.00 CHF', '61.20 CHF']);
+    await shows(history, [
+      ...['fuel', 'Placed', '', '90.00 CHF', 'fuel-timeout', 'Released', '', '0.00 CHF'],
+      ...['fuel-late', 'Late clearing Forced', '61.20 CHF', '0.00 CHF'],
+    ]);
+    await open('holds/fuel');
+    await page.getByRole('alert').getByText('NOT_FOUND').waitFor();
+  });
+
+  test('a transaction shows what became of its hold, and marks a forced leg', async () => {
+    const verdict = page.locator('.verdict > .icon + div');
+    const reserved = 'CHF was reserved for a payment from cards:dana to cards:network. This transaction moved no money.';
+    await open('?q=request-1');
+    await shows(verdict, [`Hold captured 200.00 ${reserved} The hold hotel/1 is now captured.`]);
+    await shows(rowsOf('Holds now'), ['hotel/1 captured 0.00 CHF 230.00 CHF']);
+    await searchFor('minibar');
+    await shows(verdict, [`Hold captured After this adjustment, 235.00 ${reserved} The hold hotel/1 is now captured.`]);
+    await searchFor('fuel-late');
+    await verdict.getByText('This was a late clearing: the hold was already released.').waitFor();
+    await shows(rowsOf('Legs'), ['cards:dana cards:network Forced 61.20 CHF']);
+    await open('log?partition=2&account=cards:dana');
+    await shows(rowsOf('Transactions').first().locator('.badge'), ['Went through', 'Forced']);
+  });
+
   test('a balance sheet says whether it is final, and leads to a statement by value date that fits a phone', async (t) => {
     t.after(() => page.setViewportSize({ width: 1200, height: 900 }));
     await open('accounts?partition=2&prefix=books:');
@@ -305,9 +343,12 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
   });
 
   test('a search works without cluster format 3, but a failed read of a reversal is reported', async () => {
-    await page.route(/v1\/account-transactions/, (route) => route.fulfill({ status: 409, json: { code: 'NOT_FINALIZED' } }));
+    await page.route(/v1\/(account-transactions|holds)/, (route) => route.fulfill({ status: 409, json: { code: 'NOT_FINALIZED' } }));
     await open('?q=invoice-4711');
     await heading('Went through').waitFor();
+    assert.equal(await page.getByRole('alert').count(), 0);
+    await searchFor('request-1');
+    await heading('Hold placed').waitFor();
     assert.equal(await page.getByRole('alert').count(), 0);
     await searchFor('order:B-17');
     await heading('Not found').waitFor();
@@ -462,6 +503,8 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
       ['accounts/customers:alice', 'refund-4709'],
       ['?q=order:B-17', 'Reversed'],
       ['accounts/books:carol?partition=2&by=effectiveAt', 'Reverses'],
+      ['holds/fuel?partition=2', 'Late clearing'],
+      ['?q=fuel', 'The hold with this id'],
       ['log', 'Hold placed'],
       ['unknown', 'names no view'],
     ] as const) {

@@ -73,3 +73,18 @@ export async function fillSampleBooks(post: Post, partition: number): Promise<vo
   await write('transfers', 'late-fee', { from: carol, to: 'books:nobody', amount: '150', effectiveAt: '2020-01-15T00:00:00Z' }, 422);
   await post(`accounts/${carol}`, { min: '-50000', status: 'frozen', partition }, { key: 'freeze-carol', method: 'PATCH' });
 }
+
+/** Adds a hold that is increased and then captured with a fee, and one that is released and then cleared late. */
+export async function fillSampleCards(post: Post, partition: number): Promise<void> {
+  const write = (path: string, key: string, body: object) => post(path, { ...body, partition }, { key });
+  const [from, to] = ['cards:dana', 'cards:network'];
+  await write('accounts', 'unused', { accounts: [from, to, 'cards:fees'].map((id) => ({ id, asset: 'CHF/2', min: '-50000' })) });
+  await write('holds', 'request-1', { id: 'hotel/1', from, to, amount: '20000' });
+  await write('adjustments', 'minibar', { hold: 'hotel/1', by: '3500', type: 'increment.v1' });
+  await write('captures', 'first-night', { hold: 'hotel/1', amount: '10000', keepRest: true });
+  const operations = [{ capture: { hold: 'hotel/1', amount: '13000' } }, { transfer: { from: to, to: 'cards:fees', amount: '45' } }];
+  await write('transactions', 'check-out', { type: 'clearing.v1', operations });
+  await write('holds', 'fuel', { from, to, amount: '9000' });
+  await write('releases', 'fuel-timeout', { hold: 'fuel' });
+  await write('captures', 'fuel-late', { hold: 'fuel', amount: '6120', excess: 'forced' });
+}
