@@ -95,6 +95,18 @@ async function checkFormat2({ cluster, ledger, restart, previous, blocked }: For
   await blocked('n3 runs an earlier version', 2);
   await restart('n3', MAIN);
   await ready(cluster, { everyNode: true });
+  await checkDecimalCapture(cluster);
+}
+
+/** Without `getHold`, the command finds the asset among the open holds, and on a retry through its own key. */
+async function checkDecimalCapture(cluster: Format2Steps['cluster']): Promise<void> {
+  const json = (line: string) => commandsOf(cluster).json(...line.split(' '), '--partition', String(EARLIER.partition));
+  await json('accounts open payer payee --asset BTC/8 --min none');
+  await json('hold h --key authorize --from payer --to payee --amount 2.0');
+  for (const expected of [false, true]) {
+    const { duplicate, legs } = (await json('capture h --key clear --amount 1.5')) as { duplicate: boolean; legs: unknown };
+    assert.deepEqual([duplicate, legs], [expected, [{ from: 'payer', to: 'payee', amount: '150000000' }]]);
+  }
 }
 
 /** The client and the nodes of version 0.2.0 place three holds, capture a part of each, and end two. */
