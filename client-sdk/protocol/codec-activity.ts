@@ -1,7 +1,7 @@
 // The messages of Activity.
 
 import { request, response } from './codec-parts.ts';
-import { codec, convert, type Field, message, named, nonDefault, repeated, type ValueOf } from './description.ts';
+import { codec, convert, type Field, message, named, nonDefault, repeated } from './description.ts';
 import { string, uint32, uint64 } from './fields.ts';
 import { v1 } from './generated.ts';
 import type { ActivityInterval, ConnectedClient, RoleChange } from './types/activity.ts';
@@ -34,7 +34,6 @@ const client: Field<ConnectedClient> = message({
 
 export const activityRequestCodec = codec(v1, 'ActivityRequest', request({ since: uint64 }));
 export const { encode: encodeActivityRequest, decode: decodeActivityRequest } = activityRequestCodec;
-export type ActivityRequest = ValueOf<typeof activityRequestCodec>;
 
 export const activityResponseCodec = codec(
   v1,
@@ -48,4 +47,3 @@ export const activityResponseCodec = codec(
   }),
 );
 export const { encode: encodeActivityResponse, decode: decodeActivityResponse } = activityResponseCodec;
-export type ActivityResponse = ValueOf<typeof activityResponseCodec>;

@@ -33,7 +33,6 @@ const leaderOf = convert(optional(wantedLeader), {
 });
 export const describeRequestCodec = codec(v1, 'DescribeRequest', request({ leaderOf: optionalKey(leaderOf) }));
 export const { encode: encodeDescribeRequest, decode: decodeDescribeRequest } = describeRequestCodec;
-export type DescribeRequest = ValueOf<typeof describeRequestCodec>;
 
 /** `incarnation` and `peerAddress` are empty if the node's version does not send them. */
 const member: Field<Member> = message({ id: string, incarnation: string, peerAddress: string, clientAddress: string });
@@ -64,7 +63,6 @@ const partition = message({
 export interface PartitionDescription extends ValueOf<typeof partition> {
   readonly membership: WireMembership;
 }
-export type WireRole = PartitionDescription['role'];
 export type WireFollower = PartitionDescription['followers'][number];
 
 const skewMs = convert(group({ aheadMs: uint64, lateMs: uint64 }), {

@@ -49,7 +49,6 @@ const change = oneof(
 export type WireMembersChange = ValueOf<typeof change>;
 export const changeMembersRequestCodec = codec(v1, 'ChangeMembersRequest', request({ change }));
 export const { encode: encodeChangeMembersRequest, decode: decodeChangeMembersRequest } = changeMembersRequestCodec;
-export type ChangeMembersRequest = ValueOf<typeof changeMembersRequestCodec>;
 
 export const changeMembersResponseCodec = codec(
   v1,
@@ -77,7 +76,6 @@ export const transferLeadershipRequestCodec = codec(
   request({ partition: uint32, to: nonDefault(string) }),
 );
 export const { encode: encodeTransferLeadershipRequest, decode: decodeTransferLeadershipRequest } = transferLeadershipRequestCodec;
-export type TransferLeadershipRequest = ValueOf<typeof transferLeadershipRequestCodec>;
 
 export const transferLeadershipResponseCodec = codec(
   v1,

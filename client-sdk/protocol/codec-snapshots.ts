@@ -36,7 +36,6 @@ const entry: Field<LogEntry> = message({
 /** The requests of TakeSnapshot, ListSnapshots and VerifySnapshots are identical on the wire. */
 export const partitionRequestCodec = codec(v1, 'TakeSnapshotRequest', request({ partition: uint32 }));
 export const { encode: encodePartitionRequest, decode: decodePartitionRequest } = partitionRequestCodec;
-export type PartitionRequest = ValueOf<typeof partitionRequestCodec>;
 
 export const takeSnapshotResponseCodec = codec(
   v1,
@@ -49,22 +48,18 @@ export type TakeSnapshotAnswer = TakeSnapshotResponse['answer'];
 
 export const listSnapshotsResponseCodec = codec(v1, 'ListSnapshotsResponse', response({ snapshots: repeated(snapshot) }));
 export const { encode: encodeListSnapshotsResponse, decode: decodeListSnapshotsResponse } = listSnapshotsResponseCodec;
-export type ListSnapshotsResponse = ValueOf<typeof listSnapshotsResponseCodec>;
 
 const verdict = message({ index: uint64, error: nonDefault(string) });
 export type SnapshotVerdict = ValueOf<typeof verdict>;
 export const verifySnapshotsResponseCodec = codec(v1, 'VerifySnapshotsResponse', response({ verdicts: repeated(verdict) }));
 export const { encode: encodeVerifySnapshotsResponse, decode: decodeVerifySnapshotsResponse } = verifySnapshotsResponseCodec;
-export type VerifySnapshotsResponse = ValueOf<typeof verifySnapshotsResponseCodec>;
 
 export const fetchSnapshotRequestCodec = codec(v1, 'FetchSnapshotRequest', request({ partition: uint32, index: uint64, position: uint64 }));
 export const { encode: encodeFetchSnapshotRequest, decode: decodeFetchSnapshotRequest } = fetchSnapshotRequestCodec;
-export type FetchSnapshotRequest = ValueOf<typeof fetchSnapshotRequestCodec>;
 
 /** A chunk without data is the first of its stream, or a heartbeat. */
 export const snapshotChunkCodec = codec(v1, 'SnapshotChunk', response({ snapshot: optional(snapshot), position: uint64, data: bytes }));
 export const { encode: encodeSnapshotChunk, decode: decodeSnapshotChunk } = snapshotChunkCodec;
-export type SnapshotChunk = ValueOf<typeof snapshotChunkCodec>;
 
 /** Without `toIndex`, the stream ends at the index that was applied when the call started. */
 export const readEntriesRequestCodec = codec(
@@ -73,7 +68,6 @@ export const readEntriesRequestCodec = codec(
   request({ partition: uint32, fromIndex: uint64, toIndex: nonDefault(uint64) }),
 );
 export const { encode: encodeReadEntriesRequest, decode: decodeReadEntriesRequest } = readEntriesRequestCodec;
-export type ReadEntriesRequest = ValueOf<typeof readEntriesRequestCodec>;
 
 /** A message without entries is the first of its stream, or a heartbeat. */
 export const entriesMessageCodec = codec(v1, 'EntriesMessage', response({ appliedIndex: uint64, entries: repeated(entry) }));

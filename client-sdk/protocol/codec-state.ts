@@ -49,7 +49,6 @@ const pair = unrolled(message({ key: bytes, value: bytes }), {
   encode: ({ key, value }) => ({ key, value }),
   decode: ({ key, value }) => ({ key: bytes.decode(key, 'key'), value: bytes.decode(value, 'value') }),
 });
-export type WireStatePair = ValueOf<typeof pair>;
 const foundValue = convert(message({ value: optional(bytes) }), { decode: ({ value }) => value, encode: (value) => ({ value }) });
 export const readStateResponseCodec = codec(
   v1,

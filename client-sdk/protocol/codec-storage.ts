@@ -43,7 +43,6 @@ const damagedRange = message({
   why: string,
   lost: optionalKey(omitted(optional(message({ firstOffset: nonDefault(uint64), lastOffset })))),
 });
-export type WireDamagedRange = ValueOf<typeof damagedRange>;
 
 const claimNumber = uint64Called('claim');
 export const storage = message({

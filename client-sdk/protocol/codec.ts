@@ -7,7 +7,6 @@ import { v1 } from './generated.ts';
 
 const transactionOffset = checked(uint64Called('offset'), (offset) => (offset < 1 ? 'the offset of a transaction is 0' : undefined));
 const keyRequest = request({ partition: uint32, key });
-export type KeyRequest = ValueOf<typeof keyRequest>;
 
 export const lookupRequestCodec = codec(v1, 'LookupRequest', keyRequest);
 export const { encode: encodeLookupRequest, decode: decodeLookupRequest } = lookupRequestCodec;
@@ -38,7 +37,6 @@ export type ResolveResponse = ValueOf<typeof resolveResponseCodec>;
 
 export const committedOffsetRequestCodec = codec(v1, 'CommittedOffsetRequest', request({ partition: uint32 }));
 export const { encode: encodeCommittedOffsetRequest, decode: decodeCommittedOffsetRequest } = committedOffsetRequestCodec;
-export type CommittedOffsetRequest = ValueOf<typeof committedOffsetRequestCodec>;
 
 /** Leaders that run an earlier release do not send `time`. */
 export const committedOffsetResponseCodec = codec(
@@ -57,7 +55,6 @@ export type DigestAtRequest = ValueOf<typeof digestAtRequestCodec>;
 const appliedDigest = convert(nonDefault(bytes), { decode: (value) => value && digestOf(value, 'the digest'), encode: (value) => value });
 export const digestAtResponseCodec = codec(v1, 'DigestAtResponse', response({ digest: appliedDigest }));
 export const { encode: encodeDigestAtResponse, decode: decodeDigestAtResponse } = digestAtResponseCodec;
-export type DigestAtResponse = ValueOf<typeof digestAtResponseCodec>;
 
 export type LookupAnswer = LookupResponse['answer'];
 export type ResolveAnswer = ResolveResponse['answer'];

@@ -30,7 +30,7 @@ export {
 } from './codec-parts.ts';
 export * from './codec-snapshots.ts';
 export * from './codec-state.ts';
-export type { StorageDescription, WireDamagedRange } from './codec-storage.ts';
+export type { StorageDescription } from './codec-storage.ts';
 export { DELTAS_MAX, type ScannedDelta, STATE_VALUE_BYTES_MAX, type WireDelta } from './deltas.ts';
 export type { Codec, Shape } from './description.ts';
 export { accountIdIn, FILTER_VALUES_MAX, type FilterPredicate, filterPredicate } from './filter.ts';
@@ -44,41 +44,6 @@ export { ledgerService } from './service-definition.ts';
 export { allocate, copyRange } from './slab.ts';
 export { decodeSubmitResponse, encodeSubmitRequest, splitTransactions, TRANSACTION_TAG } from './stream-codec.ts';
 export { decodeTailMessage, encodeTailRequest } from './tail-codec.ts';
-export {
-  ACCOUNT_WRITE_TYPES,
-  copyLoggedFields,
-  deltasOf,
-  encodeTransaction,
-  LOCK_MODES,
-  maybeSkipTag,
-  type ParsedTransaction,
-  parseTransaction,
-  RESERVED_TYPE_PREFIX,
-  type ScannedTransaction,
-  scanLoggedFields,
-  scanTransaction,
-  TooManyLocksError,
-  type TransactionFields,
-  TYPE_BYTES_MAX,
-  VOID_TYPE,
-  type WireLock,
-  type WireLockMode,
-} from './transaction.ts';
+export * from './transaction.ts';
 export type { SubmittedOperation } from './types/account-operations.gen.ts';
-export {
-  asBuffer,
-  bytesField,
-  checkUint,
-  checkUint32,
-  latin1,
-  MessageParts,
-  numberField,
-  tag,
-  varintBytes,
-  WIRE_BYTES,
-  WIRE_VARINT,
-  WireError,
-  WireReader,
-  WireWriter,
-  writeVarint,
-} from './wire.ts';
+export * from './wire.ts';

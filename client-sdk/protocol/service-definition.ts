@@ -46,5 +46,3 @@ export const ledgerService = {
   fetchSnapshot: method('FetchSnapshot', { request: false, response: true }),
   readEntries: method('ReadEntries', { request: false, response: true }),
 };
-
-export const LEDGER_SERVICE_NAME = SERVICE;
