@@ -61,6 +61,6 @@ export function limitsOf(value: unknown): ClusterLimits {
 }
 
 /** The checksum of a JSON text, as 64 hexadecimal digits. */
-export function sha256(text: string): string {
-  return createHash('sha256').update(text, 'utf8').digest('hex');
+export function sha256(text: string | Uint8Array): string {
+  return createHash('sha256').update(text).digest('hex');
 }

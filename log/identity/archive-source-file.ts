@@ -1,14 +1,13 @@
 // The `archive-source` file: which archives hold the history before a node's log. It names the archive from which the
 // node was restored, and those of its own cluster. This module contacts none. See FORMAT.md ("Data directory").
 
-import { createHash } from 'node:crypto';
 import type { Disk } from '../../consensus/ports/disk.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { LogBase } from '../../consensus/vocabulary/types.ts';
 import { readSmallFile, removeIfExists, TEMPORARY_SUFFIX, writeSmallFile } from '../disk/small-file.ts';
 import { LogError, unknownVersion } from '../format/errors.ts';
-import { baseJson, HEX_64, integerAt, integersAt, listOf, logBaseOf, recordOf, stringAt } from '../format/json-fields.ts';
+import { baseJson, HEX_64, integerAt, integersAt, listOf, logBaseOf, recordOf, sha256, stringAt } from '../format/json-fields.ts';
 
 export const ARCHIVE_SOURCE_FILE = 'archive-source';
 export const COPY_ARCHIVE_SOURCE = 'Replace it with a copy from another node of the cluster, a restored one if this node was restored.';
@@ -72,7 +71,7 @@ export async function writeArchiveRecord(disk: Disk, directory: string, { source
   const body = archiveSourceJson(source ?? { ...defined(own[0], 'an archive to record'), earlier: [] });
   if (own.length > 0) body.own = own.map((archive) => ({ ...accessJson(archive), starts: archive.starts, holes: archive.holes }));
   const text = Buffer.from(JSON.stringify(body));
-  const firstLine = Buffer.from(`ledgerline archive-source ${VERSION} ${digestOf(text)}\n`);
+  const firstLine = Buffer.from(`ledgerline archive-source ${VERSION} ${sha256(text)}\n`);
   await removeIfExists(disk, `${directory}/${ARCHIVE_SOURCE_FILE}${TEMPORARY_SUFFIX}`);
   await writeSmallFile(disk, { directory, name: ARCHIVE_SOURCE_FILE }, Buffer.concat([firstLine, text]));
 }
@@ -92,7 +91,7 @@ export async function readArchiveRecord(disk: Disk, directory: string, names: Re
   const first = FIRST_LINE.exec(contents.toString('latin1'));
   if (first === null) throw damaged('has no valid first line');
   const text = contents.subarray(first[0].length);
-  if (digestOf(text) !== first[2]) throw damaged('does not match its digest');
+  if (sha256(text) !== first[2]) throw damaged('does not match its digest');
   const version = Number(first[1]);
   if (version !== VERSION)
     throw unknownVersion(`the archive-source file has format ${version}, this version supports ${VERSION}`, { file });
@@ -167,8 +166,4 @@ export function archiveSourceOf(body: Record<string, unknown>): ArchiveSource {
 
 function optionalString(record: Record<string, unknown>, key: string): Record<string, string> {
   return record[key] === undefined ? {} : { [key]: stringAt(record, key, /./) };
-}
-
-function digestOf(text: Uint8Array): string {
-  return createHash('sha256').update(text).digest('hex');
 }

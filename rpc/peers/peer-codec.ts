@@ -3,7 +3,7 @@
 // Payloads are not copied: they are subarrays of an incoming frame, and chunks of an outgoing one.
 
 import { ledgerline } from '#gen/peer.js';
-import { checkUint, varintBytes, writeVarint } from '#protocol';
+import { asBuffer, checkUint, varintBytes, writeVarint } from '#protocol';
 import { MembershipError, readMembership } from '../../consensus/ports/membership.ts';
 import { isBatch } from '../../consensus/vocabulary/batch.ts';
 import {
@@ -86,7 +86,7 @@ export function encodeChunks(messages: readonly PeerMessage[]): Buffer[] {
     if (typeof piece === 'number') {
       at = writeVarint(target, at, piece);
     } else if (piece.length > COPIED_BYTES_MAX) {
-      pieces.push(target.subarray(start, at), bufferOf(piece));
+      pieces.push(target.subarray(start, at), asBuffer(piece));
       start = at;
     } else {
       target.set(piece, at);
@@ -99,11 +99,6 @@ export function encodeChunks(messages: readonly PeerMessage[]): Buffer[] {
 
 function isLarge(piece: number | Uint8Array): piece is Uint8Array {
   return typeof piece !== 'number' && piece.length > COPIED_BYTES_MAX;
-}
-
-/** Wraps the bytes in a Buffer without copying them. */
-export function bufferOf(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
 function messageParts(peerMessage: PeerMessage): Parts {

@@ -3,7 +3,7 @@
 // request.
 
 import { ledgerline } from '#gen/peer.js';
-import { checkUint } from '#protocol';
+import { asBuffer, checkUint } from '#protocol';
 import type { PeerLogEnd } from '../../consensus/ports/peer-requests.ts';
 import {
   DAMAGED_COPY_BYTES_MAX,
@@ -17,7 +17,7 @@ import {
 import type { DamagedCopy, EntryBody, LogPosition, NodeId, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import type { PeerRefusal } from '../events.ts';
 import { readArchiveReport, wireArchiveReportOf } from './archive-report-codec.ts';
-import { bufferOf, decoded, readEntries, readNodeId, wireEntryOf } from './peer-codec.ts';
+import { decoded, readEntries, readNodeId, wireEntryOf } from './peer-codec.ts';
 import { type PeerHello, readHello, readRefusal, wireHello, wireRefusal } from './peer-service.ts';
 import { ProtocolError, readDigest, readInteger } from './wire-numbers.ts';
 
@@ -59,7 +59,7 @@ export function encodeAsk(hello: PeerHello, question: PeerRequest): Buffer {
     partition: checkUint(question.partition, 'partition'),
     ...wireRequestOf(question),
   };
-  return bufferOf(wire.AskRequest.encode(request).finish());
+  return asBuffer(wire.AskRequest.encode(request).finish());
 }
 
 function wireRequestOf(question: PeerRequest): WireRequest {
@@ -128,7 +128,7 @@ type DistributiveOmit<T, K extends PropertyKey> = T extends unknown ? Omit<T, K>
 // ---- Responses
 
 export function encodeAskReply(reply: AskReply): Buffer {
-  return bufferOf(wire.AskReply.encode(wireReplyOf(reply)).finish());
+  return asBuffer(wire.AskReply.encode(wireReplyOf(reply)).finish());
 }
 
 function wireReplyOf(reply: AskReply): WireReply {

@@ -3,7 +3,7 @@
 // grpc-js.
 import type { MethodDefinition } from '@grpc/grpc-js';
 import { ledgerline } from '#gen/peer.js';
-import { checkUint, versionField } from '#protocol';
+import { asBuffer, checkUint, versionField } from '#protocol';
 import { type LocalFormat, NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import type { FormingHello, FormingState } from '../../consensus/ports/forming-protocol.ts';
 import { isRun, type LogEnds } from '../../consensus/ports/log-ends.ts';
@@ -14,7 +14,7 @@ import { isAddress, isIncarnation } from '../../consensus/vocabulary/node-id.ts'
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
 import type { PeerRefusal, PeerRefusalCode } from '../events.ts';
 import { VERSION } from '../version.ts';
-import { bufferOf, decoded, readNodeId } from './peer-codec.ts';
+import { decoded, readNodeId } from './peer-codec.ts';
 import { ProtocolError, readInteger } from './wire-numbers.ts';
 
 const wire = ledgerline.peer.v1;
@@ -130,7 +130,7 @@ export interface StreamStart {
 /** Encodes the first frame of a stream. */
 export function encodeStreamStart({ hello, logEnds }: StreamStart): Buffer {
   const indexes = logEnds.indexes.map((index) => checkUint(index, 'the end of a log'));
-  return bufferOf(wire.Frame.encode({ hello: wireHello(hello), logEnds: { run: logEnds.run, indexes } }).finish());
+  return asBuffer(wire.Frame.encode({ hello: wireHello(hello), logEnds: { run: logEnds.run, indexes } }).finish());
 }
 
 export function wireHello(hello: PeerHello): ledgerline.peer.v1.Hello.$Properties {
@@ -182,7 +182,7 @@ function readAddress(text: string | null | undefined, what: string): string {
 // ---- Introductions
 
 export function encodeIntroduction(introduction: Introduction): Buffer {
-  return bufferOf(wire.Introduction.encode(wireIntroduction(introduction)).finish());
+  return asBuffer(wire.Introduction.encode(wireIntroduction(introduction)).finish());
 }
 
 function wireIntroduction({ hello, protocolMin, protocolMax }: Introduction): ledgerline.peer.v1.Introduction.$Properties {
@@ -263,7 +263,7 @@ function readState(state: number | undefined): FormingState {
 export function encodeIntroduceReply(reply: IntroduceReply): Buffer {
   const message =
     reply.kind === 'introduction' ? { introduction: wireIntroduction(reply.introduction) } : { refusal: wireRefusal(reply.refusal) };
-  return bufferOf(wire.IntroduceReply.encode(message).finish());
+  return asBuffer(wire.IntroduceReply.encode(message).finish());
 }
 
 /** Throws `ProtocolError`. */
@@ -310,7 +310,7 @@ export function dedupKeyOf({ code, detail }: PeerRefusal): string {
 }
 
 export function encodeStreamEnd(refusal: PeerRefusal | undefined): Buffer {
-  return bufferOf(wire.StreamEnd.encode(refusal === undefined ? {} : { refusal: wireRefusal(refusal) }).finish());
+  return asBuffer(wire.StreamEnd.encode(refusal === undefined ? {} : { refusal: wireRefusal(refusal) }).finish());
 }
 
 /** Decodes why the peer closed a stream. Returns `undefined` if it gave no reason. Throws `ProtocolError`. */
