@@ -2,6 +2,7 @@
 import type { Binding } from '../../consensus/ports/binding.ts';
 import type { StateChange, StatePair, StateProgress, StateStore, StateView } from '../../consensus/ports/state-store.ts';
 import { assert } from '../../consensus/vocabulary/assert.ts';
+import { countLeading } from '../../consensus/vocabulary/binary-search.ts';
 import { bytesOf, inOrder, perPartition, textOf } from './maps.ts';
 
 type Pairs = Map<string, Uint8Array>;
@@ -122,12 +123,5 @@ function rangeOf(ordered: readonly [string, Uint8Array][], { from, to, limit, by
 
 /** The position of the first key at or above `from`. */
 function lowerBound(ordered: readonly [string, Uint8Array][], from: string): number {
-  let low = 0;
-  let high = ordered.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((ordered[middle]?.[0] ?? '') < from) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countLeading(ordered.length, (at) => (ordered[at]?.[0] ?? '') < from);
 }

@@ -1,6 +1,7 @@
 // The in-memory list of the segments that make up the log, oldest first. It maps indexes and offsets to segments and
 // tracks the end of the log. It does no I/O.
 import { assert, defined } from '../../consensus/vocabulary/assert.ts';
+import { countLeading } from '../../consensus/vocabulary/binary-search.ts';
 import type { TermRun } from '../../consensus/vocabulary/types.ts';
 import type { LogEnd } from '../format/log-end.ts';
 import { type SegmentHeader, segmentSeed, startOf } from '../format/segment-header.ts';
@@ -163,13 +164,7 @@ export class LiveSegments {
 
   /** Binary search for the last segment that satisfies `isBefore`. The first segment must satisfy it. */
   #lastWhere(isBefore: (segment: LiveSegment) => boolean): LiveSegment {
-    let low = 1;
-    let high = this.#all.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (isBefore(defined(this.#all[middle], 'a segment'))) low = middle + 1;
-      else high = middle;
-    }
-    return defined(this.#all[low - 1], 'a segment');
+    const later = countLeading(this.#all.length - 1, (at) => isBefore(defined(this.#all[at + 1], 'a segment')));
+    return defined(this.#all[later], 'a segment');
   }
 }

@@ -2,6 +2,7 @@
 // entries, and the state of the log before and after the segment. A sealed segment stores its index in its seal
 // (seal.ts). The index of the newest segment grows with each append.
 import { assert, defined } from '../../consensus/vocabulary/assert.ts';
+import { countLeading } from '../../consensus/vocabulary/binary-search.ts';
 import { SEAL_INDEX_STEP_BYTES } from '../../consensus/vocabulary/limits.ts';
 import type { EntryType, TermRun } from '../../consensus/vocabulary/types.ts';
 import type { LogEnd } from '../format/log-end.ts';
@@ -208,7 +209,7 @@ export class SegmentIndex {
   /** The first location after entry `index`. */
   locationAfter(index: number): FrameLocation | undefined {
     const relative = index - this.start.lastIndex - 1;
-    const count = this.#countWhere((at) => defined(this.#indexes[at], 'an index') <= relative);
+    const count = countLeading(this.#count, (at) => defined(this.#indexes[at], 'an index') <= relative);
     return count < this.#count ? this.#location(count) : undefined;
   }
 
@@ -234,20 +235,8 @@ export class SegmentIndex {
   }
 
   #lastWhere(isBefore: (at: number) => boolean): FrameLocation | undefined {
-    const count = this.#countWhere(isBefore);
+    const count = countLeading(this.#count, isBefore);
     return count === 0 ? undefined : this.#location(count - 1);
-  }
-
-  /** Binary search for the number of leading locations that satisfy `isBefore`. */
-  #countWhere(isBefore: (at: number) => boolean): number {
-    let low = 0;
-    let high = this.#count;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (isBefore(middle)) low = middle + 1;
-      else high = middle;
-    }
-    return low;
   }
 
   #location(at: number): FrameLocation {

@@ -1,5 +1,7 @@
 // The value of an account or a list at every offset, and the search for an offset that matches all values of a read.
 
+import { countLeading } from '../../../consensus/vocabulary/binary-search.ts';
+
 /** A balance, or the fingerprint of a list. */
 export type Value = bigint | number;
 
@@ -12,13 +14,7 @@ export interface Observation {
 
 /** The number of leading elements of a sorted list that satisfy the predicate. */
 export function countWhile(sorted: readonly number[], predicate: (element: number) => boolean): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (predicate(sorted[middle] as number)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countLeading(sorted.length, (at) => predicate(sorted[at] as number));
 }
 
 export class Timeline {
