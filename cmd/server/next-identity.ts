@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { readdir, rm } from 'node:fs/promises';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
 import { nodeDisk } from '../../log/disk/node-disk.ts';
-import { hasCode } from '../../log/format/errors.ts';
+import { unless } from '../../log/format/errors.ts';
 import { withoutSystemFiles } from '../../log/format/system-files.ts';
 import { IDENTITY_FILE, NEXT_IDENTITY_FILE, saveIdentity } from '../../log/identity/identity-file.ts';
 import { KEY_INDEX_DIRECTORY } from '../../log/level/directories.ts';
@@ -38,10 +38,5 @@ export async function wipeIfReassigned(path: string): Promise<boolean> {
 }
 
 async function namesIn(path: string): Promise<string[]> {
-  try {
-    return withoutSystemFiles(await readdir(path));
-  } catch (error) {
-    if (hasCode(error, 'ENOENT')) return [];
-    throw error;
-  }
+  return withoutSystemFiles((await unless('ENOENT', readdir(path))) ?? []);
 }

@@ -8,7 +8,7 @@ import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { ClusterLimits, LogBase } from '../../consensus/vocabulary/types.ts';
 import { readSmallFile, removeIfExists, TEMPORARY_SUFFIX, writeSmallFile } from '../disk/small-file.ts';
 import { fromHex, toHex } from '../format/bytes.ts';
-import { hasCode, LogError, unknownVersion } from '../format/errors.ts';
+import { LogError, unknownVersion, unless } from '../format/errors.ts';
 import { baseJson, HEX_64, integerAt, limitsJson, limitsOf, listOf, logBaseOf, recordOf, sha256, stringAt } from '../format/json-fields.ts';
 import { type ArchiveSource, archiveSourceJson, archiveSourceOf } from '../identity/archive-source-file.ts';
 import { DATA_DIRECTORY_FORMAT } from '../identity/format-file.ts';
@@ -117,13 +117,9 @@ export async function writeManifest(disk: Disk, directory: string, manifest: Bac
 /** Returns `undefined` if the file is absent or is the manifest of a data directory. Throws `CORRUPT`, `VERSION`. */
 export async function readManifest(disk: Disk, directory: string, name = MANIFEST_FILE): Promise<BackupManifest | undefined> {
   const file = `${directory}/${name}`;
-  let text: string;
-  try {
-    text = Buffer.from(await readSmallFile(disk, file, BYTES_MAX)).toString('utf8');
-  } catch (error) {
-    if (hasCode(error, 'ENOENT')) return undefined;
-    throw error;
-  }
+  const bytes = await unless('ENOENT', readSmallFile(disk, file, BYTES_MAX));
+  if (bytes === undefined) return undefined;
+  const text = Buffer.from(bytes).toString('utf8');
   let body: Record<string, unknown>;
   try {
     const { checksum, ...rest } = recordOf(JSON.parse(text));

@@ -98,3 +98,8 @@ export function isNoSpace(error: unknown): boolean {
 export function hasCode(error: unknown, code: string): boolean {
   return error instanceof Error && (error as { code?: unknown }).code === code;
 }
+
+/** Resolves to `undefined` if the call fails with this code. */
+export function unless<T>(code: string, call: Promise<T>): Promise<T | undefined> {
+  return call.catch((error: unknown) => (hasCode(error, code) ? undefined : Promise.reject(error)));
+}

@@ -3,9 +3,9 @@
 // enforces them at startup. See FORMAT.md ("Backups").
 import type { Disk } from '../../consensus/ports/disk.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
-import { readSmallFile, TEMPORARY_SUFFIX, writeSmallFile } from '../disk/small-file.ts';
+import { readSmallFile, removeIfExists, TEMPORARY_SUFFIX, writeSmallFile } from '../disk/small-file.ts';
 import { checksum } from '../format/bytes.ts';
-import { corrupt, hasCode, unknownVersion } from '../format/errors.ts';
+import { corrupt, unknownVersion } from '../format/errors.ts';
 
 export const BACKUP_OF_FILE = 'backup-of';
 export const RESTORED_FROM_FILE = 'restored-from';
@@ -57,12 +57,8 @@ async function write(disk: Disk, location: { readonly directory: string; readonl
   await writeSmallFile(disk, location, Buffer.from(`${body}${checksumLine(body)}`, 'latin1'));
 }
 
-async function removeUnfinished(disk: Disk, { directory, name }: { readonly directory: string; readonly name: string }): Promise<void> {
-  try {
-    await disk.remove(`${directory}/${name}${TEMPORARY_SUFFIX}`);
-  } catch (error) {
-    if (!hasCode(error, 'ENOENT')) throw error;
-  }
+function removeUnfinished(disk: Disk, { directory, name }: { readonly directory: string; readonly name: string }): Promise<void> {
+  return removeIfExists(disk, `${directory}/${name}${TEMPORARY_SUFFIX}`);
 }
 
 /** Verifies the checksum line and matches the rest of the file against `pattern`. */

@@ -3,7 +3,7 @@
 
 import { readdir, readFile, readlink, stat } from 'node:fs/promises';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
-import { hasCode } from '../format/errors.ts';
+import { hasCode, unless } from '../format/errors.ts';
 import { KEY_INDEX_DIRECTORY } from '../level/directories.ts';
 
 /** Without /proc, the `pid` is unknown, and so is the result if the lock cannot be tested. */
@@ -78,10 +78,8 @@ export async function hasOpen(pid: number, path: string): Promise<boolean> {
   const directory = `/proc/${pid}/fd`;
   try {
     for (const name of await readdir(directory)) {
-      const target = await readlink(`${directory}/${name}`).catch((error: unknown) => {
-        // The process may have closed this descriptor since the listing.
-        if (!hasCode(error, 'ENOENT')) throw error;
-      });
+      // The process may have closed this descriptor since the listing.
+      const target = await unless('ENOENT', readlink(`${directory}/${name}`));
       if (target === path) return true;
     }
     return false;

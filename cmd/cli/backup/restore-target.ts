@@ -5,7 +5,7 @@ import { readdir, stat } from 'node:fs/promises';
 import type { KeyStore } from '../../../consensus/ports/key-index.ts';
 import type { ClusterLimits } from '../../../consensus/vocabulary/types.ts';
 import type { RestoreTarget } from '../../../log/backup/restoring.ts';
-import { hasCode } from '../../../log/format/errors.ts';
+import { unless } from '../../../log/format/errors.ts';
 import { withoutSystemFiles } from '../../../log/format/system-files.ts';
 import { RESTORED_FROM_FILE } from '../../../log/identity/backup-markers-file.ts';
 import { KEY_INDEX_DIRECTORY, KEY_RUNS_DIRECTORY } from '../../../log/level/directories.ts';
@@ -81,10 +81,7 @@ async function checkKeyIndexEmpty(
   for (let partition = 1; partition <= partitions; partition++) {
     if ((await keyIndex.appliedOffset(partition)) > 0) throw notEmpty(data, 'the data of a node');
   }
-  const runs = await readdir(`${data}/${KEY_INDEX_DIRECTORY}/${KEY_RUNS_DIRECTORY}`).catch((error: unknown) => {
-    if (hasCode(error, 'ENOENT')) return [];
-    throw error;
-  });
+  const runs = (await unless('ENOENT', readdir(`${data}/${KEY_INDEX_DIRECTORY}/${KEY_RUNS_DIRECTORY}`))) ?? [];
   if (withoutSystemFiles(runs).length > 0) throw notEmpty(data, 'the data of a node');
 }
 
@@ -119,13 +116,9 @@ function limitsByKey(limits: FormingCluster['limits']): Record<string, number> {
 
 /** The directory must be absent, be empty, or contain an interrupted restore. Runs before the lock file is created. */
 async function checkEmpty(data: string): Promise<void> {
-  let names: string[];
-  try {
-    names = withoutSystemFiles(await readdir(data));
-  } catch (error) {
-    if (hasCode(error, 'ENOENT')) return;
-    throw error;
-  }
+  const listed = await unless('ENOENT', readdir(data));
+  if (listed === undefined) return;
+  const names = withoutSystemFiles(listed);
   if (names.includes(RESTORED_FROM_FILE)) return;
   const foreign = names.find((name) => name !== KEY_INDEX_DIRECTORY);
   if (foreign !== undefined) throw notEmpty(data, foreign);

@@ -5,7 +5,7 @@ import { lchown, lstat, mkdir, readdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Disk } from '../../../consensus/ports/disk.ts';
 import { nodeDisk } from '../../../log/disk/node-disk.ts';
-import { hasCode } from '../../../log/format/errors.ts';
+import { hasCode, unless } from '../../../log/format/errors.ts';
 import { withoutSystemFiles } from '../../../log/format/system-files.ts';
 import { shellLine } from '../../shared/shell.ts';
 
@@ -95,10 +95,8 @@ export class DirectoryOwner {
       const directory = directories.pop() ?? '';
       for (const name of withoutSystemFiles(await readdir(directory))) {
         const path = join(directory, name);
-        const found = await lstat(path).catch((error: unknown) => {
-          // LevelDB deletes files in the background.
-          if (!hasCode(error, 'ENOENT')) throw error;
-        });
+        // LevelDB deletes files in the background.
+        const found = await unless('ENOENT', lstat(path));
         if (found?.isDirectory()) directories.push(path);
         const isOurs = found?.uid === process.geteuid?.() && (found?.isDirectory() || (found?.isFile() && found.nlink === 1));
         if (isOurs) await this.#chown(path);
@@ -115,11 +113,6 @@ export class DirectoryOwner {
   }
 }
 
-async function ownerOf(path: string): Promise<Owner | undefined> {
-  try {
-    return await stat(path);
-  } catch (error) {
-    if (hasCode(error, 'ENOENT')) return undefined;
-    throw error;
-  }
+function ownerOf(path: string): Promise<Owner | undefined> {
+  return unless('ENOENT', stat(path));
 }

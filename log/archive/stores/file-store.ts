@@ -6,7 +6,7 @@ import type { Stats } from 'node:fs';
 import { type FileHandle, link, lstat, mkdir, open, readdir, rename, stat, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
-import { hasCode } from '../../format/errors.ts';
+import { hasCode, unless } from '../../format/errors.ts';
 import { withoutSystemFiles } from '../../format/system-files.ts';
 import { FileCalls } from './file-calls.ts';
 import { type Listing, type ObjectStore, StoreError, type StreamedContent } from './object-store.ts';
@@ -78,11 +78,6 @@ export function fileFailure(action: string, cause: unknown): StoreError {
       ? 'The archive must be on one file system that supports hard links, such as ext4, XFS or NFS'
       : NEXT_STEPS.find(([codes]) => codes.some((code) => hasCode(cause, code)))?.[1];
   return new StoreError(`cannot ${action}: ${messageOf(cause)}. ${next ?? 'Check that the volume is mounted and healthy'}`, { cause });
-}
-
-/** Resolves to `undefined` if the call fails with this code. */
-function unless<T>(code: string, call: Promise<T>): Promise<T | undefined> {
-  return call.catch((error: unknown) => (hasCode(error, code) ? undefined : Promise.reject(error)));
 }
 
 /** Resolves to `undefined` for a missing or special file. */

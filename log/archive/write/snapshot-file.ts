@@ -2,7 +2,7 @@
 // deleted it. The archive verifies the bytes.
 import type { Disk } from '../../../consensus/ports/disk.ts';
 import type { SnapshotInfo } from '../../../consensus/vocabulary/types.ts';
-import { hasCode } from '../../format/errors.ts';
+import { unless } from '../../format/errors.ts';
 import { snapshotName } from '../../snapshots/snapshot-format.ts';
 import type { OpenSnapshot } from './snapshot-uploader.ts';
 
@@ -11,17 +11,13 @@ const PIECE_BYTES = 256 * 1024;
 
 /** `directory` is that of the partition. Returns `undefined` if the snapshot has been deleted. */
 export async function openSnapshotFile(disk: Disk, directory: string, { index, bytes }: SnapshotInfo): Promise<OpenSnapshot | undefined> {
-  try {
-    const file = await disk.open(`${directory}/${snapshotName(index)}`, { create: false });
-    return {
-      bytes,
-      async *open() {
-        for (let position = 0; position < bytes; position += PIECE_BYTES) yield await file.read(position, PIECE_BYTES);
-      },
-      close: () => file.close(),
-    };
-  } catch (error) {
-    if (hasCode(error, 'ENOENT')) return undefined;
-    throw error;
-  }
+  const file = await unless('ENOENT', disk.open(`${directory}/${snapshotName(index)}`, { create: false }));
+  if (file === undefined) return undefined;
+  return {
+    bytes,
+    async *open() {
+      for (let position = 0; position < bytes; position += PIECE_BYTES) yield await file.read(position, PIECE_BYTES);
+    },
+    close: () => file.close(),
+  };
 }
