@@ -4,6 +4,7 @@ import { open } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { assert } from '../../consensus/vocabulary/assert.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import { hasCode } from '../format/errors.ts';
 import { isSystemFile } from '../format/system-files.ts';
 import { Serial } from '../keys/serial.ts';
 import { fromStore, objectDamaged } from './archive-errors.ts';
@@ -159,4 +160,26 @@ export async function readKeyFile(path: string): Promise<Uint8Array> {
     what: `the key file ${path} must contain only a 32-byte key, as 64 hexadecimal digits or 44 characters of base64`,
     next: 'For a new archive, create a key with: openssl rand -hex 32 > FILE',
   });
+}
+
+/** `undefined` means no encryption. */
+export async function keyIn(keyFile: string | undefined): Promise<Uint8Array | undefined> {
+  return keyFile === undefined ? undefined : readKeyFile(keyFile);
+}
+
+/** Calls `attempt` with the key of each file in turn, until it does not reject with `KEY`. */
+export async function withAnyKey<T>(
+  keyFiles: readonly (string | undefined)[],
+  attempt: (key: Uint8Array | undefined) => Promise<T>,
+): Promise<T> {
+  let failure: unknown;
+  for (const keyFile of new Set(keyFiles)) {
+    try {
+      return await attempt(await keyIn(keyFile));
+    } catch (error) {
+      if (!hasCode(error, 'KEY')) throw error;
+      failure ??= error;
+    }
+  }
+  throw failure;
 }

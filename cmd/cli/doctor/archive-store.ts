@@ -1,7 +1,7 @@
 // Checks a node's archives from its machine: the store responds, the key fits, the archive is the expected one, and an
 // S3 store enforces conditional writes. It writes only the store's probe object. archive.ts reports failed uploads.
 import { stat } from 'node:fs/promises';
-import { openArchive, readKeyFile } from '../../../log/archive/archive.ts';
+import { keyIn, openArchive, withAnyKey } from '../../../log/archive/archive.ts';
 import { type Archive, ArchiveError } from '../../../log/archive/archive-types.ts';
 import { locateLink } from '../../../log/archive/locate-link.ts';
 import { AccessDeniedError, StoreError } from '../../../log/archive/stores/object-store.ts';
@@ -72,7 +72,7 @@ async function ownFinding(
   { cluster, isRecorded }: { readonly cluster: string | undefined; readonly isRecorded: boolean },
   { config, env, pid }: Subject,
 ): Promise<Finding> {
-  const key = await keyOf(location);
+  const key = await keyIn(location.keyFile);
   const parsed = parseArchiveUrl(location.settings.url);
   const { url } = parsed;
   const isAbsent = parsed.kind === 'file' && (isRecorded || pid === undefined) && (await isMissing(parsed.path));
@@ -102,28 +102,11 @@ async function earlierFinding(earlier: Earlier, source: Location | undefined, { 
   const { url } = earlier.location.settings;
   const known = { source: source?.settings, configured: config.archive?.settings, env };
   const location = earlier.location === source ? { ...source, settings: await locateLink(url, known) } : earlier.location;
-  const archive = await inspectWithAnyKey(location, [location.keyFile, source?.keyFile, config.archive?.keyFile, undefined], env);
+  const keyFiles = [location.keyFile, source?.keyFile, config.archive?.keyFile, undefined];
+  const archive = await withAnyKey(keyFiles, (key) => inspect(location, { key, env }));
   if (archive !== undefined && archive.identity.cluster === (cluster ?? archive.identity.cluster))
     return ok(`${url} is ${description}${encryptionText(archive)}`);
   return fail(`${url} no longer holds ${description}`, 'put it back, or name its new location in history.archives');
-}
-
-/** Tries each key file in turn, as the node does. `undefined` means no encryption. */
-async function inspectWithAnyKey(location: Location, keyFiles: readonly (string | undefined)[], env: NodeJS.ProcessEnv) {
-  let failure: unknown;
-  for (const keyFile of new Set(keyFiles)) {
-    try {
-      return await inspect(location, { key: await keyOf({ keyFile }), env });
-    } catch (error) {
-      if (!hasCode(error, 'KEY')) throw error;
-      failure ??= error;
-    }
-  }
-  throw failure;
-}
-
-async function keyOf({ keyFile }: Pick<Location, 'keyFile'>): Promise<Uint8Array | undefined> {
-  return keyFile === undefined ? undefined : readKeyFile(keyFile);
 }
 
 async function inspect(

@@ -3,7 +3,7 @@
 import type { Timers } from '../../../consensus/ports/timers.ts';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import type { Genesis, LogBase } from '../../../consensus/vocabulary/types.ts';
-import { checkOwner, createArchive, openArchive, readKeyFile } from '../../../log/archive/archive.ts';
+import { checkOwner, createArchive, keyIn, openArchive, withAnyKey } from '../../../log/archive/archive.ts';
 import { fromStore } from '../../../log/archive/archive-errors.ts';
 import { type Archive, ArchiveError, type EarlierArchive } from '../../../log/archive/archive-types.ts';
 import type { KnownArchives, Location } from '../../../log/archive/known-archives.ts';
@@ -11,7 +11,6 @@ import { locateLink } from '../../../log/archive/locate-link.ts';
 import type { ObjectStore, StoreSettings } from '../../../log/archive/stores/object-store.ts';
 import { openStore } from '../../../log/archive/stores/open-store.ts';
 import { NEW_URL } from '../../../log/archive/write/chunk-writer.ts';
-import { hasCode } from '../../../log/format/errors.ts';
 import type { ArchiveAccess, ArchiveSource, RecordedArchive } from '../../../log/identity/archive-source-file.ts';
 import type { ArchiveConfig, HistoryConfig } from './archive-config.ts';
 
@@ -127,7 +126,7 @@ export class ArchiveConnections {
     const { source, config } = this.#options;
     return shared(this.#archives, url, async () => {
       const { settings, keyFile } = await this.#locate(url);
-      return this.#openReadOnly(settings, [...new Set([keyFile, source?.keyFile, config?.keyFile, undefined])]);
+      return this.#openReadOnly(settings, [keyFile, source?.keyFile, config?.keyFile, undefined]);
     });
   }
 
@@ -187,16 +186,7 @@ export class ArchiveConnections {
   /** Tries each key file in turn, where `undefined` means no encryption. */
   async #openReadOnly(settings: StoreSettings, keyFiles: readonly (string | undefined)[]): Promise<Archive | undefined> {
     const store = await this.#store(settings, { isReadOnly: true });
-    let failure: unknown;
-    for (const keyFile of keyFiles) {
-      try {
-        return await openArchive(store, { key: await keyIn(keyFile) });
-      } catch (error) {
-        if (!hasCode(error, 'KEY')) throw error;
-        failure ??= error;
-      }
-    }
-    throw failure;
+    return withAnyKey(keyFiles, (key) => openArchive(store, { key }));
   }
 
   async #store(settings: StoreSettings, { isReadOnly }: { readonly isReadOnly: boolean }): Promise<ObjectStore> {
@@ -204,10 +194,6 @@ export class ArchiveConnections {
     const open = () => fromStore(openStore(settings, { env: this.#options.env, isReadOnly }));
     return shared(this.#stores, JSON.stringify([settings, isReadOnly]), open);
   }
-}
-
-async function keyIn(keyFile: string | undefined): Promise<Uint8Array | undefined> {
-  return keyFile === undefined ? undefined : readKeyFile(keyFile);
 }
 
 /** Shares an attempt among its callers, and keeps its result unless that is a rejection or `undefined`. */
