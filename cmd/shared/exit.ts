@@ -5,7 +5,7 @@ import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { bytesMember } from '../../rpc/formats/bytes-text.ts';
 import { redacted } from './redact.ts';
 
-/** Scripts may depend on these. 130 is the shell's code for "interrupted". */
+/** Scripts may depend on these (docs/reference/cli.md). 130 is the shell's code for "interrupted". */
 export const EXIT = {
   ok: 0,
   failed: 1,
@@ -24,23 +24,6 @@ export const EXIT = {
 } as const;
 
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
-
-/** The descriptions of the exit codes in docs/reference/cli.md. */
-export const EXIT_MEANINGS: Readonly<Record<ExitCode, string>> = {
-  0: 'Success.',
-  1: 'Failure. The message has the next step.',
-  2: 'Invalid arguments or configuration. Nothing was written.',
-  3: 'No node is reachable.',
-  4: 'No quorum.',
-  5: 'The transaction was rejected because of a conflict, or an idempotency key that is already used.',
-  6: 'Corruption was found.',
-  7: 'The outcome is unknown. Resubmit with the same key, or run `ledgerline resolve KEY`.',
-  8: 'An account operation was declined. No money moved, and the key is used.',
-  9: 'Only from `chaos`: the run was inconclusive, or could not be carried out.',
-  75: 'Only from `serve --supervised`: restart the node.',
-  78: 'Only from `serve --supervised`: an operator must intervene.',
-  130: 'Interrupted by a signal.',
-};
 
 /** An operational error that terminates a command, with a message, a hint for the next step, and an exit status. */
 export class CommandError extends Error {

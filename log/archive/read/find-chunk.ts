@@ -21,14 +21,6 @@ interface Known extends ChunkHead {
   readonly last?: LogBase;
 }
 
-/**
- * The last readable chunk that starts at or before an index or offset, or strictly before a time. `undefined` if there
- * is none. If the target is not in that chunk, it is in the next one, which may be missing, corrupt or not yet written.
- */
-export function findChunk(source: ArchivedPartition, target: ChunkTarget): Promise<ChunkHead | undefined> {
-  return new ChunkFinder(source, () => performance.now()).find(target);
-}
-
 /** How far the target is after the start of a chunk. Negative if it precedes the chunk. */
 function distance(head: ChunkHead, target: ChunkTarget): number {
   if ('index' in target) return target.index - head.base.index - 1;
@@ -41,7 +33,7 @@ function holds({ last }: Known, target: ChunkTarget): boolean {
   return 'index' in target ? target.index <= last.index : 'offset' in target && target.offset < last.nextOffset;
 }
 
-/** `findChunk` with a cache of heads. */
+/** Finds chunks, with a cache of heads. */
 export class ChunkFinder {
   readonly #source: ArchivedPartition;
   /** Oldest first. */
@@ -98,6 +90,11 @@ export class ChunkFinder {
     return this.#known.get(number)?.last !== undefined;
   }
 
+  /**
+   * The last readable chunk that starts at or before an index or offset, or strictly before a time. `undefined` if
+   * there is none. If the target is not in that chunk, it is in the next one, which may be missing, corrupt or not yet
+   * written.
+   */
   async find(target: ChunkTarget): Promise<ChunkHead | undefined> {
     let { before, after } = this.#bounds(target);
     if (before !== undefined && holds(before, target)) return before;

@@ -3,8 +3,25 @@
 import type { Argv, Options } from 'yargs';
 import { addCommands } from '../../../cmd/cli/command-line.ts';
 import { type CommandHost, SHARED } from '../../../cmd/cli/common/flags.ts';
-import { EXIT_MEANINGS } from '../../../cmd/shared/exit.ts';
+import type { ExitCode } from '../../../cmd/shared/exit.ts';
 import { blocks, codeBlock, definition, item, link, wrapped } from './markdown.ts';
+
+/** The descriptions of the exit codes. */
+const EXIT_MEANINGS: Readonly<Record<ExitCode, string>> = {
+  0: 'Success.',
+  1: 'Failure. The message has the next step.',
+  2: 'Invalid arguments or configuration. Nothing was written.',
+  3: 'No node is reachable.',
+  4: 'No quorum.',
+  5: 'The transaction was rejected because of a conflict, or an idempotency key that is already used.',
+  6: 'Corruption was found.',
+  7: 'The outcome is unknown. Resubmit with the same key, or run `ledgerline resolve KEY`.',
+  8: 'An account operation was declined. No money moved, and the key is used.',
+  9: 'Only from `chaos`: the run was inconclusive, or could not be carried out.',
+  75: 'Only from `serve --supervised`: restart the node.',
+  78: 'Only from `serve --supervised`: an operator must intervene.',
+  130: 'Interrupted by a signal.',
+};
 
 export class Command {
   readonly name: string;

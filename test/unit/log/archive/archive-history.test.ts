@@ -7,7 +7,7 @@ import { openArchive } from '../../../../log/archive/archive.ts';
 import type { EarlierArchive } from '../../../../log/archive/archive-types.ts';
 import { ArchiveHistory, type ArchiveHistoryOptions } from '../../../../log/archive/read/archive-history.ts';
 import { ChunkCache } from '../../../../log/archive/read/chunk-cache.ts';
-import { ChunkFinder, findChunk } from '../../../../log/archive/read/find-chunk.ts';
+import { ChunkFinder } from '../../../../log/archive/read/find-chunk.ts';
 import { EarlierAudit } from '../../../../log/archive/write/earlier-audit.ts';
 import { emptyBase } from '../../../../log/format/log-end.ts';
 import { baseAt } from '../../../support/log-fixture.ts';
@@ -119,19 +119,19 @@ test('a search takes a few requests on even data, and at most twice a binary sea
       [{ offset: firstOffset + 1 }, 4],
       [{ time: timestamp + 1 }, 7 + 2 * 8],
     ] as const) {
-      assert.equal((await findChunk(source, target))?.number, index);
+      assert.equal((await new ChunkFinder(source, () => 0).find(target))?.number, index);
       const { heads, chunks, lists } = site.takeRequests();
       assert.ok(heads <= headsMax && chunks === 0 && lists === 3, JSON.stringify({ target, heads, chunks, lists }));
     }
   }
-  assert.equal(await findChunk(source, { time: at(entries, 1).timestamp }), undefined);
+  assert.equal(await new ChunkFinder(source, () => 0).find({ time: at(entries, 1).timestamp }), undefined);
   for (let number = 1; number <= 200; number++) await site.remove(chunkName(number));
   for (const [index, expected] of [
     [201, 201],
     [100, undefined],
   ] as const) {
     site.takeRequests();
-    assert.equal((await findChunk(source, { index }))?.number, expected);
+    assert.equal((await new ChunkFinder(source, () => 0).find({ index }))?.number, expected);
     assert.ok(site.requests.heads <= 16, `${site.requests.heads} heads were read to cross 200 missing chunks`);
   }
 });
