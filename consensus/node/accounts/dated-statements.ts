@@ -87,8 +87,9 @@ async function mergePage(
   const linesMax = Math.min(query.limit ?? STATEMENT_PAGE_LINES_MAX, STATEMENT_PAGE_LINES_MAX);
   const lines: StatementLine[] = [];
   const sign = newestFirst ? -1 : 1;
-  const datedLines = new Peekable(datedLinesFrom(source, position, query));
-  const undatedLines = new Peekable(undatedLinesFrom(source, start.undatedEdge, query, () => linesMax - lines.length));
+  const wanted = (): number => linesMax - lines.length;
+  const datedLines = new Peekable(datedLinesFrom(source, position, query, wanted));
+  const undatedLines = new Peekable(undatedLinesFrom(source, start.undatedEdge, query, wanted));
   let { balance, undatedEdge, undatedTime } = start;
   let last = start;
   for (let offset = 0; lines.length < linesMax && (lines.length === 0 || !source.isTimeUp()); ) {
@@ -116,6 +117,7 @@ async function* datedLinesFrom(
   source: DatedSource,
   position: DatePosition,
   query: DatedStatementQuery,
+  wanted: () => number,
 ): AsyncGenerator<StatementLine, undefined> {
   const { chain, end } = source;
   const { since = EARLIEST, until = LATEST, newestFirst } = query;
@@ -123,8 +125,9 @@ async function* datedLinesFrom(
   const start = idAt(position.effectiveAt, position.offset);
   const range = newestFirst ? { from: idAt(since, 0), to: start } : { from: start, to: idAt(until, 0) };
   for await (const records of recordsIn(chain.history, { ...range, isDescending: newestFirst }, end)) {
-    for (const { offset } of records)
-      yield* linesOf(source, await chain.linkAt(offset), { after: undefined, newestFirst }, Number.POSITIVE_INFINITY);
+    const offsets = records.map(({ offset }) => offset);
+    for await (const link of chain.linksAt(offsets, wanted))
+      yield* linesOf(source, link, { after: undefined, newestFirst }, Number.POSITIVE_INFINITY);
   }
 }
 

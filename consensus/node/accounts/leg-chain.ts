@@ -7,9 +7,13 @@ import type { ChainHead } from '../../accounts/ordered-records.ts';
 import type { Account } from '../../accounts/table-view.ts';
 import { assert, defined } from '../../vocabulary/assert.ts';
 import { uint32At } from '../../vocabulary/batch.ts';
+import { BATCH_TRANSACTIONS_MAX } from '../../vocabulary/limits.ts';
 import type { ArchiveWait } from '../log/archive-fetches.ts';
 import { type AccountHistory, type LoggedTransaction, UNAVAILABLE } from './account-history.ts';
 import type { ReadPacer } from './read-pacer.ts';
+
+/** The entries that one reader loads concurrently and keeps in memory: one for each thread of the I/O pool. */
+const CONCURRENT_READS_MAX = 4;
 
 /** Thrown when a read needs account history that is compacted or temporarily unreadable. */
 export class HistoryError extends Error {
@@ -127,6 +131,27 @@ export class LegChain {
     assert(previous < offset, 'a link points to an earlier offset');
     this.history.rememberLink({ account: this.account.number, offset, previous });
     return { transaction, effects, legs, previous };
+  }
+
+  /** The links at these offsets, in order. It reads ahead, but not beyond the `wanted` number of further links. */
+  async *linksAt(offsets: readonly number[], wanted: () => number): AsyncGenerator<Link, void> {
+    const reads: Promise<Link>[] = [];
+    for (let at = 0; at < offsets.length; at++) {
+      const upcoming = offsets.slice(at, at + Math.max(1, Math.min(wanted(), CONCURRENT_READS_MAX)));
+      while (reads.length < upcoming.length && (reads.length === 0 || this.#canReadAhead(upcoming, reads.length))) {
+        const read = this.linkAt(upcoming[reads.length] as number);
+        // A failure matters only if the caller reaches this link.
+        read.catch(() => undefined);
+        reads.push(read);
+      }
+      yield await (reads.shift() as Promise<Link>);
+    }
+  }
+
+  /** Nearby offsets may share an entry, which is then read once. The archive gets one request at a time. */
+  #canReadAhead(offsets: readonly number[], at: number): boolean {
+    const offset = offsets[at] as number;
+    return !this.history.isArchived(offset) && offsets.slice(0, at).every((other) => Math.abs(offset - other) >= BATCH_TRANSACTIONS_MAX);
   }
 
   async #offsetOf(checkpoint: number): Promise<number> {
