@@ -83,6 +83,8 @@ export class Draft {
   attempts: Attempt[] = [];
   /** The number of postings of earlier transactions that the operations have examined. */
   postingsRead = 0;
+  /** The offsets of the earlier transactions that late clearings have read. */
+  clearingSources: Set<number> | undefined;
   /** Set if the transaction closes a period. */
   closedBefore: number | undefined;
   readonly #base: DraftBase;

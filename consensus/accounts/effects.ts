@@ -218,8 +218,9 @@ export function legsIn(postings: readonly Posting[]): LegPosting[] {
   return postings.filter((posting) => posting.kind === 'leg');
 }
 
+/** Only the value date can precede the tags. */
 export function tagsIn(postings: readonly Posting[]): EncodedTags {
-  return postings.find((posting) => posting.kind === 'tags')?.tags ?? '';
+  return postings.slice(0, 2).find((posting) => posting.kind === 'tags')?.tags ?? '';
 }
 
 export function placementIn(postings: readonly Posting[], digest: ByteString): PlacedHold | undefined {

@@ -2,7 +2,7 @@
 import type { ByteString, HoldId } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
 import { byteString } from './bytes.ts';
-import { placementIn, tagsIn } from './effects.ts';
+import { type Posting, placementIn, tagsIn } from './effects.ts';
 import { type EndedHold, type Hold, isDue } from './holds.ts';
 import { checkMovement, checkNotClosed, largestAllowed } from './movement-checks.ts';
 import {
@@ -110,23 +110,29 @@ function clearLate(operation: OperationOf<'capture'>, found: Hold | EndedHold, c
 }
 
 /** An ended hold just before its end. It lacks its tags if its placement is compacted. */
-function lastStateOf(hold: HoldId, ended: EndedHold, context: RuleContext): Hold | Undecided {
+function lastStateOf(hold: HoldId, { last, placedAt, endedAt }: EndedHold, context: RuleContext): Hold | Undecided {
   const { draft, lookups } = context;
-  if (draft.postingsRead >= DETAIL_POSTINGS_MAX) return 'too-large';
-  const digest = byteString(hold.digest);
-  const placed = placementOf(digest, ended, context);
-  if (typeof placed === 'string' && placed !== 'compacted') return placed;
-  const tags = typeof placed === 'object' ? placed.tags : '';
-  if (ended.last !== undefined) return { ...ended.last, tags: ended.last.tags || tags };
-  const reported = lookups.holdsAt(ended.endedAt);
-  if (typeof reported === 'string') return reported === 'compacted' ? 'hold-compacted' : reported;
-  draft.postingsRead += reported.length;
-  const { id, from, to, amount, expiresAt } = defined(
-    reported.findLast((other) => other.id === hold.id),
-    'the end of a hold',
-  );
+  if (last !== undefined) return last;
+  const placement = placedAt === 0 ? [] : clearingSource(placedAt, context);
+  if (typeof placement === 'string' && placement !== 'compacted') return placement;
+  const end = clearingSource(endedAt, context);
+  if (typeof end === 'string') return end === 'compacted' ? 'hold-compacted' : end;
+  const { id, from, to, amount, expiresAt } = defined(lookups.holdsAt(endedAt)?.get(hold.id), 'the end of a hold');
   const numberOf = (account: ByteString): number => defined(draft.account(account), 'an account of a hold').number;
-  return { digest, id, from: numberOf(from), to: numberOf(to), amount, expiresAt, placedAt: ended.placedAt, tags };
+  const tags = placement === 'compacted' ? '' : tagsIn(placement);
+  return { digest: byteString(hold.digest), id, from: numberOf(from), to: numberOf(to), amount, expiresAt, placedAt, tags };
+}
+
+/** The postings of an applied transaction. They stay in memory until the request is decided, so they count once. */
+function clearingSource(offset: number, { draft, lookups }: RuleContext): readonly Posting[] | Undecided {
+  draft.clearingSources ??= new Set();
+  if (draft.clearingSources.has(offset)) return lookups.postingsAt(offset);
+  // One late clearing reads two transactions, and cannot be split.
+  if (draft.clearingSources.size >= 2 && draft.postingsRead >= DETAIL_POSTINGS_MAX) return 'too-many-clearings';
+  const postings = lookups.postingsAt(offset);
+  if (typeof postings !== 'string') draft.postingsRead += postings.length;
+  draft.clearingSources.add(offset);
+  return postings;
 }
 
 function findHold(hold: HoldId, { draft, lookups }: RuleContext): LookupOutcome<Hold | EndedHold | undefined> {

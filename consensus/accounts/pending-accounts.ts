@@ -115,8 +115,9 @@ export class PendingAccounts implements DraftBase, PlainBase {
       this.#accounts.supersede(account.number, account);
       if (account.isCreated) this.#created.set(account.id, account.number);
     }
+    const tagged = (hold: Hold): Hold => (hold.placedAt === offset ? { ...hold, tags } : hold);
     for (const [digest, hold] of draft.holds ?? [])
-      this.#holds.set(digest, { state: 'id' in hold && hold.placedAt === offset ? { ...hold, tags } : hold, offset });
+      this.#holds.set(digest, { state: 'id' in hold ? tagged(hold) : { ...hold, last: hold.last && tagged(hold.last) }, offset });
     if (draft.reversed !== undefined) for (const reversed of draft.reversed.keys()) this.#reversed.add(reversed);
     this.#closedBefore = draft.closedBefore ?? this.#closedBefore;
   }

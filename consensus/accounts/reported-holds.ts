@@ -3,7 +3,7 @@
 import type { ByteString } from '../vocabulary/accounts.ts';
 import { ByteReader, bytesOf } from './bytes.ts';
 
-export interface ReportedHold {
+interface ReportedHold {
   readonly id: ByteString;
   readonly from: ByteString;
   readonly to: ByteString;
@@ -12,9 +12,12 @@ export interface ReportedHold {
   readonly expiresAt: number | undefined;
 }
 
-export function reportedHolds(outcome: Uint8Array): ReportedHold[] {
+/** The last entry of each hold, by its id. */
+export type ReportedHolds = ReadonlyMap<ByteString, ReportedHold>;
+
+export function reportedHolds(outcome: Uint8Array): ReportedHolds {
   const ids: ByteString[] = [];
-  const holds: ReportedHold[] = [];
+  const holds = new Map<ByteString, ReportedHold>();
   for (const [field, value] of fieldsIn(outcome)) {
     if (field !== 1 && field !== 3) continue;
     const message = new Map(fieldsIn(bytesOf(value as ByteString)));
@@ -22,7 +25,7 @@ export function reportedHolds(outcome: Uint8Array): ReportedHold[] {
     const accountIn = (number: number) => ids[Number(message.get(number) ?? 0)] as ByteString;
     const expiresAt = message.get(6) as number | undefined;
     if (field === 1) ids.push(id);
-    else holds.push({ id, from: accountIn(2), to: accountIn(3), amount: BigInt(message.get(5) ?? 0), expiresAt });
+    else holds.set(id, { id, from: accountIn(2), to: accountIn(3), amount: BigInt(message.get(5) ?? 0), expiresAt });
   }
   return holds;
 }

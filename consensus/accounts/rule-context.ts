@@ -4,7 +4,7 @@ import type { Key } from '../vocabulary/types.ts';
 import type { Draft } from './draft.ts';
 import type { Posting } from './effects.ts';
 import type { EndedHold } from './holds.ts';
-import type { ReportedHold } from './reported-holds.ts';
+import type { ReportedHolds } from './reported-holds.ts';
 
 /** The result is not in memory, and must first be read from the key index or the log. */
 export const LOOKUP_NEEDED = 'lookup-needed';
@@ -21,8 +21,8 @@ export interface RuleLookups {
   /** Whether an applied transaction has reversed the one at this offset. */
   isReversed(offset: number): LookupOutcome<boolean>;
   postingsAt(offset: number): LookupOutcome<readonly Posting[] | UnreadableLegs>;
-  /** The holds in the outcome of an applied transaction. */
-  holdsAt(offset: number): LookupOutcome<readonly ReportedHold[] | UnreadableLegs>;
+  /** The holds that an applied transaction changed, if any. `postingsAt` must have returned its postings. */
+  holdsAt(offset: number): ReportedHolds | undefined;
 }
 
 export interface RuleContext {
@@ -35,7 +35,14 @@ export interface RuleContext {
 }
 
 /** The reason why the operations can be neither accepted nor declined. The key stays unused. */
-export type Undecided = typeof LOOKUP_NEEDED | UnreadableLegs | 'too-large' | 'future-close' | 'hold-compacted' | 'incomplete-clearing';
+export type Undecided =
+  | typeof LOOKUP_NEEDED
+  | UnreadableLegs
+  | 'too-large'
+  | 'future-close'
+  | 'hold-compacted'
+  | 'incomplete-clearing'
+  | 'too-many-clearings';
 
 /** Why the legs of a transaction cannot be read. Only `compacted` is permanent. */
 export type UnreadableLegs = 'compacted' | 'unavailable' | 'archive-unavailable';

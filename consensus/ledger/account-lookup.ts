@@ -1,7 +1,7 @@
 // What the leader has read from the key index and the log to decide the account operations of one client message.
 // Records and postings are immutable, so a positive result stays valid. A negative one can expire (named-keys.ts).
 import type { Posting } from '../accounts/effects.ts';
-import type { ReportedHold } from '../accounts/reported-holds.ts';
+import type { ReportedHolds } from '../accounts/reported-holds.ts';
 import type { UnreadableLegs } from '../accounts/rule-context.ts';
 import type { AccountOperation } from '../vocabulary/accounts.ts';
 import type { NamedKeyLookup } from './admission.ts';
@@ -12,7 +12,7 @@ export class AccountLookup {
   /** Keyed by the offset of a transaction to be reversed, or of one that placed or ended a hold. */
   readonly postings = new Map<number, readonly Posting[] | UnreadableLegs>();
   /** The holds in the outcomes of those transactions, if they changed any. */
-  readonly holds = new Map<number, readonly ReportedHold[]>();
+  readonly holds = new Map<number, ReportedHolds>();
   /** Offsets whose postings the rules have missed. A probe cannot foresee a hold that ends in the same request. */
   readonly missed = new Set<number>();
 

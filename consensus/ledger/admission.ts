@@ -18,7 +18,12 @@ export interface NamedKeyLookup {
  * `isVoid` is true if the committed transaction in `result` is a void. Only a void submission gets that result; all
  * others are refused with `VOID`.
  */
-export type AdmissionDecision =
+export type AdmissionDecision = Decision & {
+  /** The number of postings of earlier transactions that the account rules have examined, if any. */
+  readonly postingsRead?: number;
+};
+
+type Decision =
   /** Added to the overlay of pending transactions. The caller must append it to the log at exactly this offset. */
   | { readonly kind: 'admitted'; readonly offset: number }
   /** Like `admitted`, for account operations: append `logged` (a void, if declined) instead of the submission. */
@@ -27,8 +32,6 @@ export type AdmissionDecision =
       readonly offset: number;
       readonly logged: Submission & { readonly effects: Uint8Array };
       readonly decline: Decline | undefined;
-      /** The number of postings of earlier transactions that the rules have examined. */
-      readonly postingsRead?: number;
     }
   /** Decided from committed state alone, so the response can be sent immediately. */
   | { readonly kind: 'answered'; readonly result: SubmitResult; readonly isVoid: boolean }

@@ -5,7 +5,7 @@ import { clearedHoldId, endedHoldId, endedHoldOf, reversedId } from '../accounts
 import type { Posting } from '../accounts/effects.ts';
 import type { EndedHold } from '../accounts/holds.ts';
 import type { PendingAccounts } from '../accounts/pending-accounts.ts';
-import type { ReportedHold } from '../accounts/reported-holds.ts';
+import type { ReportedHolds } from '../accounts/reported-holds.ts';
 import { LOOKUP_NEEDED, type LookupOutcome, type RuleLookups, type UnreadableLegs } from '../accounts/rule-context.ts';
 import type { AccountOperation, ByteString } from '../vocabulary/accounts.ts';
 import type { Key } from '../vocabulary/types.ts';
@@ -82,9 +82,8 @@ export class LedgerLookups implements RuleLookups {
     return postings ?? LOOKUP_NEEDED;
   }
 
-  holdsAt(offset: number): LookupOutcome<readonly ReportedHold[] | UnreadableLegs> {
-    const postings = this.postingsAt(offset);
-    return typeof postings === 'string' ? postings : (this.#lookup?.holds.get(offset) ?? []);
+  holdsAt(offset: number): ReportedHolds | undefined {
+    return this.#lookup?.holds.get(offset);
   }
 
   #hasRecord(id: Uint8Array): LookupOutcome<boolean> {

@@ -11,6 +11,7 @@ import { acceptedTransaction, declinedTransaction, plainTransaction } from '../a
 import type { Annotations } from '../accounts/outcome.ts';
 import { PendingAccounts } from '../accounts/pending-accounts.ts';
 import { maybePlainTransfer } from '../accounts/plain-transfer.ts';
+import type { RuleContext } from '../accounts/rule-context.ts';
 import { FUTURE_DATE_MS_MAX, runOperations } from '../accounts/rules.ts';
 import { copyAccounts } from '../accounts/snapshot-records.ts';
 import { mergeTags } from '../accounts/tags.ts';
@@ -33,6 +34,7 @@ import {
   answerFromCommitted,
   answerFromPending,
   FUTURE_DATE,
+  INCOMPLETE_CLEARING,
   LATE,
   LOOKUP_NEEDED,
   notLeaderRefusal,
@@ -263,7 +265,12 @@ export class Ledger {
     const { accounts } = submission;
     const now = defined(timestamp, 'timestamp of the entry');
     if ((accounts.annotations?.effectiveAt ?? now) > now + FUTURE_DATE_MS_MAX) return FUTURE_DATE;
-    return this.#maybeAcceptPlain(submission, accounts) ?? this.#decide(submission, accounts, now, accountLookup);
+    const plain = this.#maybeAcceptPlain(submission, accounts);
+    if (plain !== undefined) return plain;
+    const draft = new Draft(this.#pendingAccounts, this.lastOffset + 1);
+    const lookups = new LedgerLookups(this.#lookupSources, accountLookup);
+    const decision = this.#decide(submission, accounts, { draft, lookups, timestamp: now, effectiveAt: accounts.annotations?.effectiveAt });
+    return draft.postingsRead === 0 ? decision : { ...decision, postingsRead: draft.postingsRead };
   }
 
   /** The fast path for plain transfers. Returns `undefined`, and changes nothing, if it does not apply. */
@@ -279,11 +286,12 @@ export class Ledger {
     return { kind: 'decided', offset: this.#addPending(logged, submission.pipelining), logged, decline: undefined };
   }
 
-  #decide(submission: Submission, request: AccountRequest, timestamp: number, lookup: AccountLookup | undefined): AdmissionDecision {
-    const draft = new Draft(this.#pendingAccounts, this.lastOffset + 1);
-    const lookups = new LedgerLookups(this.#lookupSources, lookup);
-    const { effectiveAt, tags: ownTags = '' } = request.annotations ?? {};
-    const failure = runOperations(request.operations, { draft, lookups, timestamp, effectiveAt });
+  #decide(submission: Submission, request: AccountRequest, context: RuleContext): AdmissionDecision {
+    const { draft } = context;
+    const ownTags = request.annotations?.tags ?? '';
+    const failure = runOperations(request.operations, context);
+    // The end of the hold may be pending, and may never commit.
+    if (failure === 'incomplete-clearing') return this.#refuseOnceApplied(this.lastOffset, INCOMPLETE_CLEARING);
     if (typeof failure === 'string') return UNDECIDED[failure];
     const tags = draft.inheritedTags.size === 0 ? ownTags : mergeTags([ownTags, ...draft.inheritedTags]);
     if (tags === undefined) return TOO_MANY_TAGS;
@@ -300,7 +308,7 @@ export class Ledger {
       if (memoryBytes > 0 && !this.#hasAccountsCapacity(memoryBytes)) return ACCOUNTS_FULL;
       this.#pendingAccounts.add(draft, { effects: logged.effects, tags, memoryBytes });
     }
-    return { kind: 'decided', offset: this.#addPending(logged, submission.pipelining), logged, decline, postingsRead: draft.postingsRead };
+    return { kind: 'decided', offset: this.#addPending(logged, submission.pipelining), logged, decline };
   }
 
   /** A node with data of format 3 may not have adopted that format yet, but must not drop inherited tags. */
@@ -455,7 +463,10 @@ export class Ledger {
       lost = lock.name;
     }
     if (lost === undefined) return undefined;
-    const result = refused({ code: 'CONFLICT', offset: winner, lock: lost });
-    return winner <= this.#appliedOffset ? answered(result) : waits({ offset: winner, result, isVoid: false, ifLost: notLeaderRefusal() });
+    return this.#refuseOnceApplied(winner, refused({ code: 'CONFLICT', offset: winner, lock: lost }));
+  }
+
+  #refuseOnceApplied(offset: number, result: Refusal): AdmissionDecision {
+    return offset <= this.#appliedOffset ? answered(result) : waits({ offset, result, isVoid: false, ifLost: notLeaderRefusal() });
   }
 }

@@ -7,14 +7,17 @@ import type { KeyHolder } from './overlay.ts';
 
 export const LATE = { kind: 'late' } as const;
 export const LOOKUP_NEEDED = { kind: 'lookup-needed' } as const;
-export const UNDECIDED: Readonly<Record<Undecided, AdmissionDecision>> = {
+export const UNDECIDED: Readonly<Record<Exclude<Undecided, 'incomplete-clearing'>, AdmissionDecision>> = {
   'lookup-needed': LOOKUP_NEEDED,
   compacted: answered(refused({ code: 'COMPACTED', detail: 'the transaction to be reversed is no longer retained' })),
   'hold-compacted': answered(
-    refused({ code: 'COMPACTED', detail: 'the end of the hold is no longer retained: post the late clearing as a forced transfer' }),
+    refused({
+      code: 'COMPACTED',
+      detail: 'the transaction that ended the hold is no longer retained: post the late clearing as a forced transfer with the same key',
+    }),
   ),
-  'incomplete-clearing': answered(
-    refused({ code: 'INVALID', detail: 'the hold was released or has expired, so its late clearing needs `amount` and no `keepRest`' }),
+  'too-many-clearings': answered(
+    refused({ code: 'TOO_LARGE', detail: 'the late clearings of the transaction need too much of the log: split it' }),
   ),
   unavailable: answered(refused({ code: 'OVERLOADED', blockedBy: 'read' })),
   'archive-unavailable': answered(
@@ -27,6 +30,10 @@ export const UNDECIDED: Readonly<Record<Undecided, AdmissionDecision>> = {
   'too-large': answered(refused({ code: 'TOO_LARGE', detail: 'the effects of the account operations exceed 1 MiB' })),
   'future-close': answered(refused({ code: 'INVALID', detail: "`before` is after the cluster's time: only a past period can be closed" })),
 };
+export const INCOMPLETE_CLEARING = refused({
+  code: 'INVALID',
+  detail: 'the hold was released or has expired, so its late clearing needs `amount` and no `keepRest`',
+});
 export const FUTURE_DATE = answered(refused({ code: 'INVALID', detail: "`effectiveAt` is more than a minute after the cluster's time" }));
 export const TOO_MANY_TAGS = answered(
   refused({ code: 'TOO_LARGE', detail: `the transaction would inherit more than ${LOGGED_TAGS_MAX} tags: split it` }),

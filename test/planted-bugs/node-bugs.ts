@@ -28,8 +28,8 @@ export const NODE_BUGS = {
   'conflict-answered-early': {
     story: 'A conflict is reported with the offset of a pending transaction, which may still be lost with the leader.',
     file: 'consensus/ledger/ledger.js',
-    find: 'return winner <= this.#appliedOffset ?',
-    replace: 'return winner > 0 ?',
+    find: 'return offset <= this.#appliedOffset ?',
+    replace: 'return offset > 0 ?',
     simulator: ['durability'],
   },
   'evicted-key-executed-again': {

@@ -27,13 +27,12 @@ export function waitingBytesOf(submissions: readonly Submission[]): number {
 export function iterationBytesOf(submission: Submission, decision: AdmissionDecision): number {
   const { length } = submission.bytes;
   if (submission.accounts === undefined) return length;
-  if (decision.kind === 'decided') {
-    const { logged, decline, postingsRead = 0 } = decision;
-    // The rules may have posted many legs, including those of a reversal, to a draft that was then discarded.
-    return length + logged.effects.length + (decline === undefined ? 0 : operationsBytesOf(submission) + postingsRead * LEG_BYTES);
-  }
+  // The rules may have posted many legs, including those of a reversal, to a draft that was then discarded.
+  const isAccepted = decision.kind === 'decided' && decision.decline === undefined;
+  const discarded = isAccepted ? 0 : operationsBytesOf(submission) + (decision.postingsRead ?? 0) * LEG_BYTES;
+  if (decision.kind === 'decided') return length + decision.logged.effects.length + discarded;
   const isTooLarge = decision.kind === 'answered' && decision.result.kind === 'refused' && decision.result.code === 'TOO_LARGE';
-  return length + operationsBytesOf(submission) + (isTooLarge ? EFFECTS_BYTES_MAX : 0);
+  return length + discarded + (isTooLarge ? EFFECTS_BYTES_MAX : 0);
 }
 
 function operationsBytesOf({ accounts }: Submission): number {

@@ -296,3 +296,16 @@ test('the most releases that fit in cluster format 2 fit in format 3', () => {
   };
   assert.deepEqual([decide(2, 21_000), decide(3, 21_000), decide(3, 26_000)], ['accepted', 'accepted', 'TOO_LARGE']);
 });
+
+test('a late clearing is refused as incomplete only after the release of its hold has committed', () => {
+  const leader = new Leader();
+  const hold = request(2, [{ kind: 'hold', hold: HOLD, from: 'alice', to: 'shop', amount: 5n }]);
+  leader.lookUp(hold);
+  leader.admit(hold);
+  leader.admit(request(3, [{ kind: 'release', hold: HOLD }]));
+  const clearing = request(4, [{ kind: 'capture', hold: HOLD, keepRest: false, excess: 'forced' }]);
+  assert.equal(leader.admit(clearing), 'waits');
+  leader.commit();
+  leader.lookUp(clearing);
+  assert.equal(leader.admit(clearing), 'INVALID');
+});

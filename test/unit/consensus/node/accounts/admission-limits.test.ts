@@ -32,6 +32,10 @@ function release(number: number): AccountOperation {
   return { kind: 'release', hold: holdId(number) };
 }
 
+function clearing(number: number): AccountOperation {
+  return { kind: 'capture', hold: holdId(number), amount: 1n, keepRest: false, excess: 'forced' };
+}
+
 function times<T>(length: number, make: (at: number) => T): T[] {
   return Array.from({ length }, (_, at) => make(at));
 }
@@ -164,4 +168,49 @@ test('the tags that expiries and declines inherit count toward the limit of an a
   assert.deepEqual(new Set(await submit(times(count, (at) => request([release(at)])))), new Set(['DECLINED']));
   const sizes = rounds.mock.calls.map(({ arguments: [proposals] }) => proposals.reduce((sum, { payload }) => sum + payload.length, 0));
   assert.ok(Math.max(...sizes) < ITERATION_BYTES_MAX + 3 * tags.length, `the rounds have ${sizes} bytes`);
+});
+
+test('one transaction clears a thousand holds that were placed and released together', async (t) => {
+  const { request, submit } = await leaderOf(t);
+  await submit([request([...OPEN_AND_CLOSE, ...times(2000, (at) => hold(at))])]);
+  const decoded = t.mock.method(PendingAccounts.prototype, 'postingsAt');
+  const whilePending = [request(times(2000, release)), request(times(1000, clearing))];
+  assert.deepEqual(await submit(whilePending), ['committed', 'committed']);
+  assert.deepEqual(await submit([request(times(1000, (at) => clearing(1000 + at)))]), ['committed']);
+  assert.equal(decoded.mock.callCount(), 0);
+});
+
+test('late clearings do not decode the pending transaction that placed their holds', async (t) => {
+  const { request, submit } = await leaderOf(t);
+  const decoded = t.mock.method(PendingAccounts.prototype, 'postingsAt');
+  const placement = request([...OPEN_AND_CLOSE, ...times(8, (at) => hold(at)), ...times(8, release)]);
+  assert.deepEqual(new Set(await submit([placement, ...times(8, (at) => request([clearing(at)]))])), new Set(['committed']));
+  assert.equal(decoded.mock.callCount(), 0);
+});
+
+test('the late clearings of one transaction keep a bounded number of earlier postings in memory', async (t) => {
+  const { request, submit } = await leaderOf(t);
+  await submit([request([...OPEN_AND_CLOSE, ...times(4, (at) => hold(at))])]);
+  await submit(times(4, (at) => request([release(at), ...legs(12_000, 'bank', 'shop')])));
+  assert.deepEqual(await submit([request(times(4, clearing))]), ['TOO_LARGE']);
+  assert.deepEqual(await submit([request(times(3, clearing))]), ['committed']);
+});
+
+test('one late clearing is accepted however many postings the placement of its hold has', async (t) => {
+  const { request, submit } = await leaderOf(t);
+  await submit([request([...OPEN_AND_CLOSE, hold(0), ...times(33_000, (): AccountOperation => ({ kind: 'closePeriod', before: 0 }))])]);
+  await submit([request([release(0)])]);
+  assert.deepEqual(await submit([request([clearing(0)])]), ['committed']);
+});
+
+test('a refusal counts toward the limit of an admission round by the legs that were checked before it', async (t) => {
+  const { request, submit, largestEntry } = await leaderOf(t);
+  const count = 4096;
+  const payment = request([...OPEN_AND_CLOSE, ...legs(count, 'bank', 'shop'), hold(0), release(0)]);
+  await submit([payment]);
+  const incomplete = { kind: 'capture', hold: holdId(0), keepRest: false, excess: 'forced' } as const;
+  const refused = () => request([{ kind: 'reverse', of: { ...payment.key, bytes: payment.key.id } }, incomplete]);
+  const codes = await submit(times(12, () => [refused(), request(legs(1, 'bank', 'shop'))]).flat());
+  assert.deepEqual(new Set(codes), new Set(['INVALID', 'committed']));
+  assert.ok(largestEntry() <= Math.ceil(ITERATION_BYTES_MAX / (count * LEG_BYTES)), `an entry has ${largestEntry()} transactions`);
 });
