@@ -132,7 +132,11 @@ export class HistoryQueries {
     if ('kind' in range) return range;
     const since = newestFirst ? range.since : Math.max(range.since, (afterOffset ?? 0) + 1);
     const until = newestFirst ? Math.min(range.until, afterOffset ?? range.until) : range.until;
-    return this.#search().page({ ...query, candidates: await hold?.candidates(since) }, { since, until }, this.#parts.isTimeUp);
+    return this.#search().page(
+      { ...query, candidates: hold && ((rest) => hold.candidates(rest, query)) },
+      { since, until },
+      this.#parts.isTimeUp,
+    );
   }
 
   /** A time in the compacted prefix has no known offset. The range is then wider, so that a read yields COMPACTED. */

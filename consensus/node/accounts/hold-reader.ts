@@ -6,7 +6,7 @@ import { placementIn, postingsOf } from '../../accounts/effects.ts';
 import { amountOf, holdPrefix, orderedId } from '../../accounts/ordered-records.ts';
 import { reportedHolds } from '../../accounts/reported-holds.ts';
 import type { Account } from '../../accounts/table-view.ts';
-import type { FoundHold } from '../../ports/account-reads.ts';
+import type { FoundHold, OffsetRange } from '../../ports/account-reads.ts';
 import type { ByteString, HoldId } from '../../vocabulary/accounts.ts';
 import { defined } from '../../vocabulary/assert.ts';
 import { outcomeOf } from '../../vocabulary/batch.ts';
@@ -14,6 +14,7 @@ import { UNAVAILABLE } from './account-history.ts';
 import type { HoldPlacements, PlacementSource } from './hold-placements.ts';
 import { HistoryError, LegChain } from './leg-chain.ts';
 import { recordsIn } from './ordered-reads.ts';
+import type { Candidates } from './transaction-search.ts';
 
 export interface HoldSource extends PlacementSource {
   readonly book: AccountBook;
@@ -36,6 +37,7 @@ export class HoldReader {
   readonly #id: ByteString;
   readonly #digest: ByteString;
   readonly #open: LocatedHold['hold'] | undefined;
+  #located: Promise<LocatedHold | undefined> | undefined;
 
   constructor({ id, digest }: HoldId, source: HoldSource) {
     const { holds, table } = source.book;
@@ -59,18 +61,21 @@ export class HoldReader {
     return { ...hold, captured: placed.amount + total - hold.amount };
   }
 
-  /** Ascending offsets that include all of the hold's transactions from `since` on. */
-  async candidates(since: number): Promise<readonly number[]> {
-    const located = await this.#locate();
-    if (located === undefined || located.indexed[0] === located.hold.placedAt) return located?.indexed ?? [];
+  /** The next part of the range to search, and ascending offsets that include the hold's transactions in it. */
+  async candidates(range: OffsetRange, { newestFirst }: { readonly newestFirst: boolean }): Promise<Candidates> {
+    this.#located ??= this.#locate();
+    const located = await this.#located;
+    if (located === undefined || located.indexed[0] === located.hold.placedAt) return { ...range, offsets: located?.indexed ?? [] };
     const { history, pacer, log } = this.#source;
     const { hold, indexed, endedAt = log.lastOffset + 1 } = located;
     // Before format 3, only captures change an open hold, and each has a leg on both accounts.
     const [from, to] = this.#accountsOf(hold);
     const chain = new LegChain(from.transactions < to.transactions ? from : to, history, pacer, log.wait);
-    const [start, end] = [Math.max(since, hold.placedAt), Math.min(endedAt, indexed[0] ?? endedAt)];
-    const captures = start < end ? await chain.offsetsIn({ from: start, to: await chain.lastBefore(end) }) : [];
-    return [...new Set([hold.placedAt, ...captures, end, ...indexed])];
+    const end = Math.min(endedAt, indexed[0] ?? endedAt);
+    const linked = { since: Math.max(range.since, hold.placedAt), until: Math.min(range.until, end) };
+    const captures = linked.since >= linked.until ? [] : await (newestFirst ? chain.newestOffsets(linked) : chain.oldestOffsets(linked));
+    const part = newestFirst ? { since: captures[0] ?? range.since } : { until: (captures.at(-1) ?? range.until - 1) + 1 };
+    return { ...range, ...part, offsets: [...new Set([hold.placedAt, ...captures, end, ...indexed])] };
   }
 
   async #locate(): Promise<LocatedHold | undefined> {

@@ -5,6 +5,7 @@ import { CHECKPOINT_TRANSACTIONS, checkpointId } from '../../accounts/derived-re
 import { KIND_LEG, KIND_REVERSAL_LEG, LEG_AT, LEG_BYTES, postingsReader, readPosting } from '../../accounts/effects.ts';
 import type { ChainHead } from '../../accounts/ordered-records.ts';
 import type { Account } from '../../accounts/table-view.ts';
+import type { OffsetRange } from '../../ports/account-reads.ts';
 import { assert, defined } from '../../vocabulary/assert.ts';
 import { uint32At } from '../../vocabulary/batch.ts';
 import { BATCH_TRANSACTIONS_MAX } from '../../vocabulary/limits.ts';
@@ -107,10 +108,21 @@ export class LegChain {
     return this.history.isArchived(Math.max(from, this.history.firstOffset));
   }
 
-  /** The offsets of the links from `from` to the link at `to`, ascending. */
-  async offsetsIn({ from, to }: { readonly from: number; readonly to: number }): Promise<number[]> {
+  /** The offsets of the first links in the range, up to a checkpoint, ascending. */
+  async oldestOffsets({ since, until }: OffsetRange): Promise<number[]> {
+    for await (const to of this.entryPoints(since)) return (await this.offsetsIn({ from: since, to })).filter((offset) => offset < until);
+    return [];
+  }
+
+  /** The offsets of the last links in the range, as many as two checkpoints are apart, ascending. */
+  async newestOffsets({ since, until }: OffsetRange): Promise<number[]> {
+    return this.offsetsIn({ from: since, to: await this.lastBefore(until) }, CHECKPOINT_TRANSACTIONS);
+  }
+
+  /** The offsets of the links from `from` to the link at `to`, or of the last `countMax` of them, ascending. */
+  async offsetsIn({ from, to }: { readonly from: number; readonly to: number }, countMax = Number.POSITIVE_INFINITY): Promise<number[]> {
     const offsets: number[] = [];
-    for (let offset = to; offset >= from; ) {
+    for (let offset = to; offset >= from && offsets.length < countMax; ) {
       offsets.unshift(offset);
       offset = this.history.knownPrevious({ account: this.account.number, offset }) ?? (await this.linkAt(offset)).previous;
     }

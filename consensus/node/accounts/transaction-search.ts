@@ -32,12 +32,12 @@ export interface SearchParts {
 }
 
 interface PageQuery extends SearchQuery {
-  /** With `hold`: ascending offsets that include all of its transactions. */
-  readonly candidates: readonly number[] | undefined;
+  /** With `hold`: see `HoldReader.candidates`. */
+  readonly candidates: ((range: OffsetRange) => Promise<Candidates>) | undefined;
 }
 
 /** The offsets in a part of a range that may match, in the direction of the search. */
-interface Candidates extends OffsetRange {
+export interface Candidates extends OffsetRange {
   readonly offsets: readonly number[];
 }
 
@@ -67,7 +67,7 @@ export class TransactionSearch {
     const answer = () => ({ kind: 'transactions', transactions, rest: rest.since < rest.until ? rest : undefined }) as const;
     while (rest.since < rest.until) {
       const candidates =
-        tags.length === 0 || query.candidates ? untaggedOffsets(rest, query) : await this.#taggedOffsets(prefixes, rest, query);
+        tags.length === 0 || query.candidates ? await untaggedOffsets(rest, query) : await this.#taggedOffsets(prefixes, rest, query);
       for (const offset of candidates.offsets) {
         const logged = (await this.#mayMatch(prefixes, offset)) ? await this.#read(offset) : undefined;
         if (logged !== undefined && isMatch(logged, tags, query)) {
@@ -137,9 +137,12 @@ export class TransactionSearch {
   }
 }
 
-function untaggedOffsets({ since, until }: OffsetRange, { newestFirst, candidates }: PageQuery): Candidates {
-  const given = candidates?.filter((offset) => offset >= since && offset < until);
-  if (given !== undefined) return { since, until, offsets: newestFirst ? given.reverse() : given };
+async function untaggedOffsets({ since, until }: OffsetRange, { newestFirst, candidates }: PageQuery): Promise<Candidates> {
+  if (candidates !== undefined) {
+    const part = await candidates({ since, until });
+    const offsets = part.offsets.filter((offset) => offset >= part.since && offset < part.until);
+    return { ...part, offsets: newestFirst ? offsets.reverse() : offsets };
+  }
   const length = Math.min(until - since, CONSECUTIVE_CANDIDATES);
   const offsets = Array.from({ length }, (_, at) => (newestFirst ? until - 1 - at : since + at));
   return newestFirst ? { since: until - length, until, offsets } : { since, until: since + length, offsets };

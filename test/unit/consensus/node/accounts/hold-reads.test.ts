@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { HoldPlacements } from '../../../../../consensus/node/accounts/hold-placements.ts';
+import { LegChain } from '../../../../../consensus/node/accounts/leg-chain.ts';
 import type { ClusterFormat } from '../../../../../consensus/ports/cluster-format.ts';
 import type { StorageOptions } from '../../../../../consensus/ports/storage-options.ts';
 import { worldOf } from '../../../../support/account-cluster.ts';
@@ -45,6 +46,26 @@ test('the search for the placement of an earlier hold continues in the retries o
     history.map(({ key }) => key),
     ['place', 'part', 'custom'],
   );
+});
+
+test('a page of the history of an earlier hold reads only a part of the transactions between its accounts', async (t) => {
+  const { accounts: before, run, finalize } = await upgradingWorld(t);
+  const captures = ['first', 'second', 'third'];
+  await run(before.hold({ key: 'busy', ...HOLD }));
+  for (const key of captures) {
+    await run(before.capture({ key, hold: 'busy', amount: 1n, keepRest: true }));
+    if (key !== 'third') await run(before.transferMany(Array.from({ length: 200 }, (_, at) => ({ key: `${key}-${at}`, ...HOLD }))));
+  }
+  const accounts = await finalize();
+  await run(accounts.adjust({ key: 'increment', hold: 'busy', by: 1n }));
+  const { mock } = t.mock.method(LegChain.prototype, 'linkAt');
+  const keysOf = async (options: { newestFirst?: boolean; limit?: number }) =>
+    (await run(collect(accounts.transactions({ hold: 'busy', ...options })))).map(({ key }) => key);
+  assert.deepEqual(await keysOf({ limit: 2 }), ['busy', 'first']);
+  assert.deepEqual(await keysOf({ limit: 2, newestFirst: true }), ['increment', 'third']);
+  assert.ok(mock.callCount() < 200, `${mock.callCount()} links were read`);
+  assert.deepEqual(await keysOf({}), ['busy', ...captures, 'increment']);
+  assert.deepEqual(await keysOf({ newestFirst: true }), ['busy', ...captures, 'increment'].reverse());
 });
 
 test('without its history, an open hold can be read and changed, and an ended one is COMPACTED', async (t) => {
