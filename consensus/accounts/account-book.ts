@@ -1,6 +1,6 @@
 // The applied accounts and open holds of a partition. Every node applies the effects of committed transactions here, in
 // log order. Applying never declines: it throws if the effects contradict the state.
-import type { ByteString, DeclineReason, EncodedTags } from '../vocabulary/accounts.ts';
+import { AMOUNT_MAX, type ByteString, type DeclineReason, type EncodedTags } from '../vocabulary/accounts.ts';
 import { assert, unreachable } from '../vocabulary/assert.ts';
 import { EFFECTS_HEADER_BYTES, uint32At } from '../vocabulary/batch.ts';
 import { AccountTable } from './account-table.ts';
@@ -204,7 +204,8 @@ export class AccountBook {
 
   #addToTotal(digest: ByteString, amount: bigint): void {
     const prefix = holdPrefix(digest);
-    this.#holdTotals.set(prefix, (this.#holdTotals.get(prefix) ?? 0n) + amount);
+    // Only holds that share a prefix can overflow. Their totals are wrong anyway, but applying must not fail.
+    this.#holdTotals.set(prefix, ((this.#holdTotals.get(prefix) ?? 0n) + amount) % (AMOUNT_MAX + 1n));
   }
 
   addHold(

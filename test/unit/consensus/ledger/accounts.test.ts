@@ -309,3 +309,16 @@ test('a late clearing is refused as incomplete only after the release of its hol
   leader.lookUp(clearing);
   assert.equal(leader.admit(clearing), 'INVALID');
 });
+
+test('the largest holds can be applied together, although their digests begin with the same ten bytes', () => {
+  const leader = new Leader();
+  const holds = ['first', 'second'].flatMap((id, at): AccountOperation[] => [
+    open(`${id}:from`, null),
+    open(`${id}:to`),
+    { kind: 'hold', hold: { id, digest: new Uint8Array(16).fill(at, 10) }, from: `${id}:from`, to: `${id}:to`, amount: 2n ** 128n - 1n },
+  ]);
+  leader.lookUp(request(2, holds));
+  assert.equal(leader.admit(request(2, holds)), 'accepted');
+  leader.commit();
+  assert.equal(leader.ledger.accounts.holds.count, 2);
+});
