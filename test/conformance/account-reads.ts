@@ -3,8 +3,9 @@
 import assert from 'node:assert/strict';
 import type { AccountReads, AccountStatementLine, CommittedTransaction } from '@ledgerline/client';
 import type { Random } from '../../cmd/shared/random.ts';
+import { type Account, availableOf, balanceOf, openHoldsOf, totalsOf } from '../support/account-books.ts';
 import { collect } from '../support/account-journal.ts';
-import { type Account, type AccountModel, availableOf, balanceOf, openHoldsOf, totalsOf } from '../support/account-model.ts';
+import type { AccountModel } from '../support/account-model.ts';
 import { compareBytes, type StatementLine, statementOf } from '../support/account-reports.ts';
 
 export interface ReplayedHistory {

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import type { AccountGetOptions, AccountReads, AccountTransaction } from '@ledgerline/client';
 import type { MemoryLedger } from '@ledgerline/client/testing';
 import type { Random } from '../../cmd/shared/random.ts';
+import { balanceOf, totalsOf, type Version } from '../support/account-books.ts';
 import { collect } from '../support/account-journal.ts';
-import { balanceOf, totalsOf, type Version } from '../support/account-model.ts';
 import {
   anyOf,
   assetsOf,

@@ -3,9 +3,7 @@
 // registers each request here under its key and content digest.
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { decodeAccountOutcome } from '@ledgerline/client/internal';
-import { brokenInvariant } from '../support/account-invariants.ts';
 import {
-  AccountModel,
   type Decline,
   isPremature,
   type Operation,
@@ -13,7 +11,9 @@ import {
   type Request,
   type Transaction,
   type Version,
-} from '../support/account-model.ts';
+} from '../support/account-books.ts';
+import { brokenInvariant } from '../support/account-invariants.ts';
+import { AccountModel } from '../support/account-model.ts';
 import { detailsOf } from './account-wire.ts';
 import type { Coverage } from './coverage.ts';
 import type { Report } from './violation.ts';

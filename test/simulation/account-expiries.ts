@@ -1,5 +1,5 @@
 // Checks that holds expire in time on a healthy cluster whose clients are idle.
-import type { Hold } from '../support/account-model.ts';
+import type { Hold } from '../support/account-books.ts';
 import { show } from './account-checker.ts';
 import { BOUND_MS } from './clocks.ts';
 import { EPOCH_MS } from './timers.ts';

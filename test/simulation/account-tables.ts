@@ -1,7 +1,8 @@
 // Compares the accounts that a node has applied with the model at the same offset.
 import { textOfBytes } from '@ledgerline/client/internal';
 import type { AccountBook } from '../../consensus/accounts/account-book.ts';
-import type { Account, AccountModel, Hold } from '../support/account-model.ts';
+import type { Account, Hold } from '../support/account-books.ts';
+import type { AccountModel } from '../support/account-model.ts';
 import { show } from './account-checker.ts';
 import { encodedTagsOf } from './account-wire.ts';
 

@@ -1,7 +1,7 @@
 // Converts the keys, tags and details of account transactions between the client protocol and the model.
 import { byteStringOf, decodeAnnotations, decodeTags, encodeTags, latin1, textOfBytes, type WireKey } from '@ledgerline/client/internal';
 import { envelopeKey } from '../../rpc/protocol/envelope.ts';
-import { type Details, NO_ATTEMPT, type Reference, type Tags } from '../support/account-model.ts';
+import { type Details, NO_ATTEMPT, type Reference, type Tags } from '../support/account-books.ts';
 
 /** The same text as `CommittedTransaction.key`. */
 export function keyOf(key: WireKey): string {

@@ -1,7 +1,7 @@
 // Turns random account requests into the transactions of simulated clients, and registers them with the checker.
 import { byteStringOf, type WireAccountOperation } from '@ledgerline/client/internal';
 import type { Random } from '../../cmd/shared/random.ts';
-import type { Operation } from '../support/account-model.ts';
+import type { Operation } from '../support/account-books.ts';
 import { AccountRequests } from '../support/account-requests.ts';
 import type { AccountChecker } from './account-checker.ts';
 import { encodedTagsOf, keyOf } from './account-wire.ts';

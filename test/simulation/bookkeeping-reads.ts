@@ -11,7 +11,8 @@ import type {
   SearchQuery,
   StatementLine,
 } from '../../consensus/ports/account-reads.ts';
-import { type AccountModel, AHEAD_MS_MAX, balanceOf, totalsOf, type Version } from '../support/account-model.ts';
+import { AHEAD_MS_MAX, balanceOf, totalsOf, type Version } from '../support/account-books.ts';
+import type { AccountModel } from '../support/account-model.ts';
 import {
   anyOf,
   assetsOf,

@@ -3,7 +3,7 @@
 
 import type { Message } from '../../consensus/vocabulary/messages.ts';
 import type { Role } from '../../consensus/vocabulary/types.ts';
-import { REASONS } from '../support/account-model.ts';
+import { REASONS } from '../support/account-books.ts';
 import { LASTING_FAULTS, SUDDEN_FAULTS } from './plan.ts';
 import { DAMAGE_KINDS } from './store-damage.ts';
 

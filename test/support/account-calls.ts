@@ -1,7 +1,7 @@
 // Submits a request of account-requests.ts through the public SDK, in any of the ways that the SDK offers for it.
 import assert from 'node:assert/strict';
 import { type AccountOperations, type Ledgerline, LedgerlineError, type SubmitReceipt } from '@ledgerline/client';
-import type { Operation } from './account-model.ts';
+import type { Operation } from './account-books.ts';
 import type { AccountRequest } from './account-requests.ts';
 
 export interface SdkCall extends AccountRequest {

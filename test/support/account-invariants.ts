@@ -1,6 +1,6 @@
 // Invariants that must hold after every account transaction, independently of the rules. They catch bugs that the model
 // and the implementation share.
-import { type Account, availableOf, type Books, balanceOf, COUNTER_MAX, type Operation, totalsOf } from './account-model.ts';
+import { type Account, availableOf, type Books, balanceOf, COUNTER_MAX, type Operation, totalsOf } from './account-books.ts';
 
 /** Describes the first invariant that the step from `before` to `after` breaks. */
 export function brokenInvariant(before: Books, after: Books, operations: readonly Operation[]): string | undefined {

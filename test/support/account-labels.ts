@@ -1,7 +1,7 @@
 // Random tags, value dates and period ends for account requests. They target boundary cases: dates that are equal to
 // each other, to a timestamp or to the end of the closed period, and tags that a hold and its capture both have.
 import type { Random } from '../../cmd/shared/random.ts';
-import { AHEAD_MS_MAX, type Books, type Tags } from './account-model.ts';
+import { AHEAD_MS_MAX, type Books, type Tags } from './account-books.ts';
 
 export const YEAR_1 = -62_135_596_800_000;
 const DAY_MS = 86_400_000;

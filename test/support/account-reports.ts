@@ -1,7 +1,8 @@
 // The reads of the naive model: statements, past reports and searches. Each scans the whole history, without an index.
 import type { Random } from '../../cmd/shared/random.ts';
+import { type Account, type Reference, type Tags, totalsOf, type Version } from './account-books.ts';
 import { YEAR_1 } from './account-labels.ts';
-import { type Account, type AccountModel, type Reference, type Tags, totalsOf, type Version } from './account-model.ts';
+import type { AccountModel } from './account-model.ts';
 
 export interface StatementLine extends Pick<Version, 'offset' | 'timestamp' | 'key' | 'effectiveAt' | 'tags' | 'reverses'> {
   /** The position among the legs of the transaction. */

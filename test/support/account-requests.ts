@@ -2,7 +2,6 @@
 // cases: exactly the available amount, one more than a hold, a carry between the words of a counter.
 
 import type { Random } from '../../cmd/shared/random.ts';
-import { AccountLabels } from './account-labels.ts';
 import {
   type Account,
   availableOf,
@@ -13,7 +12,8 @@ import {
   type Metadata,
   type Operation,
   type Request,
-} from './account-model.ts';
+} from './account-books.ts';
+import { AccountLabels } from './account-labels.ts';
 
 /** `mixed` needs `transact` or `begin()`, and so has no `upTo`. The others are one call of `ledger.accounts()`. */
 export type Call = 'open' | 'update' | 'transfer' | 'hold' | 'capture' | 'release' | 'reverse' | 'closePeriod' | 'mixed';

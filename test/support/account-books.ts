@@ -1,0 +1,169 @@
+// The operations, state and history of the naive model of accounts (account-model.ts), as plain values.
+
+export const COUNTER_MAX = 2n ** 128n - 1n;
+/** How far a value date may be ahead of the cluster's time. */
+export const AHEAD_MS_MAX = 60_000;
+
+export const REASONS = [
+  'UNKNOWN_ACCOUNT',
+  'ASSET_MISMATCH',
+  'ACCOUNT_CLOSED',
+  'ACCOUNT_FROZEN',
+  'OVERFLOW',
+  'INSUFFICIENT_FUNDS',
+  'LIMIT_EXCEEDED',
+  'ACCOUNT_EXISTS',
+  'HOLD_EXISTS',
+  'UNKNOWN_HOLD',
+  'HOLD_CAPTURED',
+  'HOLD_RELEASED',
+  'HOLD_EXPIRED',
+  'EXCEEDS_HOLD',
+  'UNKNOWN_TRANSFER',
+  'ALREADY_REVERSED',
+  'PERIOD_CLOSED',
+] as const;
+
+export type Reason = (typeof REASONS)[number];
+export type Status = 'open' | 'frozen' | 'closed';
+export type Metadata = Readonly<Record<string, string | number>>;
+export type Tags = Readonly<Record<string, string>>;
+type Limit = bigint | null;
+
+export interface Leg {
+  readonly from: string;
+  readonly to: string;
+  readonly amount: bigint;
+}
+
+export type Operation =
+  | { readonly kind: 'open'; readonly id: string; readonly asset: string; min?: Limit; max?: Limit; metadata?: Metadata }
+  | { readonly kind: 'update'; readonly id: string; min?: Limit; max?: Limit; status?: Status; metadata?: Metadata }
+  | ({ readonly kind: 'leg'; upTo?: boolean; force?: boolean } & Leg)
+  | ({ readonly kind: 'hold'; readonly id: string; expiresInMs?: number } & Leg)
+  | { readonly kind: 'capture'; readonly hold: string; amount?: bigint; keepRest?: boolean }
+  | { readonly kind: 'release'; readonly hold: string }
+  | { readonly kind: 'reverse'; readonly of: string; force?: boolean }
+  | { readonly kind: 'closePeriod'; readonly before: number }
+  /** Only the cluster submits this operation. */
+  | { readonly kind: 'expire'; readonly hold: string };
+
+export interface Account {
+  readonly id: string;
+  readonly asset: string;
+  readonly debits: bigint;
+  readonly credits: bigint;
+  readonly heldDebits: bigint;
+  readonly heldCredits: bigint;
+  readonly min: Limit;
+  readonly max: Limit;
+  readonly status: Status;
+  readonly metadata: Metadata;
+  readonly openedWith: { readonly min: Limit; readonly max: Limit };
+}
+
+/** `amount` is what the hold reserves while it is open, and afterwards what was freed without being posted. */
+export interface Hold extends Leg {
+  readonly id: string;
+  readonly state: 'open' | 'captured' | 'released' | 'expired';
+  readonly expiresAt: number | undefined;
+}
+
+export interface Decline {
+  readonly reason: Reason;
+  readonly leg: number;
+  readonly account: string | undefined;
+}
+
+export interface Effects {
+  readonly legs: readonly Leg[];
+  readonly balances: Readonly<Record<string, bigint>>;
+  readonly holds: readonly Hold[];
+  readonly created: readonly string[];
+}
+
+export type Outcome = Effects | { readonly declined: Decline };
+
+export interface Request {
+  readonly operations: readonly Operation[];
+  readonly tags?: Tags | undefined;
+  readonly effectiveAt?: number | undefined;
+}
+
+export interface Transaction extends Request {
+  readonly key: string;
+  readonly offset: number;
+  readonly timestamp: number;
+}
+
+export type Reference = Pick<Transaction, 'key' | 'offset'>;
+
+/** The failing leg or hold of a decline, as far as it is known. */
+export type Attempt = { readonly [Field in keyof Leg]: Leg[Field] | undefined };
+
+/** What the log records about a transaction besides its outcome. */
+export interface Details {
+  readonly effectiveAt: number;
+  /** Including the inherited ones. */
+  readonly tags: Tags;
+  readonly changed: readonly Pick<Account, 'id' | 'asset' | 'min' | 'max' | 'status' | 'metadata'>[];
+  readonly reverses: readonly Reference[];
+  readonly attempt: Attempt;
+}
+
+/** A committed or declined transaction, with the books right after it. */
+export interface Version extends Details, Omit<Transaction, 'tags' | 'effectiveAt'> {
+  readonly outcome: Outcome;
+  readonly legs: readonly Leg[];
+  readonly books: Books;
+  /** The offsets of the originals and ended holds that it refers to, whose details are only in the log. */
+  readonly consulted: readonly number[];
+}
+
+export interface Books {
+  readonly accounts: ReadonlyMap<string, Account>;
+  /** Includes ended holds. In creation order. */
+  readonly holds: ReadonlyMap<string, Hold>;
+  /** The keys of the transactions that were reversed. */
+  readonly reversed: ReadonlySet<string>;
+  readonly closedBefore: number;
+}
+
+export const NO_ATTEMPT: Attempt = { from: undefined, to: undefined, amount: undefined };
+
+export function balanceOf(account: Account): bigint {
+  return account.credits - account.debits;
+}
+
+export function availableOf(account: Account): bigint {
+  return balanceOf(account) - account.heldDebits;
+}
+
+/** Whether the request is `INVALID` at this time of the cluster. */
+export function isPremature({ operations, effectiveAt }: Request, time: number): boolean {
+  if (effectiveAt !== undefined && effectiveAt > time + AHEAD_MS_MAX) return true;
+  return operations.some((operation) => operation.kind === 'closePeriod' && operation.before > time);
+}
+
+/** The posted counters of the accounts whose id begins with the prefix, summed by asset. */
+export function totalsOf(
+  { accounts }: Pick<Books, 'accounts'>,
+  prefix = '',
+): Record<string, { debits: bigint; credits: bigint; balance: bigint }> {
+  const assets: ReturnType<typeof totalsOf> = {};
+  for (const account of accounts.values()) {
+    if (!account.id.startsWith(prefix)) continue;
+    const { debits = 0n, credits = 0n, balance = 0n } = assets[account.asset] ?? {};
+    assets[account.asset] = { debits: debits + account.debits, credits: credits + account.credits, balance: balance + balanceOf(account) };
+  }
+  return assets;
+}
+
+/** The open holds from or to an account, in creation order. */
+export function openHoldsOf({ holds }: Books, id: string): Hold[] {
+  return [...holds.values()].filter((hold) => hold.state === 'open' && (hold.from === id || hold.to === id));
+}
+
+export function isDue(hold: Hold, timestamp: number): boolean {
+  return hold.expiresAt !== undefined && timestamp >= hold.expiresAt;
+}

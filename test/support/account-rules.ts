@@ -1,0 +1,285 @@
+// The rules of the naive model: what each operation does to a copy of the books, and why it is declined.
+import {
+  type Account,
+  type Attempt,
+  availableOf,
+  type Books,
+  balanceOf,
+  COUNTER_MAX,
+  type Decline,
+  type Details,
+  type Hold,
+  isDue,
+  type Leg,
+  NO_ATTEMPT,
+  type Operation,
+  type Reason,
+  type Reference,
+  type Tags,
+  type Transaction,
+  type Version,
+} from './account-books.ts';
+
+/** Thrown to abort a draft. It does not extend `Error`, because capturing stack traces would dominate the run time. */
+class Declined {
+  readonly decline: Decline;
+
+  constructor(decline: Decline) {
+    this.decline = decline;
+  }
+}
+
+type Counter = 'debits' | 'credits' | 'heldDebits' | 'heldCredits';
+
+interface History {
+  readonly committed: ReadonlyMap<string, Version>;
+  readonly placements: ReadonlyMap<string, Version>;
+  readonly unreadable: readonly number[];
+}
+
+/** Runs one transaction on a copy of the books. */
+export class Draft {
+  readonly accounts: Map<string, Account>;
+  readonly holds: Map<string, Hold>;
+  readonly reversed: Set<string>;
+  closedBefore: number;
+  readonly #before: Books;
+  readonly #history: History;
+  readonly #transaction: Transaction;
+  readonly #timestamp: number;
+  readonly #touched = new Set<string>();
+  readonly #legs: Leg[] = [];
+  readonly #changedHolds: Hold[] = [];
+  readonly #created: string[] = [];
+  readonly #changed: Details['changed'][number][] = [];
+  readonly #reverses: Reference[] = [];
+  readonly #consulted: number[] = [];
+  #tags: Tags;
+  /** The legs or the hold that the current operation has tried so far. */
+  #attempts: Attempt[] = [];
+  /** The `leg` that a decline of the current operation reports. */
+  #position = 0;
+
+  constructor(books: Books, history: History, transaction: Transaction) {
+    this.accounts = new Map(books.accounts);
+    this.holds = new Map(books.holds);
+    this.reversed = new Set(books.reversed);
+    this.closedBefore = books.closedBefore;
+    this.#before = books;
+    this.#history = history;
+    this.#transaction = transaction;
+    this.#timestamp = transaction.timestamp;
+    this.#tags = transaction.tags ?? {};
+  }
+
+  decide(): Version {
+    const { key, offset, timestamp, operations, effectiveAt = timestamp } = this.#transaction;
+    const firstPosting = operations.findIndex(({ kind }) => kind === 'leg' || kind === 'capture' || kind === 'reverse');
+    const isClosed = firstPosting >= 0 && effectiveAt < this.closedBefore;
+    let declined: Decline | undefined;
+    if (isClosed) {
+      // This reason precedes all others, so the operations run only to find the first leg and the inherited tags.
+      for (const operation of operations.slice(0, firstPosting + 1)) this.#try(operation);
+      declined = { reason: 'PERIOD_CLOSED', leg: firstPosting, account: undefined };
+    } else for (const operation of operations) declined ??= this.#try(operation);
+    const common = { key, offset, timestamp, operations, effectiveAt, tags: this.#tags, consulted: this.#consulted };
+    if (declined !== undefined) {
+      const attempt = this.#attempts.at(isClosed ? 0 : -1) ?? NO_ATTEMPT;
+      return { ...common, outcome: { declined }, legs: [], changed: [], reverses: [], attempt, books: this.#before };
+    }
+    const { accounts, holds, reversed, closedBefore } = this;
+    const balances = Object.fromEntries([...this.#touched].map((id) => [id, balanceOf(this.#account(id))]));
+    const outcome = { legs: this.#legs, balances, holds: this.#changedHolds, created: this.#created };
+    const books = { accounts, holds, reversed, closedBefore };
+    return { ...common, outcome, legs: this.#legs, changed: this.#changed, reverses: this.#reverses, attempt: NO_ATTEMPT, books };
+  }
+
+  #try(operation: Operation): Decline | undefined {
+    this.#attempts = [];
+    try {
+      this.#run(operation);
+      return undefined;
+    } catch (error) {
+      if (error instanceof Declined) return error.decline;
+      throw error;
+    }
+  }
+
+  #run(operation: Operation): void {
+    if (operation.kind === 'reverse') {
+      this.#reverse(operation);
+      return;
+    }
+    if ('from' in operation) this.#attempts.push({ from: operation.from, to: operation.to, amount: operation.amount });
+    if (operation.kind === 'open') this.#open(operation);
+    else if (operation.kind === 'update') this.#update(operation);
+    else if (operation.kind === 'leg') this.#post({ ...operation, amount: this.#check(operation) });
+    else if (operation.kind === 'hold') this.#hold(operation);
+    else if (operation.kind === 'capture') this.#capture(operation);
+    else if (operation.kind === 'release') this.#end(this.#openHold(operation), 'released');
+    else if (operation.kind === 'closePeriod') this.closedBefore = Math.max(this.closedBefore, operation.before);
+    else this.#expire(operation.hold);
+    this.#position++;
+  }
+
+  #open({ id, asset, min = 0n, max = null, metadata = {} }: Extract<Operation, { kind: 'open' }>): void {
+    const existing = this.accounts.get(id);
+    if (existing === undefined) {
+      const counters = { debits: 0n, credits: 0n, heldDebits: 0n, heldCredits: 0n };
+      this.accounts.set(id, { id, asset, ...counters, min, max, status: 'open', metadata, openedWith: { min, max } });
+      this.#created.push(id);
+      this.#changed.push({ id, asset, min, max, status: 'open', metadata });
+    } else if (existing.asset !== asset || ![existing, existing.openedWith].some((limits) => limits.min === min && limits.max === max)) {
+      this.#decline('ACCOUNT_EXISTS', id);
+    }
+    this.#touched.add(id);
+  }
+
+  #update(update: Extract<Operation, { kind: 'update' }>): void {
+    const account = this.#account(update.id);
+    const { min = account.min, max = account.max, status = account.status, metadata = account.metadata } = update;
+    this.accounts.set(account.id, { ...account, min, max, status, metadata });
+    this.#changed.push({ id: account.id, asset: account.asset, min, max, status, metadata });
+    this.#touched.add(account.id);
+  }
+
+  /** Checks a leg or a new hold, in the documented order of reasons. Returns the amount that moves. */
+  #check(leg: Leg & { readonly upTo?: boolean; readonly force?: boolean }): bigint {
+    const from = this.#account(leg.from);
+    const to = this.#account(leg.to);
+    if (from.asset !== to.asset) this.#decline('ASSET_MISMATCH', from.id);
+    this.#checkNotClosed(leg);
+    if (from.status === 'frozen' && leg.force !== true) this.#decline('ACCOUNT_FROZEN', from.id);
+    const mayDebit = from.min === null ? undefined : availableOf(from) - from.min;
+    const mayCredit = to.max === null ? undefined : to.max - balanceOf(to) - to.heldCredits;
+    let { amount } = leg;
+    if (leg.upTo === true) {
+      if (mayDebit !== undefined && amount > mayDebit) amount = mayDebit;
+      if (mayCredit !== undefined && amount > mayCredit) amount = mayCredit;
+      if (amount < 0n) amount = 0n;
+    }
+    if (from.debits + from.heldDebits + amount > COUNTER_MAX) this.#decline('OVERFLOW', from.id);
+    if (to.credits + to.heldCredits + amount > COUNTER_MAX) this.#decline('OVERFLOW', to.id);
+    if (amount === 0n || leg.force === true) return amount;
+    if (mayDebit !== undefined && amount > mayDebit) this.#decline('INSUFFICIENT_FUNDS', from.id);
+    if (mayCredit !== undefined && amount > mayCredit) this.#decline('LIMIT_EXCEEDED', to.id);
+    return amount;
+  }
+
+  #checkNotClosed({ from, to }: Leg): void {
+    for (const id of [from, to]) if (this.#account(id).status === 'closed') this.#decline('ACCOUNT_CLOSED', id);
+  }
+
+  #post({ from, to, amount }: Leg): void {
+    this.#add(from, 'debits', amount);
+    this.#add(to, 'credits', amount);
+    this.#legs.push({ from, to, amount });
+  }
+
+  #hold({ id, from, to, amount, expiresInMs }: Extract<Operation, { kind: 'hold' }>): void {
+    if (this.holds.has(id)) this.#decline('HOLD_EXISTS');
+    this.#check({ from, to, amount });
+    this.#reserve({ from, to, amount });
+    this.#setHold({
+      id,
+      from,
+      to,
+      amount,
+      state: 'open',
+      expiresAt: expiresInMs === undefined ? undefined : this.#timestamp + expiresInMs,
+    });
+  }
+
+  #capture(capture: Extract<Operation, { kind: 'capture' }>): void {
+    const hold = this.#openHold(capture);
+    const { amount = hold.amount, keepRest = false } = capture;
+    if (amount > hold.amount) this.#decline('EXCEEDS_HOLD');
+    this.#checkNotClosed(hold);
+    this.#reserve({ ...hold, amount: -amount });
+    this.#post({ ...hold, amount });
+    const rest = { ...hold, amount: hold.amount - amount };
+    if (keepRest && rest.amount > 0n) this.#setHold(rest);
+    else this.#end(rest, 'captured');
+  }
+
+  #expire(id: string): void {
+    const hold = this.holds.get(id);
+    if (hold?.state !== 'open') throw new Error(`hold ${id} expires, but it is ${hold?.state ?? 'unknown'}`);
+    if (!isDue(hold, this.#timestamp)) throw new Error(`hold ${id} expires at ${this.#timestamp}, but it is due at ${hold.expiresAt}`);
+    this.#inherit(this.#history.placements.get(id));
+    this.#end(hold, 'expired');
+  }
+
+  #reverse({ of: key, force = false }: Extract<Operation, { kind: 'reverse' }>): void {
+    const original = this.#history.committed.get(key);
+    if (original === undefined) this.#decline('UNKNOWN_TRANSFER');
+    const isReadable = this.#consult(original);
+    if (isReadable) this.#inherit(original);
+    if (!original.operations.some(({ kind }) => kind === 'leg' || kind === 'capture')) this.#decline('UNKNOWN_TRANSFER');
+    const legs = isReadable ? original.legs.toReversed().map(({ from, to, amount }) => ({ from: to, to: from, amount })) : [];
+    if (this.reversed.has(key)) {
+      this.#attempts = legs.slice(0, 1);
+      this.#decline('ALREADY_REVERSED');
+    }
+    for (const leg of legs) this.#run({ kind: 'leg', ...leg, force });
+    this.reversed.add(key);
+    this.#reverses.push({ key, offset: original.offset });
+  }
+
+  /** Earlier values take precedence, and the request's own come first. */
+  #inherit(source: Version | undefined): void {
+    this.#tags = { ...source?.tags, ...this.#tags };
+  }
+
+  /** Returns whether the transaction can be read from the log. */
+  #consult({ offset }: Version): boolean {
+    this.#consulted.push(offset);
+    return !this.#history.unreadable.includes(offset);
+  }
+
+  /** Without an `amount`, the attempt is of what is still held or, for an ended hold, of what was placed. */
+  #openHold({ hold: id, amount }: { readonly hold: string; readonly amount?: bigint }): Hold {
+    const hold = this.holds.get(id);
+    const placement = this.#history.placements.get(id);
+    const isEnded = hold !== undefined && hold.state !== 'open';
+    const isReadable = !isEnded || placement === undefined || this.#consult(placement);
+    const placed = (placement ?? this.#transaction).operations.find((operation) => operation.kind === 'hold' && operation.id === id);
+    const known = isEnded ? (placed as Leg) : hold;
+    if (isReadable) this.#inherit(placement);
+    this.#attempts.push(isReadable ? { from: known?.from, to: known?.to, amount: amount ?? known?.amount } : { ...NO_ATTEMPT, amount });
+    if (hold === undefined) this.#decline('UNKNOWN_HOLD');
+    if (hold.state === 'captured') this.#decline('HOLD_CAPTURED');
+    if (hold.state === 'released') this.#decline('HOLD_RELEASED');
+    if (hold.state === 'expired' || isDue(hold, this.#timestamp)) this.#decline('HOLD_EXPIRED');
+    return hold;
+  }
+
+  #end(hold: Hold, state: Hold['state']): void {
+    this.#reserve({ ...hold, amount: -hold.amount });
+    this.#setHold({ ...hold, state });
+  }
+
+  #setHold(hold: Hold): void {
+    this.holds.set(hold.id, hold);
+    this.#changedHolds.push(hold);
+  }
+
+  #reserve({ from, to, amount }: Leg): void {
+    this.#add(from, 'heldDebits', amount);
+    this.#add(to, 'heldCredits', amount);
+  }
+
+  #add(id: string, counter: Counter, amount: bigint): void {
+    const account = this.#account(id);
+    this.accounts.set(id, { ...account, [counter]: account[counter] + amount });
+    this.#touched.add(id);
+  }
+
+  #account(id: string): Account {
+    return this.accounts.get(id) ?? this.#decline('UNKNOWN_ACCOUNT', id);
+  }
+
+  #decline(reason: Reason, account?: string): never {
+    throw new Declined({ reason, leg: this.#position, account });
+  }
+}
