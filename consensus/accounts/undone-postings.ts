@@ -46,7 +46,7 @@ export class UndonePostings {
 
   /** Adds the entry's transactions from `nextOffset` to `lastOffset`. Their accounts are below `accountCount`. */
   add({ payload, count, firstOffset, timestamp }: Entry, { lastOffset, accountCount }: { lastOffset: number; accountCount: number }): void {
-    if (count === 0) return;
+    if (count === 0 || firstOffset > lastOffset) return;
     assert(firstOffset <= this.nextOffset, 'the sums skip no offset');
     if (this.#sums.length < 2 * accountCount) {
       const larger = new Float64Array(2 * Math.ceil(1.1 * accountCount));

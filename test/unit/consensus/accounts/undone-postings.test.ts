@@ -35,3 +35,9 @@ test('an entry that begins after the next offset is not added', () => {
   const undone = new UndonePostings(EVERYTHING, 1);
   assert.throws(() => undone.add(payouts(2, [5n]), { lastOffset: 2, accountCount: 2 }), /skip no offset/);
 });
+
+test('entries that committed after the last offset of the report are ignored', () => {
+  const undone = new UndonePostings(EVERYTHING, 1);
+  for (const offset of [1, 2, 3]) undone.add(payouts(offset, [5n]), { lastOffset: 1, accountCount: 2 });
+  assert.deepEqual([undone.nextOffset, undone.subtractFrom(0, ZERO).debits], [2, -5n]);
+});
