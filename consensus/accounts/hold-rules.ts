@@ -93,7 +93,9 @@ export function expire(operation: OperationOf<'expire'>, { draft, timestamp }: R
 function clearLate(operation: OperationOf<'capture'>, found: Hold | EndedHold, context: RuleContext): Failure | undefined {
   const { draft } = context;
   const { amount } = operation;
-  if (amount === undefined || operation.keepRest) return 'incomplete-clearing';
+  // In a closed period the request is declined instead, with the details of its hold.
+  if (amount === undefined || operation.keepRest)
+    return usableHold(operation, context) === LOOKUP_NEEDED ? LOOKUP_NEEDED : 'incomplete-clearing';
   const ended = 'state' in found ? found : draft.changeHold(found, 'expired', 0n);
   assert('state' in ended, 'an expired hold has ended');
   const held = 'state' in found ? lastStateOf(operation.hold, found, context) : found;

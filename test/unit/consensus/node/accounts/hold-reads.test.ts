@@ -96,3 +96,15 @@ test('without its history, an open hold can be read and changed, and an ended on
   await assert.rejects(run(accounts.capture({ key: 'too-late', hold: 'ended', amount: 1n, excess: 'forced' })), { code: 'COMPACTED' });
   assert.equal(await run(accounts.transaction('too-late')), undefined);
 });
+
+test('an incomplete late clearing in a closed period is declined with the accounts and tags of its hold', async (t) => {
+  const { run, finalize } = await upgradingWorld(t);
+  const accounts = await finalize();
+  await run(accounts.hold({ key: 'auth', ...HOLD, tags: { order: '17' } }));
+  await run(accounts.release({ key: 'release', hold: 'auth' }));
+  await run(accounts.closePeriod({ key: 'close', before: new Date(0) }));
+  const clearing = accounts.capture({ key: 'clearing', hold: 'auth', excess: 'forced', effectiveAt: new Date(-1) });
+  await assert.rejects(run(clearing), { reason: 'PERIOD_CLOSED' });
+  const { tags, declined } = (await run(accounts.transaction('clearing'))) ?? {};
+  assert.deepEqual([tags, declined], [{ order: '17' }, { reason: 'PERIOD_CLOSED', leg: 0, account: undefined, ...HOLD }]);
+});
