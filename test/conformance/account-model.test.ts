@@ -1,23 +1,35 @@
 // Compares the real node and SDK with the naive model, on seeded random histories. Calls run concurrently, and are
 // checked in log order. PROPERTY_RUNS=10 runs ten times as many histories, and PROPERTY_SEED selects others.
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { type CommittedTransaction, LedgerlineError, type SubmitReceipt } from '@ledgerline/client';
 import { type MemoryLedger, memoryLedger } from '@ledgerline/client/testing';
 import { Random } from '../../cmd/shared/random.ts';
-import { AHEAD_MS_MAX, isPremature, type Operation, type Outcome, REASONS } from '../support/account-books.ts';
+import {
+  AHEAD_MS_MAX,
+  type Books,
+  isIncompleteClearing,
+  isPremature,
+  type Operation,
+  type Outcome,
+  REASONS,
+} from '../support/account-books.ts';
 import { orderKeyOf, type SdkCall, submitCall, usesTransact } from '../support/account-calls.ts';
 import { brokenInvariant } from '../support/account-invariants.ts';
 import { AccountModel } from '../support/account-model.ts';
 import { AccountRequests } from '../support/account-requests.ts';
+import { CARD_CASES, cardCasesOf } from '../support/card-cases.ts';
 import { runsOf } from '../support/property-runs.ts';
-import { compareReads } from './account-reads.ts';
+import { compareHolds, compareReads } from './account-reads.ts';
 import { BookkeepingReads } from './bookkeeping-reads.ts';
 
 const HISTORIES = runsOf(3);
 const FIRST_SEED = Number(process.env.PROPERTY_SEED ?? 1) * 10_000;
 const ROUNDS = 80;
+const CARD_ROUNDS = 120;
+/** Some races are rare. `make sim` requires all of them. */
+const CARD_CASES_MISSING_MAX = 8;
 const CALLS_MAX = 12;
 const START_TIME = Date.UTC(2030, 0, 1);
 /** The clock advances by the same steps, so it often stops at an expiry time, or one millisecond before it. */
@@ -31,6 +43,7 @@ interface Committed {
   readonly call: SdkCall;
   readonly offset: number;
   readonly outcome: Outcome;
+  readonly failedOperation: number | undefined;
 }
 
 class History {
@@ -45,7 +58,7 @@ class History {
   readonly #byKey = new Map<string, Committed>();
 
   /** `seen` collects the cases that have occurred. */
-  constructor(testing: MemoryLedger, random: Random, seen: Set<string>) {
+  constructor(testing: MemoryLedger, random: Random, { seen, hasCards }: { readonly seen: Set<string>; readonly hasCards: boolean }) {
     this.#testing = testing;
     this.#random = random;
     this.#seen = seen;
@@ -53,6 +66,7 @@ class History {
       books: () => this.model.books,
       now: () => testing.clock.now(),
       expiriesMs: EXPIRIES_MS,
+      cards: hasCards ? { clock: () => testing.clock.now(), format: () => 3 } : undefined,
     });
   }
 
@@ -60,7 +74,7 @@ class History {
     const { ledger, clock } = this.#testing;
     const random = this.#random;
     const calls = Array.from({ length: this.log.length === 0 ? 1 : random.integer(1, CALLS_MAX) }, () => this.#nextCall());
-    const startedAt = clock.now();
+    const start = { time: clock.now(), offset: this.log.length, books: this.model.books };
     const answering = Promise.all(calls.map((call) => submitCall(ledger, call)));
     // The clock moves while the calls are in flight, or after them.
     if (random.chance(0.5)) await answering;
@@ -71,10 +85,11 @@ class History {
     for (const [at, answer] of answers.entries()) if (isFirst(answer)) firsts.set(answer.offset, calls[at]);
     const to = await ledger.committedOffset();
     if (to > this.log.length)
-      for await (const logged of ledger.tail({ from: this.log.length + 1, to })) this.#replay(logged, firsts.get(logged.offset));
+      for await (const logged of ledger.tail({ from: this.log.length + 1, to }))
+        this.#replay(logged, firsts.get(logged.offset), start.books);
     assert.equal(answers.filter(isFirst).length, firsts.size, 'only one call gets a non-duplicate result for a transaction');
     assert.deepEqual(this.model.dueAt(clock.now()), [], 'every hold that is due has expired');
-    for (const [at, call] of calls.entries()) this.#checkAnswer(call, answers[at] as Answer, startedAt);
+    for (const [at, call] of calls.entries()) this.#checkAnswer(call, answers[at] as Answer, start);
   }
 
   /** Checks each call's result against key lookups and the state. */
@@ -109,7 +124,7 @@ class History {
     return call;
   }
 
-  #replay(logged: CommittedTransaction, call: SdkCall | undefined): void {
+  #replay(logged: CommittedTransaction, call: SdkCall | undefined, known: Books): void {
     const { offset, timestamp, type, holds = [] } = logged;
     this.log.push(logged);
     const isExpiry = type === 'ledgerline.account.expire';
@@ -120,13 +135,15 @@ class History {
     const before = this.model.books;
     const request = { operations, tags: call?.tags, effectiveAt: call?.effectiveAt };
     assert.ok(!isPremature(request, timestamp), `${show(request)} commits at ${timestamp}`);
-    const version = this.model.decide({ ...request, key, offset, timestamp });
+    const version = this.model.decide({ ...request, key, offset, timestamp, format: 3 });
     this.model.add(version);
-    const { outcome } = version;
+    const { outcome, failedOperation } = version;
+    assert.ok(!version.isInvalid && timestamp < (call?.commitBefore ?? Number.POSITIVE_INFINITY), `${show(call)} commits at ${timestamp}`);
+    for (const what of cardCasesOf(this.model, version, known)) this.#seen.add(what);
     assertOutcome(logged, outcome, `offset ${offset}: ${show(operations)}`);
     assert.equal(brokenInvariant(before, this.model.books, operations), undefined);
     assert.equal(logged.isVoid, 'declined' in outcome);
-    if (call !== undefined) this.#byKey.set(key, { call, offset, outcome });
+    if (call !== undefined) this.#byKey.set(key, { call, offset, outcome, failedOperation });
     if ('declined' in outcome) {
       assert.deepEqual([logged.data.length, logged.deltas, logged.locks], [0, [], []]);
       this.#seen.add(outcome.declined.reason);
@@ -134,23 +151,27 @@ class History {
     }
     for (const field of ['effectiveAt', 'tags', 'changed', 'reverses'] as const)
       assert.deepEqual({ request, [field]: logged[field] }, { request, [field]: version[field] });
+    assert.deepEqual({ request, forcedLegs: logged.forcedLegs ?? [] }, { request, forcedLegs: version.forcedLegs });
     for (const operation of operations) this.#seen.add('force' in operation && operation.force ? 'forced' : operation.kind);
     if (version.legs.length > 0 && version.effectiveAt < 0) this.#seen.add('dated before 1970');
     if (version.legs.length > 0 && version.effectiveAt > timestamp) this.#seen.add('dated ahead');
     if (isExpiry && Object.keys(version.tags).length > 0) this.#seen.add('expiry with tags');
   }
 
-  #checkAnswer(call: SdkCall, answer: Answer, startedAt: number): void {
+  #checkAnswer(call: SdkCall, answer: Answer, start: { readonly time: number; readonly offset: number }): void {
     const what = `${show(call)} got ${LedgerlineError.is(answer) ? answer.message : show(answer)}`;
     const code = LedgerlineError.is(answer) ? answer.code : undefined;
-    if (code === 'INVALID') {
-      assert.ok(isPremature(call, startedAt), what);
-      this.#seen.add('too early');
+    const committed = this.#byKey.get(call.key);
+    if (code === 'INVALID' || code === 'TOO_LATE') {
+      const reason = code === 'TOO_LATE' ? 'too late' : isPremature(call, start.time) ? 'too early' : 'incomplete late clearing';
+      if (reason === 'too late') assert.ok(this.#testing.clock.now() >= (call.commitBefore ?? Number.POSITIVE_INFINITY), what);
+      if (reason === 'incomplete late clearing') assert.ok(this.#mayClearLate(call), what);
+      assert.ok(committed === undefined || committed.offset > start.offset, `the key is checked first: ${what}`);
+      this.#seen.add(reason);
       return;
     }
-    const committed = this.#byKey.get(call.key);
     assert.ok(committed !== undefined, what);
-    const { offset, outcome } = committed;
+    const { offset, outcome, failedOperation } = committed;
     // A decline stores no `request`, so `transact` treats every call with its key as a retry.
     const repeatsDecline = usesTransact(call) && 'declined' in outcome;
     if (!repeatsDecline && !isSameRequest(call, committed.call)) {
@@ -162,8 +183,18 @@ class History {
     if (LedgerlineError.is(answer)) {
       const { reason, leg, account } = answer;
       assert.deepEqual([{ declined: { reason, leg, account } }, answer.outcome, answer.retryable], [outcome, 'none', false], what);
+      assert.equal(answer.operation, failedOperation, what);
     } else assertOutcome(answer, outcome, what);
     if (answer.duplicate === true) this.#seen.add(code === undefined ? 'repeat' : 'repeat of a decline');
+  }
+
+  /** Whether an incomplete clearing names a hold that has ended uncaptured, or that the call itself may end. */
+  #mayClearLate({ operations }: SdkCall): boolean {
+    return operations.some((operation, at) => {
+      if (operation.kind !== 'capture' || !isIncompleteClearing(operation)) return false;
+      const state = this.model.books.holds.get(operation.hold)?.state;
+      return state === 'released' || state === 'expired' || at > 0;
+    });
   }
 }
 
@@ -188,31 +219,46 @@ function show(value: unknown): string {
   return inspect(value, { depth: 5, breakLength: Number.POSITIVE_INFINITY, compact: true });
 }
 
-test(`accounts behave as the model in ${HISTORIES} random histories, which reach every reason for a decline`, async (context) => {
+/** Returns the cases that have occurred. */
+async function runHistories(context: TestContext, { hasCards }: { readonly hasCards: boolean }): Promise<Set<string>> {
   const seen = new Set<string>();
   for (let seed = FIRST_SEED; seed < FIRST_SEED + HISTORIES; seed++) {
     await using testing = await memoryLedger({ startTime: START_TIME });
     const random = new Random(seed);
-    const history = new History(testing, random, seen);
+    const history = new History(testing, random, { seen, hasCards });
     const reads = new BookkeepingReads(testing, history, { random: random.fork('reads'), seen });
     try {
-      for (let round = 0; round < ROUNDS; round++) {
+      for (let round = 0; round < (hasCards ? CARD_ROUNDS : ROUNDS); round++) {
         await history.round();
-        if (random.chance(0.6)) await reads.compareSome();
+        if (!hasCards && random.chance(0.6)) await reads.compareSome();
       }
       await reads.compareAll();
       await history.checkKeys();
       await compareReads(testing.ledger.accounts(), history, random);
+      await compareHolds(testing.ledger.accounts(), history, random);
     } catch (error) {
       context.diagnostic(`the history of seed ${seed} fails`);
       throw error;
     }
   }
+  return seen;
+}
+
+test(`accounts behave as the model in ${HISTORIES} random histories, which reach every reason for a decline`, async (context) => {
+  const seen = await runHistories(context, { hasCards: false });
+  const reasons = REASONS.filter((reason) => reason !== 'CONDITION_FAILED');
   const operations = ['open', 'update', 'leg', 'hold', 'capture', 'release', 'reverse', 'expire', 'closePeriod', 'forced'];
   const bookkeeping = ['dated before 1970', 'dated ahead', 'too early', 'expiry with tags', ...BookkeepingReads.CASES];
-  const wanted = [...REASONS, ...operations, ...bookkeeping, 'repeat', 'repeat of a decline', 'reused key'];
+  const wanted = [...reasons, ...operations, ...bookkeeping, 'repeat', 'repeat of a decline', 'reused key'];
   assert.deepEqual(
     wanted.filter((what) => !seen.has(what)),
     [],
   );
+});
+
+test(`card payments behave as the model in ${HISTORIES} random histories`, async (context) => {
+  const seen = await runHistories(context, { hasCards: true });
+  const missing = [...CARD_CASES, 'too late', 'incomplete late clearing'].filter((what) => !seen.has(what));
+  context.diagnostic(`did not happen: ${missing.join('; ') || 'nothing'}`);
+  assert.ok(missing.length <= CARD_CASES_MISSING_MAX, missing.join('; '));
 });

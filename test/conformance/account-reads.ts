@@ -6,7 +6,7 @@ import type { Random } from '../../cmd/shared/random.ts';
 import { type Account, availableOf, balanceOf, openHoldsOf, totalsOf } from '../support/account-books.ts';
 import { collect } from '../support/account-journal.ts';
 import type { AccountModel } from '../support/account-model.ts';
-import { compareBytes, type StatementLine, statementOf } from '../support/account-reports.ts';
+import { compareBytes, holdAt, type StatementLine, statementOf } from '../support/account-reports.ts';
 
 export interface ReplayedHistory {
   readonly model: AccountModel;
@@ -39,6 +39,20 @@ export async function compareReads(accounts: AccountReads, history: ReplayedHist
     assert.deepEqual(listed.map(({ cursor: _, ...hold }) => hold).sort(byId), holds.sort(byId));
     await compareStatement(accounts, { ...history, id }, random);
   }
+}
+
+/** Compares every hold and its history. */
+export async function compareHolds(accounts: AccountReads, { model, log }: ReplayedHistory, random: Random): Promise<void> {
+  const comparisons = [...model.books.holds.keys(), 'unknown'].map(async (hold) => {
+    const newestFirst = random.chance(0.5);
+    const offsets = model.historyOf(hold).map(({ offset }) => offset);
+    const history = await collect(accounts.transactions({ hold, newestFirst, declined: random.chance(0.5) }));
+    assert.deepEqual(
+      { hold: await accounts.getHold(hold), history: history.map(({ offset }) => offset) },
+      { hold: holdAt(model, hold, log.length), history: newestFirst ? offsets.toReversed() : offsets },
+    );
+  });
+  await Promise.all(comparisons);
 }
 
 async function compareStatement(

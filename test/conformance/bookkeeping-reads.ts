@@ -169,6 +169,7 @@ export class BookkeepingReads {
         holds: outcome.holds,
         balances: outcome.balances,
         ...(reversedBy && { reversedBy }),
+        ...(version.forcedLegs.length > 0 && { forcedLegs: version.forcedLegs }),
         ...closed,
       };
     });

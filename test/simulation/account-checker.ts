@@ -3,9 +3,12 @@
 // registers each request here under its key and content digest.
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { decodeAccountOutcome } from '@ledgerline/client/internal';
+import type { LogPosition } from '../../consensus/vocabulary/types.ts';
 import {
+  type Books,
   type Decline,
   isPremature,
+  needsFormat3,
   type Operation,
   type Outcome,
   type Request,
@@ -14,6 +17,7 @@ import {
 } from '../support/account-books.ts';
 import { brokenInvariant } from '../support/account-invariants.ts';
 import { AccountModel } from '../support/account-model.ts';
+import { cardCasesOf, cardNameOf, decidedOf } from '../support/card-cases.ts';
 import { detailsOf } from './account-wire.ts';
 import type { Coverage } from './coverage.ts';
 import type { Report } from './violation.ts';
@@ -21,10 +25,11 @@ import type { Report } from './violation.ts';
 const EXPIRY_TYPE = 'ledgerline.account.expire';
 /** These three constants are from log/FORMAT.md, "Account effects". */
 const CHECKPOINT_TRANSACTIONS = 32;
-const DECLINE_HEAD_BYTES = 8;
+const DECLINE_HEAD_BYTES = { 2: 8, 3: 10 };
 const RECORD_BYTES = 16;
 
 export interface LoggedTransaction {
+  readonly entry: LogPosition;
   readonly offset: number;
   readonly timestamp: number;
   readonly key: string;
@@ -42,32 +47,54 @@ export interface LoggedOutcome {
   readonly bytes: Uint8Array;
   readonly decline: Decline | undefined;
   readonly isExpiry: boolean;
+  readonly version: Version;
+}
+
+export interface AccountCheckerOptions {
+  readonly report: Report;
+  readonly coverage: Coverage;
+  /** The true time. */
+  readonly clock: () => number;
+  /** The cluster format in which an entry was written or, without one, the current format. */
+  readonly format: (entry?: LogPosition) => 2 | 3;
+}
+
+export interface RegisteredRequest extends Request {
+  /** The latest limit of any attempt, or infinity. */
+  readonly commitBefore: number;
+  /** The books and the term of the newest committed transaction when the request was made. */
+  readonly known: Books;
+  readonly term: number;
 }
 
 export class AccountChecker {
   readonly model = new AccountModel();
+  readonly clock: AccountCheckerOptions['clock'];
+  readonly format: AccountCheckerOptions['format'];
   readonly #report: Report;
   readonly #coverage: Coverage;
-  readonly #requests = new Map<string, Request>();
+  readonly #requests = new Map<string, RegisteredRequest>();
+  #term = 0;
   /** The offset of each record that a node must derive for its key index, in ascending order. */
   readonly #derived: number[] = [];
   /** For each account, the number of transactions with a leg on it. */
   readonly #transactions = new Map<string, number>();
 
-  constructor(options: { readonly report: Report; readonly coverage: Coverage }) {
+  constructor(options: AccountCheckerOptions) {
+    this.clock = options.clock;
+    this.format = options.format;
     this.#report = options.report;
     this.#coverage = options.coverage;
   }
 
   /** Registers the request that a client is about to submit. */
-  register({ key, content }: { readonly key: string; readonly content: string }, request: Request): void {
-    this.#requests.set(key + content, request);
+  register({ key, content }: { readonly key: string; readonly content: string }, request: Request, limit = Number.POSITIVE_INFINITY): void {
+    const commitBefore = Math.max(limit, this.#requests.get(key + content)?.commitBefore ?? 0);
+    this.#requests.set(key + content, { ...request, commitBefore, known: this.model.books, term: this.#term });
   }
 
-  /** Whether the registered request is `INVALID` at this time of the cluster. */
-  isPremature({ key, content }: { readonly key: string; readonly content: string }, time: number): boolean {
-    const request = this.#requests.get(key + content);
-    return request !== undefined && isPremature(request, time);
+  requestOf({ key, content }: { readonly key: string; readonly content: string }): RegisteredRequest | undefined {
+    return this.#requests.get(key + content);
   }
 
   /** Called for every committed transaction, in log order. */
@@ -76,38 +103,65 @@ export class AccountChecker {
     const fail = (what: string): undefined => void this.#report('accounts', `offset ${offset} ${what}`);
     const isExpiry = logged.type === EXPIRY_TYPE;
     const requested = this.#requests.get(key + content);
+    const format = this.format(logged.entry);
+    this.#term = logged.entry.term;
     if (bytes === undefined) return isExpiry || (requested !== undefined && !isVoid) ? fail('has no effects') : undefined;
     const found: Outcome = decodeAccountOutcome(bytes);
     const decline = 'declined' in found ? found.declined : undefined;
     if (isVoid !== (decline !== undefined)) return fail(isVoid ? 'is a void with effects' : 'is declined, but not a void');
     if (isVoid && logged.hasContent) return fail('is declined, but keeps data, deltas or locks');
-    const request = isExpiry && 'holds' in found ? { operations: this.#expiries(found.holds, logged) } : requested;
+    const request: Request | undefined = isExpiry && 'holds' in found ? { operations: this.#expiries(found.holds, logged) } : requested;
     if (request === undefined) return fail('has effects that no client requested');
-    if (isPremature(request, timestamp)) return fail(`commits at ${timestamp}, too early for ${show(request)}`);
+    if (isPremature(request, timestamp))
+      return fail(`commits at ${timestamp}, too early for ${show([request.effectiveAt, request.operations])}`);
+    if (format === 2 && needsFormat3(request)) return fail(`is in format 2, but has ${show(request.operations)}`);
+    if (timestamp >= (requested?.commitBefore ?? Number.POSITIVE_INFINITY))
+      return fail(`commits at ${timestamp}, after its \`commitBefore\``);
     const { operations } = request;
     const before = this.model.books;
     const recorded = { outcome: found, ...detailsOf(bytes, timestamp) };
-    const version = this.#decide({ ...request, key, offset, timestamp }, recorded);
+    const version = this.#decide({ ...request, key, offset, timestamp, format }, recorded);
     this.model.add(version);
+    if (version.isInvalid) return fail(`is a late clearing without an amount or with \`keepRest\`: ${show(operations)}`);
     if (!isDeepStrictEqual(recorded, recordedOf(version)))
-      return fail(`has ${show(recorded)}, but the model has ${show(recordedOf(version))} for ${show(request)}`);
+      return fail(`has ${show(recorded)}, but the model has ${show(recordedOf(version))} for ${show(operations)}`);
     const broken = brokenInvariant(before, this.model.books, operations);
     if (broken !== undefined) return fail(`breaks an invariant: ${broken}`);
     for (let count = this.#recordsOf(version) + orderedRecordsOf(request, version); count > 0; count--) this.#derived.push(offset);
     if (decline !== undefined) this.#coverage.hit(`accounts: declined ${decline.reason}`);
     else for (const event of eventsOf(request, version)) this.#coverage.hit(`accounts: ${event}`);
-    return { bytes, decline, isExpiry };
+    if (requested !== undefined) for (const event of this.#cardCases(requested, version, before)) this.#coverage.hit(`cards: ${event}`);
+    return { bytes, decline, isExpiry, version };
   }
 
-  /** A decline may lack the details of any earlier transactions, because the leader skips unreadable ones. */
+  #cardCases({ known, term }: RegisteredRequest, version: Version, before: Books): string[] {
+    const cases = cardCasesOf(this.model, version, known);
+    for (const operation of decidedOf(version)) {
+      const name = cardNameOf(operation);
+      if (name !== undefined && term !== this.#term) cases.push(`${name} across a failover`);
+      if (!('hold' in operation)) continue;
+      const [earlier, hold] = [before, version.books].map(({ holds }) => holds.get(operation.hold));
+      const { expiresAt: old = Number.POSITIVE_INFINITY } = earlier ?? {};
+      if (hold?.state === 'open' && (hold.expiresAt ?? 0) > old && this.clock() > old) cases.push('renewal pending at the old expiry');
+      const isOvertaken = known.holds.get(operation.hold)?.state === 'open' && earlier?.state === 'expired';
+      if (isOvertaken && version.captures.length > 0) cases.push('late clearing overtaken by the expiry');
+    }
+    return cases;
+  }
+
+  /**
+   * A decline may lack the details of any earlier transactions, because the leader skips unreadable ones. A late
+   * clearing may lack the tags of its hold, and the oracle checks that the placement was compacted.
+   */
   #decide(transaction: Transaction, recorded: unknown): Version {
     const complete = this.model.decide(transaction);
-    if (!('declined' in complete.outcome) || isDeepStrictEqual(recorded, recordedOf(complete))) return complete;
-    this.#coverage.hit('accounts: decline without its history');
+    const mayLack = ({ outcome, captures }: Version) => 'declined' in outcome || captures.some(({ isLate }) => isLate);
+    if (!mayLack(complete) || isDeepStrictEqual(recorded, recordedOf(complete))) return complete;
+    this.#coverage.hit('declined' in complete.outcome ? 'accounts: decline without its history' : 'cards: late clearing without its tags');
     const subsets: number[][] = [[]];
     for (const offset of complete.consulted) subsets.push(...subsets.map((subset) => [...subset, offset]));
     const partial = subsets.map((unreadable) => this.model.decide(transaction, unreadable));
-    return partial.find((version) => 'declined' in version.outcome && isDeepStrictEqual(recorded, recordedOf(version))) ?? complete;
+    return partial.find((version) => mayLack(version) && isDeepStrictEqual(recorded, recordedOf(version))) ?? complete;
   }
 
   /** The number of derived records that a snapshot must have among its named keys. */
@@ -124,11 +178,12 @@ export class AccountChecker {
   }
 
   /**
-   * Counts the derived records: one for each ended hold, reversal and statement checkpoint, or those that store a
-   * decline.
+   * Counts the derived records: one for each ended hold, late clearing, reversal and statement checkpoint, or those
+   * that store a decline.
    */
-  #recordsOf({ operations, outcome }: Version): number {
-    if ('declined' in outcome) return Math.ceil((DECLINE_HEAD_BYTES + Buffer.byteLength(outcome.declined.account ?? '')) / RECORD_BYTES);
+  #recordsOf({ operations, outcome, format }: Version): number {
+    if ('declined' in outcome)
+      return Math.ceil((DECLINE_HEAD_BYTES[format] + Buffer.byteLength(outcome.declined.account ?? '')) / RECORD_BYTES);
     let records = outcome.holds.filter(({ state }) => state !== 'open').length + operations.filter(({ kind }) => kind === 'reverse').length;
     for (const id of new Set(outcome.legs.flatMap(({ from, to }) => [from, to]))) {
       const transactions = (this.#transactions.get(id) ?? 0) + 1;
@@ -139,14 +194,15 @@ export class AccountChecker {
   }
 }
 
-function recordedOf({ outcome, effectiveAt, tags, changed, reverses, attempt, operations, books }: Version) {
+function recordedOf({ outcome, effectiveAt, tags, changed, reverses, forcedLegs, attempt, failedOperation, operations, books }: Version) {
   const closedBefore = operations.some(({ kind }) => kind === 'closePeriod') ? books.closedBefore : undefined;
-  return { outcome, effectiveAt, tags, changed, reverses, attempt, closedBefore };
+  return { outcome, effectiveAt, tags, changed, reverses, forcedLegs, attempt, failedOperation, closedBefore };
 }
 
-/** One record for each tag and, if the request has a value date, two for each account with a leg. */
-function orderedRecordsOf({ effectiveAt }: Request, { tags, legs }: Version): number {
-  return Object.keys(tags).length + (effectiveAt === undefined ? 0 : 2 * new Set(legs.flatMap(({ from, to }) => [from, to])).size);
+/** One record for each tag and each hold and, if the request has a value date, two for each account with a leg. */
+function orderedRecordsOf({ effectiveAt }: Request, { tags, legs, outcome, format }: Version): number {
+  const holds = format === 3 && 'holds' in outcome ? new Set(outcome.holds.map(({ id }) => id)).size : 0;
+  return holds + Object.keys(tags).length + (effectiveAt === undefined ? 0 : 2 * new Set(legs.flatMap(({ from, to }) => [from, to])).size);
 }
 
 function eventsOf({ tags = {} }: Request, version: Version): string[] {

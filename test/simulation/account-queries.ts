@@ -28,6 +28,8 @@ export interface AccountQueriesOptions {
   readonly service: PartitionService;
   /** The committed offset when the call arrived. */
   readonly floor: number;
+  /** The cluster format when the call arrived. */
+  readonly format: 2 | 3;
   readonly report: Report;
   readonly coverage: Coverage;
 }
@@ -77,8 +79,13 @@ export class AccountQueries {
 
   #check(refusal: Refusal, firstNeeded: FirstNeeded = () => Number.POSITIVE_INFINITY): undefined {
     const { code, offset = 0 } = refusal;
-    const isWrong = code === 'INVALID' || code === 'NOT_FINALIZED' || (code === 'COMPACTED' && Math.max(1, firstNeeded()) >= offset);
+    const isWrong =
+      code === 'INVALID' ||
+      (code === 'NOT_FINALIZED' && this.#options.format === 3) ||
+      (code === 'COMPACTED' && Math.max(1, firstNeeded()) >= offset);
     if (isWrong) this.#options.report('answer', `${show(this.asked)} is refused with ${show(refusal)}`);
     if (code === 'COMPACTED') this.#options.coverage.hit('accounts: read below retention');
+    if (code === 'COMPACTED' && this.asked !== undefined && 'hold' in this.asked && this.asked.hold !== undefined)
+      this.#options.coverage.hit(`cards: read ${this.asked.kind} below retention`);
   }
 }

@@ -2,14 +2,15 @@
 import { isDeepStrictEqual } from 'node:util';
 import { byteStringOf, textOfBytes } from '@ledgerline/client/internal';
 import type { Random } from '../../cmd/shared/random.ts';
-import type { AccountState } from '../../consensus/ports/account-reads.ts';
+import type { AccountState, FoundHold } from '../../consensus/ports/account-reads.ts';
 import type { PartitionService } from '../../consensus/ports/service.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
 import { type Account, balanceOf, openHoldsOf, totalsOf } from '../support/account-books.ts';
 import type { AccountModel } from '../support/account-model.ts';
-import { statementOf } from '../support/account-reports.ts';
+import { holdAt, someHold, statementOf } from '../support/account-reports.ts';
 import { show } from './account-checker.ts';
 import { AccountQueries, type Read } from './account-queries.ts';
+import { holdIdOf } from './account-wire.ts';
 import { assetTotalsOf, BookkeepingReads, lineOf } from './bookkeeping-reads.ts';
 import type { PartitionChecker } from './checkers.ts';
 import type { Coverage } from './coverage.ts';
@@ -23,6 +24,7 @@ export interface AccountReaderOptions {
   readonly random: Random;
   readonly report: Report;
   readonly coverage: Coverage;
+  readonly hasCards: boolean;
 }
 
 export class AccountReader {
@@ -38,7 +40,7 @@ export class AccountReader {
   async read(node: NodeId, service: PartitionService): Promise<void> {
     const { checker, random, report, coverage } = this.#options;
     const { accounts, lastOffset: floor } = checker.committed;
-    const queries = new AccountQueries({ service, floor, report, coverage });
+    const queries = new AccountQueries({ service, floor, format: accounts.format(), report, coverage });
     const nextPage = this.#bookkeeping.takeNextPage();
     const read = await (nextPage !== undefined && random.chance(0.7) ? nextPage(queries) : this.#startRead(queries));
     if (read === undefined) return;
@@ -52,7 +54,11 @@ export class AccountReader {
   }
 
   #startRead(node: AccountQueries): Promise<Read | undefined> {
-    const { checker, random } = this.#options;
+    const { checker, random, hasCards } = this.#options;
+    if (hasCards && random.chance(0.6)) {
+      const hold = someHold(checker.committed.accounts.model, random);
+      return random.chance(0.6) ? this.#hold(node, hold) : this.#bookkeeping.search(node, hold);
+    }
     const ids = [...checker.committed.accounts.model.books.accounts.keys(), 'unknown'];
     const id = random.pick(random.chance(0.6) ? ids.slice(0, HOT_ACCOUNTS) : ids);
     const past = random.integer(0, node.floor);
@@ -110,6 +116,42 @@ export class AccountReader {
     if (answer === undefined) return undefined;
     const { offset, totals } = answer;
     return { kind: 'totals', offset, found: assetTotalsOf(totals), expected: (model) => totalsOf(model.booksAt(offset)) };
+  }
+
+  /** The response has no offset, so it may reflect any that has committed since the call arrived. */
+  async #hold(node: AccountQueries, id: string): Promise<Read | undefined> {
+    const { checker, coverage } = this.#options;
+    const { model } = checker.committed.accounts;
+    const placedAt = () => model.placementOf(id)?.offset ?? Number.POSITIVE_INFINITY;
+    const answer = await node.query({ kind: 'hold', hold: holdIdOf(id) }, () =>
+      model.endOf(id) === undefined ? Number.POSITIVE_INFINITY : placedAt(),
+    );
+    if (answer?.kind !== 'hold') return undefined;
+    const named = ({ placedAt: offset, ...hold }: FoundHold) => ({
+      ...hold,
+      id: textOfBytes(hold.id),
+      from: textOfBytes(hold.from),
+      to: textOfBytes(hold.to),
+      offset,
+    });
+    const found = answer.hold && named(answer.hold);
+    const expected = () => {
+      const isOld = model.placementOf(id)?.format === 2;
+      const isUnknown = isOld && found?.state === 'open' && found.captured === undefined && placedAt() < node.firstOffset;
+      if (found !== undefined)
+        coverage.hit(`cards: read ${found.state === 'open' ? 'an open' : 'an ended'} hold${isOld ? ' from format 2' : ''}`);
+      const offsets = [node.floor, ...model.historyOf(id).flatMap(({ offset }) => (offset > node.floor ? [offset] : []))];
+      const states = offsets
+        .map((offset) => holdAt(model, id, offset))
+        .map((hold) => (hold && isUnknown ? { ...hold, captured: undefined } : hold));
+      return states[
+        Math.max(
+          0,
+          states.findIndex((hold) => isDeepStrictEqual(hold, found)),
+        )
+      ];
+    };
+    return { kind: 'hold', offset: undefined, found, expected };
   }
 
   async #holds(node: AccountQueries, account: string): Promise<Read | undefined> {

@@ -1,11 +1,12 @@
 // Turns random account requests into the transactions of simulated clients, and registers them with the checker.
 import { byteStringOf, type WireAccountOperation } from '@ledgerline/client/internal';
 import type { Random } from '../../cmd/shared/random.ts';
-import type { Operation } from '../support/account-books.ts';
+import { CONDITION_AMOUNTS, type Operation } from '../support/account-books.ts';
 import { AccountRequests } from '../support/account-requests.ts';
 import type { AccountChecker } from './account-checker.ts';
 import { encodedTagsOf, keyOf } from './account-wire.ts';
 import { type CommittedLog, textOf } from './committed-log.ts';
+import type { Plan } from './plan.ts';
 import { EPOCH_MS } from './timers.ts';
 import type { PreparedTransaction, TransactionFields } from './workload.ts';
 
@@ -13,6 +14,7 @@ type WireKey = TransactionFields['key'];
 
 /** The shortest expire before the hold is committed, and the longest never expires. */
 const EXPIRIES_MS = [0, 1, 2, 5, 20, 100, 400, 2_000, 86_400_000];
+const NO_BOUNDS = { eq: undefined, gte: undefined, lte: undefined };
 
 /** What the ordinary workload contributes. */
 export interface OrdinaryParts {
@@ -29,19 +31,25 @@ export class AccountWorkload {
   readonly #keys = new Map<string, WireKey>();
   readonly #composed: PreparedTransaction[] = [];
 
-  constructor(committed: CommittedLog, random: Random) {
+  constructor(committed: CommittedLog, random: Random, { hasCards }: Pick<Plan, 'hasCards'>) {
     const checker = committed.accounts;
     const now = () => committed.timestamp || EPOCH_MS;
     this.#random = random;
     this.#checker = checker;
-    this.#requests = new AccountRequests(random.fork('requests'), { books: () => checker.model.books, now, expiriesMs: EXPIRIES_MS });
+    const cards = hasCards && { clock: checker.clock, format: checker.format };
+    this.#requests = new AccountRequests(random.fork('requests'), {
+      books: () => checker.model.books,
+      now,
+      expiriesMs: EXPIRIES_MS,
+      cards,
+    });
   }
 
   /** Returns a new request, or a retry of any earlier one, whose entry may have been compacted since. */
   compose({ fields, prepare }: OrdinaryParts): PreparedTransaction {
     const random = this.#random;
     if (this.#composed.length > 0 && random.chance(0.1)) return random.pick(this.#composed);
-    const { key: name, call, operations, tags = {}, effectiveAt } = this.#requests.next();
+    const { key: name, call, operations, tags = {}, effectiveAt, commitBefore } = this.#requests.next();
     // The ordinary workload's key is either generated, or a named key that other transactions compete for.
     const key = random.chance(0.15) ? fields.key : namedKey(name);
     const type = `ledgerline.account.${call === 'closePeriod' ? 'close-period' : call}`;
@@ -52,6 +60,7 @@ export class AccountWorkload {
       ...content,
       key,
       annotations,
+      commitBefore,
       accountOperations: operations.map((operation) => this.#encode(operation)),
     });
     const withKeys = operations.map((operation) =>
@@ -60,6 +69,7 @@ export class AccountWorkload {
     this.#checker.register(
       { key: transaction.key, content: textOf(transaction.submission.content) },
       { operations: withKeys, tags, effectiveAt },
+      commitBefore,
     );
     this.#keys.set(name, key);
     this.#composed.push(transaction);
@@ -92,11 +102,29 @@ export class AccountWorkload {
         return { kind, from: byteStringOf(from), to: byteStringOf(to), amount, upTo, force };
       }
       case 'hold': {
-        const { kind, id, from, to, amount, expiresInMs } = operation;
-        return { kind, hold: byteStringOf(id), from: byteStringOf(from), to: byteStringOf(to), amount, expiresInMs };
+        const { kind, id, from, to, amount, expiresInMs, expiresAt, upTo, atLeast } = operation;
+        return {
+          kind,
+          hold: byteStringOf(id),
+          from: byteStringOf(from),
+          to: byteStringOf(to),
+          amount,
+          expiresInMs,
+          expiresAt,
+          upTo,
+          atLeast,
+        };
+      }
+      case 'adjust':
+        return { ...operation, hold: byteStringOf(operation.hold) };
+      case 'require': {
+        const [balance, available, heldDebits, heldCredits] = CONDITION_AMOUNTS.map(
+          (name) => operation[name] && { ...NO_BOUNDS, ...operation[name] },
+        );
+        return { ...operation, account: byteStringOf(operation.account), balance, available, heldDebits, heldCredits };
       }
       case 'capture':
-        return { kind: 'capture', hold: byteStringOf(operation.hold), amount: operation.amount, keepRest: operation.keepRest ?? false };
+        return { ...operation, hold: byteStringOf(operation.hold), keepRest: operation.keepRest ?? false };
       case 'release':
         return { kind: 'release', hold: byteStringOf(operation.hold) };
       case 'reverse':

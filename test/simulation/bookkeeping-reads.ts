@@ -27,7 +27,7 @@ import {
   treeOf,
 } from '../support/account-reports.ts';
 import type { AccountQueries, Read } from './account-queries.ts';
-import { encodedTagsOf, referenceOf, tagsOf } from './account-wire.ts';
+import { encodedTagsOf, holdIdOf, referenceOf, tagsOf } from './account-wire.ts';
 import { type CommittedLog, textOf } from './committed-log.ts';
 
 type PastBounds = Pick<PastQuery, 'asOf' | 'effectiveBefore'>;
@@ -115,7 +115,7 @@ export class BookkeepingReads {
     return this.#statementPage(node, { kind: 'datedStatement', account: byteStringOf(id), since, until, ...page });
   }
 
-  search(node: AccountQueries): Promise<Read | undefined> {
+  search(node: AccountQueries, hold?: string): Promise<Read | undefined> {
     const random = this.#random;
     const [sinceTime, untilTime] = this.#timeRange();
     const since = anyOf(random, [timeBound(sinceTime), offsetBound(Math.min(node.firstOffset, node.floor + 1))]);
@@ -130,7 +130,9 @@ export class BookkeepingReads {
       afterOffset,
       ...page,
     };
-    return this.#searchPage(node, query, (version) => isWithin(version, query));
+    const whole = { tags: '', since: undefined, until: undefined, afterOffset: undefined };
+    const asked = hold === undefined ? query : { ...query, ...(random.chance(0.6) && whole), hold: holdIdOf(hold) };
+    return this.#searchPage(node, asked, (version) => isWithin(version, asked));
   }
 
   /** Reads the named key of any committed transaction, which may be a void or have no account operations. */
@@ -181,11 +183,13 @@ export class BookkeepingReads {
 
   /** `isWanted` has the bounds of the first page, and excludes what earlier pages have returned. */
   async #searchPage(node: AccountQueries, query: SearchQuery, isWanted: (version: Version) => boolean): Promise<Read | undefined> {
-    const matches = () => matchesOf(this.#model, { tags: tagsOf(query.tags), declined: query.declined });
+    const hold = query.hold && textOfBytes(query.hold.id);
+    const matches = () => matchesOf(this.#model, { tags: tagsOf(query.tags), declined: query.declined, hold });
     const firstNeeded = () => {
       // A time in the compacted part of the log has no known offset, so every earlier match is a candidate.
       const { since } = query;
       const from = since?.kind === 'offset' ? since.offset : 1;
+      if (hold !== undefined) return this.#model.placementOf(hold)?.offset ?? Number.POSITIVE_INFINITY;
       const first = query.tags === '' ? from : matches().find(({ offset }) => offset >= from)?.offset;
       return Math.max(first ?? Number.POSITIVE_INFINITY, since?.kind === 'time' ? this.#lastOffsetAt(since.time - 1) : 0);
     };
@@ -205,7 +209,7 @@ export class BookkeepingReads {
         this.#expectedTransaction(node, offset, transactions[at]),
       );
     };
-    return { kind: 'search', offset: end, found: transactions.map(transactionOf), expected };
+    return { kind: hold === undefined ? 'search' : 'history of a hold', offset: end, found: transactions.map(transactionOf), expected };
   }
 
   /** A reversal that commits during the call may be missing. */

@@ -255,6 +255,11 @@ export class PartitionChecker {
     }
   }
 
+  /** The terms that have had a leader. */
+  get ledTerms(): number[] {
+    return [...this.#leaders.keys()];
+  }
+
   /** `isDamaged`: the node has detected corruption in its log. */
   becameLeader(
     node: NodeId,

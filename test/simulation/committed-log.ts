@@ -116,12 +116,12 @@ export class CommittedLog {
     const transactions = batchTransactions(entry.payload);
     let at = 0;
     for (const row of batchRows(entry.payload, entry.count)) {
-      this.#addTransaction(entry.index, row, transactions.subarray(at, at + row.bytes));
+      this.#addTransaction(entry, row, transactions.subarray(at, at + row.bytes));
       at += row.bytes;
     }
   }
 
-  #addTransaction(index: number, row: BatchRow, bytes: Uint8Array): void {
+  #addTransaction({ term, index }: Entry, row: BatchRow, bytes: Uint8Array): void {
     const offset = this.lastOffset + 1;
     const fields = parseTransaction(bytes);
     const recorded: string[] = [];
@@ -148,6 +148,7 @@ export class CommittedLog {
     }
     const content = textOf(row.content);
     const outcome = this.accounts.add({
+      entry: { term, index },
       offset,
       timestamp: this.#timestamp,
       key,

@@ -4,6 +4,7 @@
 import type { Message } from '../../consensus/vocabulary/messages.ts';
 import type { Role } from '../../consensus/vocabulary/types.ts';
 import { REASONS } from '../support/account-books.ts';
+import { CARD_CASES, CARD_OPERATIONS, UPGRADE_CASES } from '../support/card-cases.ts';
 import { LASTING_FAULTS, SUDDEN_FAULTS } from './plan.ts';
 import { DAMAGE_KINDS } from './store-damage.ts';
 
@@ -235,7 +236,7 @@ const MUST_HAPPEN: readonly string[] = [
 export const MUST_HAPPEN_TO_ACCOUNTS: readonly string[] = [
   ...['open', 'update', 'leg', 'hold', 'capture', 'release', 'reverse', 'expire', 'closePeriod'].map((kind) => `accounts: ${kind}`),
   ...['forced', 'backdated', 'dated ahead', 'inherited tags', 'decline without its history'].map((what) => `accounts: ${what}`),
-  ...REASONS.map((reason) => `accounts: declined ${reason}`),
+  ...REASONS.filter((reason) => reason !== 'CONDITION_FAILED').map((reason) => `accounts: declined ${reason}`),
   ...['get', 'asOf', 'statement', 'holds', 'totals', 'below retention'].map((kind) => `accounts: read ${kind}`),
   ...['dated balances', 'dated statement', 'later page', 'past report', 'search', 'transaction'].map((kind) => `accounts: read ${kind}`),
   'accounts: repeat',
@@ -249,6 +250,26 @@ export const MUST_HAPPEN_TO_ACCOUNTS: readonly string[] = [
   'refused: INVALID, none',
   'refused: KEY_REUSED, none',
   'refused: LEADERSHIP_LOST, unknown',
+];
+
+/** Events that must occur at least once in the workloads with cards. */
+export const MUST_HAPPEN_TO_CARDS: readonly string[] = [
+  ...[
+    ...CARD_CASES,
+    ...UPGRADE_CASES,
+    ...CARD_OPERATIONS.flatMap((name) => [`${name} retried`, `${name} across a failover`]),
+    ...['increase', 'decrease', 'checked', 'forced capture'].map((name) => `${name} of a compacted hold`),
+    ...['an open hold', 'an ended hold'].flatMap((hold) => [`read ${hold}`, `read ${hold} from format 2`]),
+    'read hold below retention',
+    'read transactions below retention',
+    'renewal pending at the old expiry',
+    'late clearing overtaken by the expiry',
+    'late clearing below retention',
+    'incomplete late clearing',
+  ].map((what) => `cards: ${what}`),
+  'accounts: read history of a hold',
+  'refused: NOT_FINALIZED, none',
+  'refused: TOO_LATE, none',
 ];
 
 /** The states that only compaction up to thin snapshots reaches. The seeds of `make test-all` must reach them. */

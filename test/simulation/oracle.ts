@@ -2,11 +2,13 @@
 // may not be in the log, which decides at the end of the run. Responses are checked on the node, even if they never
 // reach the client.
 import { isDeepStrictEqual } from 'node:util';
-import { publicDecline } from '@ledgerline/client/internal';
+import { publicDecline, textOfBytes } from '@ledgerline/client/internal';
 import type { PartitionStatus, StateAnswer, StateQuery } from '../../consensus/ports/service.ts';
 import type { Decline } from '../../consensus/vocabulary/accounts.ts';
 import type { Committed, LookupResult, NodeId, Refusal, ResolveResult, SubmitResult } from '../../consensus/vocabulary/types.ts';
-import { show } from './account-checker.ts';
+import { isIncompleteClearing, isPremature, needsFormat3, type Request } from '../support/account-books.ts';
+import { cardNameOf, decidedOf } from '../support/card-cases.ts';
+import { type LoggedOutcome, show } from './account-checker.ts';
 import type { PartitionChecker } from './checkers.ts';
 import { type CommittedTransaction, keyText, printable, textOf } from './committed-log.ts';
 import type { Coverage } from './coverage.ts';
@@ -21,6 +23,8 @@ export interface Attempt {
   readonly floor: number;
   /** The number of node crashes before it arrived. */
   readonly crashes: number;
+  /** The cluster format when it arrived. */
+  readonly format: 2 | 3;
   /** The offset at which this attempt was accepted (`acknowledge: received`), or 0. */
   acceptedAt: number;
   /** `first`: this attempt wrote the entry. `settled`: it wrote nothing, because it was refused or a duplicate. */
@@ -79,6 +83,7 @@ export class Oracle {
       node,
       floor: this.#checker.committed.lastOffset,
       crashes: this.#crashes(),
+      format: this.#checker.committed.accounts.format(),
       acceptedAt: 0,
       state: 'unknown',
       offset: 0,
@@ -105,6 +110,9 @@ export class Oracle {
       this.#checkRefusal(transaction, { node, refusal: result, status });
       if (result.code === 'DECLINED') this.#checkDeclined(attempt, { refusal: result, status });
       if (result.code === 'COMPACTED') this.#checkCompacted(attempt, { firstOffset, status });
+      if (result.code === 'TOO_LATE') this.#checkTooLate(attempt, status);
+      if (result.code === 'NOT_FINALIZED' && (attempt.format === 3 || !needsFormat3(this.#requestOf(transaction))))
+        this.#report('answer', `${node} responds with NOT_FINALIZED to a request that its format allows`);
       return;
     }
     this.acknowledged++;
@@ -140,8 +148,36 @@ export class Oracle {
     const isCompacted = offset < answer.firstOffset || index <= this.#checker.baseIndex(node);
     const isDropped = accountOutcome === undefined && duplicate && isCompacted;
     if (duplicate) this.#coverage.hit(isDropped ? 'accounts: repeat after retention' : 'accounts: repeat');
+    if (!duplicate && outcome?.version.unreadable.some((source) => source >= answer.firstOffset))
+      this.#report('accounts', `offset ${offset} lacks the tags of a hold that ${node} retains`);
+    this.#countCards(outcome, { duplicate, firstOffset: answer.firstOffset });
     const isSame = outcome !== undefined && accountOutcome !== undefined && Buffer.compare(outcome.bytes, accountOutcome) === 0;
     if (!isSame && !isDropped) this.#report('answer', `${node} does not respond with the account outcome of offset ${offset}`);
+  }
+
+  #countCards(outcome: LoggedOutcome | undefined, { duplicate, firstOffset }: { duplicate: boolean; firstOffset: number }): void {
+    for (const operation of outcome === undefined ? [] : decidedOf(outcome.version)) {
+      const name = cardNameOf(operation);
+      const placement = 'hold' in operation ? this.#checker.committed.accounts.model.placementOf(operation.hold) : undefined;
+      if (name === undefined) continue;
+      if (duplicate) this.#coverage.hit(`cards: ${name} retried`);
+      else if (placement !== undefined && placement.offset < firstOffset) this.#coverage.hit(`cards: ${name} of a compacted hold`);
+    }
+  }
+
+  /** The refusal is final, so the log must have passed the limit. A retry of a committed key gets its result instead. */
+  #checkTooLate({ transaction, node, floor }: Attempt, status: PartitionStatus): void {
+    this.#advance(node, status);
+    const { timestamp, byKey } = this.#checker.committed;
+    const { commitBefore = Number.POSITIVE_INFINITY } = transaction.submission;
+    if (timestamp < commitBefore) this.#report('answer', `${node} responds with TOO_LATE at ${timestamp}, before ${commitBefore}`);
+    const used = byKey.get(transaction.key);
+    if (used !== undefined && used.offset <= floor)
+      this.#report('answer', `${node} responds with TOO_LATE for the key of offset ${used.offset}`);
+  }
+
+  #requestOf({ key, submission }: PreparedTransaction): Request {
+    return this.#checker.committed.accounts.requestOf({ key, content: textOf(submission.content) }) ?? { operations: [] };
   }
 
   /** Checks that a decline of exactly this request is committed under its key. */
@@ -167,18 +203,27 @@ export class Oracle {
   /** Every response about a declined key must carry that decline, and no other response may carry one. */
   #checkDecline(node: NodeId, { offset, outcome }: CommittedTransaction, decline: Decline | undefined): void {
     const answered = decline === undefined ? undefined : publicDecline(decline);
-    if (isDeepStrictEqual(answered, outcome?.decline)) return;
-    this.#report('answer', `${node} reports the decline ${show(answered)} at ${offset}, but the log has ${show(outcome?.decline)}`);
+    const [found, logged] = [
+      [answered, decline?.operation],
+      [outcome?.decline, outcome?.version.failedOperation],
+    ];
+    if (isDeepStrictEqual(found, logged)) return;
+    this.#report('answer', `${node} reports the decline ${show(found)} at ${offset}, but the log has ${show(logged)}`);
   }
 
   /**
-   * COMPACTED is valid only for a reversal, and only if the node has compacted the original or may have evicted its
-   * key.
+   * COMPACTED is valid for a reversal if the node has compacted the original or may have evicted its key, and for a
+   * late clearing if it has compacted the end of the hold.
    */
   #checkCompacted({ transaction, node }: Attempt, { firstOffset, status }: { firstOffset: number; status: PartitionStatus }): void {
     this.#advance(node, status);
-    const { byKey, evictedOffset } = this.#checker.committed;
+    const { byKey, evictedOffset, accounts } = this.#checker.committed;
     const isExcused = transaction.submission.accounts?.operations.some((operation) => {
+      if (operation.kind === 'capture' && operation.excess === 'forced') {
+        const isCompacted = (accounts.model.endOf(textOfBytes(operation.hold.id))?.offset ?? firstOffset) < firstOffset;
+        if (isCompacted) this.#coverage.hit('cards: late clearing below retention');
+        return isCompacted;
+      }
       if (operation.kind !== 'reverse') return false;
       const { of } = operation;
       const original = byKey.get(keyText(of.kind, of.id));
@@ -405,8 +450,11 @@ export class Oracle {
         this.#advance(node, status);
         // The node's time is at least that of the entries that it has applied.
         const time = committed.entries[status.appliedIndex]?.timestamp ?? 0;
-        if (!committed.accounts.isPremature({ key: transaction.key, content: textOf(submission.content) }, time))
-          fail(`the request is valid at ${time}`);
+        const request = this.#requestOf(transaction);
+        if (isPremature(request, time)) return;
+        // The hold may have ended in a pending transaction that never commits, so its state cannot be checked.
+        if (request.operations.some(isIncompleteClearing)) this.#coverage.hit('cards: incomplete late clearing');
+        else fail(`the request is valid at ${time}`);
         return;
       }
       case 'SEEN_AHEAD': {

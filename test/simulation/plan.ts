@@ -86,6 +86,10 @@ export interface Plan {
   readonly membership: MembershipPlan | undefined;
   /** Most transactions have account operations. */
   readonly hasAccounts?: true;
+  /** The account workload includes card operations, conditions and `commitBefore`. */
+  readonly hasCards?: true;
+  /** When cluster format 3 is enabled. If absent, the cluster has it from the start. */
+  readonly finalizesAtMs?: number;
   /** Uses the real key index (sorted runs) on the simulated disk, instead of a model of LevelDB. */
   readonly hasKeyRuns?: true;
   /** If absent, the nodes have no archive. */
@@ -123,16 +127,31 @@ export const FIRST_ACCOUNTS_SEED = 1_000_000;
 export const FIRST_KEY_RUNS_SEED = 2_000_000;
 /** Seeds from this one on have an archive. Only some of them have accounts or the real key index. */
 export const FIRST_ARCHIVE_SEED = 3_000_000;
+/** Seeds from this one on have accounts with card payments. Only some of them have an archive or the real key index. */
+export const FIRST_CARDS_SEED = 5_000_000;
 
 /** The plan of a seed. Each range of seeds draws its additions from a generator of its own. */
 export function planOf(seed: number, random: Random): Plan {
   const usual = makePlan(random.fork('plan'));
+  if (seed >= FIRST_CARDS_SEED) return withCards(usual, random.fork('cards'));
   const archive = seed >= FIRST_ARCHIVE_SEED ? random.fork('archive') : undefined;
   const hasKeyRuns = archive?.chance(0.3) ?? seed >= FIRST_KEY_RUNS_SEED;
   const hasAccounts = archive?.chance(0.15) ?? seed >= FIRST_ACCOUNTS_SEED;
   const indexed: Plan = { ...usual, ...(hasKeyRuns && { hasKeyRuns }) };
   const plan = hasAccounts ? withAccounts(indexed, random.fork('accounts')) : indexed;
   return archive === undefined ? plan : withArchive(plan, archive);
+}
+
+/** The clients are fast, so that their requests race with each other and with expiries. */
+function withCards(usual: Plan, random: Random): Plan {
+  const plan: Plan = {
+    ...withAccounts(usual, random),
+    thinkMs: random.between(20, 50),
+    hasCards: true,
+    ...(random.chance(0.3) && { hasKeyRuns: true }),
+    ...(random.chance(0.5) && { finalizesAtMs: random.integer(2000, 9000) }),
+  };
+  return random.chance(0.15) ? withArchive(plan, random) : plan;
 }
 
 /** The fraction of seeds with an archive whose store loses data. */

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { describeResult } from './describe.ts';
-import { FIRST_ACCOUNTS_SEED, FIRST_ARCHIVE_SEED, FIRST_KEY_RUNS_SEED } from './plan.ts';
+import { FIRST_ARCHIVE_SEED, FIRST_CARDS_SEED, FIRST_KEY_RUNS_SEED } from './plan.ts';
 import { runSeeds } from './seeds.ts';
 import type { SimulationResult } from './simulation.ts';
 
@@ -10,9 +10,9 @@ import type { SimulationResult } from './simulation.ts';
 const SEEDS = 2;
 const FIRST_SEEDS = {
   'plain transactions': 1,
-  accounts: FIRST_ACCOUNTS_SEED,
-  'the key index in sorted runs': FIRST_KEY_RUNS_SEED + 100,
+  'accounts and the key index in sorted runs': FIRST_KEY_RUNS_SEED + 100,
   'an archive': FIRST_ARCHIVE_SEED,
+  'card payments': FIRST_CARDS_SEED,
 };
 
 for (const [kind, first] of Object.entries(FIRST_SEEDS)) {

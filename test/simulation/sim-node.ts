@@ -321,7 +321,7 @@ export class SimNode {
     const known = new Set<DamagedRange>();
     const node = await Node.open({
       id,
-      clusterFormat: () => NEWEST_CLUSTER_FORMAT,
+      clusterFormat: this.#options.clusterFormat,
       joined: directory.joined,
       introduce: (address) => this.belonging.joiner?.ask(address) ?? Promise.reject(new Error('no node is waiting to be added')),
       onMembersChanged: () => undefined,

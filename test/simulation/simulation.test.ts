@@ -4,9 +4,16 @@ import assert from 'node:assert/strict';
 import { availableParallelism } from 'node:os';
 import { test } from 'node:test';
 import { runsOf } from '../support/property-runs.ts';
-import { addCounts, MESSAGE_KINDS, MUST_HAPPEN_TO_ACCOUNTS, MUST_HAPPEN_TO_THIN_LOGS, missingOf } from './coverage.ts';
+import {
+  addCounts,
+  MESSAGE_KINDS,
+  MUST_HAPPEN_TO_ACCOUNTS,
+  MUST_HAPPEN_TO_CARDS,
+  MUST_HAPPEN_TO_THIN_LOGS,
+  missingOf,
+} from './coverage.ts';
 import { describeResult } from './describe.ts';
-import { FIRST_ACCOUNTS_SEED, FIRST_ARCHIVE_SEED, FIRST_KEY_RUNS_SEED } from './plan.ts';
+import { FIRST_ACCOUNTS_SEED, FIRST_ARCHIVE_SEED, FIRST_CARDS_SEED, FIRST_KEY_RUNS_SEED } from './plan.ts';
 import { runSeeds } from './seeds.ts';
 import type { SimulationResult } from './simulation.ts';
 
@@ -20,6 +27,8 @@ const MISSING_MAX = 10;
 const ACCOUNTS_FIRST = FIRST_ACCOUNTS_SEED + 12;
 const ACCOUNT_SEEDS = runsOf(8);
 const ACCOUNTS_MISSING_MAX = 3;
+const CARD_SEEDS = runsOf(10);
+const CARDS_MISSING_MAX = 8;
 const KEY_RUNS_SEEDS = runsOf(4);
 /**
  * The first few seeds happen to reach all required events. A change to the node alters their histories, so further
@@ -80,6 +89,19 @@ test(`${ACCOUNT_SEEDS} random histories with accounts agree with the model at ev
   const missing = missingOf(counts, MUST_HAPPEN_TO_ACCOUNTS);
   context.diagnostic(`did not happen: ${missing.join('; ') || 'nothing'}`);
   assert.ok(missing.length <= ACCOUNTS_MISSING_MAX, missing.join('; '));
+});
+
+test(`${CARD_SEEDS} random histories with card payments agree with the model, also across an upgrade`, async (context) => {
+  const failed: SimulationResult[] = [];
+  const counts = new Map<string, { hits: number; runs: number }>();
+  await runSeeds({ first: FIRST_CARDS_SEED, count: CARD_SEEDS, jobs: availableParallelism() }, (result) => {
+    addCounts(counts, result.counts);
+    if (result.violation !== undefined) failed.push(result);
+  });
+  assert.equal(failed.map(describeResult).join('\n\n'), '');
+  const missing = missingOf(counts, MUST_HAPPEN_TO_CARDS);
+  context.diagnostic(`did not happen: ${missing.join('; ') || 'nothing'}`);
+  assert.ok(missing.length <= CARDS_MISSING_MAX, missing.join('; '));
 });
 
 test('random histories with an archive keep every entry and key, and the logs return to their bound', async (context) => {

@@ -7,7 +7,7 @@ import { envelopeKey, parseEnvelope, voidEnvelope } from '../../rpc/protocol/env
 import type { AccountWorkload } from './account-workload.ts';
 import { keyText, textOf } from './committed-log.ts';
 
-export type TransactionFields = Parameters<typeof encodeTransaction>[0];
+export type TransactionFields = Parameters<typeof encodeTransaction>[0] & { readonly commitBefore?: number | undefined };
 type WireKey = TransactionFields['key'];
 
 export interface PreparedTransaction {

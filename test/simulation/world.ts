@@ -16,6 +16,7 @@ import { Client } from './client.ts';
 import { ClientLink, type LinkConditions } from './client-link.ts';
 import { TimeChecker } from './clocks.ts';
 import { Cluster, firstMembers } from './cluster.ts';
+import { ClusterUpgrade } from './cluster-upgrade.ts';
 import { CommittedLog } from './committed-log.ts';
 import { CommittedMemberships } from './configurations.ts';
 import { Coverage } from './coverage.ts';
@@ -24,6 +25,7 @@ import { Oracle } from './oracle.ts';
 import type { Plan } from './plan.ts';
 import { Scheduler } from './scheduler.ts';
 import { SnapshotChecker } from './snapshot-checker.ts';
+import { EPOCH_MS } from './timers.ts';
 import { Trace } from './trace.ts';
 import type { Report, Violation, ViolationKind } from './violation.ts';
 import { Workload } from './workload.ts';
@@ -69,6 +71,7 @@ export class World {
   /** The behaviour of the links. It may be changed at any time. */
   readonly network: NetworkConditions;
   readonly clientLinks: LinkConditions;
+  readonly #upgrade: ClusterUpgrade;
   readonly #isUnjudged: boolean;
   #violation: Violation | undefined;
 
@@ -76,6 +79,8 @@ export class World {
     this.plan = plan;
     this.#isUnjudged = isUnjudged;
     this.trace = new Trace(print);
+    const upgrade = new ClusterUpgrade(plan.finalizesAtMs === undefined ? 3 : 2);
+    this.#upgrade = upgrade;
     const idsFrom = (first: number, count: number) => Array.from({ length: count }, (_, position) => `n${first + position}` as NodeId);
     const ids = idsFrom(1, plan.nodes);
     const spares = idsFrom(plan.nodes + 1, plan.membership?.spares ?? 0);
@@ -89,7 +94,12 @@ export class World {
       const memberships = new CommittedMemberships({ partition, initial, report: this.report });
       const time = new TimeChecker({ scheduler, report: this.report });
       this.#timeCheckers.push(time);
-      const accounts = new AccountChecker({ report: this.report, coverage });
+      const accounts = new AccountChecker({
+        report: this.report,
+        coverage,
+        clock: () => Math.floor(EPOCH_MS + scheduler.now),
+        format: (entry) => (entry === undefined ? upgrade.format : upgrade.formatOf(partition, entry)),
+      });
       const committed = new CommittedLog(plan.limits, memberships, this.report, accounts, time);
       checkers.set(partition, new PartitionChecker({ nodes: [...ids, ...spares], committed, report: this.report }));
       snapshotCheckers.set(partition, new SnapshotChecker({ committed, report: this.report }));
@@ -105,6 +115,7 @@ export class World {
     const network = new SimNetwork({ scheduler, random: random.fork('network'), conditions: this.network, carry: carrier() });
     this.cluster = new Cluster({
       plan,
+      clusterFormat: () => upgrade.format,
       ids,
       spares,
       scheduler,
@@ -154,6 +165,15 @@ export class World {
     await this.advance(FORMING_MS);
     if (!formed) this.report('start-failed', 'the cluster did not bootstrap');
     for (const node of this.cluster.nodes) node.start();
+    if (this.plan.finalizesAtMs !== undefined) this.scheduler.after(this.plan.finalizesAtMs, () => this.#finalize());
+  }
+
+  #finalize(): void {
+    this.trace.add(this.scheduler.now, 'cluster', 'finalizes');
+    for (const [number, { ledTerms }] of this.checkers) {
+      const statuses = this.cluster.all.flatMap((node) => node.door(number)?.service.status() ?? []);
+      this.#upgrade.finalize(number, { ledTerms, leaders: statuses.filter(({ role }) => role === 'leader') });
+    }
   }
 
   startClients(): void {
@@ -216,7 +236,7 @@ export class World {
     const { plan, report, scheduler, coverage } = this;
     const crashes = () => this.cluster.all.reduce((sum, node) => sum + node.crashes, 0);
     const oracle = new Oracle({ checker, report, coverage, crashes });
-    const accounts = plan.hasAccounts ? new AccountWorkload(checker.committed, random.fork('accounts')) : undefined;
+    const accounts = plan.hasAccounts ? new AccountWorkload(checker.committed, random.fork('accounts'), plan) : undefined;
     const workload = new Workload(plan, random.fork('workload'), accounts);
     const links: ClientLink[] = [];
     const clients = Array.from({ length: plan.clientsPerPartition }, (_, position) => {
@@ -238,7 +258,9 @@ export class World {
         link,
         random: forked,
         workload,
-        accountReader: plan.hasAccounts ? new AccountReader({ checker, random: forked.fork('accounts'), report, coverage }) : undefined,
+        accountReader: plan.hasAccounts
+          ? new AccountReader({ checker, random: forked.fork('accounts'), report, coverage, hasCards: plan.hasCards === true })
+          : undefined,
         checker,
         oracle,
         report,

@@ -22,6 +22,7 @@ export const REASONS = [
   'UNKNOWN_TRANSFER',
   'ALREADY_REVERSED',
   'PERIOD_CLOSED',
+  'CONDITION_FAILED',
 ] as const;
 
 export type Reason = (typeof REASONS)[number];
@@ -36,17 +37,25 @@ export interface Leg {
   readonly amount: bigint;
 }
 
+export const CONDITION_AMOUNTS = ['balance', 'available', 'heldDebits', 'heldCredits'] as const;
+export type ConditionAmount = (typeof CONDITION_AMOUNTS)[number];
+export type Bounds = { readonly [Bound in 'eq' | 'gte' | 'lte']?: bigint };
+
 export type Operation =
   | { readonly kind: 'open'; readonly id: string; readonly asset: string; min?: Limit; max?: Limit; metadata?: Metadata }
   | { readonly kind: 'update'; readonly id: string; min?: Limit; max?: Limit; status?: Status; metadata?: Metadata }
   | ({ readonly kind: 'leg'; upTo?: boolean; force?: boolean } & Leg)
-  | ({ readonly kind: 'hold'; readonly id: string; expiresInMs?: number } & Leg)
-  | { readonly kind: 'capture'; readonly hold: string; amount?: bigint; keepRest?: boolean }
+  | ({ readonly kind: 'hold'; readonly id: string; expiresInMs?: number; expiresAt?: number; upTo?: boolean; atLeast?: bigint } & Leg)
+  | { readonly kind: 'adjust'; readonly hold: string; readonly by: bigint; expiresAt?: number }
+  | { readonly kind: 'capture'; readonly hold: string; amount?: bigint; keepRest?: boolean; excess?: 'checked' | 'forced' }
   | { readonly kind: 'release'; readonly hold: string }
   | { readonly kind: 'reverse'; readonly of: string; force?: boolean }
+  | ({ readonly kind: 'require'; readonly account: string; status?: Status } & { [Amount in ConditionAmount]?: Bounds })
   | { readonly kind: 'closePeriod'; readonly before: number }
   /** Only the cluster submits this operation. */
   | { readonly kind: 'expire'; readonly hold: string };
+
+export type OperationOf<Kind> = Extract<Operation, { readonly kind: Kind }>;
 
 export interface Account {
   readonly id: string;
@@ -94,6 +103,8 @@ export interface Transaction extends Request {
   readonly key: string;
   readonly offset: number;
   readonly timestamp: number;
+  /** The cluster format in which it was logged. */
+  readonly format: 2 | 3;
 }
 
 export type Reference = Pick<Transaction, 'key' | 'offset'>;
@@ -108,16 +119,34 @@ export interface Details {
   readonly tags: Tags;
   readonly changed: readonly Pick<Account, 'id' | 'asset' | 'min' | 'max' | 'status' | 'metadata'>[];
   readonly reverses: readonly Reference[];
+  /** Positions in `legs`. */
+  readonly forcedLegs: readonly number[];
   readonly attempt: Attempt;
+  /** The index of the operation that was declined. */
+  readonly failedOperation: number | undefined;
+}
+
+export interface Capture {
+  readonly hold: string;
+  readonly amount: bigint;
+  /** The part of the amount that was not on hold. */
+  readonly excess: bigint;
+  /** Whether the hold had been released or had expired. */
+  readonly isLate: boolean;
 }
 
 /** A committed or declined transaction, with the books right after it. */
 export interface Version extends Details, Omit<Transaction, 'tags' | 'effectiveAt'> {
   readonly outcome: Outcome;
   readonly legs: readonly Leg[];
+  readonly captures: readonly Capture[];
+  /** Whether a late clearing lacks its amount or has `keepRest`. The request is then `INVALID`, and is not logged. */
+  readonly isInvalid: boolean;
   readonly books: Books;
   /** The offsets of the originals and ended holds that it refers to, whose details are only in the log. */
   readonly consulted: readonly number[];
+  /** Those of them that could not be read. */
+  readonly unreadable: readonly number[];
 }
 
 export interface Books {
@@ -126,6 +155,8 @@ export interface Books {
   readonly holds: ReadonlyMap<string, Hold>;
   /** The keys of the transactions that were reversed. */
   readonly reversed: ReadonlySet<string>;
+  /** The ids of the holds that have had their late clearing. */
+  readonly clearedLate: ReadonlySet<string>;
   readonly closedBefore: number;
 }
 
@@ -137,6 +168,27 @@ export function balanceOf(account: Account): bigint {
 
 export function availableOf(account: Account): bigint {
   return balanceOf(account) - account.heldDebits;
+}
+
+export function amountOf(account: Account, name: ConditionAmount): bigint {
+  if (name === 'balance') return balanceOf(account);
+  return name === 'available' ? availableOf(account) : account[name];
+}
+
+/** Whether the request is `NOT_FINALIZED` in cluster format 2. */
+export function needsFormat3({ operations, tags = {}, effectiveAt }: Request): boolean {
+  const isNew = (operation: Operation): boolean => {
+    if (operation.kind === 'leg' || operation.kind === 'reverse') return operation.force === true;
+    if (operation.kind === 'hold') return operation.upTo === true || operation.expiresAt !== undefined;
+    if (operation.kind === 'capture') return operation.excess !== undefined;
+    return operation.kind === 'adjust' || operation.kind === 'require' || operation.kind === 'closePeriod';
+  };
+  return effectiveAt !== undefined || Object.keys(tags).length > 0 || operations.some(isNew);
+}
+
+/** Whether the operation is `INVALID` if it turns out to be a late clearing. */
+export function isIncompleteClearing(operation: Operation): boolean {
+  return operation.kind === 'capture' && operation.excess === 'forced' && (operation.amount === undefined || operation.keepRest === true);
 }
 
 /** Whether the request is `INVALID` at this time of the cluster. */

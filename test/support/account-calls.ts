@@ -1,7 +1,7 @@
 // Submits a request of account-requests.ts through the public SDK, in any of the ways that the SDK offers for it.
 import assert from 'node:assert/strict';
 import { type AccountOperations, type Ledgerline, LedgerlineError, type SubmitReceipt } from '@ledgerline/client';
-import type { Operation } from './account-books.ts';
+import type { Operation, OperationOf } from './account-books.ts';
 import type { AccountRequest } from './account-requests.ts';
 
 export interface SdkCall extends AccountRequest {
@@ -30,31 +30,34 @@ export async function submitCall(ledger: Ledgerline, call: SdkCall): Promise<Sub
 
 async function alone(ledger: Ledgerline, call: SdkCall): Promise<SubmitReceipt> {
   const { key, operations, tags, form } = call;
+  const common = { tags, commitBefore: dateOf(call.commitBefore) };
   const accounts = ledger.accounts();
   const [first] = operations;
   switch (first?.kind) {
     case 'open':
-      return accounts.open(operations.filter((operation) => operation.kind === 'open').map(inputOf), { tags });
+      return accounts.open(operations.filter((operation) => operation.kind === 'open').map(inputOf), common);
     case 'leg': {
       const legs = operations.filter((operation) => operation.kind === 'leg').map(inputOf);
-      const input = { key, ...annotationsOf(call), ...(legs.length === 1 && form % 2 === 0 ? inputOf(first) : { legs }) };
+      const input = { key, ...common, ...annotationsOf(call), ...(legs.length === 1 && form % 2 === 0 ? inputOf(first) : { legs }) };
       if (form % 3 !== 0) return accounts.transfer(input);
       const [result] = await accounts.transferMany([input]);
       if (result?.ok !== true) throw result?.error;
       return result.receipt;
     }
     case 'update':
-      return accounts.update({ key, tags, ...inputOf(first) });
+      return accounts.update({ key, ...common, ...inputOf(first) });
     case 'hold':
-      return accounts.hold({ key, tags, ...inputOf(first) });
+      return accounts.hold({ key, ...common, ...withDate(first) });
+    case 'adjust':
+      return accounts.adjust({ key, ...common, ...withDate(first) });
     case 'capture':
-      return accounts.capture({ key, ...annotationsOf(call), ...inputOf(first) });
+      return accounts.capture({ key, ...common, ...annotationsOf(call), ...inputOf(first) });
     case 'release':
-      return accounts.release({ key, tags, ...inputOf(first) });
+      return accounts.release({ key, ...common, ...inputOf(first) });
     case 'reverse':
-      return accounts.reverse({ key, ...annotationsOf(call), ...inputOf(first) });
+      return accounts.reverse({ key, ...common, ...annotationsOf(call), ...inputOf(first) });
     case 'closePeriod':
-      return accounts.closePeriod({ key, tags, before: new Date(first.before) });
+      return accounts.closePeriod({ key, ...common, before: new Date(first.before) });
     default:
       return assert.fail(`no call submits ${first?.kind}`);
   }
@@ -62,13 +65,15 @@ async function alone(ledger: Ledgerline, call: SdkCall): Promise<SubmitReceipt> 
 
 async function withOrder(ledger: Ledgerline, call: SdkCall): Promise<SubmitReceipt> {
   const { key, operations, serial } = call;
+  const commitBefore = dateOf(call.commitBefore);
   if (!usesTransact(call)) {
-    const transaction = ledger.begin({ type: 'order.v1', key, ...annotationsOf(call) }).put(orderKeyOf(call), `${serial}`);
+    const transaction = ledger.begin({ type: 'order.v1', key, commitBefore, ...annotationsOf(call) }).put(orderKeyOf(call), `${serial}`);
     for (const operation of operations) add(transaction, operation);
     return transaction.commit();
   }
   const { value, receipt } = await ledger.transact({ type: 'order.v1', key, request: serial, ...annotationsOf(call) }, (decision) => {
     for (const operation of operations) add(decision, operation);
+    if (commitBefore !== undefined) decision.commitBefore(commitBefore);
     decision.put(orderKeyOf(call), `${serial}`);
     return serial;
   });
@@ -82,14 +87,24 @@ function add(transaction: AccountOperations, operation: Operation): void {
   else if (operation.kind === 'update') transaction.update(inputOf(operation));
   else if (operation.kind === 'leg')
     transaction.transfer({ from: operation.from, to: operation.to, amount: operation.amount, force: operation.force });
-  else if (operation.kind === 'hold') transaction.hold(inputOf(operation));
+  else if (operation.kind === 'hold') transaction.hold(withDate(operation));
+  else if (operation.kind === 'adjust') transaction.adjust(withDate(operation));
+  else if (operation.kind === 'require') transaction.require(inputOf(operation));
   else if (operation.kind === 'capture') transaction.capture(inputOf(operation));
   else if (operation.kind === 'release') transaction.release(inputOf(operation));
   else if (operation.kind === 'reverse') transaction.reverse(inputOf(operation));
 }
 
 function annotationsOf({ tags, effectiveAt }: SdkCall) {
-  return { tags, effectiveAt: effectiveAt === undefined ? undefined : new Date(effectiveAt) };
+  return { tags, effectiveAt: dateOf(effectiveAt) };
+}
+
+function dateOf(time: number | undefined): Date | undefined {
+  return time === undefined ? undefined : new Date(time);
+}
+
+function withDate<T extends OperationOf<'hold' | 'adjust'>>({ kind: _, expiresAt, ...input }: T) {
+  return { ...input, expiresAt: dateOf(expiresAt) };
 }
 
 function inputOf<T extends Operation>({ kind: _, ...input }: T): Omit<T, 'kind'> {

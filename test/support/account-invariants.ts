@@ -1,35 +1,63 @@
 // Invariants that must hold after every account transaction, independently of the rules. They catch bugs that the model
 // and the implementation share.
-import { type Account, availableOf, type Books, balanceOf, COUNTER_MAX, type Operation, totalsOf } from './account-books.ts';
+import { type Account, availableOf, type Books, balanceOf, COUNTER_MAX, type Leg, type Operation, totalsOf } from './account-books.ts';
+
+const NO_COUNTERS = { debits: 0n, credits: 0n, heldDebits: 0n, heldCredits: 0n };
 
 /** Describes the first invariant that the step from `before` to `after` breaks. */
 export function brokenInvariant(before: Books, after: Books, operations: readonly Operation[]): string | undefined {
   for (const [asset, { balance }] of Object.entries(totalsOf(after))) if (balance !== 0n) return `${asset} is out of balance by ${balance}`;
   const open = [...after.holds.values()].filter(({ state }) => state === 'open');
+  if (open.some(({ amount }) => amount < 0n)) return 'a hold is negative';
+  const [heldFrom, heldTo] = [sumsBy('from', open), sumsBy('to', open)];
   for (const account of after.accounts.values()) {
-    const { id, debits, credits, heldDebits, heldCredits, min, max } = account;
-    const earlier = before.accounts.get(id);
+    const { id, debits, credits, heldDebits, heldCredits } = account;
+    if (heldDebits !== (heldFrom.get(id) ?? 0n) || heldCredits !== (heldTo.get(id) ?? 0n))
+      return `the held amounts of ${id} are not those of its open holds`;
+    const earlier = before.accounts.get(id) ?? { ...account, ...NO_COUNTERS };
     if (earlier === account) continue;
-    const held = (side: 'from' | 'to') => open.reduce((sum, hold) => sum + (hold[side] === id ? hold.amount : 0n), 0n);
-    if (heldDebits !== held('from') || heldCredits !== held('to')) return `the held amounts of ${id} are not those of its open holds`;
     if (debits + heldDebits > COUNTER_MAX || credits + heldCredits > COUNTER_MAX) return `a counter of ${id} overflows`;
-    if (earlier === undefined) continue;
     if (debits < earlier.debits || credits < earlier.credits) return `a posted counter of ${id} decreases`;
-    // A new limit may leave an account beyond it. After that, it may only move toward the limit.
-    if (operations.some((operation) => operation.kind === 'update' && operation.id === id)) continue;
-    if (operations.some((operation) => isForcedOn(id, operation))) continue;
-    if (min !== null && availableOf(account) < min && availableOf(account) < availableOf(earlier)) return `${id} falls below its min`;
-    if (max !== null && highestOf(account) > max && highestOf(account) > highestOf(earlier)) return `${id} rises above its max`;
+    const broken = brokenLimit(earlier, account, { operations, books: after });
+    if (broken !== undefined) return broken;
   }
   return undefined;
 }
 
-function isForcedOn(id: string, operation: Operation): boolean {
-  if (operation.kind === 'leg') return operation.force === true && (operation.from === id || operation.to === id);
-  return operation.kind === 'reverse' && operation.force === true;
+/**
+ * Unless a transaction sets a limit, it takes the account further beyond it by at most the amounts that it forces. The
+ * limits count open holds, so neither a release nor the capture of a held amount needs an exception.
+ */
+function brokenLimit(earlier: Account, account: Account, { operations, books }: { operations: readonly Operation[]; books: Books }) {
+  const { id } = account;
+  if (operations.some((operation) => operation.kind === 'reverse' && operation.force === true)) return undefined;
+  const sets = (limit: 'min' | 'max') =>
+    operations.some((operation) => operation.kind === 'update' && operation.id === id && operation[limit] !== undefined);
+  const forced = operations.flatMap((operation) => forcedLegsOf(operation, books));
+  if (!sets('min') && belowMin(account) > belowMin(earlier) + (sumsBy('from', forced).get(id) ?? 0n)) return `${id} falls below its min`;
+  if (!sets('max') && aboveMax(account) > aboveMax(earlier) + (sumsBy('to', forced).get(id) ?? 0n)) return `${id} rises above its max`;
+  return undefined;
 }
 
-/** The balance if all holds to the account are captured. */
-function highestOf(account: Account): bigint {
-  return balanceOf(account) + account.heldCredits;
+function forcedLegsOf(operation: Operation, { holds }: Books): Leg[] {
+  if (operation.kind === 'leg') return operation.force === true ? [operation] : [];
+  if (operation.kind !== 'capture' || operation.excess !== 'forced') return [];
+  const hold = holds.get(operation.hold);
+  return hold === undefined ? [] : [{ ...hold, amount: operation.amount ?? 0n }];
+}
+
+function belowMin(account: Account): bigint {
+  return account.min !== null && availableOf(account) < account.min ? account.min - availableOf(account) : 0n;
+}
+
+/** Assumes that all holds to the account are captured. */
+function aboveMax(account: Account): bigint {
+  const highest = balanceOf(account) + account.heldCredits;
+  return account.max !== null && highest > account.max ? highest - account.max : 0n;
+}
+
+function sumsBy(side: 'from' | 'to', legs: readonly Leg[]): Map<string, bigint> {
+  const sums = new Map<string, bigint>();
+  for (const leg of legs) sums.set(leg[side], (sums.get(leg[side]) ?? 0n) + leg.amount);
+  return sums;
 }

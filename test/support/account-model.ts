@@ -4,7 +4,13 @@
 import { type Books, type Hold, isDue, type Transaction, type Version } from './account-books.ts';
 import { Draft } from './account-rules.ts';
 
-const NO_BOOKS: Books = { accounts: new Map(), holds: new Map(), reversed: new Set(), closedBefore: Number.NEGATIVE_INFINITY };
+const NO_BOOKS: Books = {
+  accounts: new Map(),
+  holds: new Map(),
+  reversed: new Set(),
+  clearedLate: new Set(),
+  closedBefore: Number.NEGATIVE_INFINITY,
+};
 
 export class AccountModel {
   /** In log order. */
@@ -27,12 +33,22 @@ export class AccountModel {
     return this.#placements.get(hold);
   }
 
+  /** The committed transactions that placed or changed a hold. */
+  historyOf(hold: string): Version[] {
+    return this.versions.filter(({ outcome }) => 'holds' in outcome && outcome.holds.some(({ id }) => id === hold));
+  }
+
+  /** The transaction that ended a hold. */
+  endOf(hold: string): Version | undefined {
+    return this.historyOf(hold).find(({ books }) => books.holds.get(hold)?.state !== 'open');
+  }
+
   /**
    * Runs the next transaction of the log, and changes nothing. A decline lacks the details that are at the `unreadable`
    * offsets. Throws if a hold is expired that is not open and due.
    */
   decide(transaction: Transaction, unreadable: readonly number[] = []): Version {
-    const history = { committed: this.#committed, placements: this.#placements, unreadable };
+    const history = { committed: this.#committed, placements: this.#placements, endOf: (hold: string) => this.endOf(hold), unreadable };
     return new Draft(this.books, history, transaction).decide();
   }
 

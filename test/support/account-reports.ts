@@ -77,16 +77,31 @@ export function treeOf(accounts: ReadonlyMap<string, Account>, prefix: string) {
     }));
 }
 
-/** The transactions that have all of the tags, in log order. */
-export function matchesOf(model: AccountModel, { tags, declined }: { readonly tags: Tags; readonly declined: boolean }): Version[] {
+/** What `getHold` returns right after this offset. */
+export function holdAt(model: AccountModel, id: string, asOf: number) {
+  const hold = model.booksAt(asOf).holds.get(id);
+  if (hold === undefined) return undefined;
+  const history = model.historyOf(id).filter(({ offset }) => offset <= asOf);
+  const captured = history
+    .flatMap(({ captures }) => captures)
+    .reduce((sum, capture) => sum + (capture.hold === id ? capture.amount : 0n), 0n);
+  return { ...hold, amount: hold.state === 'open' ? hold.amount : 0n, captured, offset: history[0]?.offset };
+}
+
+/** The transactions that have all of the tags and, if there is a `hold`, are in its history. In log order. */
+export function matchesOf(
+  model: AccountModel,
+  { tags, declined, hold }: { tags: Tags; declined: boolean; hold?: string | undefined },
+): Version[] {
   const wanted = Object.entries(tags);
-  return model.versions.filter(
+  return (hold === undefined ? model.versions : model.historyOf(hold)).filter(
     (version) => (declined || !('declined' in version.outcome)) && wanted.every(([name, value]) => version.tags[name] === value),
   );
 }
 
 export function reversalOf(model: AccountModel, original: number): Reference | undefined {
-  const reversal = model.versions.find(({ reverses }) => reverses.some(({ offset }) => offset === original));
+  const key = model.versions.find(({ offset }) => offset === original)?.key;
+  const reversal = key === undefined ? undefined : model.versions.find(({ books }) => books.reversed.has(key));
   return reversal && { key: reversal.key, offset: reversal.offset };
 }
 
@@ -94,6 +109,12 @@ export function reversalOf(model: AccountModel, original: number): Reference | u
 export function assetsOf({ outcome, books }: Version): Record<string, string> {
   const ids = 'declined' in outcome ? [] : Object.keys(outcome.balances);
   return Object.fromEntries(ids.map((id) => [id, (books.accounts.get(id) as Account).asset]));
+}
+
+/** The id of a hold, usually a recent one or one with several changes, and occasionally of none. */
+export function someHold({ versions }: AccountModel, random: Random): string {
+  const ids = versions.flatMap(({ outcome }) => ('holds' in outcome ? outcome.holds.map(({ id }) => id) : []));
+  return ids.length === 0 || random.chance(0.05) ? 'hold-unused' : random.pick(random.chance(0.5) ? ids : ids.slice(-20));
 }
 
 /** Like `Random.pick`, but an option may be `undefined`. */

@@ -10,17 +10,22 @@ import {
   COUNTER_MAX,
   type Leg,
   type Metadata,
+  needsFormat3,
   type Operation,
+  type OperationOf,
   type Request,
 } from './account-books.ts';
 import { AccountLabels } from './account-labels.ts';
+import { CardOperations } from './card-operations.ts';
 
 /** `mixed` needs `transact` or `begin()`, and so has no `upTo`. The others are one call of `ledger.accounts()`. */
-export type Call = 'open' | 'update' | 'transfer' | 'hold' | 'capture' | 'release' | 'reverse' | 'closePeriod' | 'mixed';
+export type Call = BasicCall | 'adjust';
+type BasicCall = 'open' | 'update' | 'transfer' | 'hold' | 'capture' | 'release' | 'reverse' | 'closePeriod' | 'mixed';
 
 export interface AccountRequest extends Request {
   readonly key: string;
   readonly call: Call;
+  readonly commitBefore?: number | undefined;
 }
 
 export interface AccountRequestsOptions {
@@ -30,6 +35,8 @@ export interface AccountRequestsOptions {
   readonly now: () => number;
   /** Holds expire after one of these times, or never. */
   readonly expiriesMs: readonly number[];
+  /** Adds the operations of card-operations.ts, and `commitBefore`. */
+  readonly cards?: { readonly clock: () => number; readonly format: () => 2 | 3 } | undefined;
 }
 
 /** Amounts of this asset go up to the largest counter. */
@@ -41,8 +48,10 @@ const WORD_BITS = [31n, 32n, 53n, 63n, 64n, 96n];
 const ACCOUNTS_MAX = 24;
 /** Requests usually refer to one of this many most recent keys or holds, which may still be pending. */
 const RECENT = 6;
+const CARDS_SHARE = 0.45;
+const TIME_LIMITS_MS = [0, 1, 2, 5, 20, 500, 5_000];
 
-const WEIGHTS: Readonly<Record<Call, number>> = {
+const WEIGHTS: Readonly<Record<BasicCall, number>> = {
   transfer: 30,
   hold: 16,
   capture: 14,
@@ -53,7 +62,7 @@ const WEIGHTS: Readonly<Record<Call, number>> = {
   closePeriod: 3,
   mixed: 12,
 };
-const CALLS = Object.entries(WEIGHTS).flatMap(([call, weight]) => Array<Call>(weight).fill(call as Call));
+const CALLS = Object.entries(WEIGHTS).flatMap(([call, weight]) => Array<BasicCall>(weight).fill(call as BasicCall));
 const PARTS = CALLS.filter((call) => call !== 'mixed' && call !== 'closePeriod');
 const DATED_CALLS: readonly Call[] = ['transfer', 'capture', 'reverse', 'mixed'];
 
@@ -70,6 +79,9 @@ export class AccountRequests {
   readonly #random: Random;
   readonly #options: AccountRequestsOptions;
   readonly #labels: AccountLabels;
+  readonly #cards: CardOperations | undefined;
+  /** The operations of the next requests. */
+  readonly #planned: Operation[][] = [];
   readonly #keys: string[] = [];
   /** The keys of transfers and captures. A key is added again whenever a reversal names it. */
   readonly #payments: string[] = [];
@@ -79,23 +91,41 @@ export class AccountRequests {
     this.#random = random;
     this.#options = options;
     this.#labels = new AccountLabels(random.fork('labels'), options);
+    const choices = { newHold: () => this.#hold(), holdId: () => this.#holdId(), accountId: () => this.#idOf(this.#account()) };
+    this.#cards = options.cards && new CardOperations(random.fork('cards'), { ...options, ...options.cards, ...choices });
   }
 
   /** Returns a well-formed request, which occasionally reuses the key of an earlier one. */
   next(): AccountRequest {
     const random = this.#random;
+    const { cards } = this.#options;
     const key = this.#keys.length > 0 && random.chance(0.04) ? this.#oneOf(this.#keys) : `key-${this.#keys.length}`;
-    const hasAccounts = this.#options.books().accounts.has('bank');
-    const call = hasAccounts ? random.pick(CALLS) : 'open';
-    const operations = hasAccounts ? this.#operations(call) : FIRST_ACCOUNTS;
+    // A few requests come too early for the cluster's format.
+    const isOld = cards?.format() === 2 && random.chance(0.95);
+    let content = this.#content({ isOld });
+    while (isOld && (content.operations.length === 0 || needsFormat3(content))) content = this.#content({ isOld });
+    const { call, operations } = content;
     this.#keys.push(key);
     if (operations.some(({ kind }) => kind === 'leg' || kind === 'capture')) this.#payments.push(key);
+    const commitBefore = cards !== undefined && random.chance(0.08) ? cards.clock() + random.pick(TIME_LIMITS_MS) : undefined;
+    if (isOld) return { key, call, operations, commitBefore };
     // Without operations, only its tags make a transaction an account transaction.
     const tags = operations.length === 0 ? { order: key } : this.#labels.tags();
-    return { key, call, operations, tags, effectiveAt: DATED_CALLS.includes(call) ? this.#labels.valueDate() : undefined };
+    return { key, call, operations, tags, effectiveAt: DATED_CALLS.includes(call) ? this.#labels.valueDate() : undefined, commitBefore };
   }
 
-  #operations(call: Call): Operation[] {
+  #content({ isOld }: { readonly isOld: boolean }): Pick<AccountRequest, 'call' | 'operations'> {
+    const random = this.#random;
+    if (!this.#options.books().accounts.has('bank')) return { call: 'open', operations: FIRST_ACCOUNTS };
+    if (this.#cards !== undefined && !isOld && this.#planned.length === 0 && random.chance(CARDS_SHARE))
+      this.#planned.push(...this.#cards.next());
+    const planned = this.#planned.shift();
+    if (planned !== undefined) return { call: callOf(planned), operations: planned };
+    const call = random.pick(CALLS);
+    return { call, operations: this.#operations(call) };
+  }
+
+  #operations(call: BasicCall): Operation[] {
     const random = this.#random;
     const some = <T>(make: () => T) => Array.from({ length: random.chance(0.6) ? 1 : random.integer(2, 4) }, make);
     switch (call) {
@@ -191,7 +221,7 @@ export class AccountRequests {
     return this.#smallAmount();
   }
 
-  #hold(): Operation {
+  #hold(): OperationOf<'hold'> {
     const random = this.#random;
     const id = this.#holds.length > 0 && random.chance(0.08) ? this.#oneOf(this.#holds) : `hold-é${this.#holds.length}`;
     this.#holds.push(id);
@@ -257,6 +287,11 @@ export class AccountRequests {
   #metadata(): Metadata {
     return this.#random.pick([{}, { tier: this.#random.integer(1, 3) }, { name: 'Zoë' }]);
   }
+}
+
+function callOf([first, second]: readonly Operation[]): Call {
+  const calls: readonly Call[] = ['update', 'hold', 'adjust', 'capture', 'release'];
+  return (second === undefined ? calls.find((call) => call === first?.kind) : undefined) ?? 'mixed';
 }
 
 function within(least: bigint, value: bigint): bigint {

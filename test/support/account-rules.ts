@@ -2,23 +2,31 @@
 import {
   type Account,
   type Attempt,
+  amountOf,
   availableOf,
   type Books,
   balanceOf,
+  type Capture,
+  CONDITION_AMOUNTS,
   COUNTER_MAX,
   type Decline,
   type Details,
   type Hold,
   isDue,
+  isIncompleteClearing,
   type Leg,
   NO_ATTEMPT,
   type Operation,
+  type OperationOf,
   type Reason,
   type Reference,
   type Tags,
   type Transaction,
   type Version,
 } from './account-books.ts';
+
+/** Format 2 records none of these. */
+const NO_DETAILS = { changed: [], reverses: [], forcedLegs: [], attempt: NO_ATTEMPT, failedOperation: undefined };
 
 /** Thrown to abort a draft. It does not extend `Error`, because capturing stack traces would dominate the run time. */
 class Declined {
@@ -29,11 +37,13 @@ class Declined {
   }
 }
 
+type HoldReference = { readonly hold: string; readonly amount?: bigint };
 type Counter = 'debits' | 'credits' | 'heldDebits' | 'heldCredits';
 
 interface History {
   readonly committed: ReadonlyMap<string, Version>;
   readonly placements: ReadonlyMap<string, Version>;
+  readonly endOf: (hold: string) => Version | undefined;
   readonly unreadable: readonly number[];
 }
 
@@ -42,6 +52,7 @@ export class Draft {
   readonly accounts: Map<string, Account>;
   readonly holds: Map<string, Hold>;
   readonly reversed: Set<string>;
+  readonly clearedLate: Set<string>;
   closedBefore: number;
   readonly #before: Books;
   readonly #history: History;
@@ -50,6 +61,8 @@ export class Draft {
   readonly #touched = new Set<string>();
   readonly #legs: Leg[] = [];
   readonly #changedHolds: Hold[] = [];
+  readonly #forcedLegs: number[] = [];
+  readonly #captures: Capture[] = [];
   readonly #created: string[] = [];
   readonly #changed: Details['changed'][number][] = [];
   readonly #reverses: Reference[] = [];
@@ -59,11 +72,13 @@ export class Draft {
   #attempts: Attempt[] = [];
   /** The `leg` that a decline of the current operation reports. */
   #position = 0;
+  #isInvalid = false;
 
   constructor(books: Books, history: History, transaction: Transaction) {
     this.accounts = new Map(books.accounts);
     this.holds = new Map(books.holds);
     this.reversed = new Set(books.reversed);
+    this.clearedLate = new Set(books.clearedLate);
     this.closedBefore = books.closedBefore;
     this.#before = books;
     this.#history = history;
@@ -73,25 +88,35 @@ export class Draft {
   }
 
   decide(): Version {
-    const { key, offset, timestamp, operations, effectiveAt = timestamp } = this.#transaction;
+    const { key, offset, timestamp, format, operations, effectiveAt = timestamp } = this.#transaction;
     const firstPosting = operations.findIndex(({ kind }) => kind === 'leg' || kind === 'capture' || kind === 'reverse');
     const isClosed = firstPosting >= 0 && effectiveAt < this.closedBefore;
     let declined: Decline | undefined;
+    let failed = -1;
     if (isClosed) {
       // This reason precedes all others, so the operations run only to find the first leg and the inherited tags.
       for (const operation of operations.slice(0, firstPosting + 1)) this.#try(operation);
       declined = { reason: 'PERIOD_CLOSED', leg: firstPosting, account: undefined };
-    } else for (const operation of operations) declined ??= this.#try(operation);
-    const common = { key, offset, timestamp, operations, effectiveAt, tags: this.#tags, consulted: this.#consulted };
+      failed = firstPosting;
+    } else while (declined === undefined && ++failed < operations.length) declined = this.#try(operations[failed] as Operation);
+    const transaction = { key, offset, timestamp, format, operations, effectiveAt, tags: this.#tags };
+    const common = {
+      ...transaction,
+      consulted: this.#consulted,
+      unreadable: this.#history.unreadable,
+      isInvalid: this.#isInvalid && !isClosed,
+      ...NO_DETAILS,
+    };
     if (declined !== undefined) {
-      const attempt = this.#attempts.at(isClosed ? 0 : -1) ?? NO_ATTEMPT;
-      return { ...common, outcome: { declined }, legs: [], changed: [], reverses: [], attempt, books: this.#before };
+      const details = format === 3 && { attempt: this.#attempts.at(isClosed ? 0 : -1) ?? NO_ATTEMPT, failedOperation: failed };
+      return { ...common, ...details, outcome: { declined }, legs: [], captures: [], books: this.#before };
     }
-    const { accounts, holds, reversed, closedBefore } = this;
+    const { accounts, holds, reversed, clearedLate, closedBefore } = this;
     const balances = Object.fromEntries([...this.#touched].map((id) => [id, balanceOf(this.#account(id))]));
     const outcome = { legs: this.#legs, balances, holds: this.#changedHolds, created: this.#created };
-    const books = { accounts, holds, reversed, closedBefore };
-    return { ...common, outcome, legs: this.#legs, changed: this.#changed, reverses: this.#reverses, attempt: NO_ATTEMPT, books };
+    const books = { accounts, holds, reversed, clearedLate, closedBefore };
+    const details = format === 3 && { changed: this.#changed, reverses: this.#reverses, forcedLegs: this.#forcedLegs };
+    return { ...common, ...details, outcome, legs: this.#legs, captures: this.#captures, books };
   }
 
   #try(operation: Operation): Decline | undefined {
@@ -115,6 +140,8 @@ export class Draft {
     else if (operation.kind === 'update') this.#update(operation);
     else if (operation.kind === 'leg') this.#post({ ...operation, amount: this.#check(operation) });
     else if (operation.kind === 'hold') this.#hold(operation);
+    else if (operation.kind === 'adjust') this.#adjust(operation);
+    else if (operation.kind === 'require') this.#require(operation);
     else if (operation.kind === 'capture') this.#capture(operation);
     else if (operation.kind === 'release') this.#end(this.#openHold(operation), 'released');
     else if (operation.kind === 'closePeriod') this.closedBefore = Math.max(this.closedBefore, operation.before);
@@ -122,7 +149,7 @@ export class Draft {
     this.#position++;
   }
 
-  #open({ id, asset, min = 0n, max = null, metadata = {} }: Extract<Operation, { kind: 'open' }>): void {
+  #open({ id, asset, min = 0n, max = null, metadata = {} }: OperationOf<'open'>): void {
     const existing = this.accounts.get(id);
     if (existing === undefined) {
       const counters = { debits: 0n, credits: 0n, heldDebits: 0n, heldCredits: 0n };
@@ -135,7 +162,7 @@ export class Draft {
     this.#touched.add(id);
   }
 
-  #update(update: Extract<Operation, { kind: 'update' }>): void {
+  #update(update: OperationOf<'update'>): void {
     const account = this.#account(update.id);
     const { min = account.min, max = account.max, status = account.status, metadata = account.metadata } = update;
     this.accounts.set(account.id, { ...account, min, max, status, metadata });
@@ -144,7 +171,7 @@ export class Draft {
   }
 
   /** Checks a leg or a new hold, in the documented order of reasons. Returns the amount that moves. */
-  #check(leg: Leg & { readonly upTo?: boolean; readonly force?: boolean }): bigint {
+  #check(leg: Leg & { readonly upTo?: boolean; readonly atLeast?: bigint; readonly force?: boolean }): bigint {
     const from = this.#account(leg.from);
     const to = this.#account(leg.to);
     if (from.asset !== to.asset) this.#decline('ASSET_MISMATCH', from.id);
@@ -156,7 +183,8 @@ export class Draft {
     if (leg.upTo === true) {
       if (mayDebit !== undefined && amount > mayDebit) amount = mayDebit;
       if (mayCredit !== undefined && amount > mayCredit) amount = mayCredit;
-      if (amount < 0n) amount = 0n;
+      const { atLeast = 0n } = leg;
+      if (amount < atLeast) amount = atLeast;
     }
     if (from.debits + from.heldDebits + amount > COUNTER_MAX) this.#decline('OVERFLOW', from.id);
     if (to.credits + to.heldCredits + amount > COUNTER_MAX) this.#decline('OVERFLOW', to.id);
@@ -170,36 +198,77 @@ export class Draft {
     for (const id of [from, to]) if (this.#account(id).status === 'closed') this.#decline('ACCOUNT_CLOSED', id);
   }
 
-  #post({ from, to, amount }: Leg): void {
+  #post({ from, to, amount, force }: Leg & { readonly force?: boolean }): void {
+    if (force === true) this.#forcedLegs.push(this.#legs.length);
     this.#add(from, 'debits', amount);
     this.#add(to, 'credits', amount);
     this.#legs.push({ from, to, amount });
   }
 
-  #hold({ id, from, to, amount, expiresInMs }: Extract<Operation, { kind: 'hold' }>): void {
+  #hold({ id, from, to, amount: wanted, upTo = false, atLeast = 1n, expiresInMs, expiresAt }: OperationOf<'hold'>): void {
     if (this.holds.has(id)) this.#decline('HOLD_EXISTS');
-    this.#check({ from, to, amount });
+    const amount = this.#check({ from, to, amount: wanted, upTo, atLeast });
     this.#reserve({ from, to, amount });
-    this.#setHold({
-      id,
-      from,
-      to,
-      amount,
-      state: 'open',
-      expiresAt: expiresInMs === undefined ? undefined : this.#timestamp + expiresInMs,
-    });
+    const expiry = expiresInMs === undefined ? expiresAt : this.#timestamp + expiresInMs;
+    this.#setHold({ id, from, to, amount, state: 'open', expiresAt: expiry === undefined ? undefined : Math.max(0, expiry) });
   }
 
-  #capture(capture: Extract<Operation, { kind: 'capture' }>): void {
-    const hold = this.#openHold(capture);
+  #adjust({ hold: id, by, expiresAt }: OperationOf<'adjust'>): void {
+    const hold = this.#openHold({ hold: id, amount: by < 0n ? -by : by });
+    const amount = hold.amount + by;
+    if (amount < 0n) this.#decline('EXCEEDS_HOLD');
+    if (by < 0n && amount === 0n) {
+      this.#end(hold, 'released');
+      return;
+    }
+    if (by > 0n) this.#check({ ...hold, amount: by });
+    this.#reserve({ ...hold, amount: by });
+    this.#setHold({ ...hold, amount, expiresAt: expiresAt === undefined ? hold.expiresAt : Math.max(0, expiresAt) });
+  }
+
+  #capture(capture: OperationOf<'capture'>): void {
+    const hold = this.#findHold(capture);
+    if (this.clearedLate.has(hold.id)) this.#decline('HOLD_CAPTURED');
+    const isLate = hold.state === 'open' ? isDue(hold, this.#timestamp) : hold.state !== 'captured';
+    if (isLate && capture.excess === 'forced') {
+      this.#clearLate(hold, capture);
+      return;
+    }
+    this.#checkOpen(hold);
     const { amount = hold.amount, keepRest = false } = capture;
-    if (amount > hold.amount) this.#decline('EXCEEDS_HOLD');
+    const excess = amount > hold.amount ? amount - hold.amount : 0n;
+    if (excess > 0n && capture.excess === undefined) this.#decline('EXCEEDS_HOLD');
     this.#checkNotClosed(hold);
-    this.#reserve({ ...hold, amount: -amount });
-    this.#post({ ...hold, amount });
-    const rest = { ...hold, amount: hold.amount - amount };
+    if (excess > 0n) this.#check({ ...hold, amount: excess, force: capture.excess === 'forced' });
+    this.#reserve({ ...hold, amount: excess - amount });
+    this.#post({ ...hold, amount, force: capture.excess === 'forced' });
+    this.#captures.push({ hold: hold.id, amount, excess, isLate: false });
+    const rest = { ...hold, amount: hold.amount + excess - amount };
     if (keepRest && rest.amount > 0n) this.#setHold(rest);
     else this.#end(rest, 'captured');
+  }
+
+  #clearLate(hold: Hold, capture: OperationOf<'capture'>): void {
+    const { amount = 0n } = capture;
+    const end = this.#history.endOf(hold.id);
+    if (isIncompleteClearing(capture)) this.#isInvalid = true;
+    else this.#attempts = end === undefined || this.#consult(end) ? [{ from: hold.from, to: hold.to, amount }] : [];
+    if (hold.state === 'open') this.#end(hold, 'expired');
+    this.#post({ ...hold, amount: this.#check({ ...hold, amount, force: true }), force: true });
+    this.#captures.push({ hold: hold.id, amount, excess: amount, isLate: true });
+    this.#changedHolds.push({ ...hold, state: hold.state === 'open' ? 'expired' : hold.state, amount: 0n });
+    this.clearedLate.add(hold.id);
+  }
+
+  #require(condition: OperationOf<'require'>): void {
+    const account = this.#account(condition.account);
+    const isMet = CONDITION_AMOUNTS.every((name) => {
+      const amount = amountOf(account, name);
+      const { eq = amount, gte = amount, lte = amount } = condition[name] ?? {};
+      return amount === eq && amount >= gte && amount <= lte;
+    });
+    if (!isMet || (condition.status ?? account.status) !== account.status) this.#decline('CONDITION_FAILED', account.id);
+    this.#touched.add(account.id);
   }
 
   #expire(id: string): void {
@@ -210,7 +279,7 @@ export class Draft {
     this.#end(hold, 'expired');
   }
 
-  #reverse({ of: key, force = false }: Extract<Operation, { kind: 'reverse' }>): void {
+  #reverse({ of: key, force = false }: OperationOf<'reverse'>): void {
     const original = this.#history.committed.get(key);
     if (original === undefined) this.#decline('UNKNOWN_TRANSFER');
     const isReadable = this.#consult(original);
@@ -238,16 +307,23 @@ export class Draft {
   }
 
   /** Without an `amount`, the attempt is of what is still held or, for an ended hold, of what was placed. */
-  #openHold({ hold: id, amount }: { readonly hold: string; readonly amount?: bigint }): Hold {
+  #findHold({ hold: id, amount }: HoldReference): Hold {
     const hold = this.holds.get(id);
     const placement = this.#history.placements.get(id);
     const isEnded = hold !== undefined && hold.state !== 'open';
     const isReadable = !isEnded || placement === undefined || this.#consult(placement);
-    const placed = (placement ?? this.#transaction).operations.find((operation) => operation.kind === 'hold' && operation.id === id);
-    const known = isEnded ? (placed as Leg) : hold;
+    const changes = placement !== undefined && 'holds' in placement.outcome ? placement.outcome.holds : this.#changedHolds;
+    const known = isEnded ? changes.find((change) => change.id === id) : hold;
     if (isReadable) this.#inherit(placement);
     this.#attempts.push(isReadable ? { from: known?.from, to: known?.to, amount: amount ?? known?.amount } : { ...NO_ATTEMPT, amount });
-    if (hold === undefined) this.#decline('UNKNOWN_HOLD');
+    return hold ?? this.#decline('UNKNOWN_HOLD');
+  }
+
+  #openHold(reference: HoldReference): Hold {
+    return this.#checkOpen(this.#findHold(reference));
+  }
+
+  #checkOpen(hold: Hold): Hold {
     if (hold.state === 'captured') this.#decline('HOLD_CAPTURED');
     if (hold.state === 'released') this.#decline('HOLD_RELEASED');
     if (hold.state === 'expired' || isDue(hold, this.#timestamp)) this.#decline('HOLD_EXPIRED');

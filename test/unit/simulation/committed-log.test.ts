@@ -34,7 +34,7 @@ function noOps(terms: readonly number[]): Entry[] {
 test('an entry of term 8 that was committed in term 10 is required of leaders after term 10, but not of term 9', () => {
   const report: Report = (kind, message) => assert.fail(`${kind}: ${message}`);
   const initial = genesisMembership({ members: firstMembers(['n1' as NodeId]) }, 1);
-  const accounts = new AccountChecker({ report, coverage: new Coverage() });
+  const accounts = new AccountChecker({ report, coverage: new Coverage(), clock: () => 0, format: () => 3 });
   const log = new CommittedLog(DEFAULT_CLUSTER_LIMITS, new CommittedMemberships({ partition: 1, initial, report }), report, accounts);
   const [first, second, third] = noOps([7, 8, 10]);
   assert.ok(first !== undefined && second !== undefined && third !== undefined);
