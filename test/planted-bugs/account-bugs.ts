@@ -3,6 +3,8 @@
 import type { Bug } from './bug.ts';
 
 const RULES = 'consensus/accounts/rules.js';
+const HOLD_RULES = 'consensus/accounts/hold-rules.js';
+const CHECKS = 'consensus/accounts/movement-checks.js';
 const PENDING = 'consensus/accounts/pending-accounts.js';
 const PLAIN = 'consensus/accounts/plain-transfer.js';
 const LEDGER = 'consensus/ledger/ledger.js';
@@ -88,21 +90,22 @@ export const ACCOUNT_BUGS = {
   },
   'declined-capture-changes-the-hold': {
     story: 'A capture changes the pending hold before its last check, and the decline does not undo that.',
-    file: RULES,
-    find: "return declined('EXCEEDS_HOLD');",
-    replace: "{ held.amount = 0n; return declined('EXCEEDS_HOLD'); }",
+    file: HOLD_RULES,
+    find: 'if (amount > held.amount && operation.excess === undefined)',
+    replace:
+      "if (amount > held.amount && operation.excess === undefined) { held.amount = 0n; return declined('EXCEEDS_HOLD'); }\nif (false)",
     simulator: ['accounts'],
   },
   'held-credits-spendable': {
     story: 'An account spends money that is only on hold for it, and is overdrawn when the hold is released.',
-    file: RULES,
+    file: CHECKS,
     find: 'clamp(credits - debits - heldDebits - min, amount)',
     replace: 'clamp(credits + arguments[0].heldCredits - debits - heldDebits - min, amount)',
     simulator: ['accounts'],
   },
   'held-debits-spendable': {
     story: 'An account spends money that a hold has reserved, and is overdrawn by the capture.',
-    file: RULES,
+    file: CHECKS,
     find: 'credits - debits - heldDebits - min',
     replace: 'credits - debits - min',
     simulator: ['accounts'],
@@ -123,14 +126,14 @@ export const ACCOUNT_BUGS = {
   },
   'overflow-ignores-holds': {
     story: 'Overflow is checked without held amounts, so a later capture exceeds 128 bits.',
-    file: RULES,
+    file: CHECKS,
     find: 'from.debits + from.heldDebits + amount > AMOUNT_MAX',
     replace: 'from.debits + amount > AMOUNT_MAX',
     simulator: ['accounts'],
   },
   'zero-capture-takes-all': {
     story: 'A capture of zero is treated as a capture of the whole hold.',
-    file: RULES,
+    file: HOLD_RULES,
     find: 'const { amount = held.amount, keepRest } = operation;',
     replace: 'const { keepRest } = operation; const amount = operation.amount || held.amount;',
     simulator: ['accounts'],
@@ -144,7 +147,7 @@ export const ACCOUNT_BUGS = {
   },
   'hold-usable-at-its-expiry': {
     story: 'A hold can be captured in the very millisecond in which it expires.',
-    file: RULES,
+    file: HOLD_RULES,
     find: 'return isDue(held, timestamp) ?',
     replace: 'return isDue(held, timestamp - 1) ?',
     simulator: ['accounts'],
@@ -154,7 +157,10 @@ export const ACCOUNT_BUGS = {
     file: 'consensus/accounts/holds.js',
     find: 'if (this.#expiryAt(at) > time)',
     replace: 'if (this.#expiryAt(at) > time + 1)',
-    also: [{ file: RULES, find: "'id' in held && isDue(held, timestamp)", replace: "'id' in held" }],
+    also: [
+      { file: HOLD_RULES, find: "'id' in held && isDue(held, timestamp)", replace: "'id' in held" },
+      { file: LEDGER, find: "'id' in hold && isDue(hold, timestamp)", replace: "'id' in hold && isDue(hold, timestamp + 1)" },
+    ],
     simulator: ['expiry'],
   },
   'hold-judged-by-another-timestamp': {

@@ -4,6 +4,8 @@ import { LOAD_KEYS, LOADING, loadKeysWithout } from './account-bugs.ts';
 import type { Bug } from './bug.ts';
 
 const RULES = 'consensus/accounts/rules.js';
+const HOLD_RULES = 'consensus/accounts/hold-rules.js';
+const CHECKS = 'consensus/accounts/movement-checks.js';
 const PENDING = 'consensus/accounts/pending-accounts.js';
 const SNAPSHOT = 'consensus/accounts/snapshot-records.js';
 const LEDGER = 'consensus/ledger/ledger.js';
@@ -47,14 +49,14 @@ export const BOOKKEEPING_BUGS = {
   },
   'force-skips-closed': {
     story: 'A forced posting moves money on a closed account.',
-    file: RULES,
+    file: CHECKS,
     find: 'if (closed !== undefined)',
     replace: 'if (closed !== undefined && !force)',
     simulator: ['accounts'],
   },
   'force-skips-overflow': {
     story: 'A forced posting takes a counter beyond 128 bits.',
-    file: RULES,
+    file: CHECKS,
     find: "if (from.settings.status === 'frozen' && !force)",
     replace: "if (force) return undefined;\nif (from.settings.status === 'frozen')",
     simulator: ['accounts', 'node-failed'],
@@ -68,9 +70,9 @@ export const BOOKKEEPING_BUGS = {
   },
   'expiry-inherits-no-tags': {
     story: 'An expiry lacks the tags of its hold, so a search for the order misses it.',
-    file: RULES,
-    find: 'draft.inheritedTags.add(held.tags);',
-    replace: '',
+    file: HOLD_RULES,
+    find: "draft.inheritedTags.add(held.tags);\n    draft.changeHold(held, 'expired', 0n);",
+    replace: "draft.changeHold(held, 'expired', 0n);",
     simulator: ['accounts'],
   },
   'pending-hold-has-no-tags': {
