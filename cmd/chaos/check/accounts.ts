@@ -8,7 +8,7 @@ import { reportState, type Scope } from './replayed-log.ts';
 import { type Observation, Timeline } from './timeline.ts';
 
 /** Transactions of these types never update an account. Any other one might, because the log does not show updates. */
-const TYPES_WITHOUT_UPDATES = /^ledgerline\.account\.(open|transfer|hold|capture|release|reverse|expire)$/;
+const TYPES_WITHOUT_UPDATES = /^ledgerline\.account\.(open|transfer|hold|adjust|capture|release|reverse|expire)$/;
 
 export interface Limits {
   readonly min: bigint | null;
@@ -45,6 +45,8 @@ export interface Hold {
   readonly state: HoldChange['state'];
   readonly reserved: bigint;
   readonly offset: number;
+  /** Whether it has had a late clearing. */
+  readonly isCleared: boolean;
 }
 
 type HoldChange = NonNullable<Transaction['holds']>[number];
@@ -99,7 +101,7 @@ export class Accounts {
   }
 
   replay(transaction: Transaction, request: WriteCall | undefined): void {
-    const { offset, type, balances, legs = [], holds = [], created = [] } = transaction;
+    const { offset, balances, legs = [], holds = [], created = [] } = transaction;
     if (balances === undefined && legs.length + holds.length === 0) return;
     const { findings } = this.#scope;
     findings.examined('conservation');
@@ -112,19 +114,20 @@ export class Accounts {
     };
     for (const id of Object.keys(balances ?? {})) touch(id);
     for (const { from, to } of [...legs, ...holds]) for (const id of [from, to]) touch(id);
-    const isPlain = TYPES_WITHOUT_UPDATES.test(type) || (request !== undefined && request.op !== 'submit' && request.op !== 'list-append');
+    const isPlain = isWithoutUpdates(transaction, request);
+    const forced = forcedLegsOf(transaction);
     if (!isPlain) for (const account of touched.keys()) Object.assign(account, { mayBeUpdated: true, deferred: [] });
 
     for (const change of holds) this.#changeHold(change, transaction, request);
     for (const leg of legs) {
       this.#post(leg, offset);
-      if (!isPlain || holds.length > 0 || BigInt(leg.amount) === 0n) continue;
+      if (!isPlain || holds.length > 0 || BigInt(leg.amount) === 0n || forced.has(leg)) continue;
       this.#checkLimit(leg.from, 'min', offset);
       this.#checkLimit(leg.to, 'max', offset);
     }
     for (const [account, before] of touched) {
       // The log does not order the holds of a transaction among its legs, so only their net effect is checked.
-      if (isPlain && holds.length > 0) {
+      if (isPlain && holds.length > 0 && forced.size === 0) {
         const after = exposureOf(account);
         if (after.available < before.available) this.#checkLimit(account.id, 'min', offset);
         if (after.promised > before.promised) this.#checkLimit(account.id, 'max', offset);
@@ -168,7 +171,7 @@ export class Accounts {
     const [payer, payee] = [this.#accounts.get(from), this.#accounts.get(to)];
     if (payer === undefined && payee === undefined) return;
     const before = this.#holds.get(id);
-    const problem = holdProblem(before, change, transaction);
+    const problem = holdProblem(before, change, transaction, request);
     if (problem !== undefined) {
       const positions = [...(before === undefined ? [] : [before.offset]), transaction.offset].map((offset) => this.#scope.log.at(offset));
       reportState(this.#scope, [from, to], { ...problem, calls: [request], positions });
@@ -176,7 +179,8 @@ export class Accounts {
     const reserved = state === 'open' ? BigInt(change.amount) : 0n;
     if (payer !== undefined) payer.heldDebits += reserved - (before?.reserved ?? 0n);
     if (payee !== undefined) payee.heldCredits += reserved - (before?.reserved ?? 0n);
-    this.#holds.set(id, { from, to, expiresAt, state, reserved, offset: transaction.offset });
+    const isCleared = before !== undefined && before.state !== 'open';
+    this.#holds.set(id, { from, to, expiresAt, state, reserved, offset: transaction.offset, isCleared });
   }
 
   #checkLimit(id: string, side: keyof Limits, offset: number): void {
@@ -268,6 +272,14 @@ export function exposureOf({ balance, heldDebits, heldCredits }: Readonly<Accoun
   return { available: balance - heldDebits, promised: balance + heldCredits };
 }
 
+function isWithoutUpdates({ type }: Transaction, request: WriteCall | undefined): boolean {
+  return TYPES_WITHOUT_UPDATES.test(type) || (request !== undefined && request.op !== 'submit' && request.op !== 'list-append');
+}
+
+function forcedLegsOf({ legs = [], forcedLegs = [] }: Transaction): ReadonlySet<Leg | undefined> {
+  return new Set(forcedLegs.map((at) => legs[at]));
+}
+
 function differenceOf(account: Account, reported: Replica['accounts'][string] | undefined, expiring: ReadonlySet<string>) {
   const { id, balance, heldDebits, opening } = account;
   if (reported === undefined) return `no account ${id}, but the log creates it`;
@@ -279,22 +291,35 @@ function differenceOf(account: Account, reported: Replica['accounts'][string] | 
   return now === opened ? undefined : `the limits ${now} for ${id}, which was opened with ${opened}`;
 }
 
-/** A change reports the hold's remaining amount, so the difference from its previous amount must be posted as a leg. */
-function holdProblem(before: Hold | undefined, change: HoldChange, { offset, legs = [] }: Transaction): Finding | undefined {
+/** A change reports the hold's remaining amount. Unless it is an adjustment, a leg must post the difference. */
+function holdProblem(
+  before: Hold | undefined,
+  change: HoldChange,
+  transaction: Transaction,
+  request: WriteCall | undefined,
+): Finding | undefined {
+  const { offset, type, legs = [] } = transaction;
   const { id, from, to, state } = change;
+  const isOfHold = (leg: Leg | undefined): boolean => leg?.from === from && leg.to === to;
+  const isForced = [...forcedLegsOf(transaction)].some(isOfHold);
   const mismatch = (problem: string): Finding => ({ anomaly: 'hold-mismatch', message: `At offset ${offset}, the hold ${id} ${problem}.` });
   if (before === undefined) return state === 'open' ? undefined : mismatch(`is ${state}, but it was never placed`);
+  if (from !== before.from || to !== before.to) return mismatch('has other accounts than before');
   if (before.state !== 'open') {
+    if (isForced && state === before.state && state !== 'captured' && change.amount === '0')
+      return before.isCleared ? { ...mismatch(`is cleared again after offset ${before.offset}`), anomaly: 'double-capture' } : undefined;
     const problem = `is ${state}, but it was already ${before.state} at offset ${before.offset}`;
     return { ...mismatch(problem), anomaly: state === 'captured' ? 'double-capture' : 'hold-mismatch' };
   }
-  if (from !== before.from || to !== before.to) return mismatch('has other accounts than before');
+  if (state === 'open' && (type === 'ledgerline.account.adjust' || !isWithoutUpdates(transaction, request))) return undefined;
   const captured = before.reserved - BigInt(change.amount);
   if (state === 'released' || state === 'expired')
     return captured === 0n ? undefined : mismatch(`frees ${change.amount} of ${before.reserved}`);
-  const posted = legs.filter((leg) => leg.from === from && leg.to === to).map(({ amount }) => BigInt(amount));
+  const posted = legs.filter(isOfHold).map(({ amount }) => BigInt(amount));
   if (posted.includes(captured)) return undefined;
   const excess = posted.find((amount) => amount > before.reserved);
+  // The log does not show `excess: 'checked'`, so only a recorded `capture` proves that no excess was allowed.
+  if (excess !== undefined && change.amount === '0' && (isForced || request?.op !== 'capture')) return undefined;
   if (excess !== undefined)
     return { ...mismatch(`is captured for ${excess}, but only ${before.reserved} was held`), anomaly: 'over-capture' };
   return mismatch(`goes from ${before.reserved} to ${change.amount}, but no leg posts the difference`);

@@ -91,7 +91,7 @@ function checkHold({ call, transaction, refuted }: Decline, id: string, { scope,
   const isTrue = new Map([
     ['HOLD_EXISTS', hold !== undefined],
     ['UNKNOWN_HOLD', hold === undefined],
-    ['HOLD_CAPTURED', hold?.state === 'captured'],
+    ['HOLD_CAPTURED', hold?.state === 'captured' || hold?.isCleared === true],
     ['HOLD_RELEASED', hold?.state === 'released'],
     ['HOLD_EXPIRED', hold?.state === 'expired' || isDue],
     ['EXCEEDS_HOLD', hold !== undefined && amount > hold.reserved],

@@ -13,6 +13,7 @@ const transactionSchema = z.compile(
     type: z.string(),
     key: z.union([z.string(), z.object({ generated: z.string() }), z.object({ base64: z.string() })]),
     legs: z.array(leg).optional(),
+    forcedLegs: z.array(z.int()).optional(),
     // Not `z.record`, which is slower and drops an account named `__proto__`.
     balances: z
       .custom<Record<string, string>>(

@@ -6,6 +6,7 @@ import { checkEvidence } from '../../../../cmd/chaos/check/check-run.ts';
 import { ANOMALIES, type Anomaly } from '../../../../cmd/chaos/check/findings.ts';
 import type { Call } from '../../../../cmd/chaos/record/calls.ts';
 import { defined } from '../../../../consensus/vocabulary/assert.ts';
+import { ADJUST, CAPTURE, changeHold, LATE_CLEARING } from './hold-changes.ts';
 import { type CallOf, type Records, ValidRun } from './valid-run.ts';
 
 interface Witness {
@@ -35,6 +36,12 @@ function forceCapture(run: ValidRun, { hold, from, to }: CallOf<'hold'>, amount:
   const effects = { ...run.post([{ from, to, amount }]), holds: [{ id: hold, from, to, state: 'captured', amount: '0' } as const] };
   Object.assign(run.account(from), { debits: 0 });
   return run.write({ op: 'capture', key: run.newKey(), hold }, effects);
+}
+
+/** Holds 10 of the 100 in `x`. */
+function held(run: ValidRun): CallOf<'hold'> {
+  fund(run);
+  return run.hold(run.leg('x', 'y', 10));
 }
 
 type Effects = NonNullable<CallOf<'transfer'>['effects']>;
@@ -304,6 +311,19 @@ const DOCTORS: Record<Anomaly, Record<string, Doctor>> = {
       run.account(run.id('x')).min = 0;
       return witness([open], run.last);
     },
+    'an unforced leg after a forced one': (run) => {
+      const open = fund(run);
+      const legs = [run.leg('x', 'y', 101), run.leg('x', 'y', 1)];
+      return witness([open], run.write({ op: 'transfer', key: run.newKey(), legs }, { ...run.post(legs), forcedLegs: [0] }).offset);
+    },
+    'an increase of a hold beyond the funds': (run) => {
+      const open = fund(run);
+      return witness([open], changeHold(run, run.hold(run.leg('x', 'y', 10)), { type: ADJUST, state: 'open', amount: 101 }).offset);
+    },
+    'a checked excess beyond the funds': (run) => {
+      const open = fund(run);
+      return witness([open], changeHold(run, run.hold(run.leg('x', 'y', 10)), { type: CAPTURE, state: 'captured', posts: 101 }).offset);
+    },
     'a limit that only the replicas report': (run) => {
       run.calls.splice(run.calls.indexOf(fund(run)), 1);
       const legs = [run.leg('x', 'y', 101)];
@@ -316,6 +336,17 @@ const DOCTORS: Record<Anomaly, Record<string, Doctor>> = {
       const hold = run.hold(run.leg('x', 'y', 10));
       const first = run.endHold(hold.hold, 10);
       return witness([forceCapture(run, hold, '10')], first.offset, run.last);
+    },
+    'a second late clearing': (run) => {
+      const hold = held(run);
+      run.endHold(hold.hold);
+      const first = changeHold(run, hold, LATE_CLEARING);
+      return witness([changeHold(run, hold, LATE_CLEARING)], first.offset, run.last);
+    },
+    'a forced capture of a captured hold': (run) => {
+      const hold = held(run);
+      const end = run.endHold(hold.hold, 10);
+      return witness([changeHold(run, hold, { ...LATE_CLEARING, state: 'captured' })], end.offset, run.last);
     },
   },
   'over-capture': {
@@ -330,6 +361,15 @@ const DOCTORS: Record<Anomaly, Record<string, Doctor>> = {
       fund(run);
       const hold = run.hold(run.leg('x', 'y', 10));
       return witness([forceCapture(run, hold, '9')], hold.offset, run.last);
+    },
+    'a late clearing that is not forced': (run) => {
+      const hold = held(run);
+      const end = run.endHold(hold.hold);
+      return witness([changeHold(run, hold, { ...LATE_CLEARING, posts: 5, isForced: false })], end.offset, run.last);
+    },
+    'a partial capture that posts nothing': (run) => {
+      const hold = held(run);
+      return witness([changeHold(run, hold, { type: CAPTURE, state: 'open', amount: 5 })], hold.offset, run.last);
     },
   },
   'tail-gap': {
@@ -419,6 +459,29 @@ for (const [anomaly, doctors] of Object.entries(DOCTORS)) {
         }
       });
     }
+  });
+}
+
+const VALID: Record<string, (run: ValidRun, hold: CallOf<'hold'>) => unknown> = {
+  'a forced leg beyond both limits': (run) =>
+    run.write({ op: 'submit', key: run.newKey() }, { ...run.post([run.leg('x', 'y', 2000)]), forcedLegs: [0] }),
+  'an increase of a hold': (run, hold) => changeHold(run, hold, { type: ADJUST, state: 'open', amount: 100 }),
+  'a decrease of a hold, with a custom type': (run, hold) => changeHold(run, hold, { type: 'reversal.v1', state: 'open', amount: 1 }),
+  'a checked excess': (run, hold) => changeHold(run, hold, { type: CAPTURE, state: 'captured', posts: 100 }),
+  'a forced excess beyond both limits': (run, hold) => changeHold(run, hold, { ...LATE_CLEARING, state: 'captured' }),
+  'a late clearing, and HOLD_CAPTURED after it': (run, hold) => {
+    run.endHold(hold.hold);
+    changeHold(run, hold, LATE_CLEARING);
+    run.write({ op: 'capture', key: run.newKey(), hold: hold.hold }, declined('HOLD_CAPTURED'));
+  },
+};
+
+for (const [title, add] of Object.entries(VALID)) {
+  it(`no anomaly: ${title}`, () => {
+    const run = new ValidRun(1);
+    add(run, held(run));
+    const { verdict, summary } = checkEvidence(run.finish());
+    assert.equal(verdict, 'PASS', summary);
   });
 }
 
