@@ -1,5 +1,5 @@
 // The code of docs/recipes/currency-exchange.md: exchanges two assets atomically at a quoted rate.
-import type { Ledgerline } from '@ledgerline/client';
+import type { Accounts } from '@ledgerline/client';
 
 export interface Quote {
   readonly id: string;
@@ -15,11 +15,10 @@ export function convert(amount: bigint, rate: { readonly sell: bigint; readonly 
 }
 
 /** Rejects with DECLINED if either side has insufficient funds, and with TOO_LATE if the quote has expired. */
-export async function exchange(ledger: Ledgerline, { id, user, sell, buy, expiresAt }: Quote): Promise<void> {
-  await ledger.transact({ type: 'exchange.v1', key: `exchange:${id}`, request: { user, sell, buy } }, (decision) => {
-    decision
-      .commitBefore(expiresAt)
-      .transfer({ from: `wallets:${user}:${sell.currency}`, to: `liquidity:${sell.currency}`, amount: sell.amount })
-      .transfer({ from: `liquidity:${buy.currency}`, to: `wallets:${user}:${buy.currency}`, amount: buy.amount });
-  });
+export async function exchange(accounts: Accounts, { id, user, sell, buy, expiresAt }: Quote): Promise<void> {
+  const legs = [
+    { from: `wallets:${user}:${sell.currency}`, to: `liquidity:${sell.currency}`, amount: sell.amount },
+    { from: `liquidity:${buy.currency}`, to: `wallets:${user}:${buy.currency}`, amount: buy.amount },
+  ];
+  await accounts.transfer({ key: `exchange:${id}`, legs, commitBefore: expiresAt });
 }

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { LedgerlineError } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
-import { authorise, cancel, capture } from '../../../client-sdk/examples/recipes/card-authorisation.ts';
+import { authorise, cancel, clear } from '../../../client-sdk/examples/recipes/card-authorisation.ts';
 import { draw, openCreditLine, repay, returnExcess, setLimit } from '../../../client-sdk/examples/recipes/credit-line.ts';
 import { exchange } from '../../../client-sdk/examples/recipes/currency-exchange.ts';
 import { checkout } from '../../../client-sdk/examples/recipes/marketplace-checkout.ts';
@@ -98,26 +98,37 @@ test('wallet top-up: every charge is credited or booked for return, exactly once
   assert.equal((await accounts.get('to-return'))?.balance, (balances?.['to-return'] ?? 0n) + 200_00n);
 });
 
-test('card authorisation: a hold is captured, or a cancellation frees it', async (context) => {
-  const ids = ['wallets:alice', 'card-network'];
-  const { ledger, accounts, check } = await ledgerWith(context, ids);
+async function cardWith(context: TestContext) {
+  const world = await ledgerWith(context, ['wallets:alice', 'network:other', 'suspense']);
+  const at = new Date(world.testing.clock.now());
+  const day = `network:alice:${at.toISOString().slice(0, 10)}`;
+  await world.accounts.open({ id: day, asset: 'EUR/2', max: FUNDS });
+  const authorised = (id: string) =>
+    authorise(world.accounts, { id, user: 'alice', amount: 10n, at, dailyLimit: FUNDS, allowsPartial: true });
+  return { ...world, authorised, ids: ['wallets:alice', day, 'network:other', 'suspense'] };
+}
+
+test('card authorisation: a clearing is posted once, to the wallet or to suspense', async (context) => {
+  const { ledger, accounts, check, authorised, ids } = await cardWith(context);
   await check({
     ids,
-    prepare: (id) => authorise(accounts, { id, user: 'alice', amount: 10n }),
-    run: (id) => capture(accounts, { id, hold: id, amount: 7n, isLast: true }),
+    prepare: authorised,
+    run: async (id) => {
+      const result = await clear(accounts, { id, user: 'alice', hold: id, amount: 12n, isLast: true });
+      return `${result}, hold ${(await accounts.getHold(id))?.state}`;
+    },
     finish: (id) => cancel(ledger, id),
-    changes: { ok: [3n, 7n], ACCOUNT_CLOSED: [10n, 0n] },
+    changes: {
+      'ok, hold captured': [-2n, 12n, 0n, 0n],
+      'ok, hold open': [-2n, 0n, 12n, 0n],
+      'in suspense, hold open': [10n, 0n, 12n, -12n],
+    },
   });
 });
 
 test('card authorisation: a cancellation leaves nothing reserved', async (context) => {
-  const ids = ['wallets:alice', 'card-network'];
-  const { ledger, accounts, check } = await ledgerWith(context, ids);
-  await check({
-    ids,
-    run: (id) => authorise(accounts, { id, user: 'alice', amount: 10n }).then(() => cancel(ledger, id)),
-    changes: { ok: [0n, 0n] },
-  });
+  const { ledger, check, authorised, ids } = await cardWith(context);
+  await check({ ids, run: (id) => authorised(id).then(() => cancel(ledger, id)), changes: { ok: [0n, 0n, 0n, 0n] } });
 });
 
 test('marketplace checkout: an order is paid in full or not at all', async (context) => {
@@ -144,7 +155,7 @@ test('partial refund: the rest of a payment can be refunded after any decline', 
 
 test('currency exchange: both currencies move, or neither', async (context) => {
   const ids = ['wallets:alice:EUR', 'liquidity:EUR', 'liquidity:JPY', 'wallets:alice:JPY'];
-  const { testing, ledger, check } = await ledgerWith(context, ids);
+  const { testing, accounts, check } = await ledgerWith(context, ids);
   const [sell, buy] = [
     { currency: 'EUR', amount: 100n },
     { currency: 'JPY', amount: 161n },
@@ -152,7 +163,7 @@ test('currency exchange: both currencies move, or neither', async (context) => {
   const expiresAt = new Date(testing.clock.now() + 3_600_000);
   await check({
     ids,
-    run: (id) => exchange(ledger, { id, user: 'alice', sell, buy, expiresAt }),
+    run: (id) => exchange(accounts, { id, user: 'alice', sell, buy, expiresAt }),
     changes: { ok: [-100n, 100n, -161n, 161n], declined: [0n, 0n, 0n, 0n] },
   });
 });

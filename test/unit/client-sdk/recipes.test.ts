@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
-import type { AccountOpen } from '@ledgerline/client';
+import { type AccountOpen, Ledgerline } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
-import { authorise, cancel, capture } from '../../../client-sdk/examples/recipes/card-authorisation.ts';
+import { adjust, authorise, cancel, chargeBack, clear, close } from '../../../client-sdk/examples/recipes/card-authorisation.ts';
 import { chargeInterest, draw, openCreditLine, repay, returnExcess, setLimit } from '../../../client-sdk/examples/recipes/credit-line.ts';
 import { convert, exchange, type Quote } from '../../../client-sdk/examples/recipes/currency-exchange.ts';
 import { checkout } from '../../../client-sdk/examples/recipes/marketplace-checkout.ts';
@@ -85,50 +85,120 @@ describe('recipe: wallet top-up', () => {
 });
 
 describe('recipe: card authorisation', () => {
-  const funds = { 'wallets:alice': 100_00n, 'card-network': 0n };
-
-  test('a hold is captured in parts, or expires', async (context) => {
-    const { testing, ledger, accounts } = await ledgerWith(context, funds);
-    const step = async (call: () => Promise<unknown>) => {
-      const result = await call();
-      assert.equal(await call(), result, 'a retry gets the same result');
-      const wallet = await accounts.get('wallets:alice');
-      return [result, wallet?.balance, wallet?.available];
+  /** Alice has 100.00, and a daily limit of 80.00. */
+  async function card(context: TestContext) {
+    const world = await ledgerWith(context, { 'wallets:alice': 100_00n, 'network:other': 0n, suspense: 0n });
+    const { testing, accounts } = world;
+    const at = new Date(testing.clock.now());
+    const message = { user: 'alice', at, dailyLimit: 80_00n, allowsPartial: false };
+    /** The last three columns of the page's table. */
+    const row = async () => {
+      const [wallet, day] = await accounts.get(['wallets:alice', `network:alice:${at.toISOString().slice(0, 10)}`]);
+      return [wallet?.balance, wallet?.available, (day?.balance ?? 0n) + (day?.heldCredits ?? 0n)];
     };
-    const authorised = (id: string, amount: bigint) => step(() => authorise(accounts, { id, user: 'alice', amount }));
-    const captured = (id: string, hold: string, amount: bigint) =>
-      step(() => capture(accounts, { id, hold, amount, isLast: id === 'last' }));
-    assert.deepEqual(await authorised('a1', 80_00n), ['ok', 100_00n, 20_00n]);
-    assert.deepEqual(await authorised('a2', 30_00n), ['INSUFFICIENT_FUNDS', 100_00n, 20_00n]);
-    assert.deepEqual(await captured('c1', 'a1', 50_00n), ['ok', 50_00n, 20_00n]);
-    assert.deepEqual(await captured('c2', 'a1', 40_00n), ['EXCEEDS_HOLD', 50_00n, 20_00n]);
-    assert.deepEqual(await captured('last', 'a1', 10_00n), ['ok', 40_00n, 40_00n]);
-    assert.deepEqual(await authorised('a3', 25_00n), ['ok', 40_00n, 15_00n]);
-    await testing.clock.advance(6 * DAY_MS);
-    assert.equal((await accounts.get('wallets:alice'))?.available, 15_00n);
-    await testing.clock.advance(DAY_MS);
-    assert.deepEqual(await captured('c3', 'a3', 25_00n), ['HOLD_EXPIRED', 40_00n, 40_00n]);
-    for (const id of ['a2', 'a3']) assert.deepEqual(await step(() => cancel(ledger, id)), ['ok', 40_00n, 40_00n]);
+    return {
+      ...world,
+      message,
+      row,
+      authorised: (id: string, amount: bigint, changes = {}) => authorise(accounts, { id, amount, ...message, ...changes }),
+      cleared: (id: string, hold: string, amount: bigint, changes = {}) =>
+        clear(accounts, { id, user: 'alice', hold, amount, isLast: true, ...changes }),
+    };
+  }
+
+  test('the events of the page have the results of its table, and no retry changes them', async (context) => {
+    const { testing, ledger, accounts, authorised, cleared, row } = await card(context);
+    const retries: (() => Promise<void>)[] = [];
+    const step = async (call: () => Promise<unknown>) => {
+      const [result, concurrent] = await concurrently(2, call);
+      assert.equal(concurrent, result);
+      retries.push(async () => assert.equal(await call(), result));
+      return [result, ...(await row())];
+    };
+    assert.deepEqual(await step(() => authorised('a1', 40_00n)), [40_00n, 100_00n, 60_00n, 40_00n]);
+    assert.deepEqual(await step(() => adjust(accounts, { id: 'i1', hold: 'a1', by: 10_00n })), ['ok', 100_00n, 50_00n, 50_00n]);
+    assert.deepEqual(await step(() => cleared('c1', 'a1', 55_00n)), ['ok', 45_00n, 45_00n, 55_00n]);
+    assert.deepEqual(await step(() => authorised('a2', 30_00n)), ['LIMIT_EXCEEDED', 45_00n, 45_00n, 55_00n]);
+    assert.deepEqual(await step(() => authorised('a3', 30_00n, { allowsPartial: true })), [25_00n, 45_00n, 20_00n, 80_00n]);
+    await testing.clock.advance(7 * DAY_MS);
+    assert.deepEqual(await row(), [45_00n, 45_00n, 55_00n]);
+    for (const hold of ['a2', 'a3']) assert.deepEqual(await step(() => cancel(ledger, hold)), ['ok', 45_00n, 45_00n, 55_00n]);
+    assert.deepEqual(await step(() => cleared('c2', 'a3', 25_00n)), ['ok', 20_00n, 20_00n, 80_00n]);
+    await accounts.update({ key: 'freeze', id: 'wallets:alice', status: 'frozen' });
+    assert.deepEqual(await step(() => chargeBack(accounts, { id: 'b1', user: 'alice', amount: 30_00n })), ['ok', -10_00n, -10_00n, 80_00n]);
+    assert.deepEqual(await step(() => close(ledger, { id: 'x1', user: 'alice' })), ['CONDITION_FAILED', -10_00n, -10_00n, 80_00n]);
+    assert.equal((await accounts.get('wallets:alice'))?.status, 'frozen');
+    await accounts.transfer({ key: 'deposit', from: 'bank', to: 'wallets:alice', amount: 10_00n });
+    assert.deepEqual(await step(() => close(ledger, { id: 'x2', user: 'alice' })), ['ok', 0n, 0n, 80_00n]);
+    for (const retry of retries) await retry();
+    assert.deepEqual([await row(), (await accounts.get('wallets:alice'))?.status], [[0n, 0n, 80_00n], 'closed']);
+  });
+
+  test('the daily limit counts what is held or cleared for the authorisations of its day', async (context) => {
+    const { ledger, accounts, message, authorised, cleared, row } = await card(context);
+    const approvals = await concurrently(4, (at) => authorised(`a${at}`, 30_00n, { allowsPartial: true }));
+    assert.deepEqual(approvals.map(String).sort(), ['2000', '3000', '3000', 'LIMIT_EXCEEDED']);
+    await concurrently(4, (at) => cancel(ledger, `a${at}`));
+    assert.equal(await authorised('full', 80_00n), 80_00n);
+    assert.equal(await adjust(accounts, { id: 'up', hold: 'full', by: 1n }), 'LIMIT_EXCEEDED');
+    assert.equal(await authorised('raised', 1n, { dailyLimit: 90_00n }), 'LIMIT_EXCEEDED');
+    assert.equal(await adjust(accounts, { id: 'down', hold: 'full', by: -5_00n }), 'ok');
+    assert.deepEqual(await row(), [100_00n, 25_00n, 75_00n]);
+    assert.equal(await cleared('c1', 'full', 85_00n), 'ok');
+    assert.equal(await authorised('tomorrow', 30_00n, { at: new Date(message.at.getTime() + DAY_MS), allowsPartial: true }), 15_00n);
+    assert.deepEqual(await row(), [15_00n, 0n, 85_00n]);
   });
 
   test('a cancellation leaves nothing reserved, even if it overtakes its authorisation', async (context) => {
-    const { ledger, accounts } = await ledgerWith(context, funds);
-    const request = { user: 'alice', amount: 10_00n };
+    const { ledger, authorised, row } = await card(context);
     assert.equal(await cancel(ledger, 'late'), 'ok');
-    assert.equal(await authorise(accounts, { id: 'late', ...request }), 'CANCELLED');
-    await concurrently(5, (at) => Promise.all([authorise(accounts, { id: `${at}`, ...request }), cancel(ledger, `${at}`)]));
-    assert.equal((await accounts.get('wallets:alice'))?.available, 100_00n);
+    assert.equal(await authorised('late', 10_00n), 'CANCELLED');
+    await concurrently(5, (at) => Promise.all([authorised(`${at}`, 10_00n), cancel(ledger, `${at}`)]));
+    assert.deepEqual(await row(), [100_00n, 100_00n, 0n]);
   });
 
-  test('either the last capture or the cancellation ends a hold', async (context) => {
-    const { testing, ledger, accounts, balances } = await ledgerWith(context, funds);
-    for (const id of ['a1', 'a2']) await authorise(accounts, { id, user: 'alice', amount: 10_00n });
-    const captured = (hold: string) => capture(accounts, { id: hold, hold, amount: 10_00n, isLast: true });
+  test('every clearing is posted once, whatever became of its hold', async (context) => {
+    const { testing, ledger, authorised, cleared, balances, row } = await card(context);
+    for (const id of ['a1', 'a2']) await authorised(id, 10_00n);
     const rival = testing.beforeNextCommit(async () => assert.equal(await cancel(ledger, 'a1'), 'ok'));
-    assert.equal(await captured('a1'), 'HOLD_RELEASED');
+    assert.equal(await cleared('cancelled', 'a1', 10_00n), 'ok');
     await rival;
-    assert.deepEqual([await captured('a2'), await cancel(ledger, 'a2')], ['ok', 'HOLD_CAPTURED']);
-    assert.deepEqual(await balances('wallets:alice', 'card-network'), [90_00n, 10_00n]);
+    assert.equal(await cleared('part', 'a2', 4_00n, { isLast: false }), 'ok');
+    assert.deepEqual(await row(), [86_00n, 80_00n, 20_00n]);
+    assert.deepEqual([await cleared('rest', 'a2', 5_00n), await cancel(ledger, 'a2')], ['ok', 'HOLD_CAPTURED']);
+    const results = await concurrently(2, async () => [
+      await cleared('second', 'a1', 1_00n),
+      await cleared('overtaken', 'a2', 2_00n, { isLast: false }),
+      await cleared('offline', 'none', 4_00n),
+    ]);
+    assert.deepEqual(results.flat(), Array(6).fill('ok'));
+    assert.deepEqual([await row(), await balances('network:other')], [[74_00n, 74_00n, 19_00n], [7_00n]]);
+  });
+
+  test('a wallet with an open hold is not closed, and a clearing after the close goes to suspense once', async (context) => {
+    const { ledger, accounts, authorised, cleared, balances } = await card(context);
+    await authorised('a1', 10_00n);
+    await chargeBack(accounts, { id: 'b1', user: 'alice', amount: 100_00n });
+    assert.equal(await close(ledger, { id: 'x1', user: 'alice' }), 'CONDITION_FAILED');
+    await cancel(ledger, 'a1');
+    assert.equal(await close(ledger, { id: 'x2', user: 'alice' }), 'ok');
+    await accounts.update({ key: 'close', id: 'suspense', status: 'closed' });
+    await assert.rejects(cleared('c1', 'a1', 10_00n), { reason: 'ACCOUNT_CLOSED' });
+    for (const id of ['suspense', 'wallets:alice']) await accounts.update({ key: `reopen ${id}`, id, status: 'open' });
+    assert.deepEqual(await concurrently(2, () => cleared('c1', 'a1', 10_00n)), ['in suspense', 'in suspense']);
+    assert.deepEqual(await balances('wallets:alice', 'suspense'), [0n, -10_00n]);
+  });
+
+  test('a writer can authorise, adjust and cancel, but not clear, charge back or close', async (context) => {
+    const { testing, message } = await card(context);
+    await using ledger = await Ledgerline.connect(testing.url, { onBehalfOf: { name: 'cards', role: 'writer' } });
+    const accounts = ledger.accounts();
+    const debit = { id: 'a1', user: 'alice', amount: 10_00n };
+    assert.equal(await authorise(accounts, { ...message, ...debit }), 10_00n);
+    assert.deepEqual([await adjust(accounts, { id: 'i1', hold: 'a1', by: 1n }), await cancel(ledger, 'a1')], ['ok', 'ok']);
+    await assert.rejects(clear(accounts, { ...debit, hold: 'a1', isLast: true }), { code: 'FORBIDDEN' });
+    await assert.rejects(chargeBack(accounts, debit), { code: 'FORBIDDEN' });
+    await assert.rejects(close(ledger, debit), { code: 'FORBIDDEN' });
   });
 });
 
@@ -203,18 +273,18 @@ describe('recipe: partial refund', () => {
 describe('recipe: currency exchange', () => {
   test('a quote is executed once, with both legs or neither, and only before it expires', async (context) => {
     const funds = { 'wallets:alice:EUR': 50_00n, 'wallets:alice:JPY': 0n, 'liquidity:EUR': 0n, 'liquidity:JPY': 3_000n };
-    const { testing, ledger, accounts, balances } = await ledgerWith(context, funds);
+    const { testing, accounts, balances } = await ledgerWith(context, funds);
     const expiresAt = new Date(testing.clock.now() + DAY_MS);
     const quote = (id: string, amount: bigint): Quote => {
       const buy = { currency: 'JPY', amount: convert(amount, { sell: 10_000n, buy: 16_137n }) };
       return { id, user: 'alice', sell: { currency: 'EUR', amount }, buy, expiresAt };
     };
-    await concurrently(3, () => exchange(ledger, quote('q1', 12_34n)));
-    await assert.rejects(exchange(ledger, quote('q2', 40_00n)), { reason: 'INSUFFICIENT_FUNDS', leg: 0 });
-    await assert.rejects(exchange(ledger, quote('q3', 10_00n)), { reason: 'INSUFFICIENT_FUNDS', leg: 1 });
+    await concurrently(3, () => exchange(accounts, quote('q1', 12_34n)));
+    await assert.rejects(exchange(accounts, quote('q2', 40_00n)), { reason: 'INSUFFICIENT_FUNDS', leg: 0 });
+    await assert.rejects(exchange(accounts, quote('q3', 10_00n)), { reason: 'INSUFFICIENT_FUNDS', leg: 1 });
     await testing.clock.advance(DAY_MS);
-    await assert.rejects(exchange(ledger, quote('q4', 1_00n)), { code: 'TOO_LATE' });
-    await exchange(ledger, quote('q1', 12_34n));
+    await assert.rejects(exchange(accounts, quote('q4', 1_00n)), { code: 'TOO_LATE' });
+    await exchange(accounts, quote('q1', 12_34n));
     assert.deepEqual(await balances(...Object.keys(funds)), [37_66n, 1_991n, 12_34n, 1_009n]);
     const { assets } = await accounts.totals();
     assert.deepEqual([assets['EUR/2']?.balance, assets['JPY/0']?.balance], [0n, 0n]);
