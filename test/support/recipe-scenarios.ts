@@ -1,0 +1,159 @@
+// For each page of docs/recipes, the calls of its TypeScript code that correspond to the HTTP requests that it shows.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import type { AccountOpen, Accounts, Ledgerline } from '@ledgerline/client';
+import { memoryStore } from '@ledgerline/client/memory';
+import * as remittances from '../../client-sdk/examples/recipes/between-partitions.ts';
+import * as cards from '../../client-sdk/examples/recipes/card-authorisation.ts';
+import * as credit from '../../client-sdk/examples/recipes/credit-line.ts';
+import { exchange } from '../../client-sdk/examples/recipes/currency-exchange.ts';
+import * as erasure from '../../client-sdk/examples/recipes/erasure.ts';
+import { checkout } from '../../client-sdk/examples/recipes/marketplace-checkout.ts';
+import { closeMonth, postLine } from '../../client-sdk/examples/recipes/month-end-close.ts';
+import * as refunds from '../../client-sdk/examples/recipes/partial-refund.ts';
+import * as migration from '../../client-sdk/examples/recipes/postgres-migration.ts';
+import { expectedAtBank, owedToCustomers, reconcile } from '../../client-sdk/examples/recipes/reconciliation.ts';
+import * as wallets from '../../client-sdk/examples/recipes/wallet-top-up.ts';
+import { TestPostgres } from './postgres.ts';
+import { type CleanupScope, until } from './processes.ts';
+
+/** `setUp` runs at the first time, and both forms at the second. */
+export const SET_UP_AT = Date.parse('2026-01-15T12:00Z');
+export const RUN_AT = Date.parse('2026-02-02T12:00Z');
+const FEBRUARY = new Date('2026-02-01');
+
+type Json = ReturnType<typeof JSON.parse>;
+
+export interface Scenario {
+  /** Creates what the page assumes. Pages show offsets, so they depend on the number of its transactions. */
+  readonly setUp: (accounts: Accounts) => Promise<unknown>;
+  readonly run: (ledger: Ledgerline, scope: CleanupScope) => Promise<unknown>;
+  /** Derives the result of `run` from the HTTP responses. Without it, only the writes are compared. */
+  readonly resultOf?: (responses: readonly Json[]) => unknown;
+}
+
+/** Opens these accounts, and gives them these balances in a second transaction. Ids that end in JPY hold yen. */
+function funded(balances: Readonly<Record<string, bigint>>, limits: Readonly<Record<string, Partial<AccountOpen>>> = {}) {
+  return async (accounts: Accounts): Promise<void> => {
+    const opened = [...Object.keys(balances), 'bank', 'bank:JPY'];
+    await accounts.open(opened.map((id) => ({ id, asset: id.endsWith('JPY') ? 'JPY/0' : 'EUR/2', ...limits[id] })));
+    const legs = Object.entries(balances).map(([id, amount]) => {
+      const bank = id.endsWith('JPY') ? 'bank:JPY' : 'bank';
+      return amount < 0n ? { from: id, to: bank, amount: -amount } : { from: bank, to: id, amount };
+    });
+    await accounts.transfer({ key: 'ref-2', legs, force: true });
+  };
+}
+
+export const SCENARIOS: Readonly<Record<string, Scenario>> = {
+  // This page names the partitions 1 and 2, so it comes first.
+  'between-partitions.md': {
+    setUp: funded({ alice: 100_00n, 'clearing:2': 0n }),
+    run: async (untyped) => {
+      const ledger = untyped as unknown as Ledgerline<typeof remittances.types>;
+      const payment = { id: 'p1', from: 'alice', to: 'carol', fromPartition: 1, toPartition: 2, amount: 30_00n };
+      await remittances.send(ledger, payment);
+      const consumer = remittances.settle(ledger, memoryStore());
+      await until('the payment is refunded', async () => (await remittances.statusOf(ledger, payment)) === 'refunded');
+      await consumer.close();
+    },
+  },
+  'wallet-top-up.md': {
+    setUp: wallets.setUp,
+    run: async (ledger) => {
+      await wallets.openWallet(ledger.accounts(), 'alice');
+      await wallets.topUp(ledger.accounts(), { id: 'ch_3', user: 'alice', amount: 180_00n });
+    },
+  },
+  'card-authorisation.md': {
+    setUp: funded({ 'wallets:alice': 100_00n, 'network:other': 0n }),
+    run: async (ledger) => {
+      const [accounts, user, at] = [ledger.accounts(), 'alice', new Date('2026-02-02T09:00Z')];
+      const approved = await cards.authorise(accounts, { id: 'a1', user, amount: 90_00n, at, dailyLimit: 80_00n, allowsPartial: true });
+      await cards.adjust(accounts, { id: 'i1', hold: 'a1', by: -30_00n });
+      await cards.cancel(ledger, 'a1');
+      await cards.clear(accounts, { id: 'c1', user, hold: 'a1', amount: 55_00n, isLast: true });
+      await cards.chargeBack(accounts, { id: 'b1', user, amount: 45_00n });
+      await cards.close(ledger, { id: 'x1', user });
+      return approved;
+    },
+    resultOf: ([, authorised]) => BigInt(authorised.holds[0].amount),
+  },
+  'marketplace-checkout.md': {
+    setUp: funded({ 'wallets:alice': 100_00n, 'sellers:ann': 0n, tax: 0n, fees: 0n }),
+    run: (ledger) => checkout(ledger, 't1', { id: 'o1', buyer: 'alice', items: [{ seller: 'ann', price: 20_00n }] }),
+  },
+  'partial-refund.md': {
+    setUp: funded({ alice: 10_00n, shop: 0n, fees: 0n }),
+    run: async (ledger) => {
+      await refunds.pay(ledger, { id: 'p1', from: 'alice', to: 'shop', amount: 10_00n });
+      await refunds.refund(ledger, { id: 'r1', payment: 'p1', amount: 3_33n });
+    },
+  },
+  'currency-exchange.md': {
+    setUp: funded({ 'wallets:alice:EUR': 50_00n, 'wallets:alice:JPY': 0n, 'liquidity:EUR': 0n, 'liquidity:JPY': 3_000n }),
+    run: (ledger) => {
+      const amounts = { sell: { currency: 'EUR', amount: 12_34n }, buy: { currency: 'JPY', amount: 1_991n } };
+      return exchange(ledger.accounts(), { id: 'q1', user: 'alice', ...amounts, expiresAt: new Date(RUN_AT + 30_000) });
+    },
+  },
+  'credit-line.md': {
+    setUp: funded({ 'wallets:alice': 500_00n, 'loans:alice': -400_00n }, { 'loans:alice': { max: 0n } }),
+    run: async (ledger) => {
+      const [accounts, user] = [ledger.accounts(), 'alice'];
+      await credit.openCreditLine(accounts, user);
+      await credit.setLimit(accounts, { id: 'l1', user, amount: 500_00n });
+      await credit.draw(accounts, { id: 'd1', user, amount: 50_00n });
+      await credit.chargeInterest(accounts, user, FEBRUARY);
+      await credit.repay(accounts, { id: 'r1', user, amount: 104_00n });
+    },
+  },
+  'reconciliation.md': {
+    setUp: funded({ 'wallets:bob': 52_00n }),
+    run: async (ledger) => {
+      const accounts = ledger.accounts();
+      const lines = await reconcile(accounts, { since: new Date('2026-01-01'), until: FEBRUARY }, []);
+      return [
+        lines.map((line) => [line.reference, line.ledger]),
+        await expectedAtBank(accounts, FEBRUARY),
+        await owedToCustomers(accounts),
+      ];
+    },
+    resultOf: ([statement, bank, totals]) => [
+      statement.items.map(({ key, amount }: Json) => [key, -BigInt(amount)]),
+      -BigInt(bank.balance),
+      BigInt(totals.assets['EUR/2'].balance),
+    ],
+  },
+  'month-end-close.md': {
+    setUp: funded({ 'merchants:ann': 70_00n }),
+    run: async (ledger) => {
+      const sheet = await closeMonth(ledger.accounts(), FEBRUARY, 2);
+      await postLine(ledger.accounts(), 'c', { id: '3', merchant: 'ann', amount: 45_00n, settledAt: new Date('2026-01-31') });
+      return JSON.parse(JSON.stringify(sheet.children.map(({ name, assets }) => [name, assets])));
+    },
+    resultOf: ([, , , sheet]) => sheet.items.map(({ name, assets }: Json) => [name, assets]),
+  },
+  'erasure.md': {
+    setUp: funded({ 'wallets:u7': 100_00n, shop: 0n }),
+    run: async (ledger) => {
+      const payment = { id: 'p1', person: 'u7', amount: 30_00n, details: '1 Sample Street' };
+      const keys = (secret: Uint8Array | 'erased') => ({ get: async () => secret, insert: assert.fail, erase: assert.fail });
+      await erasure.pay(ledger, keys(new Uint8Array(32)), payment);
+      return (await erasure.pay(ledger, keys('erased'), payment)) === 'paid';
+    },
+    resultOf: ([, resolved]) => resolved.kind === 'committed',
+  },
+  'postgres-migration.md': {
+    setUp: async () => undefined,
+    run: async (ledger, scope) => {
+      const pool = (await TestPostgres.start(scope)).pool();
+      await pool.query(`${/```sql\n(.*?)```/s.exec(readFileSync('docs/recipes/postgres-migration.md', 'utf8'))?.[1]}
+        INSERT INTO accounts VALUES ('bank', 'EUR/2', NULL, 'open'), ('alice', 'EUR/2', 0, 'frozen');
+        INSERT INTO transfers (key, debit, credit, amount, booked_at) VALUES ('pay-1', 'bank', 'alice', 100, '2021-03-04Z')`);
+      await migration.prepare(pool);
+      await migration.finish(pool, ledger);
+      await migration.pay(ledger.accounts(), { key: 'pay-1', from: 'bank', to: 'alice', amount: 100n });
+    },
+  },
+};
