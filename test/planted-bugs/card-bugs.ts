@@ -125,8 +125,7 @@ export const CARD_BUGS = {
     file: LEDGER,
     find: "return 'id' in hold && isDue(hold, timestamp);",
     replace: "return 'id' in hold;",
-    also: [{ file: HOLD_RULES, find: "'id' in held && isDue(held, timestamp)", replace: "'id' in held" }],
-    simulator: ['expiry'],
+    unit: 'unit/consensus/ledger/accounts: a hold does not expire while a later expiry time is pending, and expires at a new earlier one',
   },
   'excess-posted-by-default': {
     story: 'A capture above the hold is posted without `excess`.',
@@ -174,8 +173,8 @@ export const CARD_BUGS = {
   'captured-hold-cleared-again': {
     story: 'A forced capture posts against a hold that is already captured, and the customer pays twice.',
     file: HOLD_RULES,
-    find: "found.state !== 'captured' :",
-    replace: 'true :',
+    find: 'if (force && isUncaptured',
+    replace: "if (force && (isUncaptured || found?.state === 'captured')",
     simulator: ['accounts'],
   },
   'late-clearing-repeated': {
