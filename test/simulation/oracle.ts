@@ -176,6 +176,15 @@ export class Oracle {
       this.#report('answer', `${node} responds with TOO_LATE for the key of offset ${used.offset}`);
   }
 
+  /** Whether an incomplete clearing names a hold that has ended uncaptured, may be due, or may end in the request. */
+  #mayClearLate({ operations }: Request): boolean {
+    return operations.some((operation, at) => {
+      if (operation.kind !== 'capture' || !isIncompleteClearing(operation)) return false;
+      const { state, expiresAt } = this.#checker.committed.accounts.model.books.holds.get(operation.hold) ?? {};
+      return state === 'released' || expiresAt !== undefined || at > 0;
+    });
+  }
+
   #requestOf({ key, submission }: PreparedTransaction): Request {
     return this.#checker.committed.accounts.requestOf({ key, content: textOf(submission.content) }) ?? { operations: [] };
   }
@@ -452,8 +461,7 @@ export class Oracle {
         const time = committed.entries[status.appliedIndex]?.timestamp ?? 0;
         const request = this.#requestOf(transaction);
         if (isPremature(request, time)) return;
-        // The hold may have ended in a pending transaction that never commits, so its state cannot be checked.
-        if (request.operations.some(isIncompleteClearing)) this.#coverage.hit('cards: incomplete late clearing');
+        if (this.#mayClearLate(request)) this.#coverage.hit('cards: incomplete late clearing');
         else fail(`the request is valid at ${time}`);
         return;
       }

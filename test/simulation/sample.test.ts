@@ -12,7 +12,7 @@ const FIRST_SEEDS = {
   'plain transactions': 1,
   'accounts and the key index in sorted runs': FIRST_KEY_RUNS_SEED + 100,
   'an archive': FIRST_ARCHIVE_SEED,
-  'card payments': FIRST_CARDS_SEED,
+  'card payments across an upgrade': FIRST_CARDS_SEED + 3,
 };
 
 for (const [kind, first] of Object.entries(FIRST_SEEDS)) {
