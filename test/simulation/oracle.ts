@@ -176,7 +176,7 @@ export class Oracle {
       this.#report('answer', `${node} responds with TOO_LATE for the key of offset ${used.offset}`);
   }
 
-  /** Whether an incomplete clearing names a hold that has ended uncaptured, may be due, or may end in the request. */
+  /** Whether an incomplete clearing names a hold that was released, may have expired, or may end in the request. */
   #mayClearLate({ operations }: Request): boolean {
     return operations.some((operation, at) => {
       if (operation.kind !== 'capture' || !isIncompleteClearing(operation)) return false;

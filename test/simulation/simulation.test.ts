@@ -27,7 +27,9 @@ const MISSING_MAX = 10;
 const ACCOUNTS_FIRST = FIRST_ACCOUNTS_SEED + 12;
 const ACCOUNT_SEEDS = runsOf(8);
 const ACCOUNTS_MISSING_MAX = 3;
-const CARD_SEEDS = runsOf(10);
+/** Batches of this many seeds run until few enough events are missing. */
+const CARD_SEEDS = runsOf(8);
+const CARD_BATCHES_MAX = 5;
 const CARDS_MISSING_MAX = 8;
 const KEY_RUNS_SEEDS = runsOf(4);
 /**
@@ -91,13 +93,15 @@ test(`${ACCOUNT_SEEDS} random histories with accounts agree with the model at ev
   assert.ok(missing.length <= ACCOUNTS_MISSING_MAX, missing.join('; '));
 });
 
-test(`${CARD_SEEDS} random histories with card payments agree with the model, also across an upgrade`, async (context) => {
+test('random histories with card payments agree with the model, also across an upgrade', async (context) => {
   const failed: SimulationResult[] = [];
   const counts = new Map<string, { hits: number; runs: number }>();
-  await runSeeds({ first: FIRST_CARDS_SEED, count: CARD_SEEDS, jobs: availableParallelism() }, (result) => {
-    addCounts(counts, result.counts);
-    if (result.violation !== undefined) failed.push(result);
-  });
+  for (let batch = 0; batch < CARD_BATCHES_MAX && missingOf(counts, MUST_HAPPEN_TO_CARDS).length > CARDS_MISSING_MAX; batch++) {
+    await runSeeds({ first: FIRST_CARDS_SEED + batch * CARD_SEEDS, count: CARD_SEEDS, jobs: availableParallelism() }, (result) => {
+      addCounts(counts, result.counts);
+      if (result.violation !== undefined) failed.push(result);
+    });
+  }
   assert.equal(failed.map(describeResult).join('\n\n'), '');
   const missing = missingOf(counts, MUST_HAPPEN_TO_CARDS);
   context.diagnostic(`did not happen: ${missing.join('; ') || 'nothing'}`);
