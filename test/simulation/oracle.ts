@@ -165,7 +165,7 @@ export class Oracle {
     }
   }
 
-  /** The refusal is final, so the log must have passed the limit. A retry of a committed key gets its result instead. */
+  /** The refusal is final, so the log must have passed the limit. A retry of a committed key gets its result. */
   #checkTooLate({ transaction, node, floor }: Attempt, status: PartitionStatus): void {
     this.#advance(node, status);
     const { timestamp, byKey } = this.#checker.committed;
