@@ -306,7 +306,7 @@ test('a late clearing is refused as incomplete only after the release of its hol
   const clearing = request(4, [{ kind: 'capture', hold: HOLD, keepRest: false, excess: 'forced' }]);
   assert.equal(leader.admit(clearing), 'waits');
   leader.commit();
-  leader.lookUp(clearing);
+  for (const offset of leader.lookUp(clearing).offsets) leader.lookup.postings.set(offset, 'compacted');
   assert.equal(leader.admit(clearing), 'INVALID');
 });
 
