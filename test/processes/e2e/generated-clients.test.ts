@@ -33,8 +33,9 @@ const { error } = await submit('declined', [fee, { require: { account: 'shop', b
 const batch = await client.POST('/v1/transfer-batches', { body: { transfers: [{ key: 'item', ...fee.transfer }] } });
 console.log([data?.balances?.shop, error?.reason, error?.operation, batch.data?.results[0]?.ok].join(' '));
 
-// @ts-expect-error: the generated types describe each operation.
-export const misspelled = () => submit('never', [{ capture: { hold: 'auth', amout: '1' } }]);
+// The generated types describe each operation, so they reject a misspelled field.
+type Accepts<Given> = Given extends components['schemas']['Operation'] ? true : false;
+export const accepted: [Accepts<{ capture: { hold: 'auth' } }>, Accepts<{ capture: { hodl: 'auth' } }>] = [true, false];
 `;
 
 const GO_PROGRAM = `package main
