@@ -8,22 +8,29 @@ import type { KeyInput } from '../api/api.ts';
 const KEYS_MAX = 10_000;
 
 export class InDoubtKeys {
-  readonly #names = new Set<string>();
+  /** For each key, the latest `commitBefore` of its calls. */
+  readonly #limits = new Map<string, number>();
 
   /** `undefined` stands for a newly generated key, which is never in doubt. */
   has(key: KeyInput | undefined): boolean {
-    return this.#names.size > 0 && key !== undefined && this.#names.has(nameOf(key));
+    return this.#limits.size > 0 && key !== undefined && this.#limits.has(nameOf(key));
   }
 
-  /** Records the combined outcome of all calls under this key so far. */
-  note(key: KeyInput | undefined, outcome: Outcome | 'committed'): void {
-    if (key === undefined || (outcome !== 'unknown' && this.#names.size === 0)) return;
+  /** Whether a call under the key is in doubt, and could still commit once the cluster's time has reached `time`. */
+  mayCommitAt(key: KeyInput | undefined, time: number): boolean {
+    return this.#limits.size > 0 && key !== undefined && (this.#limits.get(nameOf(key)) ?? 0) > time;
+  }
+
+  /** Records the combined outcome of all calls under this key so far, and the time limit of the last one. */
+  note(key: KeyInput | undefined, outcome: Outcome | 'committed', commitBefore = Number.POSITIVE_INFINITY): void {
+    if (key === undefined || (outcome !== 'unknown' && this.#limits.size === 0)) return;
     const name = nameOf(key);
-    this.#names.delete(name);
+    const limit = Math.max(this.#limits.get(name) ?? 0, commitBefore);
+    this.#limits.delete(name);
     if (outcome !== 'unknown') return;
-    this.#names.add(name);
-    const [oldest] = this.#names;
-    if (this.#names.size > KEYS_MAX && oldest !== undefined) this.#names.delete(oldest);
+    this.#limits.set(name, limit);
+    const [oldest] = this.#limits.keys();
+    if (this.#limits.size > KEYS_MAX && oldest !== undefined) this.#limits.delete(oldest);
   }
 }
 

@@ -307,7 +307,7 @@ export class SubmitCall implements Timed, Abortable {
     if (refusal.decline !== undefined) return this.declineError(publicDecline(refusal.decline), refusal);
     const refused = this.usesAccounts ? maybeAccountRefusal(this, refusal) : undefined;
     if (refused !== undefined) return refused;
-    const missed = this.timeLimit === undefined ? undefined : maybeTimeLimitError(this, this.timeLimit, refusal);
+    const missed = this.timeLimit === undefined ? undefined : maybeTimeLimitError(this, this.timeLimit, refusal, this.#owner.inDoubtKeys);
     if (missed !== undefined) return missed;
     const code: ErrorCode = errorCode(refusal);
     const isKeyTaken = code === 'KEY_REUSED' || code === 'VOID';

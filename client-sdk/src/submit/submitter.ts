@@ -105,10 +105,11 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
 
   /** Queues a call with its transaction. `#scheduleFlush` batches it with others. */
   submit(call: SubmitCall, input: CheckedInput): void {
-    call.isInDoubt ||= this.inDoubtKeys.has(call.givenKey);
     const { commitBefore, pipelining } = input.fields;
     call.hasPredecessors = pipelining !== undefined && pipelining.predecessors.length > 0;
-    if (commitBefore !== undefined) call.timeLimit = { commitBefore, hasEarlierCall: call.isInDoubt };
+    if (commitBefore !== undefined)
+      call.timeLimit = { commitBefore, mayBeExceeded: call.isInDoubt || this.inDoubtKeys.mayCommitAt(call.givenKey, commitBefore) };
+    call.isInDoubt ||= this.inDoubtKeys.has(call.givenKey);
     const error = this.#refusal(call);
     if (error !== undefined) {
       // Encode the transaction, because the error needs its key. This message is never sent.
@@ -216,7 +217,7 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
   #fail(call: SubmitCall, error: LedgerlineError): void {
     if (call.isDone) return;
     this.#release(call);
-    this.inDoubtKeys.note(error.key, error.outcome);
+    this.inDoubtKeys.note(error.key, error.outcome, call.timeLimit?.mayBeExceeded ? undefined : call.timeLimit?.commitBefore);
     call.fail(error);
   }
 

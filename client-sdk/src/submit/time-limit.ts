@@ -3,18 +3,18 @@
 import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import type { ErrorCode, KeyInput } from '../api/api.ts';
 import { LedgerlineError } from '../api/errors.ts';
+import type { InDoubtKeys } from './in-doubt-keys.ts';
 
 export interface TimeLimit {
   readonly commitBefore: number;
-  /** An earlier call under the key is in doubt. It may have had a later limit, or none. */
-  readonly hasEarlierCall: boolean;
+  /** An earlier call under the key is in doubt, and may have had a later limit, or none. */
+  readonly mayBeExceeded: boolean;
 }
 
 /** The members of `SubmitCall` from which an error is built. */
 interface RejectedCall {
   readonly key: KeyInput;
   readonly attempts: number;
-  readonly isKeyInDoubt: boolean;
   error(code: ErrorCode, message: string, cause?: unknown, hint?: string): LedgerlineError;
 }
 
@@ -24,14 +24,19 @@ const UNKNOWN_FIELD = 'field 9 is unknown';
 export const UPGRADE_HINT = 'upgrade all nodes, then retry with the same key: an earlier call may have committed under it';
 
 /** The error for a rejection that concerns the time limit, or `undefined` for any other. */
-export function maybeTimeLimitError(call: RejectedCall, limit: TimeLimit, refusal: WireRefusal): LedgerlineError | undefined {
+export function maybeTimeLimitError(
+  call: RejectedCall,
+  limit: TimeLimit,
+  refusal: WireRefusal,
+  keys: InDoubtKeys,
+): LedgerlineError | undefined {
   // A leader on an earlier release has not checked the key, so its rejection does not resolve earlier attempts.
   if (refusal.code === 'INVALID' && refusal.detail?.startsWith(UNKNOWN_FIELD) === true)
     return call.error('VERSION_SKEW', 'the leader runs an earlier release, which cannot enforce `commitBefore`', undefined, UPGRADE_HINT);
   if (refusal.code !== 'TOO_LATE') return undefined;
-  // The rejection is final for every attempt of this call, because they all have the same limit.
+  // The rejection is final for every attempt that has no later limit, which includes all attempts of this call.
   return new LedgerlineError('TOO_LATE', `the cluster's time has reached \`commitBefore\`, ${new Date(limit.commitBefore).toJSON()}`, {
-    outcome: limit.hasEarlierCall || call.isKeyInDoubt ? 'unknown' : 'none',
+    outcome: limit.mayBeExceeded || keys.mayCommitAt(call.key, limit.commitBefore) ? 'unknown' : 'none',
     attempts: call.attempts,
     key: call.key,
     unknownHint: 'an earlier call under this key may still commit: call `resolve(error.key)`',

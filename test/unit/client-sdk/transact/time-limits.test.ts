@@ -141,6 +141,36 @@ describe('a refusal as too late', () => {
     assert.deepEqual([earlier.outcome, code, outcome], ['unknown', 'TOO_LATE', 'unknown']);
   });
 
+  test('settles earlier calls if none had a later limit, so that a loop of retries ends', async () => {
+    const lose = async (key: string | object, commitBefore: number | undefined): Promise<void> => {
+      const controller = new AbortController();
+      scripted.cluster.node('n1').submitScript = () => {
+        controller.abort();
+        return 'lost';
+      };
+      const { outcome } = await failureOf(scripted.ledger.submit({ ...late, key, commitBefore } as never, { signal: controller.signal }));
+      assert.equal(outcome, 'unknown');
+    };
+    const outcomes: Record<string, string> = {};
+    const earlierLimits = { same: [5, 5], earlier: [4], later: [6], laterFirst: [6, 5], noneFirst: [undefined, 5], handle: [5] };
+    for (const [key, limits] of Object.entries(earlierLimits)) {
+      // A key handle can come from a call of another client, whose limit is unknown.
+      for (const limit of limits) await lose(key === 'handle' ? { named: Buffer.from(key), partition: 1 } : key, limit);
+      answerWith(TOO_LATE, TOO_LATE);
+      const retry = async () => (await failureOf(scripted.ledger.submit({ ...late, key, commitBefore: 5 }))).outcome;
+      outcomes[key] = `${await retry()} ${await retry()}`;
+    }
+    const [settled, inDoubt] = ['none none', 'unknown unknown'];
+    assert.deepEqual(outcomes, {
+      same: settled,
+      earlier: settled,
+      later: inDoubt,
+      laterFirst: inDoubt,
+      noneFirst: inDoubt,
+      handle: inDoubt,
+    });
+  });
+
   test('does not settle a concurrent call that ended in doubt meanwhile', async () => {
     const controller = new AbortController();
     const results = ['lost', TOO_LATE] as const;
