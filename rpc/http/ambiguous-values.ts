@@ -13,7 +13,13 @@ const CANDIDATE = /:\s*(?:-?\d+[.eE]|null)/;
 /** A string, with the colon and the start of a suspect value if it is the name of a member; or a bracket. */
 const TOKENS = new RegExp(String.raw`(${JSON_STRING.source})(?:\s*:\s*(-?\d+[.eE]|null|\{)?)?|[{}]`, 'g');
 
-/** Returns the first ambiguous value of a valid body. `metadata` belongs to the application, and can hold any JSON. */
+/** Longer than the name of any field. */
+const NAME_LENGTH_MAX = 32;
+
+/**
+ * Returns the first ambiguous value of a body that is valid, except for the items of a batch. `metadata` belongs to the
+ * application, and can hold any JSON.
+ */
 export function findAmbiguity(text: string): Ambiguity | undefined {
   if (!CANDIDATE.test(text)) return undefined;
   let metadataDepth = 0;
@@ -23,14 +29,14 @@ export function findAmbiguity(text: string): Ambiguity | undefined {
       else if (token === '}') metadataDepth--;
     } else if (quotedName !== undefined && value !== undefined) {
       const name: string = JSON.parse(quotedName);
-      if (value !== '{') return value === 'null' ? nullLimit(name) : decimalNumber(name);
-      if (name === 'metadata') metadataDepth = 1;
+      if (value === '{') metadataDepth = name === 'metadata' ? 1 : 0;
+      else if (value !== 'null' && name.length <= NAME_LENGTH_MAX) return decimalNumber(name);
+      else if (name === 'min' || name === 'max') return nullLimit(name);
     }
   }
   return undefined;
 }
 
-/** In a valid body, only a limit can be null. */
 function nullLimit(name: string): Ambiguity {
   return { detail: `the field \`${name}\` is null`, hint: 'send "none" for no limit, and omit a field that is not set' };
 }

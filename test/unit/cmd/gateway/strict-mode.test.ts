@@ -44,6 +44,19 @@ test('a strict gateway accepts integers, "none", any metadata, and text that res
   assert.equal((await api.post('/v1/transfers', 'text', payment(`50, "data": ${JSON.stringify(payment('1.0'))}`))).status, 200);
 });
 
+test('an invalid item of a batch is not mistaken for a null limit, and a long name in it is not logged', async (context) => {
+  const valid = payment('1, "key": "beside"');
+  for (const [strict, member] of [
+    [true, '"data": null'],
+    [false, `"${'x'.repeat(1_000)}": 1.0`],
+  ] as const) {
+    const { api, lines } = await serve(context, { strict });
+    const body = `{"transfers": [${payment(`1, "key": "invalid", ${member}`)}, ${valid}]}`;
+    const { json, text } = await api.send('POST', '/v1/transfer-batches', { body });
+    assert.deepEqual([json.results?.[0].error.code, json.results?.[1].ok, lines], ['INVALID', true, []], text);
+  }
+});
+
 test('by default such a request is served, and each caller is logged once', async (context) => {
   const { api, lines } = await serve(context, {});
   api.roles.set('shop:1', 'writer').set('shop:2', 'writer');
