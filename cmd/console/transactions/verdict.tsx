@@ -141,6 +141,7 @@ export function Explanation({ outcome, assetOf }: { readonly outcome: Outcome; r
   const last = holds.at(-1);
   const isLate = outcome.forcedLegs !== undefined && last?.amount === '0' && (last.state === 'expired' || last.state === 'released');
   const present = outcome.presentHolds?.find(({ id }) => id === holds[0]?.id);
+  const captured = present?.captured ?? '0';
   return (
     <>
       {isOpen && openHoldTitle(outcome) === 'Hold adjusted' && 'After this adjustment, '}
@@ -155,6 +156,16 @@ export function Explanation({ outcome, assetOf }: { readonly outcome: Outcome; r
           {' '}
           The hold <HoldLink id={present.id} partition={partition} />{' '}
           {present.state === 'open' ? 'has changed since' : `is now ${present.state}`}.
+        </>
+      )}
+      {legs.length === 0 && present !== undefined && present.state !== 'captured' && captured !== '0' && (
+        <>
+          {' '}
+          Other transactions captured{' '}
+          <strong>
+            <Amount units={captured} asset={assetOf(present.from)} />
+          </strong>{' '}
+          of this hold.
         </>
       )}
     </>

@@ -310,6 +310,10 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     await shows(rowsOf('Holds now'), ['hotel/1 captured 0.00 CHF 230.00 CHF']);
     await searchFor('minibar');
     await shows(verdict, [`Hold captured After this adjustment, 235.00 ${reserved} The hold hotel/1 is now captured.`]);
+    for (const key of ['fuel', 'fuel-timeout']) {
+      await open(`?q=${key}`);
+      await verdict.getByText('Other transactions captured 61.20 CHF of this hold.').waitFor();
+    }
     await searchFor('fuel-late');
     await verdict.getByText('This was a late clearing: the hold was already released.').waitFor();
     await shows(rowsOf('Legs'), ['cards:dana cards:network Forced 61.20 CHF']);
