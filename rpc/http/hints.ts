@@ -24,6 +24,7 @@ export const KEY_HINTS: RouteHints = {
 
 const UPDATE = '`PATCH /v1/accounts/{id}`';
 const TRANSFER = '`POST /v1/transfers`';
+const AFTER_HOLD = `place a new hold, use ${TRANSFER}, or capture a late clearing with {"excess": "forced"}`;
 
 function declineAdvice(reason: AccountDeclineReason | undefined, partition: number): string | undefined {
   switch (reason) {
@@ -44,9 +45,9 @@ function declineAdvice(reason: AccountDeclineReason | undefined, partition: numb
     case 'HOLD_CAPTURED':
       return 'to return the money, reverse the capture with `POST /v1/reversals`, or transfer it back';
     case 'HOLD_RELEASED':
-      return `place a new hold, or use ${TRANSFER}`;
+      return AFTER_HOLD;
     case 'HOLD_EXPIRED':
-      return `its funds are freed automatically: place a new hold, or use ${TRANSFER}`;
+      return `its funds are freed automatically: ${AFTER_HOLD}`;
     case 'UNKNOWN_TRANSFER':
       return `\`of\` must be the key of a transfer, capture or other transaction that posted legs in partition ${partition}`;
     case 'ALREADY_REVERSED':

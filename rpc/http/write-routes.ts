@@ -324,7 +324,8 @@ export const WRITE_ROUTES: readonly Route[] = [
       'Posts all or part of a held amount, and releases the remainder unless `keepRest` is true. With `excess`, it can post more.',
     body: CaptureRequest,
     hints: {
-      COMPACTED: 'check that the hold was not cleared, then use `POST /v1/transfers` under the same key: a new key could pay twice',
+      COMPACTED:
+        'check that the hold was not cleared, then use `POST /v1/transfers` with `force`, under the same key: a new key could pay twice',
     },
     handle: async (ledger, call) => {
       const input = inputOf(call);

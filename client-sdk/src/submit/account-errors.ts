@@ -10,6 +10,8 @@ import { type ErrorDetails, LedgerlineError } from '../api/errors.ts';
 /** `account` is quoted. */
 type Explain = (account: string, partition: number) => readonly [message: string, advice: string];
 
+const AFTER_HOLD = "place a new hold, use `transfer`, or capture a late clearing with `excess: 'forced'`";
+
 const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
   PERIOD_CLOSED: () => [
     'the value date is in a closed period',
@@ -51,8 +53,8 @@ const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
     `partition ${partition} has no such hold: pass its \`id\`, which defaults to the key of the \`hold\` call`,
   ],
   HOLD_CAPTURED: () => ['the hold is already captured', 'to return the money, `reverse` the capture or transfer it back'],
-  HOLD_RELEASED: () => ['the hold is already released', 'place a new hold, or use `transfer`'],
-  HOLD_EXPIRED: () => ['the hold has expired', 'its funds are freed automatically: place a new hold, or use `transfer`'],
+  HOLD_RELEASED: () => ['the hold is already released', AFTER_HOLD],
+  HOLD_EXPIRED: () => ['the hold has expired', `its funds are freed automatically: ${AFTER_HOLD}`],
   EXCEEDS_HOLD: () => [
     'the amount exceeds what is left of the hold',
     'the hold is unchanged: use a smaller amount, or capture with `excess`',

@@ -55,9 +55,10 @@ test('adjust takes a signed difference or an expiry, and the hold and its histor
 });
 
 test('capture --excess posts a tip, and a late clearing at most once', async (context) => {
-  const { out, twice, declined, balance } = await fundedBank(context);
+  const { run, out, twice, declined, balance } = await fundedBank(context);
   await out(`${HOLD} --id h --amount 20.00`);
   assert.equal(await declined('capture h --key plain --amount 23.00'), 'EXCEEDS_HOLD 0');
+  assert.match((await run('capture h --key plain --amount 23.00')).err, /capture with `--excess`/);
   assert.equal(await declined('capture h --key large --amount 50.01 --excess checked'), 'INSUFFICIENT_FUNDS 0');
   await twice('capture h --key tip --amount 23.00 --excess checked');
   await out('hold ended --key second --from alice --to shop --amount 1.00');
@@ -68,11 +69,12 @@ test('capture --excess posts a tip, and a late clearing at most once', async (co
 });
 
 test('--require closes an account only at zero, and its id may contain colons', async (context) => {
-  const { accounts, out, twice, declined } = await fundedBank(context);
+  const { run, accounts, out, twice, declined } = await fundedBank(context);
   await out('accounts open w:1,a=b --asset EUR/2');
   await out('hold --key in --from alice --to w:1,a=b --amount 1.00');
   const close = 'accounts update --require w:1,a=b:balance=0,heldDebits=0,heldCredits=0 w:1,a=b --status closed';
   assert.equal(await declined(`${close} --key early`), 'CONDITION_FAILED 2');
+  assert.match((await run(`${close} --key early`)).err, /the `--require` condition at the index in `leg`/);
   await out('release in --key release');
   await twice(`${close} --key close`);
   assert.equal((await accounts.get('w:1,a=b'))?.status, 'closed');
@@ -111,7 +113,11 @@ test('after --commit-before, no write commits and its key stays unused', async (
     'release auth --key r',
     'accounts close-period --key p --before 2020-01-01',
   ]) {
-    assert.match((await run(`${line} --commit-before 2020-01-01T00:00Z`)).err, /TOO_LATE/, line);
+    assert.match(
+      (await run(`${line} --commit-before 2020-01-01T00:00Z`)).err,
+      /TOO_LATE.*\n.*later --commit-before.*`ledgerline resolve/,
+      line,
+    );
     await out(`${line} --commit-before ${FUTURE}`);
   }
 });
