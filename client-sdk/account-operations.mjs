@@ -19,6 +19,8 @@ const TYPES = {
   accountId: { proto: 'string', operation: 'string', input: 'string' },
   holdId: { proto: 'string', operation: 'Hold', input: 'string' },
   asset: { proto: 'string', operation: 'string', input: 'string' },
+  name: { proto: 'string', operation: 'string', input: 'string' },
+  patterns: { proto: 'repeated string', operation: 'readonly string[]', input: 'readonly string[]' },
   amount: { proto: 'string', operation: 'bigint', input: 'AccountAmount' },
   signedAmount: { proto: 'string', operation: 'bigint', input: 'AccountAmount' },
   bounds: { proto: 'Bounds', operation: 'AmountBounds', input: 'AccountAmountBounds' },

@@ -66,6 +66,10 @@ export interface ActionDetails {
   readonly amount?: string;
   /** The end of a closed period, in RFC 3339. */
   readonly before?: string;
+  /** The name of a grant, its key prefix, and the patterns of each right. */
+  readonly grant?: string;
+  readonly keyPrefix?: string;
+  readonly rights?: Readonly<Record<string, readonly string[]>>;
   /** The outcome is that of an earlier attempt with the same idempotency key. */
   readonly duplicate?: boolean;
 }
@@ -85,6 +89,8 @@ export interface ClientAction extends CallerFields, ActionDetails {
     | 'force-capture'
     | 'force-reversal'
     | 'close-period'
+    | 'set-grant'
+    | 'revoke-grant'
     | 'read-entries'
     | 'read-snapshot'
     | 'read-accounts'

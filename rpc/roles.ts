@@ -1,8 +1,23 @@
 // The roles that a certificate can have in its subject, as O=ledgerline-ROLE.
 
-/** Each role includes the permissions of those before it. */
-export const ROLES = ['reader', 'writer', 'admin', 'node'] as const;
+/** From `reader` on, each role includes the permissions of those before it. `scoped` has only those of its grant. */
+export const ROLES = ['scoped', 'reader', 'writer', 'admin', 'node'] as const;
 export type Role = (typeof ROLES)[number];
+
+/** Who may call a gRPC method or an HTTP route. */
+export interface Permission {
+  /** The minimum role, also for the proxy of a scoped caller. */
+  readonly role: Exclude<Role, 'scoped'>;
+  /** For a scoped caller. `granted`: the node checks the request against its grant. `free`: it needs no grant. */
+  readonly scoped: 'granted' | 'free' | 'denied';
+}
+
+/** Applies to a method that declares no permission. */
+export const NODES_ONLY: Permission = { role: 'node', scoped: 'denied' };
+
+export function isPermitted(role: Role, permission: Permission): boolean {
+  return role === 'scoped' ? permission.scoped !== 'denied' : hasRole(role, permission.role);
+}
 
 export function hasRole(role: Role, minimum: Role): boolean {
   return ROLES.indexOf(role) >= ROLES.indexOf(minimum);

@@ -852,8 +852,14 @@ export namespace ledgerline {
                 /** AccountOperation require. */
                 require: (ledgerline.client.v1.AccountOperation.Require|null);
 
+                /** AccountOperation grant. */
+                grant: (ledgerline.client.v1.AccountOperation.Grant|null);
+
+                /** AccountOperation revoke. */
+                revoke: (ledgerline.client.v1.AccountOperation.Revoke|null);
+
                 /** AccountOperation operation. */
-                operation?: ("leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse"|"closePeriod"|"adjust"|"require");
+                operation?: ("leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse"|"closePeriod"|"adjust"|"require"|"grant"|"revoke");
 
                 /**
                  * Creates a new AccountOperation instance using the specified properties.
@@ -917,8 +923,14 @@ export namespace ledgerline {
                     /** AccountOperation require */
                     require?: (ledgerline.client.v1.AccountOperation.Require.$Properties|null);
 
+                    /** AccountOperation grant */
+                    grant?: (ledgerline.client.v1.AccountOperation.Grant.$Properties|null);
+
+                    /** AccountOperation revoke */
+                    revoke?: (ledgerline.client.v1.AccountOperation.Revoke.$Properties|null);
+
                     /** AccountOperation operation */
-                    operation?: ("leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse"|"closePeriod"|"adjust"|"require");
+                    operation?: ("leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse"|"closePeriod"|"adjust"|"require"|"grant"|"revoke");
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -936,9 +948,11 @@ export namespace ledgerline {
                   closePeriod?: ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape|null;
                   adjust?: ledgerline.client.v1.AccountOperation.Adjust.$Shape|null;
                   require?: ledgerline.client.v1.AccountOperation.Require.$Shape|null;
+                  grant?: ledgerline.client.v1.AccountOperation.Grant.$Shape|null;
+                  revoke?: ledgerline.client.v1.AccountOperation.Revoke.$Shape|null;
                   $unknowns?: Uint8Array[];
                 } & (
-                  ({ operation?: undefined; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "leg"; leg: ledgerline.client.v1.AccountOperation.Leg.$Shape; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "open"; leg?: null; open: ledgerline.client.v1.AccountOperation.Open.$Shape; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "update"; leg?: null; open?: null; update: ledgerline.client.v1.AccountOperation.Update.$Shape; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "hold"; leg?: null; open?: null; update?: null; hold: ledgerline.client.v1.AccountOperation.Hold.$Shape; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "capture"; leg?: null; open?: null; update?: null; hold?: null; capture: ledgerline.client.v1.AccountOperation.Capture.$Shape; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "release"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release: ledgerline.client.v1.AccountOperation.Release.$Shape; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "reverse"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse: ledgerline.client.v1.AccountOperation.Reverse.$Shape; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "closePeriod"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod: ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape; adjust?: null; require?: null }|{ operation?: "adjust"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust: ledgerline.client.v1.AccountOperation.Adjust.$Shape; require?: null }|{ operation?: "require"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require: ledgerline.client.v1.AccountOperation.Require.$Shape })
+                  ({ operation?: undefined; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null; grant?: null; revoke?: null }|{ operation?: "leg"; leg: ledgerline.client.v1.AccountOperation.Leg.$Shape; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null; grant?: null; revoke?: null }|{ operation?: "open"; leg?: null; open: ledgerline.client.v1.AccountOperation.Open.$Shape; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null; grant?: null; revoke?: null }|{ operation?: "update"; leg?: null; open?: null; update: ledgerline.client.v1.AccountOperation.Update.$Shape; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null; grant?: null; revoke?: null }|{ operation?: "hold"; leg?: null; open?: null; update?: null; hold: ledgerline.client.v1.AccountOperation.Hold.$Shape; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null; grant?: null; revoke?: null }|{ operation?: "capture"; leg?: null; open?: null; update?: null; hold?: null; capture: ledgerline.client.v1.AccountOperation.Capture.$Shape; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null; grant?: null; revoke?: null }|{ operation?: "release"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release: ledgerline.client.v1.AccountOperation.Release.$Shape; reverse?: null; closePeriod?: null; adjust?: null; require?: null; grant?: null; revoke?: null }|{ operation?: "reverse"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse: ledgerline.client.v1.AccountOperation.Reverse.$Shape; closePeriod?: null; adjust?: null; require?: null; grant?: null; revoke?: null }|{ operation?: "closePeriod"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod: ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape; adjust?: null; require?: null; grant?: null; revoke?: null }|{ operation?: "adjust"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust: ledgerline.client.v1.AccountOperation.Adjust.$Shape; require?: null; grant?: null; revoke?: null }|{ operation?: "require"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require: ledgerline.client.v1.AccountOperation.Require.$Shape; grant?: null; revoke?: null }|{ operation?: "grant"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null; grant: ledgerline.client.v1.AccountOperation.Grant.$Shape; revoke?: null }|{ operation?: "revoke"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null; grant?: null; revoke: ledgerline.client.v1.AccountOperation.Revoke.$Shape })
                 );
 
                 /**
@@ -1773,6 +1787,172 @@ export namespace ledgerline {
 
                     /** Shape of a Require. */
                     type $Shape = ledgerline.client.v1.AccountOperation.Require.$Properties;
+                }
+
+                /**
+                 * Properties of a Grant.
+                 * @deprecated Use ledgerline.client.v1.AccountOperation.Grant.$Properties instead.
+                 */
+                interface IGrant extends ledgerline.client.v1.AccountOperation.Grant.$Properties {
+                }
+
+                /** Represents a Grant. */
+                class Grant {
+
+                    /**
+                     * Constructs a new Grant.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.AccountOperation.Grant.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** Grant name. */
+                    name: string;
+
+                    /** Grant keyPrefix. */
+                    keyPrefix: string;
+
+                    /** Grant debit. */
+                    debit: string[];
+
+                    /** Grant credit. */
+                    credit: string[];
+
+                    /** Grant read. */
+                    read: string[];
+
+                    /** Grant manage. */
+                    manage: string[];
+
+                    /** Grant force. */
+                    force: string[];
+
+                    /**
+                     * Creates a new Grant instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns Grant instance
+                     */
+                    static create(properties: ledgerline.client.v1.AccountOperation.Grant.$Shape): ledgerline.client.v1.AccountOperation.Grant & ledgerline.client.v1.AccountOperation.Grant.$Shape;
+                    static create(properties?: ledgerline.client.v1.AccountOperation.Grant.$Properties): ledgerline.client.v1.AccountOperation.Grant;
+
+                    /**
+                     * Encodes the specified Grant message. Does not implicitly {@link ledgerline.client.v1.AccountOperation.Grant.verify|verify} messages.
+                     * @param message Grant message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.AccountOperation.Grant.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Grant message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.AccountOperation.Grant & ledgerline.client.v1.AccountOperation.Grant.$Shape} Grant
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountOperation.Grant & ledgerline.client.v1.AccountOperation.Grant.$Shape;
+                }
+
+                namespace Grant {
+
+                    /** Properties of a Grant. */
+                    interface $Properties {
+
+                        /** Grant name */
+                        name?: string;
+
+                        /** Grant keyPrefix */
+                        keyPrefix?: string;
+
+                        /** Grant debit */
+                        debit?: string[];
+
+                        /** Grant credit */
+                        credit?: string[];
+
+                        /** Grant read */
+                        read?: string[];
+
+                        /** Grant manage */
+                        manage?: string[];
+
+                        /** Grant force */
+                        force?: string[];
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of a Grant. */
+                    type $Shape = ledgerline.client.v1.AccountOperation.Grant.$Properties;
+                }
+
+                /**
+                 * Properties of a Revoke.
+                 * @deprecated Use ledgerline.client.v1.AccountOperation.Revoke.$Properties instead.
+                 */
+                interface IRevoke extends ledgerline.client.v1.AccountOperation.Revoke.$Properties {
+                }
+
+                /** Represents a Revoke. */
+                class Revoke {
+
+                    /**
+                     * Constructs a new Revoke.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.AccountOperation.Revoke.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** Revoke name. */
+                    name: string;
+
+                    /**
+                     * Creates a new Revoke instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns Revoke instance
+                     */
+                    static create(properties: ledgerline.client.v1.AccountOperation.Revoke.$Shape): ledgerline.client.v1.AccountOperation.Revoke & ledgerline.client.v1.AccountOperation.Revoke.$Shape;
+                    static create(properties?: ledgerline.client.v1.AccountOperation.Revoke.$Properties): ledgerline.client.v1.AccountOperation.Revoke;
+
+                    /**
+                     * Encodes the specified Revoke message. Does not implicitly {@link ledgerline.client.v1.AccountOperation.Revoke.verify|verify} messages.
+                     * @param message Revoke message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.AccountOperation.Revoke.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Revoke message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.AccountOperation.Revoke & ledgerline.client.v1.AccountOperation.Revoke.$Shape} Revoke
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountOperation.Revoke & ledgerline.client.v1.AccountOperation.Revoke.$Shape;
+                }
+
+                namespace Revoke {
+
+                    /** Properties of a Revoke. */
+                    interface $Properties {
+
+                        /** Revoke name */
+                        name?: string;
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of a Revoke. */
+                    type $Shape = ledgerline.client.v1.AccountOperation.Revoke.$Properties;
                 }
 
                 /**
@@ -8048,8 +8228,11 @@ export namespace ledgerline {
                 /** ReadAccountsRequest hold. */
                 hold: (ledgerline.client.v1.ReadAccountsRequest.Hold|null);
 
+                /** ReadAccountsRequest grants. */
+                grants: (ledgerline.client.v1.ReadAccountsRequest.Grants|null);
+
                 /** ReadAccountsRequest query. */
-                query?: ("get"|"balances"|"statement"|"datedBalances"|"datedStatement"|"transaction"|"transactions"|"hold");
+                query?: ("get"|"balances"|"statement"|"datedBalances"|"datedStatement"|"transaction"|"transactions"|"hold"|"grants");
 
                 /**
                  * Creates a new ReadAccountsRequest instance using the specified properties.
@@ -8116,8 +8299,11 @@ export namespace ledgerline {
                     /** ReadAccountsRequest hold */
                     hold?: (ledgerline.client.v1.ReadAccountsRequest.Hold.$Properties|null);
 
+                    /** ReadAccountsRequest grants */
+                    grants?: (ledgerline.client.v1.ReadAccountsRequest.Grants.$Properties|null);
+
                     /** ReadAccountsRequest query */
-                    query?: ("get"|"balances"|"statement"|"datedBalances"|"datedStatement"|"transaction"|"transactions"|"hold");
+                    query?: ("get"|"balances"|"statement"|"datedBalances"|"datedStatement"|"transaction"|"transactions"|"hold"|"grants");
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -8136,10 +8322,70 @@ export namespace ledgerline {
                   transaction?: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape|null;
                   transactions?: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape|null;
                   hold?: ledgerline.client.v1.ReadAccountsRequest.Hold.$Shape|null;
+                  grants?: ledgerline.client.v1.ReadAccountsRequest.Grants.$Shape|null;
                   $unknowns?: Uint8Array[];
                 } & (
-                  ({ query?: undefined; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null }|{ query?: "get"; get: ledgerline.client.v1.ReadAccountsRequest.Get.$Shape; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null }|{ query?: "balances"; get?: null; balances: ledgerline.client.v1.ReadAccountsRequest.Balances.$Shape; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null }|{ query?: "statement"; get?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsRequest.Statement.$Shape; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null }|{ query?: "datedBalances"; get?: null; balances?: null; statement?: null; datedBalances: ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Shape; datedStatement?: null; transaction?: null; transactions?: null; hold?: null }|{ query?: "datedStatement"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement: ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape; transaction?: null; transactions?: null; hold?: null }|{ query?: "transaction"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape; transactions?: null; hold?: null }|{ query?: "transactions"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape; hold?: null }|{ query?: "hold"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold: ledgerline.client.v1.ReadAccountsRequest.Hold.$Shape })
+                  ({ query?: undefined; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null; grants?: null }|{ query?: "get"; get: ledgerline.client.v1.ReadAccountsRequest.Get.$Shape; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null; grants?: null }|{ query?: "balances"; get?: null; balances: ledgerline.client.v1.ReadAccountsRequest.Balances.$Shape; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null; grants?: null }|{ query?: "statement"; get?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsRequest.Statement.$Shape; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null; grants?: null }|{ query?: "datedBalances"; get?: null; balances?: null; statement?: null; datedBalances: ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Shape; datedStatement?: null; transaction?: null; transactions?: null; hold?: null; grants?: null }|{ query?: "datedStatement"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement: ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape; transaction?: null; transactions?: null; hold?: null; grants?: null }|{ query?: "transaction"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape; transactions?: null; hold?: null; grants?: null }|{ query?: "transactions"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape; hold?: null; grants?: null }|{ query?: "hold"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold: ledgerline.client.v1.ReadAccountsRequest.Hold.$Shape; grants?: null }|{ query?: "grants"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null; grants: ledgerline.client.v1.ReadAccountsRequest.Grants.$Shape })
                 );
+
+                /**
+                 * Properties of a Grants.
+                 * @deprecated Use ledgerline.client.v1.ReadAccountsRequest.Grants.$Properties instead.
+                 */
+                interface IGrants extends ledgerline.client.v1.ReadAccountsRequest.Grants.$Properties {
+                }
+
+                /** Represents a Grants. */
+                class Grants {
+
+                    /**
+                     * Constructs a new Grants.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.ReadAccountsRequest.Grants.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /**
+                     * Creates a new Grants instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns Grants instance
+                     */
+                    static create(properties: ledgerline.client.v1.ReadAccountsRequest.Grants.$Shape): ledgerline.client.v1.ReadAccountsRequest.Grants & ledgerline.client.v1.ReadAccountsRequest.Grants.$Shape;
+                    static create(properties?: ledgerline.client.v1.ReadAccountsRequest.Grants.$Properties): ledgerline.client.v1.ReadAccountsRequest.Grants;
+
+                    /**
+                     * Encodes the specified Grants message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsRequest.Grants.verify|verify} messages.
+                     * @param message Grants message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.ReadAccountsRequest.Grants.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Grants message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsRequest.Grants & ledgerline.client.v1.ReadAccountsRequest.Grants.$Shape} Grants
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsRequest.Grants & ledgerline.client.v1.ReadAccountsRequest.Grants.$Shape;
+                }
+
+                namespace Grants {
+
+                    /** Properties of a Grants. */
+                    interface $Properties {
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of a Grants. */
+                    type $Shape = ledgerline.client.v1.ReadAccountsRequest.Grants.$Properties;
+                }
 
                 /**
                  * Properties of a Get.
@@ -8942,8 +9188,11 @@ export namespace ledgerline {
                 /** ReadAccountsResponse hold. */
                 hold: (ledgerline.client.v1.ReadAccountsResponse.Hold|null);
 
+                /** ReadAccountsResponse grants. */
+                grants: (ledgerline.client.v1.ReadAccountsResponse.Grants|null);
+
                 /** ReadAccountsResponse answer. */
-                answer?: ("accounts"|"balances"|"statement"|"refusal"|"transactions"|"hold");
+                answer?: ("accounts"|"balances"|"statement"|"refusal"|"transactions"|"hold"|"grants");
 
                 /**
                  * Creates a new ReadAccountsResponse instance using the specified properties.
@@ -8998,8 +9247,11 @@ export namespace ledgerline {
                     /** ReadAccountsResponse hold */
                     hold?: (ledgerline.client.v1.ReadAccountsResponse.Hold.$Properties|null);
 
+                    /** ReadAccountsResponse grants */
+                    grants?: (ledgerline.client.v1.ReadAccountsResponse.Grants.$Properties|null);
+
                     /** ReadAccountsResponse answer */
-                    answer?: ("accounts"|"balances"|"statement"|"refusal"|"transactions"|"hold");
+                    answer?: ("accounts"|"balances"|"statement"|"refusal"|"transactions"|"hold"|"grants");
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -9014,10 +9266,76 @@ export namespace ledgerline {
                   refusal?: ledgerline.client.v1.Refusal.$Shape|null;
                   transactions?: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape|null;
                   hold?: ledgerline.client.v1.ReadAccountsResponse.Hold.$Shape|null;
+                  grants?: ledgerline.client.v1.ReadAccountsResponse.Grants.$Shape|null;
                   $unknowns?: Uint8Array[];
                 } & (
-                  ({ answer?: undefined; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions?: null; hold?: null }|{ answer?: "accounts"; accounts: ledgerline.client.v1.ReadAccountsResponse.Accounts.$Shape; balances?: null; statement?: null; refusal?: null; transactions?: null; hold?: null }|{ answer?: "balances"; accounts?: null; balances: ledgerline.client.v1.ReadAccountsResponse.Balances.$Shape; statement?: null; refusal?: null; transactions?: null; hold?: null }|{ answer?: "statement"; accounts?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsResponse.Statement.$Shape; refusal?: null; transactions?: null; hold?: null }|{ answer?: "refusal"; accounts?: null; balances?: null; statement?: null; refusal: ledgerline.client.v1.Refusal.$Shape; transactions?: null; hold?: null }|{ answer?: "transactions"; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape; hold?: null }|{ answer?: "hold"; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions?: null; hold: ledgerline.client.v1.ReadAccountsResponse.Hold.$Shape })
+                  ({ answer?: undefined; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions?: null; hold?: null; grants?: null }|{ answer?: "accounts"; accounts: ledgerline.client.v1.ReadAccountsResponse.Accounts.$Shape; balances?: null; statement?: null; refusal?: null; transactions?: null; hold?: null; grants?: null }|{ answer?: "balances"; accounts?: null; balances: ledgerline.client.v1.ReadAccountsResponse.Balances.$Shape; statement?: null; refusal?: null; transactions?: null; hold?: null; grants?: null }|{ answer?: "statement"; accounts?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsResponse.Statement.$Shape; refusal?: null; transactions?: null; hold?: null; grants?: null }|{ answer?: "refusal"; accounts?: null; balances?: null; statement?: null; refusal: ledgerline.client.v1.Refusal.$Shape; transactions?: null; hold?: null; grants?: null }|{ answer?: "transactions"; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape; hold?: null; grants?: null }|{ answer?: "hold"; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions?: null; hold: ledgerline.client.v1.ReadAccountsResponse.Hold.$Shape; grants?: null }|{ answer?: "grants"; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions?: null; hold?: null; grants: ledgerline.client.v1.ReadAccountsResponse.Grants.$Shape })
                 );
+
+                /**
+                 * Properties of a Grants.
+                 * @deprecated Use ledgerline.client.v1.ReadAccountsResponse.Grants.$Properties instead.
+                 */
+                interface IGrants extends ledgerline.client.v1.ReadAccountsResponse.Grants.$Properties {
+                }
+
+                /** Represents a Grants. */
+                class Grants {
+
+                    /**
+                     * Constructs a new Grants.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ledgerline.client.v1.ReadAccountsResponse.Grants.$Properties);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+
+                    /** Grants grants. */
+                    grants: ledgerline.client.v1.AccountOperation.Grant[];
+
+                    /**
+                     * Creates a new Grants instance using the specified properties.
+                     * @param [properties] Properties to set
+                     * @returns Grants instance
+                     */
+                    static create(properties: ledgerline.client.v1.ReadAccountsResponse.Grants.$Shape): ledgerline.client.v1.ReadAccountsResponse.Grants & ledgerline.client.v1.ReadAccountsResponse.Grants.$Shape;
+                    static create(properties?: ledgerline.client.v1.ReadAccountsResponse.Grants.$Properties): ledgerline.client.v1.ReadAccountsResponse.Grants;
+
+                    /**
+                     * Encodes the specified Grants message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsResponse.Grants.verify|verify} messages.
+                     * @param message Grants message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    static encode(message: ledgerline.client.v1.ReadAccountsResponse.Grants.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Grants message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsResponse.Grants & ledgerline.client.v1.ReadAccountsResponse.Grants.$Shape} Grants
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsResponse.Grants & ledgerline.client.v1.ReadAccountsResponse.Grants.$Shape;
+                }
+
+                namespace Grants {
+
+                    /** Properties of a Grants. */
+                    interface $Properties {
+
+                        /** Grants grants */
+                        grants?: ledgerline.client.v1.AccountOperation.Grant.$Properties[];
+
+                        /** Unknown fields preserved while decoding when enabled */
+                        $unknowns?: Uint8Array[];
+                    }
+
+                    /** Shape of a Grants. */
+                    type $Shape = ledgerline.client.v1.ReadAccountsResponse.Grants.$Properties;
+                }
 
                 /**
                  * Properties of a Hold.

@@ -2014,7 +2014,9 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {ledgerline.client.v1.AccountOperation.ClosePeriod.$Properties|null} [closePeriod] AccountOperation closePeriod
                  * @property {ledgerline.client.v1.AccountOperation.Adjust.$Properties|null} [adjust] AccountOperation adjust
                  * @property {ledgerline.client.v1.AccountOperation.Require.$Properties|null} [require] AccountOperation require
-                 * @property {"leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse"|"closePeriod"|"adjust"|"require"} [operation] AccountOperation operation
+                 * @property {ledgerline.client.v1.AccountOperation.Grant.$Properties|null} [grant] AccountOperation grant
+                 * @property {ledgerline.client.v1.AccountOperation.Revoke.$Properties|null} [revoke] AccountOperation revoke
+                 * @property {"leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse"|"closePeriod"|"adjust"|"require"|"grant"|"revoke"} [operation] AccountOperation operation
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -2039,9 +2041,11 @@ export const ledgerline = $root.ledgerline = (() => {
                  *   closePeriod?: ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape|null;
                  *   adjust?: ledgerline.client.v1.AccountOperation.Adjust.$Shape|null;
                  *   require?: ledgerline.client.v1.AccountOperation.Require.$Shape|null;
+                 *   grant?: ledgerline.client.v1.AccountOperation.Grant.$Shape|null;
+                 *   revoke?: ledgerline.client.v1.AccountOperation.Revoke.$Shape|null;
                  *   $unknowns?: Array.<Uint8Array>;
                  * } & (
-                 *   ({ operation?: undefined; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "leg"; leg: ledgerline.client.v1.AccountOperation.Leg.$Shape; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "open"; leg?: null; open: ledgerline.client.v1.AccountOperation.Open.$Shape; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "update"; leg?: null; open?: null; update: ledgerline.client.v1.AccountOperation.Update.$Shape; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "hold"; leg?: null; open?: null; update?: null; hold: ledgerline.client.v1.AccountOperation.Hold.$Shape; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "capture"; leg?: null; open?: null; update?: null; hold?: null; capture: ledgerline.client.v1.AccountOperation.Capture.$Shape; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "release"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release: ledgerline.client.v1.AccountOperation.Release.$Shape; reverse?: null; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "reverse"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse: ledgerline.client.v1.AccountOperation.Reverse.$Shape; closePeriod?: null; adjust?: null; require?: null }|{ operation?: "closePeriod"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod: ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape; adjust?: null; require?: null }|{ operation?: "adjust"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust: ledgerline.client.v1.AccountOperation.Adjust.$Shape; require?: null }|{ operation?: "require"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require: ledgerline.client.v1.AccountOperation.Require.$Shape })
+                 *   ({ operation?: undefined; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null; grant?: null; revoke?: null }|{ operation?: "leg"; leg: ledgerline.client.v1.AccountOperation.Leg.$Shape; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null; grant?: null; revoke?: null }|{ operation?: "open"; leg?: null; open: ledgerline.client.v1.AccountOperation.Open.$Shape; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null; grant?: null; revoke?: null }|{ operation?: "update"; leg?: null; open?: null; update: ledgerline.client.v1.AccountOperation.Update.$Shape; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null; grant?: null; revoke?: null }|{ operation?: "hold"; leg?: null; open?: null; update?: null; hold: ledgerline.client.v1.AccountOperation.Hold.$Shape; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null; grant?: null; revoke?: null }|{ operation?: "capture"; leg?: null; open?: null; update?: null; hold?: null; capture: ledgerline.client.v1.AccountOperation.Capture.$Shape; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null; grant?: null; revoke?: null }|{ operation?: "release"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release: ledgerline.client.v1.AccountOperation.Release.$Shape; reverse?: null; closePeriod?: null; adjust?: null; require?: null; grant?: null; revoke?: null }|{ operation?: "reverse"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse: ledgerline.client.v1.AccountOperation.Reverse.$Shape; closePeriod?: null; adjust?: null; require?: null; grant?: null; revoke?: null }|{ operation?: "closePeriod"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod: ledgerline.client.v1.AccountOperation.ClosePeriod.$Shape; adjust?: null; require?: null; grant?: null; revoke?: null }|{ operation?: "adjust"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust: ledgerline.client.v1.AccountOperation.Adjust.$Shape; require?: null; grant?: null; revoke?: null }|{ operation?: "require"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require: ledgerline.client.v1.AccountOperation.Require.$Shape; grant?: null; revoke?: null }|{ operation?: "grant"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null; grant: ledgerline.client.v1.AccountOperation.Grant.$Shape; revoke?: null }|{ operation?: "revoke"; leg?: null; open?: null; update?: null; hold?: null; capture?: null; release?: null; reverse?: null; closePeriod?: null; adjust?: null; require?: null; grant?: null; revoke: ledgerline.client.v1.AccountOperation.Revoke.$Shape })
                  * )} ledgerline.client.v1.AccountOperation.$Shape
                  */
 
@@ -2140,17 +2144,33 @@ export const ledgerline = $root.ledgerline = (() => {
                  */
                 AccountOperation.prototype.require = null;
 
+                /**
+                 * AccountOperation grant.
+                 * @member {ledgerline.client.v1.AccountOperation.Grant|null} grant
+                 * @memberof ledgerline.client.v1.AccountOperation
+                 * @instance
+                 */
+                AccountOperation.prototype.grant = null;
+
+                /**
+                 * AccountOperation revoke.
+                 * @member {ledgerline.client.v1.AccountOperation.Revoke|null} revoke
+                 * @memberof ledgerline.client.v1.AccountOperation
+                 * @instance
+                 */
+                AccountOperation.prototype.revoke = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
                 /**
                  * AccountOperation operation.
-                 * @member {"leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse"|"closePeriod"|"adjust"|"require"|undefined} operation
+                 * @member {"leg"|"open"|"update"|"hold"|"capture"|"release"|"reverse"|"closePeriod"|"adjust"|"require"|"grant"|"revoke"|undefined} operation
                  * @memberof ledgerline.client.v1.AccountOperation
                  * @instance
                  */
                 $Object.defineProperty(AccountOperation.prototype, "operation", {
-                    get: $util.oneOfGetter($oneOfFields = ["leg", "open", "update", "hold", "capture", "release", "reverse", "closePeriod", "adjust", "require"]),
+                    get: $util.oneOfGetter($oneOfFields = ["leg", "open", "update", "hold", "capture", "release", "reverse", "closePeriod", "adjust", "require", "grant", "revoke"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -2206,6 +2226,10 @@ export const ledgerline = $root.ledgerline = (() => {
                         $root.ledgerline.client.v1.AccountOperation.Adjust.encode(message.adjust, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
                     if (message.require != null && $Object.hasOwnProperty.call(message, "require"))
                         $root.ledgerline.client.v1.AccountOperation.Require.encode(message.require, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
+                    if (message.grant != null && $Object.hasOwnProperty.call(message, "grant"))
+                        $root.ledgerline.client.v1.AccountOperation.Grant.encode(message.grant, writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
+                    if (message.revoke != null && $Object.hasOwnProperty.call(message, "revoke"))
+                        $root.ledgerline.client.v1.AccountOperation.Revoke.encode(message.revoke, writer.uint32(/* id 12, wireType 2 =*/98).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -2318,6 +2342,20 @@ export const ledgerline = $root.ledgerline = (() => {
                                     break;
                                 message.require = $root.ledgerline.client.v1.AccountOperation.Require.decode(reader, reader.size(), $undefined, _depth + 1, message.require);
                                 message.operation = "require";
+                                continue;
+                            }
+                        case 11: {
+                                if (wireType !== 2)
+                                    break;
+                                message.grant = $root.ledgerline.client.v1.AccountOperation.Grant.decode(reader, reader.size(), $undefined, _depth + 1, message.grant);
+                                message.operation = "grant";
+                                continue;
+                            }
+                        case 12: {
+                                if (wireType !== 2)
+                                    break;
+                                message.revoke = $root.ledgerline.client.v1.AccountOperation.Revoke.decode(reader, reader.size(), $undefined, _depth + 1, message.revoke);
+                                message.operation = "revoke";
                                 continue;
                             }
                         }
@@ -4469,6 +4507,435 @@ export const ledgerline = $root.ledgerline = (() => {
                     };
 
                     return Require;
+                })();
+
+                AccountOperation.Grant = (function() {
+
+                    /**
+                     * Properties of a Grant.
+                     * @typedef {Object} ledgerline.client.v1.AccountOperation.Grant.$Properties
+                     * @property {string} [name] Grant name
+                     * @property {string} [keyPrefix] Grant keyPrefix
+                     * @property {Array.<string>} [debit] Grant debit
+                     * @property {Array.<string>} [credit] Grant credit
+                     * @property {Array.<string>} [read] Grant read
+                     * @property {Array.<string>} [manage] Grant manage
+                     * @property {Array.<string>} [force] Grant force
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a Grant.
+                     * @memberof ledgerline.client.v1.AccountOperation
+                     * @interface IGrant
+                     * @augments ledgerline.client.v1.AccountOperation.Grant.$Properties
+                     * @deprecated Use ledgerline.client.v1.AccountOperation.Grant.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of a Grant.
+                     * @typedef {ledgerline.client.v1.AccountOperation.Grant.$Properties} ledgerline.client.v1.AccountOperation.Grant.$Shape
+                     */
+
+                    /**
+                     * Constructs a new Grant.
+                     * @memberof ledgerline.client.v1.AccountOperation
+                     * @classdesc Represents a Grant.
+                     * @constructor
+                     * @param {ledgerline.client.v1.AccountOperation.Grant.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const Grant = function (properties) {
+                        this.debit = [];
+                        this.credit = [];
+                        this.read = [];
+                        this.manage = [];
+                        this.force = [];
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * Grant name.
+                     * @member {string} name
+                     * @memberof ledgerline.client.v1.AccountOperation.Grant
+                     * @instance
+                     */
+                    Grant.prototype.name = "";
+
+                    /**
+                     * Grant keyPrefix.
+                     * @member {string} keyPrefix
+                     * @memberof ledgerline.client.v1.AccountOperation.Grant
+                     * @instance
+                     */
+                    Grant.prototype.keyPrefix = "";
+
+                    /**
+                     * Grant debit.
+                     * @member {Array.<string>} debit
+                     * @memberof ledgerline.client.v1.AccountOperation.Grant
+                     * @instance
+                     */
+                    Grant.prototype.debit = $util.emptyArray;
+
+                    /**
+                     * Grant credit.
+                     * @member {Array.<string>} credit
+                     * @memberof ledgerline.client.v1.AccountOperation.Grant
+                     * @instance
+                     */
+                    Grant.prototype.credit = $util.emptyArray;
+
+                    /**
+                     * Grant read.
+                     * @member {Array.<string>} read
+                     * @memberof ledgerline.client.v1.AccountOperation.Grant
+                     * @instance
+                     */
+                    Grant.prototype.read = $util.emptyArray;
+
+                    /**
+                     * Grant manage.
+                     * @member {Array.<string>} manage
+                     * @memberof ledgerline.client.v1.AccountOperation.Grant
+                     * @instance
+                     */
+                    Grant.prototype.manage = $util.emptyArray;
+
+                    /**
+                     * Grant force.
+                     * @member {Array.<string>} force
+                     * @memberof ledgerline.client.v1.AccountOperation.Grant
+                     * @instance
+                     */
+                    Grant.prototype.force = $util.emptyArray;
+
+                    /**
+                     * Creates a new Grant instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.AccountOperation.Grant
+                     * @static
+                     * @param {ledgerline.client.v1.AccountOperation.Grant.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.AccountOperation.Grant} Grant instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.AccountOperation.Grant.$Shape): ledgerline.client.v1.AccountOperation.Grant & ledgerline.client.v1.AccountOperation.Grant.$Shape;
+                     *   (properties?: ledgerline.client.v1.AccountOperation.Grant.$Properties): ledgerline.client.v1.AccountOperation.Grant;
+                     * }}
+                     */
+                    Grant.create = function(properties) {
+                        return new Grant(properties);
+                    };
+
+                    /**
+                     * Encodes the specified Grant message. Does not implicitly {@link ledgerline.client.v1.AccountOperation.Grant.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.AccountOperation.Grant
+                     * @static
+                     * @param {ledgerline.client.v1.AccountOperation.Grant.$Properties} message Grant message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Grant.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                            writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                        if (message.keyPrefix != null && $Object.hasOwnProperty.call(message, "keyPrefix") && message.keyPrefix !== "")
+                            writer.uint32(/* id 2, wireType 2 =*/18).string(message.keyPrefix);
+                        if (message.debit != null && message.debit.length)
+                            for (let i = 0; i < message.debit.length; ++i)
+                                writer.uint32(/* id 3, wireType 2 =*/26).string(message.debit[i]);
+                        if (message.credit != null && message.credit.length)
+                            for (let i = 0; i < message.credit.length; ++i)
+                                writer.uint32(/* id 4, wireType 2 =*/34).string(message.credit[i]);
+                        if (message.read != null && message.read.length)
+                            for (let i = 0; i < message.read.length; ++i)
+                                writer.uint32(/* id 5, wireType 2 =*/42).string(message.read[i]);
+                        if (message.manage != null && message.manage.length)
+                            for (let i = 0; i < message.manage.length; ++i)
+                                writer.uint32(/* id 6, wireType 2 =*/50).string(message.manage[i]);
+                        if (message.force != null && message.force.length)
+                            for (let i = 0; i < message.force.length; ++i)
+                                writer.uint32(/* id 7, wireType 2 =*/58).string(message.force[i]);
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Grant message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.AccountOperation.Grant
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.AccountOperation.Grant & ledgerline.client.v1.AccountOperation.Grant.$Shape} Grant
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Grant.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.AccountOperation.Grant();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.name = value;
+                                    else
+                                        delete message.name;
+                                    continue;
+                                }
+                            case 2: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.keyPrefix = value;
+                                    else
+                                        delete message.keyPrefix;
+                                    continue;
+                                }
+                            case 3: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if (!(message.debit && message.debit.length))
+                                        message.debit = [];
+                                    message.debit.push(reader.stringVerify());
+                                    continue;
+                                }
+                            case 4: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if (!(message.credit && message.credit.length))
+                                        message.credit = [];
+                                    message.credit.push(reader.stringVerify());
+                                    continue;
+                                }
+                            case 5: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if (!(message.read && message.read.length))
+                                        message.read = [];
+                                    message.read.push(reader.stringVerify());
+                                    continue;
+                                }
+                            case 6: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if (!(message.manage && message.manage.length))
+                                        message.manage = [];
+                                    message.manage.push(reader.stringVerify());
+                                    continue;
+                                }
+                            case 7: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if (!(message.force && message.force.length))
+                                        message.force = [];
+                                    message.force.push(reader.stringVerify());
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return Grant;
+                })();
+
+                AccountOperation.Revoke = (function() {
+
+                    /**
+                     * Properties of a Revoke.
+                     * @typedef {Object} ledgerline.client.v1.AccountOperation.Revoke.$Properties
+                     * @property {string} [name] Revoke name
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a Revoke.
+                     * @memberof ledgerline.client.v1.AccountOperation
+                     * @interface IRevoke
+                     * @augments ledgerline.client.v1.AccountOperation.Revoke.$Properties
+                     * @deprecated Use ledgerline.client.v1.AccountOperation.Revoke.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of a Revoke.
+                     * @typedef {ledgerline.client.v1.AccountOperation.Revoke.$Properties} ledgerline.client.v1.AccountOperation.Revoke.$Shape
+                     */
+
+                    /**
+                     * Constructs a new Revoke.
+                     * @memberof ledgerline.client.v1.AccountOperation
+                     * @classdesc Represents a Revoke.
+                     * @constructor
+                     * @param {ledgerline.client.v1.AccountOperation.Revoke.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const Revoke = function (properties) {
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * Revoke name.
+                     * @member {string} name
+                     * @memberof ledgerline.client.v1.AccountOperation.Revoke
+                     * @instance
+                     */
+                    Revoke.prototype.name = "";
+
+                    /**
+                     * Creates a new Revoke instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.AccountOperation.Revoke
+                     * @static
+                     * @param {ledgerline.client.v1.AccountOperation.Revoke.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.AccountOperation.Revoke} Revoke instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.AccountOperation.Revoke.$Shape): ledgerline.client.v1.AccountOperation.Revoke & ledgerline.client.v1.AccountOperation.Revoke.$Shape;
+                     *   (properties?: ledgerline.client.v1.AccountOperation.Revoke.$Properties): ledgerline.client.v1.AccountOperation.Revoke;
+                     * }}
+                     */
+                    Revoke.create = function(properties) {
+                        return new Revoke(properties);
+                    };
+
+                    /**
+                     * Encodes the specified Revoke message. Does not implicitly {@link ledgerline.client.v1.AccountOperation.Revoke.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.AccountOperation.Revoke
+                     * @static
+                     * @param {ledgerline.client.v1.AccountOperation.Revoke.$Properties} message Revoke message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Revoke.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                            writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Revoke message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.AccountOperation.Revoke
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.AccountOperation.Revoke & ledgerline.client.v1.AccountOperation.Revoke.$Shape} Revoke
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Revoke.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message, value;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.AccountOperation.Revoke();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if ((value = reader.stringVerify()).length)
+                                        message.name = value;
+                                    else
+                                        delete message.name;
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return Revoke;
                 })();
 
                 AccountOperation.Bounds = (function() {
@@ -19800,7 +20267,8 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Properties|null} [transaction] ReadAccountsRequest transaction
                  * @property {ledgerline.client.v1.ReadAccountsRequest.Transactions.$Properties|null} [transactions] ReadAccountsRequest transactions
                  * @property {ledgerline.client.v1.ReadAccountsRequest.Hold.$Properties|null} [hold] ReadAccountsRequest hold
-                 * @property {"get"|"balances"|"statement"|"datedBalances"|"datedStatement"|"transaction"|"transactions"|"hold"} [query] ReadAccountsRequest query
+                 * @property {ledgerline.client.v1.ReadAccountsRequest.Grants.$Properties|null} [grants] ReadAccountsRequest grants
+                 * @property {"get"|"balances"|"statement"|"datedBalances"|"datedStatement"|"transaction"|"transactions"|"hold"|"grants"} [query] ReadAccountsRequest query
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -19826,9 +20294,10 @@ export const ledgerline = $root.ledgerline = (() => {
                  *   transaction?: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape|null;
                  *   transactions?: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape|null;
                  *   hold?: ledgerline.client.v1.ReadAccountsRequest.Hold.$Shape|null;
+                 *   grants?: ledgerline.client.v1.ReadAccountsRequest.Grants.$Shape|null;
                  *   $unknowns?: Array.<Uint8Array>;
                  * } & (
-                 *   ({ query?: undefined; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null }|{ query?: "get"; get: ledgerline.client.v1.ReadAccountsRequest.Get.$Shape; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null }|{ query?: "balances"; get?: null; balances: ledgerline.client.v1.ReadAccountsRequest.Balances.$Shape; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null }|{ query?: "statement"; get?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsRequest.Statement.$Shape; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null }|{ query?: "datedBalances"; get?: null; balances?: null; statement?: null; datedBalances: ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Shape; datedStatement?: null; transaction?: null; transactions?: null; hold?: null }|{ query?: "datedStatement"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement: ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape; transaction?: null; transactions?: null; hold?: null }|{ query?: "transaction"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape; transactions?: null; hold?: null }|{ query?: "transactions"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape; hold?: null }|{ query?: "hold"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold: ledgerline.client.v1.ReadAccountsRequest.Hold.$Shape })
+                 *   ({ query?: undefined; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null; grants?: null }|{ query?: "get"; get: ledgerline.client.v1.ReadAccountsRequest.Get.$Shape; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null; grants?: null }|{ query?: "balances"; get?: null; balances: ledgerline.client.v1.ReadAccountsRequest.Balances.$Shape; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null; grants?: null }|{ query?: "statement"; get?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsRequest.Statement.$Shape; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null; grants?: null }|{ query?: "datedBalances"; get?: null; balances?: null; statement?: null; datedBalances: ledgerline.client.v1.ReadAccountsRequest.DatedBalances.$Shape; datedStatement?: null; transaction?: null; transactions?: null; hold?: null; grants?: null }|{ query?: "datedStatement"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement: ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape; transaction?: null; transactions?: null; hold?: null; grants?: null }|{ query?: "transaction"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape; transactions?: null; hold?: null; grants?: null }|{ query?: "transactions"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape; hold?: null; grants?: null }|{ query?: "hold"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold: ledgerline.client.v1.ReadAccountsRequest.Hold.$Shape; grants?: null }|{ query?: "grants"; get?: null; balances?: null; statement?: null; datedBalances?: null; datedStatement?: null; transaction?: null; transactions?: null; hold?: null; grants: ledgerline.client.v1.ReadAccountsRequest.Grants.$Shape })
                  * )} ledgerline.client.v1.ReadAccountsRequest.$Shape
                  */
 
@@ -19935,17 +20404,25 @@ export const ledgerline = $root.ledgerline = (() => {
                  */
                 ReadAccountsRequest.prototype.hold = null;
 
+                /**
+                 * ReadAccountsRequest grants.
+                 * @member {ledgerline.client.v1.ReadAccountsRequest.Grants|null} grants
+                 * @memberof ledgerline.client.v1.ReadAccountsRequest
+                 * @instance
+                 */
+                ReadAccountsRequest.prototype.grants = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
                 /**
                  * ReadAccountsRequest query.
-                 * @member {"get"|"balances"|"statement"|"datedBalances"|"datedStatement"|"transaction"|"transactions"|"hold"|undefined} query
+                 * @member {"get"|"balances"|"statement"|"datedBalances"|"datedStatement"|"transaction"|"transactions"|"hold"|"grants"|undefined} query
                  * @memberof ledgerline.client.v1.ReadAccountsRequest
                  * @instance
                  */
                 $Object.defineProperty(ReadAccountsRequest.prototype, "query", {
-                    get: $util.oneOfGetter($oneOfFields = ["get", "balances", "statement", "datedBalances", "datedStatement", "transaction", "transactions", "hold"]),
+                    get: $util.oneOfGetter($oneOfFields = ["get", "balances", "statement", "datedBalances", "datedStatement", "transaction", "transactions", "hold", "grants"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -20003,6 +20480,8 @@ export const ledgerline = $root.ledgerline = (() => {
                         $root.ledgerline.client.v1.ReadAccountsRequest.Transactions.encode(message.transactions, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                     if (message.hold != null && $Object.hasOwnProperty.call(message, "hold"))
                         $root.ledgerline.client.v1.ReadAccountsRequest.Hold.encode(message.hold, writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
+                    if (message.grants != null && $Object.hasOwnProperty.call(message, "grants"))
+                        $root.ledgerline.client.v1.ReadAccountsRequest.Grants.encode(message.grants, writer.uint32(/* id 12, wireType 2 =*/98).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -20127,6 +20606,13 @@ export const ledgerline = $root.ledgerline = (() => {
                                 message.query = "hold";
                                 continue;
                             }
+                        case 12: {
+                                if (wireType !== 2)
+                                    break;
+                                message.grants = $root.ledgerline.client.v1.ReadAccountsRequest.Grants.decode(reader, reader.size(), $undefined, _depth + 1, message.grants);
+                                message.query = "grants";
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -20143,6 +20629,135 @@ export const ledgerline = $root.ledgerline = (() => {
                         throw $Error("missing end group");
                     return message;
                 };
+
+                ReadAccountsRequest.Grants = (function() {
+
+                    /**
+                     * Properties of a Grants.
+                     * @typedef {Object} ledgerline.client.v1.ReadAccountsRequest.Grants.$Properties
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a Grants.
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest
+                     * @interface IGrants
+                     * @augments ledgerline.client.v1.ReadAccountsRequest.Grants.$Properties
+                     * @deprecated Use ledgerline.client.v1.ReadAccountsRequest.Grants.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of a Grants.
+                     * @typedef {ledgerline.client.v1.ReadAccountsRequest.Grants.$Properties} ledgerline.client.v1.ReadAccountsRequest.Grants.$Shape
+                     */
+
+                    /**
+                     * Constructs a new Grants.
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest
+                     * @classdesc Represents a Grants.
+                     * @constructor
+                     * @param {ledgerline.client.v1.ReadAccountsRequest.Grants.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const Grants = function (properties) {
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * Creates a new Grants instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Grants
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsRequest.Grants.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.ReadAccountsRequest.Grants} Grants instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.ReadAccountsRequest.Grants.$Shape): ledgerline.client.v1.ReadAccountsRequest.Grants & ledgerline.client.v1.ReadAccountsRequest.Grants.$Shape;
+                     *   (properties?: ledgerline.client.v1.ReadAccountsRequest.Grants.$Properties): ledgerline.client.v1.ReadAccountsRequest.Grants;
+                     * }}
+                     */
+                    Grants.create = function(properties) {
+                        return new Grants(properties);
+                    };
+
+                    /**
+                     * Encodes the specified Grants message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsRequest.Grants.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Grants
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsRequest.Grants.$Properties} message Grants message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Grants.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Grants message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.ReadAccountsRequest.Grants
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsRequest.Grants & ledgerline.client.v1.ReadAccountsRequest.Grants.$Shape} Grants
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Grants.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.ReadAccountsRequest.Grants();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            reader.skipType(tag & 7, _depth, tag >>> 3);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return Grants;
+                })();
 
                 ReadAccountsRequest.Get = (function() {
 
@@ -22029,7 +22644,8 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {ledgerline.client.v1.Refusal.$Properties|null} [refusal] ReadAccountsResponse refusal
                  * @property {ledgerline.client.v1.ReadAccountsResponse.Transactions.$Properties|null} [transactions] ReadAccountsResponse transactions
                  * @property {ledgerline.client.v1.ReadAccountsResponse.Hold.$Properties|null} [hold] ReadAccountsResponse hold
-                 * @property {"accounts"|"balances"|"statement"|"refusal"|"transactions"|"hold"} [answer] ReadAccountsResponse answer
+                 * @property {ledgerline.client.v1.ReadAccountsResponse.Grants.$Properties|null} [grants] ReadAccountsResponse grants
+                 * @property {"accounts"|"balances"|"statement"|"refusal"|"transactions"|"hold"|"grants"} [answer] ReadAccountsResponse answer
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -22051,9 +22667,10 @@ export const ledgerline = $root.ledgerline = (() => {
                  *   refusal?: ledgerline.client.v1.Refusal.$Shape|null;
                  *   transactions?: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape|null;
                  *   hold?: ledgerline.client.v1.ReadAccountsResponse.Hold.$Shape|null;
+                 *   grants?: ledgerline.client.v1.ReadAccountsResponse.Grants.$Shape|null;
                  *   $unknowns?: Array.<Uint8Array>;
                  * } & (
-                 *   ({ answer?: undefined; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions?: null; hold?: null }|{ answer?: "accounts"; accounts: ledgerline.client.v1.ReadAccountsResponse.Accounts.$Shape; balances?: null; statement?: null; refusal?: null; transactions?: null; hold?: null }|{ answer?: "balances"; accounts?: null; balances: ledgerline.client.v1.ReadAccountsResponse.Balances.$Shape; statement?: null; refusal?: null; transactions?: null; hold?: null }|{ answer?: "statement"; accounts?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsResponse.Statement.$Shape; refusal?: null; transactions?: null; hold?: null }|{ answer?: "refusal"; accounts?: null; balances?: null; statement?: null; refusal: ledgerline.client.v1.Refusal.$Shape; transactions?: null; hold?: null }|{ answer?: "transactions"; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape; hold?: null }|{ answer?: "hold"; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions?: null; hold: ledgerline.client.v1.ReadAccountsResponse.Hold.$Shape })
+                 *   ({ answer?: undefined; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions?: null; hold?: null; grants?: null }|{ answer?: "accounts"; accounts: ledgerline.client.v1.ReadAccountsResponse.Accounts.$Shape; balances?: null; statement?: null; refusal?: null; transactions?: null; hold?: null; grants?: null }|{ answer?: "balances"; accounts?: null; balances: ledgerline.client.v1.ReadAccountsResponse.Balances.$Shape; statement?: null; refusal?: null; transactions?: null; hold?: null; grants?: null }|{ answer?: "statement"; accounts?: null; balances?: null; statement: ledgerline.client.v1.ReadAccountsResponse.Statement.$Shape; refusal?: null; transactions?: null; hold?: null; grants?: null }|{ answer?: "refusal"; accounts?: null; balances?: null; statement?: null; refusal: ledgerline.client.v1.Refusal.$Shape; transactions?: null; hold?: null; grants?: null }|{ answer?: "transactions"; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape; hold?: null; grants?: null }|{ answer?: "hold"; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions?: null; hold: ledgerline.client.v1.ReadAccountsResponse.Hold.$Shape; grants?: null }|{ answer?: "grants"; accounts?: null; balances?: null; statement?: null; refusal?: null; transactions?: null; hold?: null; grants: ledgerline.client.v1.ReadAccountsResponse.Grants.$Shape })
                  * )} ledgerline.client.v1.ReadAccountsResponse.$Shape
                  */
 
@@ -22128,17 +22745,25 @@ export const ledgerline = $root.ledgerline = (() => {
                  */
                 ReadAccountsResponse.prototype.hold = null;
 
+                /**
+                 * ReadAccountsResponse grants.
+                 * @member {ledgerline.client.v1.ReadAccountsResponse.Grants|null} grants
+                 * @memberof ledgerline.client.v1.ReadAccountsResponse
+                 * @instance
+                 */
+                ReadAccountsResponse.prototype.grants = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
                 /**
                  * ReadAccountsResponse answer.
-                 * @member {"accounts"|"balances"|"statement"|"refusal"|"transactions"|"hold"|undefined} answer
+                 * @member {"accounts"|"balances"|"statement"|"refusal"|"transactions"|"hold"|"grants"|undefined} answer
                  * @memberof ledgerline.client.v1.ReadAccountsResponse
                  * @instance
                  */
                 $Object.defineProperty(ReadAccountsResponse.prototype, "answer", {
-                    get: $util.oneOfGetter($oneOfFields = ["accounts", "balances", "statement", "refusal", "transactions", "hold"]),
+                    get: $util.oneOfGetter($oneOfFields = ["accounts", "balances", "statement", "refusal", "transactions", "hold", "grants"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -22188,6 +22813,8 @@ export const ledgerline = $root.ledgerline = (() => {
                         $root.ledgerline.client.v1.ReadAccountsResponse.Transactions.encode(message.transactions, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                     if (message.hold != null && $Object.hasOwnProperty.call(message, "hold"))
                         $root.ledgerline.client.v1.ReadAccountsResponse.Hold.encode(message.hold, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
+                    if (message.grants != null && $Object.hasOwnProperty.call(message, "grants"))
+                        $root.ledgerline.client.v1.ReadAccountsResponse.Grants.encode(message.grants, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -22280,6 +22907,13 @@ export const ledgerline = $root.ledgerline = (() => {
                                 message.answer = "hold";
                                 continue;
                             }
+                        case 8: {
+                                if (wireType !== 2)
+                                    break;
+                                message.grants = $root.ledgerline.client.v1.ReadAccountsResponse.Grants.decode(reader, reader.size(), $undefined, _depth + 1, message.grants);
+                                message.answer = "grants";
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -22296,6 +22930,159 @@ export const ledgerline = $root.ledgerline = (() => {
                         throw $Error("missing end group");
                     return message;
                 };
+
+                ReadAccountsResponse.Grants = (function() {
+
+                    /**
+                     * Properties of a Grants.
+                     * @typedef {Object} ledgerline.client.v1.ReadAccountsResponse.Grants.$Properties
+                     * @property {Array.<ledgerline.client.v1.AccountOperation.Grant.$Properties>} [grants] Grants grants
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+
+                    /**
+                     * Properties of a Grants.
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse
+                     * @interface IGrants
+                     * @augments ledgerline.client.v1.ReadAccountsResponse.Grants.$Properties
+                     * @deprecated Use ledgerline.client.v1.ReadAccountsResponse.Grants.$Properties instead.
+                     */
+
+                    /**
+                     * Shape of a Grants.
+                     * @typedef {ledgerline.client.v1.ReadAccountsResponse.Grants.$Properties} ledgerline.client.v1.ReadAccountsResponse.Grants.$Shape
+                     */
+
+                    /**
+                     * Constructs a new Grants.
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse
+                     * @classdesc Represents a Grants.
+                     * @constructor
+                     * @param {ledgerline.client.v1.ReadAccountsResponse.Grants.$Properties=} [properties] Properties to set
+                     * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                     */
+                    const Grants = function (properties) {
+                        this.grants = [];
+                        if (properties)
+                            for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    };
+
+                    /**
+                     * Grants grants.
+                     * @member {Array.<ledgerline.client.v1.AccountOperation.Grant>} grants
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.Grants
+                     * @instance
+                     */
+                    Grants.prototype.grants = $util.emptyArray;
+
+                    /**
+                     * Creates a new Grants instance using the specified properties.
+                     * @function create
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.Grants
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsResponse.Grants.$Properties=} [properties] Properties to set
+                     * @returns {ledgerline.client.v1.ReadAccountsResponse.Grants} Grants instance
+                     * @type {{
+                     *   (properties: ledgerline.client.v1.ReadAccountsResponse.Grants.$Shape): ledgerline.client.v1.ReadAccountsResponse.Grants & ledgerline.client.v1.ReadAccountsResponse.Grants.$Shape;
+                     *   (properties?: ledgerline.client.v1.ReadAccountsResponse.Grants.$Properties): ledgerline.client.v1.ReadAccountsResponse.Grants;
+                     * }}
+                     */
+                    Grants.create = function(properties) {
+                        return new Grants(properties);
+                    };
+
+                    /**
+                     * Encodes the specified Grants message. Does not implicitly {@link ledgerline.client.v1.ReadAccountsResponse.Grants.verify|verify} messages.
+                     * @function encode
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.Grants
+                     * @static
+                     * @param {ledgerline.client.v1.ReadAccountsResponse.Grants.$Properties} message Grants message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Grants.encode = function (message, writer, _depth) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $util.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        if (message.grants != null && message.grants.length)
+                            for (let i = 0; i < message.grants.length; ++i)
+                                $root.ledgerline.client.v1.AccountOperation.Grant.encode(message.grants[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                        if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                            for (let i = 0; i < message.$unknowns.length; ++i)
+                                writer.raw(message.$unknowns[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Grants message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ledgerline.client.v1.ReadAccountsResponse.Grants
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ledgerline.client.v1.ReadAccountsResponse.Grants & ledgerline.client.v1.ReadAccountsResponse.Grants.$Shape} Grants
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Grants.decode = function (reader, length, _end, _depth, _target) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (_depth === $undefined)
+                            _depth = 0;
+                        if (_depth > $Reader.recursionLimit)
+                            throw $Error("max depth exceeded");
+                        let end, message;
+                        if (length === $undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw $RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = _target || new $root.ledgerline.client.v1.ReadAccountsResponse.Grants();
+                        while (reader.pos < end) {
+                            let start = reader.pos;
+                            let tag = reader.tag();
+                            if (tag === _end) {
+                                _end = $undefined;
+                                break;
+                            }
+                            let wireType = tag & 7;
+                            switch (tag >>>= 3) {
+                            case 1: {
+                                    if (wireType !== 2)
+                                        break;
+                                    if (!(message.grants && message.grants.length))
+                                        message.grants = [];
+                                    message.grants.push($root.ledgerline.client.v1.AccountOperation.Grant.decode(reader, reader.size(), $undefined, _depth + 1));
+                                    continue;
+                                }
+                            }
+                            reader.skipType(wireType, _depth, tag);
+                            if (!reader.discardUnknown) {
+                                $util.makeProp(message, "$unknowns", false);
+                                (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                            }
+                        }
+                        if (length !== $undefined) {
+                            if (reader.pos !== end)
+                                throw $RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        if (_end !== $undefined)
+                            throw $Error("missing end group");
+                        return message;
+                    };
+
+                    return Grants;
+                })();
 
                 ReadAccountsResponse.Hold = (function() {
 

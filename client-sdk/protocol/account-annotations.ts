@@ -4,7 +4,7 @@ import { numberedValues } from './account-fields.ts';
 import { ACCOUNT_STATUS } from './account-operations.ts';
 import { checkedTags, decodeTags, EFFECTIVE_AT_TAG, type EncodedTags, encodeTags, TAGS_TAG, unzigzag } from './account-tags.ts';
 import { key } from './codec-parts.ts';
-import { codec, convert, message, nonDefault, repeated, type ValueOf } from './description.ts';
+import { codec, convert, message, nonDefault, optional, repeated, type ValueOf } from './description.ts';
 import { amount, byteString, enumeration, integerOf, string, uint64 } from './fields.ts';
 import { v1 } from './generated.ts';
 import { latin1, tag, WIRE_BYTES, WIRE_VARINT, WireReader } from './wire.ts';
@@ -20,7 +20,7 @@ const CLOSED_BEFORE_TAG = tag(10, WIRE_VARINT);
 
 export const balanceLimit = convert(string, { decode: (text) => (text ? integerOf(text) : null), encode: (limit) => String(limit ?? '') });
 export const status = enumeration(numberedValues(ACCOUNT_STATUS), 'account status');
-export const transactionRef = message({ key, offset: uint64 });
+export const transactionRef = message({ key: optional(key), offset: uint64 });
 export type WireTransactionRef = ValueOf<typeof transactionRef>;
 const tagList = repeated(message({ name: byteString, value: byteString }));
 /** The tags of a logged transaction, which include inherited ones. */

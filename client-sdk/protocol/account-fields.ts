@@ -11,6 +11,11 @@ export const ACCOUNT_METADATA_BYTES_MAX = 1024;
 export const ACCOUNT_AMOUNT_MAX = 2n ** 128n - 1n;
 /** A timestamp plus this duration is still a safe integer. */
 export const HOLD_EXPIRY_MS_MAX = 2 ** 52;
+/** The maximum size of a caller's name and of a key prefix. */
+export const NAME_BYTES_MAX = 64;
+/** The limits of all lists of one grant together. With them, the grants of a partition fit in one message. */
+export const GRANT_PATTERNS_MAX = 256;
+export const GRANT_PATTERN_BYTES_MAX = 8 * 1024;
 /** The encoding of the limit `null`. */
 export const NO_LIMIT = 'none';
 /** The members of a field of the type `bounds`, which are numbered from 1. */
@@ -19,12 +24,15 @@ export const BOUND_NAMES = ['eq', 'gte', 'lte'] as const;
 /**
  * A new type needs a case in the generator, the SDK's validation, the writer, the parser and the HTTP schemas. A `flag`
  * is always optional, and false equals absent. A `duration` is in milliseconds, and a `time` in milliseconds since
- * 1970. A `key` is an idempotency key. `bounds` are one to three signed amounts.
+ * 1970. A `key` is an idempotency key. `bounds` are one to three signed amounts. `patterns` are a list of account ids
+ * and prefixes, and an empty list equals absent.
  */
 export type FieldType =
   | 'accountId'
   | 'holdId'
   | 'asset'
+  | 'name'
+  | 'patterns'
   | 'amount'
   | 'signedAmount'
   | 'bounds'
@@ -36,7 +44,7 @@ export type FieldType =
   | 'key';
 
 /** The value of a field in a `WireAccountOperation`. */
-export type FieldValue = ByteString | bigint | number | boolean | WireKey | AmountBounds | null | undefined;
+export type FieldValue = ByteString | readonly ByteString[] | bigint | number | boolean | WireKey | AmountBounds | null | undefined;
 
 type FieldValues = Readonly<Record<string, FieldValue>>;
 /** Quotes the name of a field for an error message. */

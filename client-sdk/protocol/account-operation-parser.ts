@@ -14,6 +14,7 @@ import {
   isRequired,
   isSet,
   listed,
+  NAME_BYTES_MAX,
   NO_LIMIT,
   numberedValues,
   protoName,
@@ -62,8 +63,8 @@ class Occurrences {
   readonly #values: (number | undefined)[] = [];
   readonly #ends: (number | undefined)[] = [];
   readonly #keyTags: (number | undefined)[] = [];
-  /** In the order of `BOUND_NAMES`. */
-  readonly #bounds: (ByteString[] | undefined)[] = [];
+  /** Patterns, or bounds in the order of `BOUND_NAMES`. */
+  readonly #lists: (ByteString[] | undefined)[] = [];
 
   constructor(layout: Layout, bytes: Uint8Array) {
     this.layout = layout;
@@ -77,6 +78,7 @@ class Occurrences {
       if (field === undefined) throw unknownField(`the ${this.layout.kind}`, fieldTag);
       if (field.type === 'key') this.#mergeKey(reader.field(), field);
       else if (field.type === 'bounds') this.#mergeBounds(reader.field(), field);
+      else if (field.type === 'patterns') this.#appendPattern(reader.view(), field);
       else if (!isVarint(field)) this.#readText(reader, field);
       else this.#values[field.number] = field.type === 'flag' ? Number(reader.boolean()) : reader.varint();
     }
@@ -105,8 +107,8 @@ class Occurrences {
   }
 
   #mergeBounds(reader: WireReader, field: Field): void {
-    const bounds = this.bounds(field);
-    this.#bounds[field.number] = bounds;
+    const bounds = this.list(field);
+    this.#lists[field.number] = bounds;
     while (!reader.isAtEnd) {
       const boundTag = reader.varint();
       if (!BOUND_TAGS.includes(boundTag)) throw unknownField(quoted(field), boundTag);
@@ -114,9 +116,15 @@ class Occurrences {
     }
   }
 
+  #appendPattern(bytes: Uint8Array, field: Field): void {
+    const patterns = this.list(field);
+    this.#lists[field.number] = patterns;
+    patterns.push(parseText(field, checkUtf8(field, bytes), ACCOUNT_ID_BYTES_MAX));
+  }
+
   /** An empty string and the enum value 0 are absent too. */
   isAbsent({ number, type }: Field): boolean {
-    if (type === 'bounds') return this.#bounds[number] === undefined;
+    if (type === 'bounds' || type === 'patterns') return this.#lists[number] === undefined;
     const value = this.#values[number];
     return value === undefined || (type === 'enum' && value === 0) || (type !== 'key' && value === this.#ends[number]);
   }
@@ -129,8 +137,8 @@ class Occurrences {
     return this.#bytes.subarray(this.#values[number] ?? 0, this.#ends[number] ?? 0);
   }
 
-  bounds({ number }: Field): ByteString[] {
-    return this.#bounds[number] ?? [];
+  list({ number }: Field): ByteString[] {
+    return this.#lists[number] ?? [];
   }
 
   keyTag({ number }: Field): number | undefined {
@@ -190,6 +198,10 @@ function parsedValue(field: Field, found: Occurrences): FieldValue {
       return parseText(field, found.view(field), ACCOUNT_ID_BYTES_MAX);
     case 'asset':
       return parseText(field, found.view(field), ASSET_BYTES_MAX);
+    case 'name':
+      return parseText(field, found.view(field), NAME_BYTES_MAX);
+    case 'patterns':
+      return found.list(field);
     case 'metadata': {
       const metadata = parseText(field, found.view(field), ACCOUNT_METADATA_BYTES_MAX);
       if (!isJsonObject(textOfBytes(metadata))) throw new WireError(`${quoted(field)} is not a JSON object`);
@@ -200,7 +212,7 @@ function parsedValue(field: Field, found: Occurrences): FieldValue {
     case 'signedAmount':
       return parseSigned(field, latin1(found.view(field)));
     case 'bounds':
-      return parseBounds(field, found.bounds(field));
+      return parseBounds(field, found.list(field));
     case 'limit': {
       const text = latin1(found.view(field));
       return text === NO_LIMIT ? null : parseSigned(field, text, '"none", or ');

@@ -19,8 +19,8 @@ const F3_BYTES = tag(3, WIRE_BYTES);
 /** Up to this length, a loop copies a string faster than `Buffer.write`. */
 const LOOP_BYTES_MAX = 48;
 
-/** A length-delimited field or a varint. `undefined` and the empty string are not written. */
-type Encoded = ByteString | number | undefined;
+/** A length-delimited field, which may be repeated, or a varint. `undefined` and the empty string are not written. */
+type Encoded = ByteString | readonly ByteString[] | number | undefined;
 
 function encoded(field: Field, operation: WireAccountOperation): Encoded {
   const given: FieldValue = Reflect.get(operation, field.property);
@@ -31,10 +31,13 @@ function encoded(field: Field, operation: WireAccountOperation): Encoded {
     case 'accountId':
     case 'holdId':
     case 'asset':
+    case 'name':
     case 'metadata':
     case 'amount':
     case 'signedAmount':
       return String(value);
+    case 'patterns':
+      return value as readonly ByteString[];
     case 'bounds':
       return BOUND_NAMES.map((name, at) => shortField(at + 1, String((value as AmountBounds)[name] ?? ''))).join('');
     case 'limit':
@@ -64,7 +67,8 @@ function fieldsBytes(operation: WireAccountOperation): number {
   for (const field of OPERATION_FIELDS[operation.kind]) {
     const value = encoded(field, operation);
     if (typeof value === 'number') bytes += 1 + varintBytes(value);
-    else if (value !== undefined) bytes += textBytes(value);
+    else if (typeof value === 'string') bytes += textBytes(value);
+    else if (value !== undefined) for (const text of value) bytes += textBytes(text);
   }
   return bytes;
 }
@@ -74,6 +78,7 @@ function writeOperation(target: Buffer, start: number, operation: WireAccountOpe
   for (const field of OPERATION_FIELDS[operation.kind]) {
     const value = encoded(field, operation);
     if (typeof value === 'string') at = writeText(target, at, tag(field.number, WIRE_BYTES), value);
+    else if (typeof value === 'object') for (const text of value) at = writeText(target, at, tag(field.number, WIRE_BYTES), text);
     else if (value !== undefined) {
       target[at] = tag(field.number, WIRE_VARINT);
       at = writeVarint(target, at + 1, value);

@@ -1,7 +1,16 @@
 // The one description of the account operations. The SDK's validation, the writer, the parser and the HTTP schemas read
 // it at run time. `make proto` generates their part of client.proto and their types from it: run it after a change.
 // docs/internals/accounts.md has the steps for a new field.
-import { type Enumeration, type Field, fieldsOf, isSet, type OperationDescription } from './account-fields.ts';
+import {
+  type Enumeration,
+  type Field,
+  type FieldDescription,
+  fieldsOf,
+  GRANT_PATTERN_BYTES_MAX,
+  GRANT_PATTERNS_MAX,
+  isSet,
+  type OperationDescription,
+} from './account-fields.ts';
 import type { AccountCaptureExcess, AccountStatus } from './types/account-operations.gen.ts';
 
 export const ACCOUNT_STATUS: Enumeration<AccountStatus> = {
@@ -297,6 +306,44 @@ const REQUIRE: OperationDescription = {
   },
 };
 
+function patterns(number: number, doc: string): FieldDescription {
+  return { number, type: 'patterns', default: [], doc };
+}
+
+const GRANT: OperationDescription = {
+  number: 11,
+  input: 'AccountGrantInput',
+  doc: 'The rights of a caller with the role scoped in one partition. It replaces the grant of that name, and needs the role admin. A pattern is an account id, or a prefix followed by `*`. The lists are empty by default, and together have at most 256 patterns and 8 KiB.',
+  fields: {
+    name: { number: 1, type: 'name', doc: "The name of the caller's certificate or token: 1 to 64 bytes of UTF-8." },
+    keyPrefix: {
+      number: 2,
+      type: 'name',
+      doc: 'The beginning of every idempotency key and hold id of the caller: 1 to 64 bytes of UTF-8.',
+    },
+    debit: patterns(3, 'The accounts that its legs and holds may debit.'),
+    credit: patterns(4, 'The accounts that its legs and holds may credit.'),
+    read: patterns(5, 'The accounts whose balances, settings and history it may read.'),
+    manage: patterns(6, 'The accounts that it may open and update.'),
+    force: patterns(7, 'The accounts whose limits and status it may override or, with `manage`, change.'),
+  },
+  check(values) {
+    const all = Object.values(values).filter(Array.isArray).flat();
+    const bytes = all.join('').length;
+    if (all.length <= GRANT_PATTERNS_MAX && bytes <= GRANT_PATTERN_BYTES_MAX) return undefined;
+    return `the lists have ${all.length} patterns and ${bytes} bytes, but at most ${GRANT_PATTERNS_MAX} patterns and ${GRANT_PATTERN_BYTES_MAX} bytes are allowed: use prefixes`;
+  },
+};
+
+const REVOKE: OperationDescription = {
+  number: 12,
+  input: 'AccountRevoke',
+  doc: 'The removal of a grant. It needs the role admin, and changes nothing if there is no such grant.',
+  fields: {
+    name: { number: 1, type: 'name', doc: 'The name of the grant.' },
+  },
+};
+
 export const OPERATIONS = {
   leg: LEG,
   open: OPEN,
@@ -308,6 +355,8 @@ export const OPERATIONS = {
   closePeriod: CLOSE_PERIOD,
   adjust: ADJUST,
   require: REQUIRE,
+  grant: GRANT,
+  revoke: REVOKE,
 };
 
 export type OperationKind = keyof typeof OPERATIONS;

@@ -133,6 +133,7 @@ const query = oneof(
       hold: optionalKey(nonDefault(byteString)),
     }),
     hold: message({ id: byteString }),
+    grants: message({}),
   },
   'the query is missing',
 );
@@ -157,6 +158,7 @@ const entry = unrolled(message({ index: uint64, digest: lineDigest }), {
   encode: (value) => ({ index: uint64.encode(value.index, 'index'), digest: value.digest }),
   decode: (wire) => ({ index: uint64.decode(wire.index, 'index'), digest: lineDigest.decode(wire.digest, 'digest') }),
 });
+const lineKey = optional(key);
 const effectiveAt = optional(time);
 const reverses = repeated(transactionRef);
 const lineFields = message({
@@ -165,7 +167,7 @@ const lineFields = message({
   isLastOfTransaction: bool,
   entry,
   timestamp: uint64,
-  key,
+  key: lineKey,
   type: string,
   counterparty: byteString,
   amount,
@@ -181,7 +183,7 @@ const line = unrolled(lineFields, {
     isLastOfTransaction: value.isLastOfTransaction,
     entry: entry.encode(value.entry, 'entry'),
     timestamp: uint64.encode(value.timestamp, 'timestamp'),
-    key: key.encode(value.key, 'key'),
+    key: lineKey.encode(value.key, 'key'),
     type: value.type,
     counterparty: textOfBytes(value.counterparty),
     amount: String(value.amount),
@@ -196,7 +198,7 @@ const line = unrolled(lineFields, {
     isLastOfTransaction: bool.decode(wire.isLastOfTransaction, 'is_last_of_transaction'),
     entry: entry.decode(wire.entry ?? undefined, 'entry'),
     timestamp: uint64.decode(wire.timestamp, 'timestamp'),
-    key: key.decode(wire.key ?? undefined, 'key'),
+    key: lineKey.decode(wire.key ?? undefined, 'key'),
     type: string.decode(wire.type, 'type'),
     counterparty: byteString.decode(wire.counterparty, 'counterparty'),
     amount: amount.decode(wire.amount, 'amount'),
@@ -222,6 +224,17 @@ const captured = convert(string, { decode: (text) => (text ? integerOf(text) : u
 const foundHold = message({ ...holdFields, state: enumeration(HOLD_STATES, 'hold state'), captured });
 export type WireFoundHold = ValueOf<typeof foundHold>;
 
+const patterns = repeated(byteString);
+const grant = message({
+  name: byteString,
+  keyPrefix: byteString,
+  debit: patterns,
+  credit: patterns,
+  read: patterns,
+  manage: patterns,
+  force: patterns,
+});
+
 export const readAccountsResponseCodec = codec(
   v1,
   'ReadAccountsResponse',
@@ -232,6 +245,7 @@ export const readAccountsResponseCodec = codec(
       statement: message({ untilOffset: uint64, lines: repeated(line), more: bool }),
       transactions: message({ transactions: repeated(logged), rest: optional(message({ since: uint64, until: uint64 })) }),
       hold: message({ hold: optional(foundHold) }),
+      grants: message({ grants: repeated(grant) }),
     }),
   }),
 );

@@ -32,6 +32,9 @@ export function commonProtocol(other: { readonly protocolMin: number; readonly p
   return highest >= Math.max(PROTOCOL_MIN, other.protocolMin) ? highest : undefined;
 }
 
+/** The metadata of a Submit call whose client can read outcomes without balances: see "Scoped callers" in client.proto. */
+export const ACCEPTS_METADATA = { key: 'ledgerline-accepts', value: 'omissions' } as const;
+
 /** Trailer of a failed call: one of `StatusCode`. */
 export const CODE_TRAILER = 'ledgerline-code';
 /** Sent with `COMPACTED`: the first offset that can still be read. */

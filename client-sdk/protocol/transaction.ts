@@ -60,7 +60,7 @@ export const VOID_TYPE = 'ledgerline.void';
 export const ANSWER_TYPE = 'transact.answer';
 /** The reserved types that a client may give to a transaction with account operations. */
 export const ACCOUNT_WRITE_TYPES: ReadonlySet<string> = new Set(
-  ['open', 'update', 'transfer', 'hold', 'capture', 'release', 'reverse', 'close-period', 'adjust'].map(
+  ['open', 'update', 'transfer', 'hold', 'capture', 'release', 'reverse', 'close-period', 'adjust', 'grant', 'revoke'].map(
     (call) => `${RESERVED_TYPE_PREFIX}account.${call}`,
   ),
 );

@@ -1,6 +1,6 @@
 // The applied accounts and open holds of a partition. Every node applies the effects of committed transactions here, in
 // log order. Applying never declines: it throws if the effects contradict the state.
-import { AMOUNT_MAX, type ByteString, type DeclineReason, type EncodedTags } from '../vocabulary/accounts.ts';
+import { AMOUNT_MAX, type ByteString, type DeclineReason, type EncodedTags, type GrantFields } from '../vocabulary/accounts.ts';
 import { assert, unreachable } from '../vocabulary/assert.ts';
 import { EFFECTS_HEADER_BYTES, uint32At } from '../vocabulary/batch.ts';
 import { AccountTable } from './account-table.ts';
@@ -28,6 +28,7 @@ import {
   postingsOf,
   readPosting,
 } from './effects.ts';
+import { Grant } from './grant.ts';
 import { type Hold, HoldTable } from './holds.ts';
 import { amountRecord, dateRecord, holdPrefix, linkRecord, type OrderedRecord, orderedId, tagPrefix } from './ordered-records.ts';
 import type { Account } from './table-view.ts';
@@ -59,6 +60,8 @@ const DATED_SLOTS = 4_096;
 export class AccountBook {
   readonly holds = new HoldTable();
   readonly table: AccountTable;
+  /** By name. */
+  readonly grants = new Map<ByteString, Grant>();
   /** Postings with an earlier value date are declined. */
   closedBefore = Number.NEGATIVE_INFINITY;
   /** Whether any applied transaction has a posting that only cluster format 3 writes. */
@@ -79,6 +82,10 @@ export class AccountBook {
   find(id: ByteString): Account | undefined {
     const number = this.table.find(id);
     return number === undefined ? undefined : this.table.read(number, id);
+  }
+
+  sortedGrants(): GrantFields[] {
+    return Array.from(this.grants.values(), ({ fields }) => fields).sort((left, right) => (left.name < right.name ? -1 : 1));
   }
 
   /** This book has applied no dated transaction of the account after this offset. */
@@ -173,6 +180,10 @@ export class AccountBook {
     } else if (posting.kind === 'close') {
       assert(posting.time >= this.closedBefore, 'a closed period stays closed');
       this.closedBefore = posting.time;
+    } else if (posting.kind === 'grant') {
+      this.grants.set(posting.grant.name, new Grant(posting.grant));
+    } else if (posting.kind === 'revoke') {
+      this.grants.delete(posting.name);
     } else if (posting.kind === 'reversed') {
       sink.derive(reversedId(posting.offset), NO_CONTENT, offset);
     } else if (posting.kind === 'decline') {

@@ -237,6 +237,11 @@ export function byteString(bytes: Uint8Array, from = 0, to = bytes.length): Byte
   return String.fromCharCode(...codes);
 }
 
+/** Decodes valid UTF-8. */
+export function textOf(text: ByteString): string {
+  return decodeURIComponent(text.replace(/[%\x80-\xff]/g, (byte) => `%${byte.charCodeAt(0).toString(16)}`));
+}
+
 export function bytesOf(text: ByteString): Uint8Array {
   const bytes = new Uint8Array(text.length);
   for (let at = 0; at < text.length; at++) bytes[at] = text.charCodeAt(at);

@@ -1,8 +1,9 @@
 // The working copy of what one transaction changes. The rules modify only the draft, so discarding it undoes all
 // operations of the transaction.
-import type { ByteString, EncodedTags, HoldState, OtherKey } from '../vocabulary/accounts.ts';
+import type { ByteString, EncodedTags, GrantFields, HoldState, OtherKey } from '../vocabulary/accounts.ts';
 import { defined } from '../vocabulary/assert.ts';
 import type { LegPosting, Posting } from './effects.ts';
+import { Grant } from './grant.ts';
 import type { EndedHold, Hold } from './holds.ts';
 import type { Settings } from './settings.ts';
 import type { Account } from './table-view.ts';
@@ -85,6 +86,8 @@ export class Draft {
   postingsRead = 0;
   /** The offsets of the earlier transactions that late clearings have read. */
   clearingSources: Set<number> | undefined;
+  /** The grants that it sets or revokes, by name. */
+  grants: Map<ByteString, Grant | undefined> | undefined;
   /** Set if the transaction closes a period. */
   closedBefore: number | undefined;
   readonly #base: DraftBase;
@@ -139,6 +142,14 @@ export class Draft {
   close(before: number): void {
     this.closedBefore = Math.max(before, this.closedBefore ?? this.#base.closedBefore);
     this.postings.push({ kind: 'close', time: this.closedBefore });
+  }
+
+  /** Without `grant`, it revokes the grant of that name. */
+  setGrant(name: ByteString, grant?: GrantFields): void {
+    const after = grant && new Grant(grant);
+    this.grants ??= new Map();
+    this.grants.set(name, after);
+    this.postings.push(after === undefined ? { kind: 'revoke', name } : { kind: 'grant', grant: after.fields });
   }
 
   post(from: DraftAccount, to: DraftAccount, amount: bigint, { isReversal = false, isForced = false } = {}): void {

@@ -1,9 +1,19 @@
 // The postings in the effects of a transaction, which specify the changes that every node applies to its accounts.
 // log/FORMAT.md ("Account effects") has the layout. outcome.ts writes the other part of the effects.
-import { type ByteString, DECLINE_REASONS, type Decline, type EncodedTags, HOLD_STATES, type HoldState } from '../vocabulary/accounts.ts';
+import {
+  type ByteString,
+  DECLINE_REASONS,
+  type Decline,
+  type EncodedTags,
+  type GrantFields,
+  HOLD_STATES,
+  type HoldState,
+  RIGHTS,
+} from '../vocabulary/accounts.ts';
 import { assert, defined, unreachable } from '../vocabulary/assert.ts';
 import { EFFECTS_HEADER_BYTES, ID_BYTES, uint32At } from '../vocabulary/batch.ts';
 import { ByteReader, type ByteWriter } from './bytes.ts';
+
 import type { Hold } from './holds.ts';
 
 export const KIND_LEG = 1;
@@ -21,6 +31,8 @@ const KIND_CLOSE = 11;
 const KIND_REVISION = 12;
 const KIND_INDEXED_HOLD = 13;
 export const KIND_OPERATION_DECLINE = 14;
+const KIND_GRANT = 15;
+const KIND_REVOKE = 16;
 
 /** How much longer a revision is than a change. */
 export const REVISION_EXTRA_BYTES = 24;
@@ -78,6 +90,8 @@ export type Posting =
   | { readonly kind: 'tags'; readonly tags: EncodedTags }
   /** The books are now closed before this time. */
   | { readonly kind: 'close'; readonly time: number }
+  | { readonly kind: 'grant'; readonly grant: GrantFields }
+  | { readonly kind: 'revoke'; readonly name: ByteString }
   | { readonly kind: 'reversed'; readonly offset: number }
   | { readonly kind: 'decline'; readonly decline: Decline };
 
@@ -131,7 +145,27 @@ export function writePosting(writer: ByteWriter, posting: Posting): void {
     writer.u64(posting.offset);
   } else if (posting.kind === 'decline') {
     writeDecline(writer, posting.decline);
+  } else if (posting.kind === 'grant') {
+    writeGrant(writer, posting.grant);
+  } else if (posting.kind === 'revoke') {
+    writer.u8(KIND_REVOKE);
+    writer.text(posting.name);
   } else unreachable(posting);
+}
+
+function writeGrant(writer: ByteWriter, grant: GrantFields): void {
+  writer.u8(KIND_GRANT);
+  writer.text(grant.name);
+  writer.text(grant.keyPrefix);
+  for (const right of RIGHTS) {
+    writer.u16(grant[right].length);
+    for (const pattern of grant[right]) writer.text(pattern);
+  }
+}
+
+function readGrant(reader: ByteReader): GrantFields {
+  const list = (): ByteString[] => Array.from({ length: reader.u16() }, () => reader.text());
+  return { name: reader.text(), keyPrefix: reader.text(), debit: list(), credit: list(), read: list(), manage: list(), force: list() };
 }
 
 function writeDecline(writer: ByteWriter, { reason, leg, account, operation }: Decline): void {
@@ -190,6 +224,10 @@ export function readPosting(reader: ByteReader): Posting {
       if (kind === KIND_CHANGE) return { kind: 'change', ...change };
       return { kind: 'revision', ...change, captured: reader.u128(), expiresAt: readExpiry(reader) };
     }
+    case KIND_GRANT:
+      return { kind: 'grant', grant: readGrant(reader) };
+    case KIND_REVOKE:
+      return { kind: 'revoke', name: reader.text() };
     case KIND_REVERSED:
       return { kind: 'reversed', offset: reader.u64() };
     default: {

@@ -54,7 +54,7 @@ export function adjust(operation: OperationOf<'adjust'>, context: RuleContext): 
 
 /** For the held amount, limits, overflow and `frozen` were checked when it was reserved. */
 export function capture(operation: OperationOf<'capture'>, context: RuleContext): Failure | undefined {
-  const { draft, lookups } = context;
+  const { draft, lookups, grant } = context;
   const force = operation.excess === 'forced';
   const found = findHold(operation.hold, context);
   const isUncaptured = typeof found === 'object' && ('state' in found ? found.state !== 'captured' : isDue(found, context.timestamp));
@@ -68,7 +68,7 @@ export function capture(operation: OperationOf<'capture'>, context: RuleContext)
   if (amount > held.amount && operation.excess === undefined) return declined('EXCEEDS_HOLD');
   const from = draft.accountAt(held.from);
   const to = draft.accountAt(held.to);
-  const failure = amount > held.amount ? checkMovement(from, to, amount - held.amount, { force }) : checkNotClosed(from, to);
+  const failure = amount > held.amount ? checkMovement(from, to, amount - held.amount, { force, grant }) : checkNotClosed(from, to);
   if (failure !== undefined) return failure;
   draft.changeHold(held, keepRest && amount < held.amount ? 'open' : 'captured', amount);
   draft.post(from, to, amount, { isForced: force });
@@ -104,7 +104,7 @@ function clearLate(operation: OperationOf<'capture'>, found: Hold | EndedHold, c
   const to = draft.accountAt(held.to);
   draft.inheritedTags.add(held.tags);
   draft.attempts.push({ from: from.id, to: to.id, amount });
-  const failure = checkMovement(from, to, amount, { force: true });
+  const failure = checkMovement(from, to, amount, { force: true, grant: context.grant });
   if (failure !== undefined) return failure;
   draft.clearHold(held, ended, amount);
   draft.post(from, to, amount, { isForced: true });
@@ -135,6 +135,12 @@ function clearingSource(offset: number, { draft, lookups }: RuleContext): readon
   if (typeof postings !== 'string') draft.postingsRead += postings.length;
   draft.clearingSources.add(offset);
   return postings;
+}
+
+/** An open hold, or an ended one just before its end. */
+export function lastKnownState(hold: HoldId, context: RuleContext): Hold | Undecided | undefined {
+  const found = findHold(hold, context);
+  return typeof found === 'object' && 'state' in found ? lastStateOf(hold, found, context) : found;
 }
 
 function findHold(hold: HoldId, { draft, lookups }: RuleContext): LookupOutcome<Hold | EndedHold | undefined> {

@@ -2,14 +2,15 @@
 import { AMOUNT_MAX, type Decline } from '../vocabulary/accounts.ts';
 import { assert } from '../vocabulary/assert.ts';
 import type { DraftAccount } from './draft.ts';
+import type { Grant } from './grant.ts';
 import { declined } from './rule-context.ts';
 
-/** The checks of a leg or a new hold, in the documented order. */
+/** The checks of a leg or a new hold, in the documented order. With a `grant`, `force` may leave the `max` in effect. */
 export function checkMovement(
   from: DraftAccount,
   to: DraftAccount,
   amount: bigint,
-  { force }: { readonly force?: boolean | undefined } = {},
+  { force, grant }: { readonly force?: boolean | undefined; readonly grant?: Grant | undefined } = {},
 ): Decline | undefined {
   assert(from !== to, 'a leg has two different accounts');
   if (from.settings.asset !== to.settings.asset) return declined('ASSET_MISMATCH', from.id);
@@ -18,8 +19,8 @@ export function checkMovement(
   if (from.settings.status === 'frozen' && !force) return declined('ACCOUNT_FROZEN', from.id);
   if (from.debits + from.heldDebits + amount > AMOUNT_MAX) return declined('OVERFLOW', from.id);
   if (to.credits + to.heldCredits + amount > AMOUNT_MAX) return declined('OVERFLOW', to.id);
-  if (force) return undefined;
-  if (amount > spendable(from, amount)) return declined('INSUFFICIENT_FUNDS', from.id);
+  if (force && (grant === undefined || grant.allows('force', to.id))) return undefined;
+  if (!force && amount > spendable(from, amount)) return declined('INSUFFICIENT_FUNDS', from.id);
   if (amount > receivable(to, amount)) return declined('LIMIT_EXCEEDED', to.id);
   return undefined;
 }

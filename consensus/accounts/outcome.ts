@@ -143,7 +143,7 @@ export function writeBareTransaction(writer: ByteWriter, type: string, keyKind: 
   writeText(writer, keyKind === 'generated' ? 4 : 5, key);
 }
 
-function writeHeader(writer: ByteWriter, field: number, length: number): void {
+export function writeHeader(writer: ByteWriter, field: number, length: number): void {
   writer.u8((field << 3) | 2);
   writer.varint(length);
 }
@@ -172,7 +172,7 @@ function numberBytes(value: number): number {
   return value === 0 ? 0 : 1 + varintBytes(value);
 }
 
-function varintBytes(value: number): number {
+export function varintBytes(value: number): number {
   let bytes = 1;
   for (let rest = value; rest >= 0x80; rest = Math.floor(rest / 0x80)) bytes++;
   return bytes;

@@ -6,6 +6,7 @@ import { HashedQueue } from '../vocabulary/hashed-queue.ts';
 import type { AccountBook } from './account-book.ts';
 import type { AccountState, Draft, DraftAccount, DraftBase } from './draft.ts';
 import { type Posting, postingsOf } from './effects.ts';
+import type { Grant } from './grant.ts';
 import { type EndedHold, type Hold, holdMemoryBytes } from './holds.ts';
 import type { PlainAccount, PlainBase, PlainTransfer } from './plain-transfer.ts';
 
@@ -18,7 +19,7 @@ interface PendingTransaction {
   /** The number of its entries in `#accounts`. */
   readonly accountCount: number;
   readonly memoryBytes: number;
-  /** Kept only if it opens accounts, changes holds or has reversals, because objects that survive a GC are costly. */
+  /** Kept only if it has more than legs and updates, because objects that survive a GC are costly. */
   readonly draft: Draft | undefined;
 }
 
@@ -31,6 +32,7 @@ export class PendingAccounts implements DraftBase, PlainBase {
   /** The numbers of the accounts that are not in the table yet. */
   readonly #created = new Map<ByteString, number>();
   readonly #holds = new Map<ByteString, { readonly state: Hold | EndedHold; readonly offset: number }>();
+  readonly #grants = new Map<ByteString, { readonly grant: Grant | undefined; readonly offset: number }>();
   readonly #reversed = new Set<number>();
   #closedBefore = Number.NEGATIVE_INFINITY;
   /** An upper bound on the memory that applying the pending transactions will add. */
@@ -79,6 +81,17 @@ export class PendingAccounts implements DraftBase, PlainBase {
     return this.#holds.get(digest)?.state ?? this.#book.holds.get(digest);
   }
 
+  grant(name: ByteString): Grant | undefined {
+    const pending = this.#grants.get(name);
+    return pending === undefined ? this.#book.grants.get(name) : pending.grant;
+  }
+
+  /** The number of grants after these changes. */
+  grantCountWith(changes: ReadonlyMap<ByteString, Grant | undefined>): number {
+    const names = new Set([...this.#book.grants.keys(), ...this.#grants.keys(), ...changes.keys()]);
+    return [...names].filter((name) => (changes.has(name) ? changes.get(name) : this.grant(name)) !== undefined).length;
+  }
+
   isReversalPending(offset: number): boolean {
     return this.#reversed.has(offset);
   }
@@ -108,7 +121,7 @@ export class PendingAccounts implements DraftBase, PlainBase {
   /** The holds that the draft places get the `tags` of its transaction. */
   add(draft: Draft, { effects, tags, memoryBytes }: { effects: Uint8Array; tags: EncodedTags; memoryBytes: number }): void {
     const { offset, accounts } = draft;
-    const isPlain = draft.holds === undefined && draft.reversed === undefined && draft.created === undefined;
+    const isPlain = (draft.holds ?? draft.reversed ?? draft.created ?? draft.grants) === undefined;
     this.#transactions.push(offset, { offset, effects, accountCount: accounts.length, memoryBytes, draft: isPlain ? undefined : draft });
     this.memoryBytes += memoryBytes;
     for (const account of accounts) {
@@ -119,6 +132,7 @@ export class PendingAccounts implements DraftBase, PlainBase {
     for (const [digest, hold] of draft.holds ?? [])
       this.#holds.set(digest, { state: 'id' in hold ? tagged(hold) : { ...hold, last: hold.last && tagged(hold.last) }, offset });
     if (draft.reversed !== undefined) for (const reversed of draft.reversed.keys()) this.#reversed.add(reversed);
+    if (draft.grants !== undefined) for (const [name, grant] of draft.grants) this.#grants.set(name, { grant, offset });
     this.#closedBefore = draft.closedBefore ?? this.#closedBefore;
   }
 
@@ -145,6 +159,7 @@ export class PendingAccounts implements DraftBase, PlainBase {
       for (const digest of draft.holds.keys()) if (this.#holds.get(digest)?.offset === offset) this.#holds.delete(digest);
     }
     if (draft.reversed !== undefined) for (const reversed of draft.reversed.keys()) this.#reversed.delete(reversed);
+    for (const name of draft.grants?.keys() ?? []) if (this.#grants.get(name)?.offset === offset) this.#grants.delete(name);
   }
 }
 

@@ -3,6 +3,7 @@ import type { AccountOperation, ByteString, Decline, DeclineReason } from '../vo
 import type { Key } from '../vocabulary/types.ts';
 import type { Draft } from './draft.ts';
 import type { Posting } from './effects.ts';
+import type { Grant } from './grant.ts';
 import type { EndedHold } from './holds.ts';
 import type { ReportedHolds } from './reported-holds.ts';
 
@@ -32,6 +33,8 @@ export interface RuleContext {
   readonly timestamp: number;
   /** The value date, if the request has one. */
   readonly effectiveAt?: number | undefined;
+  /** The rights of the caller, if it is scoped. */
+  readonly grant?: Grant | undefined;
 }
 
 /** The reason why the operations can be neither accepted nor declined. The key stays unused. */

@@ -46,7 +46,7 @@ function run(operation: AccountOperation, context: RuleContext): Failure | undef
   context.draft.attempts = 'from' in operation ? [operation] : [];
   switch (operation.kind) {
     case 'leg':
-      return transfer(operation, context.draft);
+      return transfer(operation, context);
     case 'open':
       return open(operation, context.draft);
     case 'update':
@@ -67,6 +67,10 @@ function run(operation: AccountOperation, context: RuleContext): Failure | undef
       return checkCondition(operation, context.draft);
     case 'closePeriod':
       context.draft.close(operation.before);
+      return undefined;
+    case 'grant':
+    case 'revoke':
+      context.draft.setGrant(operation.name, operation.kind === 'grant' ? operation : undefined);
       return undefined;
     default:
       return unreachable(operation);
@@ -110,18 +114,18 @@ function isWithin(value: bigint, bounds: AmountBounds | undefined): boolean {
   return value === eq && value >= gte && value <= lte;
 }
 
-function transfer(leg: OperationOf<'leg'>, draft: Draft): Failure | undefined {
+function transfer(leg: OperationOf<'leg'>, { draft, grant }: RuleContext): Failure | undefined {
   const from = draft.account(leg.from);
   if (from === undefined) return declined('UNKNOWN_ACCOUNT', leg.from);
   const to = draft.account(leg.to);
   if (to === undefined) return declined('UNKNOWN_ACCOUNT', leg.to);
   const amount = leg.upTo ? largestAllowed(from, to, leg.amount) : leg.amount;
-  const failure = checkMovement(from, to, amount, leg);
+  const failure = checkMovement(from, to, amount, { force: leg.force, grant });
   if (failure === undefined) draft.post(from, to, amount, { isForced: leg.force });
   return failure;
 }
 
-function reverse(operation: OperationOf<'reverse'>, { draft, lookups }: RuleContext): Failure | undefined {
+function reverse(operation: OperationOf<'reverse'>, { draft, lookups, grant }: RuleContext): Failure | undefined {
   const offset = lookups.offsetOf(operation.of);
   if (typeof offset !== 'number') return offset ?? declined('UNKNOWN_TRANSFER');
   const isReversed = draft.isReversalPending(offset) || lookups.isReversed(offset);
@@ -137,7 +141,7 @@ function reverse(operation: OperationOf<'reverse'>, { draft, lookups }: RuleCont
     const from = draft.accountAt(original.to);
     const to = draft.accountAt(original.from);
     draft.attempts.push({ from: from.id, to: to.id, amount });
-    const failure = isReversed ? declined('ALREADY_REVERSED') : checkMovement(from, to, amount, operation);
+    const failure = isReversed ? declined('ALREADY_REVERSED') : checkMovement(from, to, amount, { force: operation.force, grant });
     if (failure !== undefined) return { ...failure, leg };
     draft.post(from, to, amount, { isReversal: true, isForced: operation.force });
   }

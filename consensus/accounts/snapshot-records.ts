@@ -1,13 +1,14 @@
-// Encodes and decodes the accounts and open holds in a snapshot's tables (log/FORMAT.md, "Account effects"). Both the
-// encoder and the decoder verify that debits equal credits in every asset. Neither allocates memory per account when
-// accounts share their settings.
-import type { ByteString } from '../vocabulary/accounts.ts';
+// Encodes and decodes the accounts, open holds and grants in a snapshot's tables (log/FORMAT.md, "Account effects").
+// Both the encoder and the decoder verify that debits equal credits in every asset. Neither allocates memory per
+// account when accounts share their settings.
+import type { ByteString, GrantFields } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
 import { AccountBook } from './account-book.ts';
 import { COUNTER_WORDS, CREDITS, DEBITS, LAST_OFFSET, numberAt, OPENED_AT, ROW_WORDS, setNumber, TRANSACTIONS } from './account-row.ts';
 import type { AccountTable, NewRow } from './account-table.ts';
 import { ByteReader, ByteWriter } from './bytes.ts';
 import { readPosting, writePosting } from './effects.ts';
+import { Grant } from './grant.ts';
 import type { Hold } from './holds.ts';
 import { assetOf } from './settings.ts';
 import type { TableView } from './table-view.ts';
@@ -17,6 +18,7 @@ const RECORD_ACCOUNTS = 4;
 const RECORD_HOLDS = 5;
 /** Present only if the partition has data of cluster format 3. */
 const RECORD_PERIOD = 6;
+const RECORD_GRANT = 7;
 /** A record ends as soon as it reaches this size, so only the tags of a hold can take it beyond 64 KiB. */
 const RECORD_BYTES = 60 * 1024;
 
@@ -26,14 +28,17 @@ export interface AccountsCopy extends Pick<AccountBook, 'closedBefore' | 'hasFor
   /** Used only to read the ids, which never change. */
   readonly table: AccountTable;
   readonly holds: readonly Hold[];
+  /** Sorted by name. */
+  readonly grants: readonly GrantFields[];
 }
 
-export function copyAccounts({ table, holds, closedBefore, hasFormat3Data }: AccountBook): AccountsCopy {
-  return { view: table.openView(), table, holds: holds.all(), closedBefore, hasFormat3Data };
+export function copyAccounts(book: AccountBook): AccountsCopy {
+  const { table, holds, closedBefore, hasFormat3Data } = book;
+  return { view: table.openView(), table, holds: holds.all(), grants: book.sortedGrants(), closedBefore, hasFormat3Data };
 }
 
 export function isAccountsRecord(record: Uint8Array): boolean {
-  return [RECORD_HEADER, RECORD_ACCOUNTS, RECORD_HOLDS, RECORD_PERIOD].includes(record[0] as number);
+  return [RECORD_HEADER, RECORD_ACCOUNTS, RECORD_HOLDS, RECORD_PERIOD, RECORD_GRANT].includes(record[0] as number);
 }
 
 /** Yields nothing for a partition without account data. Throws before completing if debits and credits differ. */
@@ -43,6 +48,11 @@ export function* encodeAccounts(copy: AccountsCopy): Generator<Uint8Array> {
   if (copy.hasFormat3Data) {
     writer.u8(RECORD_PERIOD);
     if (Number.isFinite(closedBefore)) writer.i64(closedBefore);
+    yield writer.take();
+  }
+  for (const grant of copy.grants) {
+    writer.u8(RECORD_GRANT);
+    writePosting(writer, { kind: 'grant', grant });
     yield writer.take();
   }
   if (view.count === 0) return;
@@ -127,6 +137,10 @@ export class AccountsReader {
     } else if (record[0] === RECORD_PERIOD) {
       this.#book.hasFormat3Data = true;
       if (!reader.isAtEnd) this.#book.closedBefore = reader.i64();
+    } else if (record[0] === RECORD_GRANT) {
+      const posting = readPosting(reader);
+      assert(posting.kind === 'grant' && reader.isAtEnd, 'the record of a grant contains one grant');
+      this.#book.grants.set(posting.grant.name, new Grant(posting.grant));
     } else if (record[0] === RECORD_ACCOUNTS) this.#addAccounts(record, reader);
     else while (!reader.isAtEnd) this.#addHold(reader);
   }

@@ -31,6 +31,6 @@ export interface RequiredLookups {
 }
 
 /** Whether the decision can depend on the key index or the log. */
-export function needsAccountLookup({ kind }: AccountOperation): boolean {
-  return kind !== 'leg' && kind !== 'open' && kind !== 'update' && kind !== 'require' && kind !== 'closePeriod';
+export function needsAccountLookup(operation: AccountOperation): boolean {
+  return operation.kind === 'reverse' || 'hold' in operation;
 }

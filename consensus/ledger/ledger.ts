@@ -1,17 +1,19 @@
 // The transaction rules of one partition: admission checks on the leader, and the tables derived from the committed log
 // on every node. Applying never rejects. The tables depend only on the log, never on pending transactions.
 //
-// Order of checks: limits, key, `commitBefore`, `seen`, locks, account operations. The key comes early so that a retry
-// is recognized as a duplicate before it can fail on its time limit, or on its first attempt's locks and balances.
+// Order of checks: grant, limits, key, `commitBefore`, `seen`, locks, account operations. The key comes early so that a
+// retry is recognized as a duplicate before it can fail on its time limit, or on its first attempt's locks and balances.
 
 import { AccountBook, AccountCounters, type EffectsSink } from '../accounts/account-book.ts';
 import { Draft } from '../accounts/draft.ts';
+import { GRANTS_MAX, type Grant } from '../accounts/grant.ts';
+import { checkEffects, checkRequest, forbidden } from '../accounts/grant-checks.ts';
 import { type Hold, isDue } from '../accounts/holds.ts';
 import { acceptedTransaction, declinedTransaction, plainTransaction } from '../accounts/logged.ts';
 import type { Annotations } from '../accounts/outcome.ts';
 import { PendingAccounts } from '../accounts/pending-accounts.ts';
 import { maybePlainTransfer } from '../accounts/plain-transfer.ts';
-import type { RuleContext } from '../accounts/rule-context.ts';
+import type { RuleContext, Undecided } from '../accounts/rule-context.ts';
 import { FUTURE_DATE_MS_MAX, runOperations } from '../accounts/rules.ts';
 import { copyAccounts } from '../accounts/snapshot-records.ts';
 import { mergeTags } from '../accounts/tags.ts';
@@ -39,6 +41,7 @@ import {
   LOOKUP_NEEDED,
   notLeaderRefusal,
   refused,
+  TOO_MANY_GRANTS,
   TOO_MANY_TAGS,
   UNDECIDED,
   waits,
@@ -174,6 +177,11 @@ export class Ledger {
     });
   }
 
+  /** The grant of a scoped caller, after the pending transactions. */
+  pendingGrant(scope: string): Grant | undefined {
+    return this.#pendingAccounts.grant(scope);
+  }
+
   /** Whether no applied or pending transaction has this generated key. */
   isUnused(key: Key & { readonly kind: 'generated' }): boolean {
     return this.#generatedKeys.holderOf(key.id) === undefined;
@@ -244,6 +252,12 @@ export class Ledger {
    */
   admit(submission: Submission, lookup: NamedKeyLookup | undefined, timestamp?: number, accountLookup?: AccountLookup): AdmissionDecision {
     assert(!submission.isVoid || (submission.locks.length === 0 && submission.seen === undefined), 'a void has neither locks nor seen');
+    const { scope } = submission;
+    const grant = scope === undefined ? undefined : this.pendingGrant(scope);
+    if (scope !== undefined) {
+      const violation = grant && checkRequest(grant, submission);
+      if (grant === undefined || violation !== undefined) return this.#refuseOnceApplied(this.lastOffset, forbidden(scope, violation));
+    }
     const refusal = this.#refusalByLimits(submission);
     if (refusal !== undefined) return answered(refusal);
     const isIndexApplied = (lookup?.record?.offset ?? 0) <= this.#appliedOffset;
@@ -265,12 +279,35 @@ export class Ledger {
     const { accounts } = submission;
     const now = defined(timestamp, 'timestamp of the entry');
     if ((accounts.annotations?.effectiveAt ?? now) > now + FUTURE_DATE_MS_MAX) return FUTURE_DATE;
-    const plain = this.#maybeAcceptPlain(submission, accounts);
+    const hasEffectsToCheck = grant !== undefined && (accounts.packed?.legs.some(({ upTo }) => upTo) ?? true);
+    const plain = hasEffectsToCheck ? undefined : this.#maybeAcceptPlain(submission, accounts);
     if (plain !== undefined) return plain;
     const draft = new Draft(this.#pendingAccounts, this.lastOffset + 1);
     const lookups = new LedgerLookups(this.#lookupSources, accountLookup);
-    const decision = this.#decide(submission, accounts, { draft, lookups, timestamp: now, effectiveAt: accounts.annotations?.effectiveAt });
-    return draft.postingsRead === 0 ? decision : { ...decision, postingsRead: draft.postingsRead };
+    const context = { draft, lookups, timestamp: now, effectiveAt: accounts.annotations?.effectiveAt, grant };
+    const { decision: stopped, postingsRead: checked = 0 } = hasEffectsToCheck ? this.#checkEffects(grant, accounts, context) : {};
+    const decision = stopped ?? this.#decide(submission, accounts, context);
+    const postingsRead = checked + draft.postingsRead;
+    return postingsRead === 0 ? decision : { ...decision, postingsRead };
+  }
+
+  /** Without a decision, the grant allows the operations. */
+  #checkEffects(
+    grant: Grant,
+    { operations }: AccountRequest,
+    context: RuleContext,
+  ): { decision?: AdmissionDecision; postingsRead?: number } {
+    const draft = new Draft(this.#pendingAccounts, context.draft.offset);
+    const failure = checkEffects(grant, operations, { ...context, draft });
+    const { postingsRead } = draft;
+    if (failure === undefined) return { postingsRead };
+    if (typeof failure === 'string') return { decision: this.#undecided(failure), postingsRead };
+    return { decision: this.#refuseOnceApplied(this.lastOffset, forbidden(grant.fields.name, failure.violation)), postingsRead };
+  }
+
+  #undecided(reason: Undecided): AdmissionDecision {
+    // The end of the hold may be pending, and may never commit.
+    return reason === 'incomplete-clearing' ? this.#refuseOnceApplied(this.lastOffset, INCOMPLETE_CLEARING) : UNDECIDED[reason];
   }
 
   /** The fast path for plain transfers. Returns `undefined`, and changes nothing, if it does not apply. */
@@ -290,9 +327,7 @@ export class Ledger {
     const { draft } = context;
     const ownTags = request.annotations?.tags ?? '';
     const failure = runOperations(request.operations, context);
-    // The end of the hold may be pending, and may never commit.
-    if (failure === 'incomplete-clearing') return this.#refuseOnceApplied(this.lastOffset, INCOMPLETE_CLEARING);
-    if (typeof failure === 'string') return UNDECIDED[failure];
+    if (typeof failure === 'string') return this.#undecided(failure);
     const tags = draft.inheritedTags.size === 0 ? ownTags : mergeTags([ownTags, ...draft.inheritedTags]);
     if (tags === undefined) return TOO_MANY_TAGS;
     const annotations = this.#annotationsOf(request, tags);
@@ -304,6 +339,7 @@ export class Ledger {
         : declinedTransaction(submission, { decline, attempt: draft.attempts.at(-1) }, annotations);
     if (decline === undefined) {
       if (!fitsRow(logged)) return UNDECIDED['too-large'];
+      if (draft.grants !== undefined && this.#pendingAccounts.grantCountWith(draft.grants) > GRANTS_MAX) return TOO_MANY_GRANTS;
       const memoryBytes = this.#pendingAccounts.memoryBytesOf(draft, tags);
       if (memoryBytes > 0 && !this.#hasAccountsCapacity(memoryBytes)) return ACCOUNTS_FULL;
       this.#pendingAccounts.add(draft, { effects: logged.effects, tags, memoryBytes });

@@ -1,4 +1,5 @@
 // The results of admission for submissions that are not appended: refusals, and the responses for a key that is used.
+import { GRANTS_MAX } from '../accounts/grant.ts';
 import type { Undecided } from '../accounts/rule-context.ts';
 import { LOGGED_TAGS_MAX } from '../accounts/tags.ts';
 import type { Refusal, Submission } from '../vocabulary/types.ts';
@@ -17,7 +18,7 @@ export const UNDECIDED: Readonly<Record<Exclude<Undecided, 'incomplete-clearing'
     }),
   ),
   'too-many-clearings': answered(
-    refused({ code: 'TOO_LARGE', detail: 'the late clearings of the transaction need too much of the log: split it' }),
+    refused({ code: 'TOO_LARGE', detail: 'the ended holds of the transaction need too much of the log: split it' }),
   ),
   unavailable: answered(refused({ code: 'OVERLOADED', blockedBy: 'read' })),
   'archive-unavailable': answered(
@@ -37,6 +38,9 @@ export const INCOMPLETE_CLEARING = refused({
 export const FUTURE_DATE = answered(refused({ code: 'INVALID', detail: "`effectiveAt` is more than a minute after the cluster's time" }));
 export const TOO_MANY_TAGS = answered(
   refused({ code: 'TOO_LARGE', detail: `the transaction would inherit more than ${LOGGED_TAGS_MAX} tags: split it` }),
+);
+export const TOO_MANY_GRANTS = answered(
+  refused({ code: 'TOO_LARGE', detail: `a partition has at most ${GRANTS_MAX} grants: revoke those that are unused` }),
 );
 export const ACCOUNTS_FULL = answered(
   refused({ code: 'ACCOUNTS_FULL', detail: "the leader's memory for accounts and open holds is full" }),

@@ -210,8 +210,8 @@ export class ClientRequests implements PartitionService {
     return this.#read(({ accountReads }) => accountReads.read(query, options));
   }
 
-  scanAccounts(query: AccountScanQuery, timeoutMs: number): Promise<AccountScan | Refusal> {
-    return this.#read(({ accountReads }) => accountReads.scan(query, timeoutMs));
+  scanAccounts(query: AccountScanQuery, timeoutMs: number, scope?: string): Promise<AccountScan | Refusal> {
+    return this.#read(({ accountReads }) => accountReads.scan(query, timeoutMs, scope));
   }
 
   async #read<T>(read: (serving: Participation) => Promise<T>): Promise<T | Refusal> {

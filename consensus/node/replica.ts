@@ -117,6 +117,7 @@ export class Replica implements RunningReplica {
       history: this.history,
       replies: this.#replies,
       spaceGuard: this.#spaceGuard,
+      read: (done) => this.read(done),
     });
     this.#known = new KnownCommitted(partition, start.committed, core.raft);
     this.#outbox = new Outbox(context, core, reader, (offer) => completer.offerFor(offer, core.bases.core.index));

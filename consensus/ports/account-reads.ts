@@ -1,7 +1,7 @@
 // The account reads that a partition offers to the client port. client.proto documents each request and response.
 
-import type { AccountStatus, ByteString, EncodedTags, HoldId, HoldState } from '../vocabulary/accounts.ts';
-import type { EntryRef, Key, Refusal } from '../vocabulary/types.ts';
+import type { AccountStatus, ByteString, EncodedTags, GrantFields, HoldId, HoldState, OtherKey } from '../vocabulary/accounts.ts';
+import type { EntryRef, Refusal } from '../vocabulary/types.ts';
 
 export interface AccountState {
   readonly id: ByteString;
@@ -68,11 +68,17 @@ export type HistoryQuery =
   | DatedStatementQuery
   | SearchQuery
   | { readonly kind: 'hold'; readonly hold: HoldId }
-  | { readonly kind: 'transaction'; readonly key: Key };
-export type AccountQuery = { readonly kind: 'get'; readonly ids: readonly ByteString[] } | HistoryQuery;
+  | { readonly kind: 'transaction'; readonly key: OtherKey };
+export type AccountQuery =
+  | { readonly kind: 'get'; readonly ids: readonly ByteString[] }
+  | { readonly kind: 'grants' }
+  /** Only checks that a scoped caller may use this named key. Returns no `transactions`. */
+  | { readonly kind: 'keyAccess'; readonly key: OtherKey }
+  | HistoryQuery;
 
 export interface TransactionRef {
-  readonly key: { readonly kind: 'generated' | 'named'; readonly bytes: Uint8Array };
+  /** `undefined` if it is hidden from a scoped caller. */
+  readonly key: { readonly kind: 'generated' | 'named'; readonly bytes: Uint8Array } | undefined;
   readonly offset: number;
 }
 
@@ -118,6 +124,7 @@ export type AccountAnswer =
   | { readonly kind: 'accounts'; readonly offset: number; readonly accounts: readonly (AccountState | undefined)[] }
   | { readonly kind: 'balances'; readonly offset: number; readonly balances: readonly (PastBalance | undefined)[]; readonly final: boolean }
   | { readonly kind: 'hold'; readonly hold: FoundHold | undefined }
+  | { readonly kind: 'grants'; readonly grants: readonly GrantFields[] }
   | { readonly kind: 'transactions'; readonly transactions: readonly FoundTransaction[]; readonly rest: OffsetRange | undefined }
   | { readonly kind: 'statement'; readonly untilOffset: number; readonly lines: readonly StatementLine[]; readonly more: boolean };
 

@@ -69,6 +69,8 @@ export type ReleaseBudget = () => void;
 export type ReadScheduler = <T>(bytes: number, read: (release?: ReleaseBudget) => Promise<T>) => Promise<T>;
 
 export interface AccountReadOptions {
+  /** The name of the caller, if it may read only what its grant allows. */
+  readonly scope?: string | undefined;
   /** How long the node may wait to catch up with the leader. */
   readonly timeoutMs: number;
   /** Runs the read as soon as there is memory for one log entry. The wait for the leader happens before this call. */
@@ -289,7 +291,7 @@ export interface PartitionService {
    */
   readAccounts(query: AccountQuery, options: AccountReadOptions): Promise<AccountAnswer | Refusal>;
   /** Like `readAccounts`, for a result of any size. The caller closes the scan. */
-  scanAccounts(query: AccountScanQuery, timeoutMs: number): Promise<AccountScan | Refusal>;
+  scanAccounts(query: AccountScanQuery, timeoutMs: number, scope?: string): Promise<AccountScan | Refusal>;
   /** Proposes a snapshot-point; resolves with its index once it is committed. Leader only. */
   takeSnapshot(): Promise<{ readonly kind: 'snapshot-point'; readonly index: number } | Refusal>;
   /**

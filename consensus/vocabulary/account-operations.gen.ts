@@ -90,4 +90,18 @@ export type SubmittedOperation<Hold, Key> =
       readonly available?: AmountBounds | undefined;
       readonly heldDebits?: AmountBounds | undefined;
       readonly heldCredits?: AmountBounds | undefined;
+    }
+  | {
+      readonly kind: 'grant';
+      readonly name: string;
+      readonly keyPrefix: string;
+      readonly debit: readonly string[];
+      readonly credit: readonly string[];
+      readonly read: readonly string[];
+      readonly manage: readonly string[];
+      readonly force: readonly string[];
+    }
+  | {
+      readonly kind: 'revoke';
+      readonly name: string;
     };

@@ -45,6 +45,12 @@ export type AccountOperation =
   /** Only the leader creates this operation. */
   | { readonly kind: 'expire'; readonly hold: HoldId };
 
+/** The lists of a grant, in their order in the log. */
+export const RIGHTS = ['debit', 'credit', 'read', 'manage', 'force'] as const;
+export type Right = (typeof RIGHTS)[number];
+
+export type GrantFields = Omit<Extract<AccountOperation, { readonly kind: 'grant' }>, 'kind'>;
+
 /** A leg whose ids are ranges of `PackedLegs.bytes`. The amount is a safe integer. */
 export interface PackedLeg {
   readonly fromAt: number;
@@ -83,7 +89,17 @@ export function requiredFormat(request: AccountRequest | undefined): 1 | 2 | 3 {
 function needsFormat3(operation: AccountOperation): boolean {
   if (operation.kind === 'hold') return operation.upTo === true || operation.expiresAt !== undefined;
   if (operation.kind === 'capture') return operation.excess !== undefined;
-  return operation.kind === 'closePeriod' || operation.kind === 'adjust' || operation.kind === 'require' || isForced(operation);
+  return operation.kind === 'adjust' || operation.kind === 'require' || needsAdmin(operation) || isForced(operation);
+}
+
+export function needsAdmin({ kind }: AccountOperation): boolean {
+  return kind === 'closePeriod' || kind === 'grant' || kind === 'revoke';
+}
+
+/** Whether the operation opens an account that may go below zero, or changes a limit or a status. */
+export function setsLimits(operation: AccountOperation): boolean {
+  if (operation.kind === 'open') return operation.min === null || operation.min < 0n;
+  return operation.kind === 'update' && (operation.min !== undefined || operation.max !== undefined || operation.status !== undefined);
 }
 
 export function isForced(operation: AccountOperation): boolean {

@@ -174,6 +174,10 @@ export interface Submission {
   readonly pipelining?: Pipelining;
   /** Included in `content` but not in `bytes`: the log stores the effects of the operations instead. */
   readonly accounts?: AccountRequest;
+  /** The name of the caller, if it has only the rights of its grant. Not stored in the log. */
+  readonly scope?: string | undefined;
+  /** For a void with a `scope`: its key as the client sent it. */
+  readonly keyBytes?: Uint8Array;
   /** Set by the leader once it has evaluated `accounts`. See "Account effects" in log/FORMAT.md. */
   readonly effects?: Uint8Array;
   /** The part of `effects` that only cluster format 3 records. It does not count toward their limit. */
@@ -204,6 +208,7 @@ export type RefusalCode =
   | 'DECLINED'
   | 'NOT_FINALIZED'
   | 'ACCOUNTS_FULL'
+  | 'FORBIDDEN'
   | 'READ_LOCK_WITHOUT_SEEN'
   | 'TOO_LARGE'
   | 'TOO_MANY_LOCKS'

@@ -1,38 +1,86 @@
-// The ReadAccounts and ScanAccounts calls: decodes the request, queries the partition, and encodes the response.
+// The calls that a grant can allow, except submits. Each decodes its request, queries the partition, and encodes the
+// response. Each throws `CallFailure` or `WireError` if it cannot respond.
 import * as client from '@ledgerline/client/internal';
-import type { AccountQuery, AccountScan, LoggedDecoder } from '../../consensus/ports/account-reads.ts';
-import type { NodeService, ReadScheduler } from '../../consensus/ports/service.ts';
+import type { AccountAnswer, AccountQuery, AccountScan, LoggedDecoder } from '../../consensus/ports/account-reads.ts';
+import type { NodeService, PartitionService, ReadScheduler } from '../../consensus/ports/service.ts';
 import type { Refusal } from '../../consensus/vocabulary/types.ts';
-import { envelopeHold, envelopeKey } from '../protocol/envelope.ts';
+import { envelopeHold, envelopeKey, envelopeReference, voidEnvelope } from '../protocol/envelope.ts';
 import { accountsOf, balanceOf, labelOf } from '../protocol/statement-fields.ts';
+import { hasRole } from '../roles.ts';
+import type { CallRights } from './call-rights.ts';
 import { logReadBytes, negotiateProtocol, partitionOf } from './client-session.ts';
 import type { ReadSource } from './read-handler.ts';
 
 const DECODER: LoggedDecoder = { labelOf, balanceOf, accountsOf };
+const GRANTS_NEED_ADMIN: Refusal = {
+  kind: 'refused',
+  code: 'FORBIDDEN',
+  outcome: 'none',
+  detail: 'listing the grants needs the role admin',
+};
 
-/** Throws `CallFailure` or `WireError`. */
-export async function readAccounts(node: NodeService, request: Buffer, schedule: ReadScheduler): Promise<Buffer> {
+export async function lookUp(node: NodeService, request: Buffer, rights: CallRights): Promise<Buffer> {
+  const { hello, partition, key } = client.decodeLookupRequest(request);
+  const serverHello = negotiateProtocol(node, hello);
+  const service = partitionOf(node, partition);
+  const found = await service.lookup(envelopeKey(key));
+  const access = rights.scope === undefined || found.kind === 'refused' ? undefined : await checkKey(service, key, rights.scope);
+  const answer = access?.kind === 'refused' ? access : found;
+  return client.encodeLookupResponse({ hello: serverHello, answer: rights.audited(answer) });
+}
+
+export async function resolve(node: NodeService, request: Buffer, rights: CallRights): Promise<Buffer> {
+  const { hello, partition, key } = client.decodeResolveRequest(request);
+  const serverHello = negotiateProtocol(node, hello);
+  const service = partitionOf(node, partition);
+  const { scope } = rights;
+  // A scoped caller cannot void a generated key. Its own committed transaction needs no void.
+  const access = scope !== undefined && key.kind === 'generated' ? await checkKey(service, key, scope) : undefined;
+  const isExempt = scope === undefined || (access?.kind === 'transactions' && access.transactions.length > 0);
+  const answer = await service.resolve(isExempt ? voidEnvelope(key) : { ...voidEnvelope(key), scope, keyBytes: key.bytes });
+  return client.encodeResolveResponse({ hello: serverHello, answer: rights.audited(answer) });
+}
+
+/** Refuses the key of another caller. The owner of a generated key is recorded in its transaction, which is returned. */
+function checkKey(service: PartitionService, key: client.WireKey, scope: string): Promise<AccountAnswer | Refusal> {
+  const query = { kind: key.kind === 'named' ? 'keyAccess' : 'transaction', key: envelopeReference(key) } as const;
+  return service.readAccounts(query, { timeoutMs: client.STATE_WAIT_MS_MAX, schedule: (read) => read(), decoder: DECODER, scope });
+}
+
+export async function readAccounts(node: NodeService, request: Buffer, schedule: ReadScheduler, rights: CallRights): Promise<Buffer> {
   const { hello, partition, timeoutMs, query } = client.decodeReadAccountsRequest(request);
   const serverHello = negotiateProtocol(node, hello);
-  const answer = await partitionOf(node, partition).readAccounts(withDigests(query), {
-    timeoutMs: Math.min(timeoutMs, client.STATE_WAIT_MS_MAX),
-    schedule: (read) => schedule(logReadBytes(node), read),
-    decoder: DECODER,
-  });
-  return client.encodeReadAccountsResponse({ hello: serverHello, answer });
+  const { scope, role } = rights;
+  const answer =
+    query.kind === 'grants' && role !== undefined && !hasRole(role, 'admin')
+      ? GRANTS_NEED_ADMIN
+      : await partitionOf(node, partition).readAccounts(withDigests(query), {
+          timeoutMs: Math.min(timeoutMs, client.STATE_WAIT_MS_MAX),
+          schedule: (read) => schedule(logReadBytes(node), read),
+          decoder: DECODER,
+          scope,
+        });
+  return client.encodeReadAccountsResponse({ hello: serverHello, answer: rights.audited(visibleAnswer(answer, rights)) });
+}
+
+function visibleAnswer(answer: AccountAnswer | Refusal, rights: CallRights): AccountAnswer | Refusal {
+  if (rights.scope === undefined) return answer;
+  if (answer.kind === 'statement') return { ...answer, lines: answer.lines.map((line) => rights.withoutDigest(line)) };
+  return answer.kind === 'transactions'
+    ? { ...answer, transactions: answer.transactions.map((found) => rights.withoutDigest(found)) }
+    : answer;
 }
 
 function withDigests(query: ReturnType<typeof client.decodeReadAccountsRequest>['query']): AccountQuery {
-  if (query.kind === 'transaction') return { ...query, key: envelopeKey(query.key) };
+  if (query.kind === 'transaction') return { ...query, key: envelopeReference(query.key) };
   if (query.kind === 'transactions') return { ...query, hold: query.hold === undefined ? undefined : envelopeHold(query.hold) };
   return query.kind === 'hold' ? { kind: 'hold', hold: envelopeHold(query.id) } : query;
 }
 
-/** Throws `CallFailure` or `WireError`. */
-export function openAccountScan(node: NodeService, request: Buffer): ReadSource {
+export function openAccountScan(node: NodeService, request: Buffer, rights: CallRights): ReadSource {
   const { hello, partition, timeoutMs, query } = client.decodeScanAccountsRequest(request);
   const serverHello = negotiateProtocol(node, hello);
-  const opening = partitionOf(node, partition).scanAccounts(query, Math.min(timeoutMs, client.STATE_WAIT_MS_MAX));
+  const opening = partitionOf(node, partition).scanAccounts(query, Math.min(timeoutMs, client.STATE_WAIT_MS_MAX), rights.scope);
   let hasEnded = false;
   const close = (scan: AccountScan | Refusal): void => {
     if (scan.kind === 'scan') scan.close();
@@ -43,7 +91,7 @@ export function openAccountScan(node: NodeService, request: Buffer): ReadSource 
     async next() {
       if (hasEnded) return undefined;
       const scan = await opening;
-      const content = scan.kind === 'scan' ? await scan.next() : scan;
+      const content = scan.kind === 'scan' ? await scan.next() : rights.audited(scan);
       hasEnded = content.kind === 'refused' || content.isLast;
       return client.encodeScanAccountsMessage({ hello: undefined, content });
     },

@@ -1,12 +1,19 @@
 // Authorizes and reports the privileged account operations of one submit stream: opening an account that may go below
-// zero, setting a limit or a status, forced postings, and closing a period. They can create money or stop payments, so
-// each is recorded in the audit log.
+// zero, setting a limit or a status, forced postings, closing a period, and changing a grant. They can create money or
+// stop payments, so each is recorded in the audit log.
 import { byteStringOf, decodeAccountOutcome, textOfBytes, type WireRefusal, type WireResult } from '#protocol';
-import { type AccountOperation, type AccountRequest, isForced } from '../../consensus/vocabulary/accounts.ts';
+import {
+  type AccountOperation,
+  type AccountRequest,
+  isForced,
+  needsAdmin,
+  RIGHTS,
+  setsLimits,
+} from '../../consensus/vocabulary/accounts.ts';
 import type { Submission } from '../../consensus/vocabulary/types.ts';
 import type { ActionDetails, ClientAction, LogRpc } from '../events.ts';
 import { hasRole, organizationOf } from '../roles.ts';
-import type { ClientIdentity } from './caller.ts';
+import type { CallRights } from './call-rights.ts';
 
 /** The values of `accounts.limitsRole`: the minimum role for privileged operations. */
 export const LIMITS_ROLES = ['admin', 'writer'] as const;
@@ -19,12 +26,14 @@ const ACTS = {
   capture: 'force-capture',
   reverse: 'force-reversal',
   closePeriod: 'close-period',
+  grant: 'set-grant',
+  revoke: 'revoke-grant',
 } as const;
 
 export type PrivilegedOperation = Extract<AccountOperation, { readonly kind: keyof typeof ACTS }>;
 
 export interface AccountGuardOptions {
-  readonly caller: ClientIdentity;
+  readonly rights: CallRights;
   readonly limitsRole: LimitsRole;
   readonly log: LogRpc;
 }
@@ -38,9 +47,7 @@ export function privilegedOperationsOf({ accounts }: Submission): readonly Privi
 }
 
 function isPrivileged(operation: AccountOperation): operation is PrivilegedOperation {
-  if (operation.kind === 'closePeriod' || isForced(operation)) return true;
-  if (operation.kind === 'open') return operation.min === null || operation.min < 0n;
-  return operation.kind === 'update' && (operation.min !== undefined || operation.max !== undefined || operation.status !== undefined);
+  return needsAdmin(operation) || isForced(operation) || setsLimits(operation);
 }
 
 export class AccountGuard {
@@ -50,26 +57,27 @@ export class AccountGuard {
 
   constructor(options: AccountGuardOptions) {
     this.#options = options;
-    const { who = '', onBehalfOf } = options.caller;
+    const { who = '', onBehalfOf } = options.rights.caller;
     const [name, via] = onBehalfOf === undefined ? [who, ''] : [onBehalfOf, who];
     this.loggedCaller = name === '' ? undefined : { name: byteStringOf(name), via: byteStringOf(via) };
   }
 
   /** Returns and logs a refusal if the caller's role is insufficient. Without TLS, only a declared role applies. */
   refusal(partition: number, operations: readonly PrivilegedOperation[]): WireRefusal | undefined {
-    const { who, onBehalfOf, role } = this.#options.caller;
-    if (role === 'unprotected') return undefined;
-    const roleFor = ({ kind }: PrivilegedOperation): LimitsRole => (kind === 'closePeriod' ? 'admin' : this.#options.limitsRole);
-    const forbidden = operations.find((operation) => role === undefined || !hasRole(role, roleFor(operation)));
+    const { caller, role, scope } = this.#options.rights;
+    if (role === undefined) return undefined;
+    const roleFor = (operation: PrivilegedOperation): LimitsRole => (needsAdmin(operation) ? 'admin' : this.#options.limitsRole);
+    const forbidden = operations.find((operation) => !hasRole(role, roleFor(operation)));
     if (forbidden === undefined) return undefined;
     this.#log(forbidden, { partition, outcome: 'forbidden' });
+    const { who, onBehalfOf } = caller;
     const limitsRole = roleFor(forbidden);
     const proxy = who === undefined ? '' : ` through the proxy '${who}'`;
     const needs =
-      onBehalfOf === undefined
-        ? `a certificate with O=${organizationOf(limitsRole)}; the certificate of '${who}' has the role ${role}`
+      onBehalfOf === undefined || scope !== undefined
+        ? `a certificate with O=${organizationOf(limitsRole)}; the certificate of ${scope === undefined ? '' : 'the proxy '}'${who}' has the role ${role}`
         : `the role ${limitsRole}; '${onBehalfOf}' has the role ${role}${proxy}`;
-    const advice = forbidden.kind === 'closePeriod' ? '' : '. To allow it for writers, set accounts.limitsRole to writer on every node';
+    const advice = needsAdmin(forbidden) ? '' : '. To allow it for writers, set accounts.limitsRole to writer on every node';
     const detail = `${actionOf(forbidden)} needs ${needs}${advice}`;
     return { kind: 'refused', code: 'FORBIDDEN', outcome: 'none', detail };
   }
@@ -86,13 +94,14 @@ export class AccountGuard {
   }
 
   #log(operation: PrivilegedOperation, outcome: Outcome): void {
-    const { caller, log } = this.#options;
-    log({ kind: 'client-acted', act: ACTS[operation.kind], ...caller, ...valuesOf(operation), ...outcome });
+    const { rights, log } = this.#options;
+    log({ kind: 'client-acted', act: ACTS[operation.kind], ...rights.caller, ...valuesOf(operation), ...outcome });
   }
 }
 
 function actionOf(operation: PrivilegedOperation): string {
   if (operation.kind === 'closePeriod') return 'closing a period';
+  if (operation.kind === 'grant' || operation.kind === 'revoke') return 'changing a grant';
   if (operation.kind === 'capture') return "a capture with `excess: 'forced'`";
   if (operation.kind === 'leg' || operation.kind === 'reverse') return 'a posting with `force`';
   const account = JSON.stringify(textOfBytes(operation.id));
@@ -104,6 +113,11 @@ function actionOf(operation: PrivilegedOperation): string {
 /** Metadata, keys and hold ids are the application's data, and are omitted. */
 function valuesOf(operation: PrivilegedOperation): ActionDetails {
   if (operation.kind === 'reverse') return {};
+  if (operation.kind === 'revoke') return { grant: textOfBytes(operation.name) };
+  if (operation.kind === 'grant') {
+    const rights = Object.fromEntries(RIGHTS.map((right) => [right, operation[right].map(textOfBytes)]));
+    return { grant: textOfBytes(operation.name), keyPrefix: textOfBytes(operation.keyPrefix), rights };
+  }
   if (operation.kind === 'capture') return operation.amount === undefined ? {} : { amount: String(operation.amount) };
   if (operation.kind === 'closePeriod') return { before: new Date(operation.before).toISOString() };
   if (operation.kind === 'leg')
@@ -125,6 +139,7 @@ function outcomeOf(result: WireResult): Outcome | undefined {
   const { code, outcome, offset, decline } = result;
   if (outcome === 'unknown') return { outcome, reason: code };
   if (code === 'NOT_LEADER' || code === 'SHUTTING_DOWN') return undefined;
+  if (code === 'FORBIDDEN') return { outcome: 'forbidden' };
   if (code !== 'DECLINED') return { outcome: 'refused', reason: code };
   return { outcome: 'declined', reason: decline?.reason ?? code, ...(offset === undefined ? {} : { offset }), ...duplicate };
 }

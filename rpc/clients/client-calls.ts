@@ -14,24 +14,10 @@ import {
 import { STATE_READ_KEYS_MAX, STATE_READ_PAIRS_MAX, STATE_READ_VALUES_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import { isAddress, isNodeId } from '../../consensus/vocabulary/node-id.ts';
 import type { NodeId, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
-import { envelopeKey, voidEnvelope } from '../protocol/envelope.ts';
 import type { ClientCertificate } from '../tls/client-certificates.ts';
 import { CallFailure } from './call-failure.ts';
+import type { CallRights } from './call-rights.ts';
 import { logReadBytes, negotiateProtocol, partitionOf } from './client-session.ts';
-
-export async function lookUp(node: NodeService, request: Buffer): Promise<Buffer> {
-  const { hello, partition, key } = client.decodeLookupRequest(request);
-  const serverHello = negotiateProtocol(node, hello);
-  const answer = await partitionOf(node, partition).lookup(envelopeKey(key));
-  return client.encodeLookupResponse({ hello: serverHello, answer });
-}
-
-export async function resolve(node: NodeService, request: Buffer): Promise<Buffer> {
-  const { hello, partition, key } = client.decodeResolveRequest(request);
-  const serverHello = negotiateProtocol(node, hello);
-  const answer = await partitionOf(node, partition).resolve(voidEnvelope(key));
-  return client.encodeResolveResponse({ hello: serverHello, answer });
-}
 
 export async function readCommittedOffset(node: NodeService, request: Buffer): Promise<Buffer> {
   const { hello, partition } = client.decodeCommittedOffsetRequest(request);
@@ -40,10 +26,11 @@ export async function readCommittedOffset(node: NodeService, request: Buffer): P
   return client.encodeCommittedOffsetResponse({ hello: serverHello, answer });
 }
 
-export async function digestAt(node: NodeService, request: Buffer, schedule: ReadScheduler): Promise<Buffer> {
+export async function digestAt(node: NodeService, request: Buffer, schedule: ReadScheduler, { scope }: CallRights): Promise<Buffer> {
   const { hello, partition, index } = client.decodeDigestAtRequest(request);
   const serverHello = negotiateProtocol(node, hello);
-  const digest = await schedule(logReadBytes(node), (release) => partitionOf(node, partition).digestAt(index, release));
+  const service = partitionOf(node, partition);
+  const digest = scope === undefined ? await schedule(logReadBytes(node), (release) => service.digestAt(index, release)) : undefined;
   return client.encodeDigestAtResponse({ hello: serverHello, digest });
 }
 

@@ -1,46 +1,52 @@
-// The minimum role for each call of the client port. A new call does not compile without one.
+// Who may make each call of the client port. A new call does not compile without a permission.
 import { ledgerService } from '#protocol';
 import { healthService } from '../health/health.ts';
-import type { Role } from '../roles.ts';
+import type { Permission } from '../roles.ts';
 import { reflectionService } from './reflection.ts';
 
-const LEDGER: Readonly<Record<keyof typeof ledgerService, Role>> = {
-  submit: 'writer',
-  submitOne: 'writer',
-  tail: 'reader',
-  lookup: 'reader',
+const FREE: Permission = { role: 'reader', scoped: 'free' };
+const GRANTED_READ: Permission = { role: 'reader', scoped: 'granted' };
+const GRANTED_WRITE: Permission = { role: 'writer', scoped: 'granted' };
+const READER: Permission = { role: 'reader', scoped: 'denied' };
+const ADMIN: Permission = { role: 'admin', scoped: 'denied' };
+
+const LEDGER: Readonly<Record<keyof typeof ledgerService, Permission>> = {
+  submit: GRANTED_WRITE,
+  submitOne: GRANTED_WRITE,
+  tail: READER,
+  lookup: GRANTED_READ,
   // `resolve` can write a void (a tombstone), after which nothing commits under the idempotency key.
-  resolve: 'writer',
-  committedOffset: 'reader',
-  describe: 'reader',
-  activity: 'reader',
-  digestAt: 'reader',
-  readState: 'reader',
-  readAccounts: 'reader',
-  scanAccounts: 'reader',
-  takeSnapshot: 'admin',
-  transferLeadership: 'admin',
-  changeMembers: 'admin',
-  finalizeUpgrade: 'admin',
-  listSnapshots: 'reader',
-  verifySnapshots: 'reader',
-  fetchSnapshot: 'reader',
-  readEntries: 'reader',
+  resolve: GRANTED_WRITE,
+  committedOffset: FREE,
+  describe: FREE,
+  activity: READER,
+  digestAt: FREE,
+  readState: READER,
+  readAccounts: GRANTED_READ,
+  scanAccounts: GRANTED_READ,
+  takeSnapshot: ADMIN,
+  transferLeadership: ADMIN,
+  changeMembers: ADMIN,
+  finalizeUpgrade: ADMIN,
+  listSnapshots: READER,
+  verifySnapshots: READER,
+  fetchSnapshot: READER,
+  readEntries: READER,
 };
 
-const HEALTH: Readonly<Record<keyof typeof healthService, Role>> = { check: 'reader', watch: 'reader', list: 'reader' };
-const REFLECTION: Readonly<Record<keyof typeof reflectionService, Role>> = { v1: 'reader', v1alpha: 'reader' };
+const HEALTH: Readonly<Record<keyof typeof healthService, Permission>> = { check: FREE, watch: FREE, list: FREE };
+const REFLECTION: Readonly<Record<keyof typeof reflectionService, Permission>> = { v1: FREE, v1alpha: FREE };
 
-function rolesOf<Name extends string>(
+function byPath<Name extends string>(
   service: Readonly<Record<Name, { readonly path: string }>>,
-  roles: Readonly<Record<Name, Role>>,
-): [string, Role][] {
-  return (Object.keys(roles) as Name[]).map((name) => [service[name].path, roles[name]]);
+  permissions: Readonly<Record<Name, Permission>>,
+): [string, Permission][] {
+  return (Object.keys(permissions) as Name[]).map((name) => [service[name].path, permissions[name]]);
 }
 
 /** Keyed by the gRPC method path. */
-export const CLIENT_ROLES: ReadonlyMap<string, Role> = new Map([
-  ...rolesOf(ledgerService, LEDGER),
-  ...rolesOf(healthService, HEALTH),
-  ...rolesOf(reflectionService, REFLECTION),
+export const CLIENT_ROLES: ReadonlyMap<string, Permission> = new Map([
+  ...byPath(ledgerService, LEDGER),
+  ...byPath(healthService, HEALTH),
+  ...byPath(reflectionService, REFLECTION),
 ]);

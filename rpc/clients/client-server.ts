@@ -1,7 +1,6 @@
 // The client port, which implements client.proto on `NodeService`. This file handles stream heartbeats, health checks,
 // and calls that arrive before bootstrap. The streams are in submit-handler.ts, tail-handler.ts and read-handler.ts,
 // and the unary calls in client-calls.ts.
-import type { EventEmitter } from 'node:events';
 import type { Server, ServerCredentials, ServerDuplexStream, ServerUnaryCall, ServerWritableStream, sendUnaryData } from '@grpc/grpc-js';
 import * as client from '@ledgerline/client/internal';
 import { HEARTBEAT_MS } from '#protocol';
@@ -18,11 +17,12 @@ import { HeldMemory } from '../limits/held-memory.ts';
 import { ReadBudget } from '../limits/read-budget.ts';
 import { safeText } from '../safe-status.ts';
 import { createServer, listen, shutDown } from '../server-options.ts';
-import { openAccountScan, readAccounts } from './account-calls.ts';
+import { lookUp, openAccountScan, readAccounts, resolve } from './account-calls.ts';
 import { AccountGuard, type LimitsRole } from './account-guard.ts';
 import { auditCalls } from './audited-calls.ts';
 import { CallFailure, failureOf, statusOf } from './call-failure.ts';
-import { callerOf, pinCertificate } from './caller.ts';
+import { CallRights } from './call-rights.ts';
+import { callerOf, type IdentifiedCall } from './caller.ts';
 import * as calls from './client-calls.ts';
 import { negotiateProtocol, type StreamOptions } from './client-session.ts';
 import { LeaderLookups } from './leader-lookups.ts';
@@ -121,7 +121,6 @@ export class ClientServer {
     const server = createServer(client.MESSAGE_BYTES_MAX, {
       windowBytes: CLIENT_FIRST_WINDOW_BYTES,
       interceptors: [
-        pinCertificate,
         authorizeProxiedCalls(log),
         auditCalls(log, options.onBulkRead),
         limitCalls(clients, held, log),
@@ -211,8 +210,8 @@ export class ClientServer {
       submitOne: (call: ServerUnaryCall<Buffer, Buffer>, respond: sendUnaryData<Buffer>) => this.#submitOne(call, respond),
       tail: (call: ServerWritableStream<Buffer, Buffer>) =>
         this.#openStream((options) => new TailHandler(call, { ...options, feed: (partition) => this.#feedOf(partition) }), call, 'tail'),
-      lookup: this.#unary('lookup', calls.lookUp),
-      resolve: this.#unary('resolve', calls.resolve),
+      lookup: this.#unary('lookup', (node, request, call) => lookUp(node, request, this.#rightsOf(call, 'lookup'))),
+      resolve: this.#unary('resolve', (node, request, call) => resolve(node, request, this.#rightsOf(call, 'resolve'))),
       committedOffset: this.#unary('committedOffset', calls.readCommittedOffset),
       describe: this.#unary('describe', (node, request, call) => this.#describe(node, request, call)),
       activity: this.#unary('activity', (node, request) => this.#reportActivity(node, request)),
@@ -221,7 +220,8 @@ export class ClientServer {
         calls.readState(node, request, schedule, this.#upgrade.format()),
       ),
       readAccounts: this.#unaryRead('readAccounts', readAccounts),
-      scanAccounts: this.#readStream(openAccountScan, 'scanAccounts'),
+      scanAccounts: (call: ServerWritableStream<Buffer, Buffer>) =>
+        this.#readStream((node, request) => openAccountScan(node, request, this.#rightsOf(call, 'scanAccounts')), 'scanAccounts')(call),
       takeSnapshot: this.#unary('takeSnapshot', calls.takeSnapshot),
       transferLeadership: this.#unary('transferLeadership', calls.transferLeadership),
       changeMembers: this.#unary('changeMembers', (node, request, call) => calls.changeMembers(node, request, call.getDeadline())),
@@ -231,6 +231,10 @@ export class ClientServer {
       fetchSnapshot: this.#readStream(openSnapshot, 'fetchSnapshot'),
       readEntries: this.#readStream(openEntries, 'readEntries'),
     });
+  }
+
+  #rightsOf(call: IdentifiedCall, name: string): CallRights {
+    return new CallRights(call, name, this.#options.log);
   }
 
   #submitOne(call: ServerUnaryCall<Buffer, Buffer>, respond: sendUnaryData<Buffer>): void {
@@ -246,12 +250,21 @@ export class ClientServer {
     }
   }
 
-  #submit(call: Parameters<typeof callerOf>[0], stream: SubmitChannel, name: string): void {
+  #submit(call: IdentifiedCall, stream: SubmitChannel, name: string): void {
     const { meter, tracer, log, limitsRole = 'admin' } = this.#options;
-    const guard = new AccountGuard({ caller: callerOf(call), limitsRole, log });
+    const rights = this.#rightsOf(call, name);
+    const guard = new AccountGuard({ rights, limitsRole, log });
     this.#openStream(
       (options) =>
-        new SubmitHandler(stream, { ...options, share: this.#submitScheduler, statistics: this.#activity.writes, meter, tracer, guard }),
+        new SubmitHandler(stream, {
+          ...options,
+          share: this.#submitScheduler,
+          statistics: this.#activity.writes,
+          meter,
+          tracer,
+          rights,
+          guard,
+        }),
       call,
       name,
     );
@@ -286,16 +299,17 @@ export class ClientServer {
   }
 
   /** A unary call that reads within a budget. Skips the read if the call was cancelled while it waited for memory. */
-  #unaryRead(name: string, serve: (node: NodeService, request: Buffer, schedule: ReadScheduler) => Promise<Buffer>) {
+  #unaryRead(name: string, serve: (node: NodeService, request: Buffer, schedule: ReadScheduler, rights: CallRights) => Promise<Buffer>) {
     return this.#unary(name, async (node, request, call) => {
       const { calls: rates } = this.#clients.at(call.getPeer());
       let budget = this.#reads;
-      const reply = await serve(node, request, (bytes, read) => {
+      const schedule: ReadScheduler = (bytes, read) => {
         if (bytes > STATE_READ_VALUES_BYTES_MAX) budget = this.#longReads;
         return budget.run(rates, bytes, (release) =>
           call.cancelled ? Promise.reject(new CallFailure('OVERLOADED', 'cancelled')) : read(release),
         );
-      });
+      };
+      const reply = await serve(node, request, schedule, this.#rightsOf(call, name));
       // grpc-js emits `cancelled` whenever a call ends, even after a reply.
       if (reply.length >= LARGE_REPLY_BYTES && !call.cancelled) call.once('cancelled', budget.holdReply(rates, reply.length));
       return reply;
@@ -312,13 +326,14 @@ export class ClientServer {
   }
 
   /** If the client is looking for a leader, waits briefly for one. The node may shut down in the meantime. */
-  async #describe(node: NodeService, request: Buffer, call: EventEmitter): Promise<Buffer> {
+  async #describe(node: NodeService, request: Buffer, call: ServerUnaryCall<Buffer, Buffer>): Promise<Buffer> {
     const { hello, leaderOf } = client.decodeDescribeRequest(request);
     negotiateProtocol(node, hello);
     const partition = leaderOf === undefined ? undefined : node.partition(leaderOf.partition);
     if (partition !== undefined) await this.#leaderLookups.waitForLeader({ partition, except: leaderOf?.except, call });
     const state = { clusterFormat: this.#upgrade.format(), dropsAccountHistory: this.#dropsAccountHistory() };
-    return calls.describe(this.#requireNode(), request, this.#options, state);
+    const tls = callerOf(call).role === 'scoped' ? { ...this.#options, clientCertificates: () => [] } : this.#options;
+    return calls.describe(this.#requireNode(), request, tls, state);
   }
 
   #reportActivity(node: NodeService, request: Buffer): Buffer {

@@ -1,34 +1,41 @@
 // Authorizes the calls that a proxy makes on behalf of another party, with or without TLS: see "Proxies" in
 // client.proto. On a TLS port, access.ts has already checked the role of the proxy itself.
-import { ServerInterceptingCall, type ServerInterceptor } from '@grpc/grpc-js';
+import { type Metadata, ServerInterceptingCall, type ServerInterceptor } from '@grpc/grpc-js';
 import { readOnBehalfOf } from '@ledgerline/client/internal';
+import { ACCEPTS_METADATA, ledgerService } from '#protocol';
 import type { LogRpc } from '../events.ts';
-import { hasRole } from '../roles.ts';
+import { isPermitted, NODES_ONLY } from '../roles.ts';
 import { forbid } from '../tls/access.ts';
-import { type CallerContext, callerOf } from './caller.ts';
+import { type CallerContext, callerOf, contextOf } from './caller.ts';
 import { CLIENT_ROLES } from './client-roles.ts';
+
+const OLD_CLIENT = `a scoped caller needs a client library of version 0.3.0 or later, or the metadata '${ACCEPTS_METADATA.key}: ${ACCEPTS_METADATA.value}'`;
 
 /** Refuses invalid metadata and insufficient roles. Later interceptors and handlers get the party from `callerOf`. */
 export function authorizeProxiedCalls(log: LogRpc): ServerInterceptor {
   return ({ path }, call) => {
-    let context: CallerContext | undefined;
+    const { certified } = contextOf(call);
+    let context: CallerContext = { certified };
     const name = path.slice(path.lastIndexOf('/') + 1);
-    const refuse = (why: string): void => forbid(call, { log, name, caller: callerOf(intercepted), why });
-    const intercepted: ServerInterceptingCall = new ServerInterceptingCall(call, {
-      start: (next) =>
-        next({
-          onReceiveMetadata: (metadata, proceed) => {
-            const party = readOnBehalfOf(metadata);
-            if (party === undefined) return proceed(metadata);
-            if ('why' in party) return refuse(party.why);
-            context = { ...call.getAuthContext(), onBehalfOf: party };
-            const minimumRole = CLIENT_ROLES.get(path) ?? 'node';
-            if (hasRole(party.role, minimumRole)) return proceed(metadata);
-            return refuse(`${name} needs the role ${minimumRole}; '${party.name}' has the role ${party.role}`);
-          },
-        }),
-    });
-    intercepted.getAuthContext = () => context ?? call.getAuthContext();
-    return intercepted;
+    const refusalOf = (metadata: Metadata): string | undefined => {
+      const party = readOnBehalfOf(metadata);
+      if (party !== undefined) {
+        if ('why' in party) return party.why;
+        if (certified?.role === 'scoped') return `the scoped caller '${certified.name}' cannot act on behalf of another`;
+        context = { certified, onBehalfOf: party };
+        const permission = CLIENT_ROLES.get(path) ?? NODES_ONLY;
+        if (!isPermitted(party.role, permission))
+          return `${name} needs the role ${permission.role}; '${party.name}' has the role ${party.role}`;
+      }
+      const isScopedSubmit = (party ?? certified)?.role === 'scoped' && path === ledgerService.submit.path;
+      return isScopedSubmit && !metadata.get(ACCEPTS_METADATA.key).includes(ACCEPTS_METADATA.value) ? OLD_CLIENT : undefined;
+    };
+    const onReceiveMetadata = (metadata: Metadata, proceed: (metadata: Metadata) => void): void => {
+      const why = refusalOf(metadata);
+      if (why === undefined) proceed(metadata);
+      else forbid(call, { log, name, caller: callerOf(intercepted), why });
+    };
+    const intercepted: ServerInterceptingCall = new ServerInterceptingCall(call, { start: (next) => next({ onReceiveMetadata }) });
+    return Object.assign(intercepted, { getAuthContext: () => context });
   };
 }

@@ -21,6 +21,7 @@ import { EnvelopeError, type EnvelopeLimits, parseEnvelope } from '../protocol/e
 import { accountOutcomesOf, decodeSubmitRequest, encodeSubmitResponse, type ResultRun } from '../protocol/submit-codec.ts';
 import { type AccountGuard, type PrivilegedOperation, privilegedOperationsOf } from './account-guard.ts';
 import { CallFailure, failureOf, statusOf } from './call-failure.ts';
+import type { CallRights } from './call-rights.ts';
 import { negotiateProtocol, partitionOf, type StreamOptions } from './client-session.ts';
 import type { SubmitScheduler } from './submit-scheduler.ts';
 
@@ -33,6 +34,7 @@ export interface SubmitCallOptions extends Omit<StreamOptions, 'schedule'> {
   readonly statistics: WriteStatistics;
   readonly meter: ClientMeter | undefined;
   readonly tracer: SubmitTracer | undefined;
+  readonly rights: CallRights;
   readonly guard: AccountGuard;
 }
 
@@ -176,7 +178,7 @@ export class SubmitHandler {
     let failed = 0;
     let redirected = 0;
     const receivedAt = performance.now();
-    const { meter, tracer, statistics } = this.#options;
+    const { meter, tracer, statistics, rights } = this.#options;
     const { partition } = session.partition;
     const recordLatency = meter?.received(partition);
     const traced =
@@ -190,6 +192,7 @@ export class SubmitHandler {
       remaining -= count;
       if (result.kind === 'refused') {
         meter?.refused(partition, result.code);
+        if (rights.scope !== undefined) rights.audited(result);
         if (result.code === 'NOT_LEADER') redirected += count;
         else if (result.code !== 'DECLINED') failed += count;
         message.interruption ??= maybeInterruption(result);
@@ -204,7 +207,8 @@ export class SubmitHandler {
         for (let at = 0; at < count; at++)
           traced.get(id + at)?.(result.kind === 'refused' ? result : { ...result, offset: result.offset + at });
       }
-      this.#enqueue(run);
+      const hidesDigest = rights.scope !== undefined && result.kind === 'committed' && result.entry !== undefined;
+      this.#enqueue(hidesDigest ? { ...run, result: rights.withoutDigest({ ...result, entry: result.entry }) } : run);
       this.#answered += count;
       this.#scheduleFlush();
     };
@@ -253,7 +257,7 @@ export class SubmitHandler {
     for (; message.next < transactions.length; message.next++) {
       const transaction = transactions[message.next];
       if (transaction === undefined || !this.#options.share.take(this.#options.client, transaction.length)) break;
-      let parsed = parse(transaction, session.limits);
+      let parsed = parse(transaction, session.limits, this.#options.rights.scope);
       if (!('kind' in parsed) && parsed.accounts !== undefined) {
         parsed.accounts.caller = this.#options.guard.loggedCaller;
         if (message.formatRefusals.length > 0) parsed = maybeFormatRefusal(message, parsed) ?? parsed;
@@ -429,9 +433,11 @@ function outcomeBytes(run: ResultRun): number {
 }
 
 /** Parses a transaction for admission. Returns a refusal if it is invalid. */
-function parse(bytes: Uint8Array, limits: EnvelopeLimits): Submission | Refused {
+function parse(bytes: Uint8Array, limits: EnvelopeLimits, scope: string | undefined): Submission | Refused {
   try {
-    return parseEnvelope(bytes, limits);
+    const envelope = parseEnvelope(bytes, limits);
+    if (scope !== undefined) envelope.scope = scope;
+    return envelope;
   } catch (cause) {
     if (!(cause instanceof EnvelopeError)) throw cause;
     return { kind: 'refused', code: cause.code, outcome: 'none', detail: cause.message };

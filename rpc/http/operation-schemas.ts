@@ -33,7 +33,10 @@ function valueSchema(field: FieldDescription): z.ZodType {
       return described(accountId);
     case 'holdId':
     case 'asset':
+    case 'name':
       return described(z.string());
+    case 'patterns':
+      return described(list(z.string(), COUNT_MAX));
     case 'metadata':
       return described(metadata);
     case 'amount':

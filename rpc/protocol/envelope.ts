@@ -97,6 +97,8 @@ export interface Envelope {
   readonly hasDeltas: boolean;
   readonly commitBefore?: number;
   pipelining?: WirePipelining;
+  /** Set by the receiver of the transaction, if its caller is scoped. */
+  scope?: ByteString;
   /** Included in `content`, but not in `bytes`. */
   readonly accounts?: EnvelopeAccounts;
   /** Canonical, with tag and length. */
@@ -121,6 +123,10 @@ const NO_LOCKS: readonly EnvelopeLock[] = [];
 
 /** The placeholder content digest for a generated key. It is never compared: the key alone identifies a retry. */
 const NO_CONTENT = new Uint8Array(ID_BYTES);
+
+export function envelopeReference(key: WireKey): EnvelopeReference {
+  return { ...envelopeKey(key), bytes: key.bytes };
+}
 
 export function envelopeHold(id: ByteString): EnvelopeHold {
   return { id, digest: shortDigest(Buffer.from(id, 'latin1')) };
@@ -248,7 +254,7 @@ function envelopeOperation(operation: WireAccountOperation): EnvelopeOperation {
   const converted: Record<string, unknown> = { ...operation };
   for (const { type, property } of OPERATION_FIELDS[operation.kind]) {
     const value = converted[property];
-    if (type === 'key' && value !== undefined) converted[property] = { ...envelopeKey(value as WireKey), bytes: (value as WireKey).bytes };
+    if (type === 'key' && value !== undefined) converted[property] = envelopeReference(value as WireKey);
     if (type === 'holdId' && typeof value === 'string') converted[property] = envelopeHold(value);
   }
   return converted as EnvelopeOperation;

@@ -25,7 +25,7 @@ export function labelOf(transaction: Uint8Array, outcome: Uint8Array) {
     type,
     effectiveAt,
     tags,
-    reverses: reverses.map(({ key, offset }) => ({ key: copyOf(key), offset })),
+    reverses: reverses.map(({ key, offset }) => ({ key: key && copyOf(key), offset })),
   };
 }
 

@@ -12,7 +12,7 @@ import {
 import { readCertificateIds, readOnBehalfOf } from '@ledgerline/client/internal';
 import { CODE_TRAILER } from '#protocol';
 import type { CallerFields, LogRpc } from '../events.ts';
-import { hasRole, lowerRole, organizationOf, type Role } from '../roles.ts';
+import { isPermitted, lowerRole, NODES_ONLY, organizationOf, type Permission, type Role } from '../roles.ts';
 import { safeText, setTrailer } from '../safe-status.ts';
 import { type Caller, Connections, type Party } from './connections.ts';
 import { decodeIds } from './crl.ts';
@@ -22,20 +22,23 @@ export interface Access {
   readonly interceptor: ServerInterceptor;
 }
 
-/**
- * `roles` has the minimum role for each method path; an unlisted method requires the role `node`. `connections` tracks
- * the connections of the port.
- */
-export function accessBy(roles: ReadonlyMap<string, Role>, log: LogRpc, connections = new Connections()): Access {
+/** The name and role in a valid certificate. */
+export interface Certified {
+  readonly name: string;
+  readonly role: Role;
+}
+
+/** `permissions` is keyed by the method path. `connections` tracks the connections of the port. */
+export function accessBy(permissions: ReadonlyMap<string, Permission>, log: LogRpc, connections = new Connections()): Access {
   const interceptor: ServerInterceptor = ({ path }, call) => {
     // grpc-js exposes only valid certificates, and the refusal has to describe an invalid one.
     const { session, caller, parties } = connections.at(call.getConnectionInfo()) ?? { caller: { why: 'the connection is closed' } };
     const name = path.slice(path.lastIndexOf('/') + 1);
-    const minimumRole = roles.get(path) ?? 'node';
-    if (parties !== undefined && 'role' in caller && hasRole(caller.role, minimumRole))
+    const permission = permissions.get(path) ?? NODES_ONLY;
+    if (parties !== undefined && 'role' in caller && isPermitted(caller.role, permission))
       return checkingParty(call, { connections, parties, caller, log, name });
     const refuse = (metadata: Metadata): void => {
-      forbid(call, { log, name, ...refusalOf(caller, { name, minimumRole, metadata }) });
+      forbid(call, { log, name, ...refusalOf(caller, { name, minimumRole: permission.role, metadata }) });
       // Calls in flight continue.
       session?.close();
     };
@@ -47,7 +50,7 @@ export function accessBy(roles: ReadonlyMap<string, Role>, log: LogRpc, connecti
 interface AuthorizedCall {
   readonly connections: Connections;
   readonly parties: Set<Party>;
-  readonly caller: { readonly name: string; readonly role: Role };
+  readonly caller: Certified;
   readonly log: LogRpc;
   readonly name: string;
 }
@@ -75,7 +78,16 @@ function checkingParty(call: ServerInterceptingCallInterface, authorized: Author
   };
   // grpc-js calls `onCancel` whenever a call ends, even after a reply.
   const onCancel = (): void => void (party !== undefined && parties.delete(party));
-  return new ServerInterceptingCall(call, { start: (next) => next({ onReceiveMetadata, onCancel }) });
+  const intercepted = new ServerInterceptingCall(call, { start: (next) => next({ onReceiveMetadata, onCancel }) });
+  // A rate limit can delay a handler until the connection has closed. grpc-js then reports no certificate, as it does
+  // without TLS, and the call would bypass the handler's checks. `certified` stays.
+  const context = {
+    certified: caller,
+    get sslPeerCertificate() {
+      return call.getAuthContext().sslPeerCertificate;
+    },
+  };
+  return Object.assign(intercepted, { getAuthContext: () => context });
 }
 
 interface Refusal {

@@ -24,8 +24,8 @@ export function keyOf(key: WireKey): string {
   return `${kind}:${latin1(id)}`;
 }
 
-export function referenceOf({ key, offset }: { readonly key: WireKey; readonly offset: number }): Reference {
-  return { key: keyOf(key), offset };
+export function referenceOf({ key, offset }: { readonly key: WireKey | undefined; readonly offset: number }): Reference {
+  return { key: key === undefined ? '' : keyOf(key), offset };
 }
 
 export function holdIdOf(id: string): HoldId {

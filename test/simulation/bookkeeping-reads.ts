@@ -140,7 +140,10 @@ export class BookkeepingReads {
     const committed = this.#committed.transactions[this.#someOffset(node)];
     const named = committed?.key.startsWith('named:') === true ? committed : undefined;
     const id = named === undefined ? new Uint8Array(16) : Buffer.from(named.key.slice('named:'.length), 'latin1');
-    const answer = await node.query({ kind: 'transaction', key: { kind: 'named', id } }, named && (() => named.offset));
+    const answer = await node.query(
+      { kind: 'transaction', key: { kind: 'named', id, bytes: new Uint8Array(0) } },
+      named && (() => named.offset),
+    );
     if (answer?.kind !== 'transactions') return undefined;
     const expected = () => (named === undefined ? [] : [this.#expectedTransaction(node, named.offset, answer.transactions[0])]);
     return { kind: 'transaction', offset: undefined, found: answer.transactions.map(transactionOf), expected };

@@ -49,7 +49,7 @@ export function lineOf(line: WireStatementLine, cursor: string, { partition, cur
     cursor,
     timestamp,
     effectiveAt,
-    key: publicKey(line.key, partition),
+    key: line.key === undefined ? '' : publicKey(line.key, partition),
     type,
     tags: publicTags(line.tags),
     reverses: line.reverses.map((original) => publicRef(original, partition)),

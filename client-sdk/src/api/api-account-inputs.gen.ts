@@ -167,3 +167,31 @@ export interface AccountRequire {
   /** Bounds on the sum of the open holds to the account. */
   readonly heldCredits?: AccountAmountBounds | undefined;
 }
+
+/**
+ * The rights of a caller with the role scoped in one partition. It replaces the grant of that name, and needs the role
+ * admin. A pattern is an account id, or a prefix followed by `*`. The lists are empty by default, and together have at
+ * most 256 patterns and 8 KiB.
+ */
+export interface AccountGrantInput {
+  /** The name of the caller's certificate or token: 1 to 64 bytes of UTF-8. */
+  readonly name: string;
+  /** The beginning of every idempotency key and hold id of the caller: 1 to 64 bytes of UTF-8. */
+  readonly keyPrefix: string;
+  /** The accounts that its legs and holds may debit. */
+  readonly debit?: readonly string[] | undefined;
+  /** The accounts that its legs and holds may credit. */
+  readonly credit?: readonly string[] | undefined;
+  /** The accounts whose balances, settings and history it may read. */
+  readonly read?: readonly string[] | undefined;
+  /** The accounts that it may open and update. */
+  readonly manage?: readonly string[] | undefined;
+  /** The accounts whose limits and status it may override or, with `manage`, change. */
+  readonly force?: readonly string[] | undefined;
+}
+
+/** The removal of a grant. It needs the role admin, and changes nothing if there is no such grant. */
+export interface AccountRevoke {
+  /** The name of the grant. */
+  readonly name: string;
+}

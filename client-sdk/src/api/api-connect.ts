@@ -27,8 +27,8 @@ export interface TlsOptions {
 export interface OnBehalfOf {
   /** Its name in the audit log: 1 to 64 bytes, without control characters. */
   readonly name: string;
-  /** Its role. Calls have the lower of this role and the role in the client's certificate. */
-  readonly role: 'reader' | 'writer' | 'admin';
+  /** Its role. A call may do only what both this role and the role in the client's certificate allow. */
+  readonly role: 'scoped' | 'reader' | 'writer' | 'admin';
 }
 
 /** The options of `Ledgerline.connect()`. `deadlineMs` and `signal` apply only to connecting. */

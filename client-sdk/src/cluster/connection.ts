@@ -12,6 +12,7 @@ import {
   status,
 } from '@grpc/grpc-js';
 import {
+  ACCEPTS_METADATA,
   CODE_TRAILER,
   FLOW_CONTROL_WINDOW_BYTES,
   INDEX_TRAILER,
@@ -228,7 +229,9 @@ export class NodeConnection {
   openSubmit(): ClientDuplexStream<Buffer, Buffer> {
     const { path, requestSerialize } = ledgerService.submit;
     const slot = this.#take(this.#calls);
-    return releaseOnEnd(slot, slot.client.makeBidiStreamRequest(path, requestSerialize, trackMessages(slot)));
+    const metadata = new Metadata();
+    metadata.set(ACCEPTS_METADATA.key, ACCEPTS_METADATA.value);
+    return releaseOnEnd(slot, slot.client.makeBidiStreamRequest(path, requestSerialize, trackMessages(slot), metadata));
   }
 
   openReading(method: 'tail', request: Buffer): ClientReadableStream<Buffer> {

@@ -2,6 +2,7 @@
 // and the node reads it, with the same validation.
 import { isUtf8 } from 'node:buffer';
 import { type ClientOptions, InterceptingCall, type Interceptor, type Metadata } from '@grpc/grpc-js';
+import { NAME_BYTES_MAX } from '../../protocol/account-fields.ts';
 import type { OnBehalfOf } from '../api/api-connect.ts';
 import { invalid } from '../api/errors.ts';
 import { checkRecord, shown } from '../input/arguments.ts';
@@ -9,9 +10,8 @@ import { checkRecord, shown } from '../input/arguments.ts';
 const NAME_KEY = 'ledgerline-caller-bin';
 const ROLE_KEY = 'ledgerline-caller-role';
 const CERTIFICATES_KEY = 'ledgerline-caller-certificates-bin';
-const NAME_BYTES_MAX = 64;
 const NAME_RULE = `1 to ${NAME_BYTES_MAX} bytes of UTF-8 without control characters`;
-const ROLE_RULE = 'reader, writer or admin';
+const ROLE_RULE = 'scoped, reader, writer or admin';
 
 /** The key under which the gateway adds the party's certification path to `onBehalfOf`, encoded as in client.proto. */
 export const CERTIFICATE_IDS = Symbol('certificate ids');
@@ -23,7 +23,7 @@ function isName(name: unknown): name is string {
 }
 
 function isRole(role: unknown): role is OnBehalfOf['role'] {
-  return role === 'reader' || role === 'writer' || role === 'admin';
+  return role === 'scoped' || role === 'reader' || role === 'writer' || role === 'admin';
 }
 
 /** Returns the options with which a gRPC client attaches the metadata to every call and stream. Throws INVALID. */

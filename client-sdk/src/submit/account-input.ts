@@ -14,6 +14,7 @@ import {
   isRequired,
   isSet,
   listed,
+  NAME_BYTES_MAX,
   withTypesFirst,
 } from '../../protocol/account-fields.ts';
 import { byOperation, isPlainLeg, OPERATION_FIELDS, OPERATIONS, type OperationKind } from '../../protocol/account-operations.ts';
@@ -87,7 +88,7 @@ function legOperations(input: AccountTransfer, legs: readonly AccountLegInput[])
     const what = `transfer: legs[${at}]`;
     const operation = legOperation(checkFields(leg, what, FIELD_NAMES.leg), what);
     if (force && leg.upTo) throw invalid(`${what}: \`force\` cannot be combined with \`upTo\``);
-    return force ? { ...operation, force } : operation;
+    return force && operation.kind === 'leg' ? { ...operation, force } : operation;
   });
 }
 
@@ -138,6 +139,11 @@ function checkValue(value: unknown, field: Field, what: string, { key, partition
       return value === undefined && field.defaultsToKey && key !== undefined ? holdIdOf(key) : checkId(value, what, name);
     case 'asset':
       return checkText(value, what, name, ASSET_BYTES_MAX);
+    case 'name':
+      return checkText(value, what, name, NAME_BYTES_MAX);
+    case 'patterns':
+      if (!Array.isArray(value)) throw wrongValue(value, { what, name, expected: "a list of patterns, such as ['wallets:*']" });
+      return Array.from(value, (pattern, at) => checkId(pattern, what, `${name}[${at}]`));
     case 'metadata':
       return checkMetadata(value as object, `${what}: \`${name}\``);
     case 'amount':

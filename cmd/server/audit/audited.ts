@@ -45,6 +45,8 @@ const ACCOUNT_ACTS: readonly unknown[] = [
   'force-capture',
   'force-reversal',
   'close-period',
+  'set-grant',
+  'revoke-grant',
 ];
 /** With these outcomes an account operation has, or may have, an offset in the log. They are never aggregated. */
 const LOGGED_OUTCOMES: readonly unknown[] = ['done', 'declined', 'unknown'];

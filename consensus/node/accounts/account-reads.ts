@@ -2,17 +2,11 @@
 // offset, and then reads only applied state. history-queries.ts reads the history, and scan-steps.ts runs large scans.
 
 import type { AccountBook } from '../../accounts/account-book.ts';
+import { Grant } from '../../accounts/grant.ts';
+import { forbidden } from '../../accounts/grant-checks.ts';
 import type { UndonePostings } from '../../accounts/undone-postings.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
-import type {
-  AccountAnswer,
-  AccountQuery,
-  AccountScan,
-  AccountScanQuery,
-  HistoryQuery,
-  LoggedDecoder,
-  PastQuery,
-} from '../../ports/account-reads.ts';
+import type { AccountAnswer, AccountQuery, AccountScan, AccountScanQuery, HistoryQuery, PastQuery } from '../../ports/account-reads.ts';
 import { ArchiveUnavailableError } from '../../ports/archive.ts';
 import type { AccountReadOptions, PartitionService, ReleaseBudget } from '../../ports/service.ts';
 import { allSnapshots } from '../../ports/snapshot-store.ts';
@@ -27,7 +21,7 @@ import type { HistoryReader } from '../log/history-reader.ts';
 import { linearizableOffset } from '../state/read-index.ts';
 import type { AccountHistory } from './account-history.ts';
 import { DatedStatements } from './dated-statements.ts';
-import { HistoryQueries, resolveAsOf } from './history-queries.ts';
+import { HistoryQueries, NO_TRANSACTIONS, type QueryParts, resolveAsOf } from './history-queries.ts';
 import { HoldPlacements } from './hold-placements.ts';
 import { HistoryError } from './leg-chain.ts';
 import type { AppliedLog } from './offset-at-time.ts';
@@ -35,10 +29,11 @@ import { OpenScans, type Steps } from './open-scans.ts';
 import { PastSteps } from './past-steps.ts';
 import { ReadPacer } from './read-pacer.ts';
 import { ScanSteps, stateOf } from './scan-steps.ts';
+import { checkQuery } from './scoped-reads.ts';
 
 type Kind = (AccountQuery | AccountScanQuery)['kind'];
 
-const FORMAT_3_KINDS: readonly Kind[] = ['datedBalances', 'datedStatement', 'transaction', 'transactions', 'hold', 'past'];
+const FORMAT_3_KINDS: readonly Kind[] = ['datedBalances', 'datedStatement', 'transaction', 'transactions', 'hold', 'past', 'grants'];
 /** What needs the history, in the detail of COMPACTED. */
 const SUBJECTS: Partial<Record<Kind, string>> = {
   balances: '`asOf`',
@@ -53,6 +48,7 @@ const SHUTTING_DOWN: Refusal = { kind: 'refused', code: 'SHUTTING_DOWN', outcome
 const NOT_FINALIZED: Refusal = { kind: 'refused', code: 'NOT_FINALIZED', outcome: 'none' };
 const OVERLOADED: Refusal = { kind: 'refused', code: 'OVERLOADED', outcome: 'none' };
 const RESTORING: Refusal = { ...OVERLOADED, detail: 'the node is restoring a snapshot' };
+const GRANT_CHANGED: Refusal = { ...OVERLOADED, detail: "the caller's grant changed during the read" };
 const UNREADABLE: Refusal = { ...OVERLOADED, detail: 'the node currently cannot read part of the log' };
 
 /** How long a call waits once it needs the archive. With the wait for the leader, it fits in a client's attempt. */
@@ -88,33 +84,46 @@ export class AccountReads {
   }
 
   /** See `PartitionService.readAccounts`. */
-  async read(query: AccountQuery, { timeoutMs, schedule, decoder }: AccountReadOptions): Promise<AccountAnswer | Refusal> {
-    const refusal = await this.#catchUp(query.kind, timeoutMs);
-    if (refusal !== undefined) return refusal;
+  async read(query: AccountQuery, { timeoutMs, schedule, decoder, scope }: AccountReadOptions): Promise<AccountAnswer | Refusal> {
+    const grant = (await this.#catchUp(query.kind, timeoutMs)) ?? this.#authorize(query, scope);
+    if (grant !== undefined && !(grant instanceof Grant)) return grant;
+    if (query.kind === 'keyAccess') return NO_TRANSACTIONS;
+    if (query.kind === 'grants') return this.#unavailability() ?? { kind: 'grants', grants: this.#replica.ledger.accounts.sortedGrants() };
     if (query.kind === 'get') {
       const get = () => this.#unavailability() ?? this.#get(query.ids);
       return query.ids.length === 1 ? get() : this.#pacer.run(get);
     }
     try {
-      return await schedule(async (release) => this.#unavailability() ?? this.#readHistory(query, decoder, release));
+      return await schedule(async (release) => this.#unavailability() ?? this.#readHistory(query, { decoder, grant }, release));
     } catch (error) {
       return this.#refusalOf(error, query.kind);
     }
   }
 
   /** See `PartitionService.scanAccounts`. */
-  async scan(query: AccountScanQuery, timeoutMs: number): Promise<AccountScan | Refusal> {
-    const refusal = await this.#catchUp(query.kind, timeoutMs);
-    if (refusal !== undefined) return refusal;
+  async scan(query: AccountScanQuery, timeoutMs: number, scope?: string): Promise<AccountScan | Refusal> {
+    const grant = (await this.#catchUp(query.kind, timeoutMs)) ?? this.#authorize(query, scope);
+    if (grant !== undefined && !(grant instanceof Grant)) return grant;
     const { ledger } = this.#replica;
     const book = ledger.accounts;
     const steps =
       query.kind === 'past'
-        ? await this.#pastSteps(query, book).catch((error: unknown) => this.#refusalOf(error, query.kind))
-        : new ScanSteps(query, book, () => ledger.appliedOffset);
+        ? await this.#pastSteps(query, book, grant).catch((error: unknown) => this.#refusalOf(error, query.kind))
+        : new ScanSteps(query, book, () => ledger.appliedOffset, { grant });
     if ('kind' in steps) return steps;
-    // Restoring a snapshot replaces the `AccountBook`.
-    return this.#scans.open(steps, () => this.#unavailability() ?? (ledger.accounts === book ? undefined : RESTORING));
+    return this.#scans.open(steps, () => {
+      // Restoring a snapshot replaces the `AccountBook`.
+      if (ledger.accounts !== book) return this.#unavailability() ?? RESTORING;
+      return this.#unavailability() ?? (scope === undefined || book.grants.get(scope) === grant ? undefined : GRANT_CHANGED);
+    });
+  }
+
+  /** Returns the grant of a scoped caller if it allows the query, and `undefined` for any other caller. */
+  #authorize(query: AccountQuery | AccountScanQuery, scope: string | undefined): Grant | Refusal | undefined {
+    if (scope === undefined) return undefined;
+    const grant = this.#replica.ledger.accounts.grants.get(scope);
+    const violation = grant && checkQuery(grant, query);
+    return this.#unavailability() ?? (grant !== undefined && violation === undefined ? grant : forbidden(scope, violation));
   }
 
   close(): void {
@@ -122,7 +131,11 @@ export class AccountReads {
     this.#keep(undefined);
   }
 
-  async #pastSteps({ asOf, effectiveBefore = Number.POSITIVE_INFINITY, report }: PastQuery, book: AccountBook): Promise<Steps | Refusal> {
+  async #pastSteps(
+    { asOf, effectiveBefore = Number.POSITIVE_INFINITY, report }: PastQuery,
+    book: AccountBook,
+    grant: Grant | undefined,
+  ): Promise<Steps | Refusal> {
     const appliedLog = (): AppliedLog => this.#appliedLog({ ms: ARCHIVE_REQUEST_MS });
     // With `asOf`, the result ignores what commits from now on, so a later close does not make it final.
     const wasClosed = effectiveBefore <= book.closedBefore;
@@ -132,7 +145,7 @@ export class AccountReads {
     const isFinal = (): boolean => resolved.isFinal || (asOf === undefined ? effectiveBefore <= book.closedBefore : wasClosed);
     const earlier = this.#kept?.undone.maybeReuseFor(bounds) ? this.#kept.undone : undefined;
     if (earlier !== undefined) this.#keep(undefined);
-    const steps = new PastSteps(report, bounds, { book, appliedLog, isFinal, earlier, keep: (undone) => this.#keep(undone) });
+    const steps = new PastSteps(report, bounds, { book, grant, appliedLog, isFinal, earlier, keep: (undone) => this.#keep(undone) });
     return {
       get memoryBytes() {
         return steps.memoryBytes;
@@ -190,7 +203,11 @@ export class AccountReads {
    * If the archive takes too long, the call is rejected, but the read continues to its first line or balance. The links
    * that it has followed are remembered, so the client's retries make progress.
    */
-  #readHistory(query: HistoryQuery, decoder: LoggedDecoder, release?: ReleaseBudget): Promise<AccountAnswer | Refusal> {
+  #readHistory(
+    query: HistoryQuery,
+    caller: Pick<QueryParts, 'decoder' | 'grant'>,
+    release?: ReleaseBudget,
+  ): Promise<AccountAnswer | Refusal> {
     return new Promise((resolve, reject) => {
       let cancel: Cancel | undefined;
       const onWait = (): void => {
@@ -200,7 +217,7 @@ export class AccountReads {
       const log = this.#appliedLog({ ms: ARCHIVE_REQUEST_MS, onWait });
       const { ledger, history } = this.#replica;
       const parts = { ledger, history, pacer: this.#pacer, datedStatements: this.#datedStatements, placements: this.#placements };
-      const read = new HistoryQueries({ ...parts, decoder, log, isTimeUp: this.#startTimeBudget() }).run(query);
+      const read = new HistoryQueries({ ...parts, ...caller, log, isTimeUp: this.#startTimeBudget() }).run(query);
       void read.then(resolve, reject).then(() => cancel?.());
     });
   }

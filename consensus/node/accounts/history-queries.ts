@@ -1,6 +1,8 @@
 // One query that reads the history of the accounts: past balances, a page of a statement, transactions, or a hold. It
 // converts the bounds of the query to offsets, and sees the log as it was when the query started.
 import type { AccountBook } from '../../accounts/account-book.ts';
+import type { Grant } from '../../accounts/grant.ts';
+import { checkKey, forbidden } from '../../accounts/grant-checks.ts';
 import type { Account } from '../../accounts/table-view.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
 import type {
@@ -16,9 +18,10 @@ import type {
   StatementLine,
   StatementQuery,
 } from '../../ports/account-reads.ts';
-import type { ByteString, HoldId } from '../../vocabulary/accounts.ts';
+import type { ByteString, HoldId, OtherKey } from '../../vocabulary/accounts.ts';
+import { defined } from '../../vocabulary/assert.ts';
 import { ACCOUNT_PAGE_BYTES_MAX } from '../../vocabulary/limits.ts';
-import type { Key, Refusal } from '../../vocabulary/types.ts';
+import type { Refusal } from '../../vocabulary/types.ts';
 import { type AccountHistory, UNAVAILABLE } from './account-history.ts';
 import { balanceAtCut, cutAt } from './dated-balance.ts';
 import type { DatedStatements } from './dated-statements.ts';
@@ -27,11 +30,14 @@ import { HoldReader } from './hold-reader.ts';
 import { HistoryError, LegChain } from './leg-chain.ts';
 import { type AppliedLog, firstOffsetAt, hasPassed } from './offset-at-time.ts';
 import type { ReadPacer } from './read-pacer.ts';
+import { checkFoundHold, scopedDecoder } from './scoped-reads.ts';
 import { balanceAt, EMPTY_PAGE, type Page, type StatementSource, statementPage } from './statements.ts';
 import { TransactionSearch } from './transaction-search.ts';
 
 /** The size of an element of `reverses` in a statement line, at most. */
 const REVERSED_BYTES = 80;
+
+export const NO_TRANSACTIONS = { kind: 'transactions', transactions: [], rest: undefined } as const;
 
 export interface QueryParts {
   readonly ledger: Ledger;
@@ -40,6 +46,8 @@ export interface QueryParts {
   readonly datedStatements: DatedStatements;
   readonly placements: HoldPlacements;
   readonly decoder: LoggedDecoder;
+  /** The rights of the caller, if it is scoped. The query has been checked against them. */
+  readonly grant?: Grant | undefined;
   /** Read in the synchronous step that creates the query. */
   readonly log: AppliedLog;
   /** Whether the call has used up its time budget. */
@@ -110,19 +118,25 @@ export class HistoryQueries {
     return statementOf(source === undefined ? EMPTY_PAGE : await datedStatements.page(this.#book, { ...source, log, end }, query), end);
   }
 
-  async #hold(hold: HoldId): Promise<AccountAnswer> {
-    return { kind: 'hold', hold: await this.#readerOf(hold).read() };
+  async #hold(hold: HoldId): Promise<AccountAnswer | Refusal> {
+    const { grant } = this.#parts;
+    const found = await this.#readerOf(hold).read();
+    const violation = grant && found && checkFoundHold(grant, found);
+    return grant !== undefined && violation !== undefined ? forbidden(grant.fields.name, violation) : { kind: 'hold', hold: found };
   }
 
-  async #transaction(key: Key): Promise<AccountAnswer | Refusal> {
-    const { ledger, history, log } = this.#parts;
+  async #transaction(key: OtherKey): Promise<AccountAnswer | Refusal> {
+    const { ledger, history, log, grant } = this.#parts;
     const records = key.kind === 'named' ? await history.records([key.id]) : [];
     if (records === UNAVAILABLE) throw new HistoryError(records);
     const generated = key.kind === 'generated' ? ledger.lookup(key, undefined) : undefined;
     if (generated?.kind === 'refused') return generated;
     const offset = generated?.kind === 'committed' ? generated.offset : records[0]?.offset;
-    const transactions = offset === undefined || offset > log.lastOffset ? [] : [await this.#search().transactionAt(offset)];
-    return { kind: 'transactions', transactions, rest: undefined };
+    if (offset === undefined || offset > log.lastOffset) return NO_TRANSACTIONS;
+    const found = await this.#search().transactionAt(offset);
+    if (found !== undefined) return { ...NO_TRANSACTIONS, transactions: [found] };
+    const scoped = defined(grant, 'the grant that hides a transaction');
+    return forbidden(scoped.fields.name, checkKey(scoped, key));
   }
 
   async #transactions(query: SearchQuery): Promise<AccountAnswer | Refusal> {
@@ -153,7 +167,8 @@ export class HistoryQueries {
   }
 
   #sourceOf(id: ByteString): StatementSource | undefined {
-    const { decoder, isTimeUp } = this.#parts;
+    const { grant, isTimeUp } = this.#parts;
+    const decoder = grant === undefined ? this.#parts.decoder : scopedDecoder(grant, this.#parts.decoder);
     const account = this.#book.find(id);
     return account && { chain: this.#chainOf(account), table: this.#book.table, decoder, isTimeUp };
   }
@@ -168,8 +183,8 @@ export class HistoryQueries {
   }
 
   #search(): TransactionSearch {
-    const { history, decoder, pacer, log } = this.#parts;
-    return new TransactionSearch({ history, table: this.#book.table, decoder, pacer, wait: log.wait, lastOffset: log.lastOffset });
+    const { history, decoder, pacer, log, grant } = this.#parts;
+    return new TransactionSearch({ history, table: this.#book.table, decoder, pacer, grant, wait: log.wait, lastOffset: log.lastOffset });
   }
 }
 

@@ -1,8 +1,9 @@
 // Estimates the cost of account operations to the leader, in bytes, for admission control. The size of a transaction
 // does not include them, and a small request can cause a lot of work.
+
 import { LEG_BYTES } from '../../accounts/effects.ts';
 import type { AdmissionDecision } from '../../ledger/ledger.ts';
-import type { AccountOperation } from '../../vocabulary/accounts.ts';
+import { type AccountOperation, RIGHTS } from '../../vocabulary/accounts.ts';
 import { EFFECTS_BYTES_MAX } from '../../vocabulary/batch.ts';
 import { PENDING_BYTES_MAX } from '../../vocabulary/limits.ts';
 import type { Submission } from '../../vocabulary/types.ts';
@@ -56,6 +57,9 @@ function stringBytesOf(operation: AccountOperation): number {
       return operation.hold.id.length + operation.from.length + operation.to.length;
     case 'require':
       return operation.account.length;
+    case 'grant':
+      return RIGHTS.flatMap((right) => operation[right]).join('').length;
+    case 'revoke':
     case 'reverse':
     case 'closePeriod':
       return 0;

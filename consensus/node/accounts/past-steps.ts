@@ -1,6 +1,7 @@
 // A listing, totals or a tree over past counters. It first sums the postings to undo from the log, step by step, and
 // then runs the ordinary scan over a view without them.
 import type { AccountBook } from '../../accounts/account-book.ts';
+import type { Grant } from '../../accounts/grant.ts';
 import { FUTURE_DATE_MS_MAX } from '../../accounts/rules.ts';
 import type { TableView } from '../../accounts/table-view.ts';
 import { type PastBounds, UndonePostings } from '../../accounts/undone-postings.ts';
@@ -11,6 +12,7 @@ import { PROGRESS, type ScannedView, ScanSteps } from './scan-steps.ts';
 
 export interface PastParts {
   readonly book: AccountBook;
+  readonly grant?: Grant | undefined;
   readonly appliedLog: () => AppliedLog;
   /** Whether the result can never change. Called when the view opens. */
   readonly isFinal: () => boolean;
@@ -47,7 +49,7 @@ export class PastSteps {
   /** Rejects with `HistoryError` or `ArchiveUnavailableError`. The result is meaningless once the scan is closed. */
   async next(): Promise<ScanPart> {
     if (this.#steps !== undefined) return { ...this.#steps.next(), final: this.#final };
-    const { book, appliedLog, isFinal } = this.#parts;
+    const { book, grant, appliedLog, isFinal } = this.#parts;
     const log = appliedLog();
     const undone = this.#undone;
     if (undone === undefined) this.#undone = new UndonePostings(this.#bounds, await this.#firstOffset(log));
@@ -62,7 +64,7 @@ export class PastSteps {
       this.#final = isFinal();
     } else {
       const offset = Math.min(this.#lastOffset, this.#bounds.asOf);
-      this.#steps = new ScanSteps(this.#report, book, () => offset, pastView(this.#view, undone, offset));
+      this.#steps = new ScanSteps(this.#report, book, () => offset, { view: pastView(this.#view, undone, offset), grant });
     }
     return PROGRESS;
   }

@@ -2,6 +2,7 @@
 // tree. Each is a generator whose steps take a few milliseconds, and whose result is consistent at one offset.
 // open-scans.ts runs and bounds them.
 import type { AccountBook } from '../../accounts/account-book.ts';
+import type { Grant } from '../../accounts/grant.ts';
 import type { Hold } from '../../accounts/holds.ts';
 import type { Account, TableView } from '../../accounts/table-view.ts';
 import type { AccountState, CurrentScanQuery, ScanPart } from '../../ports/account-reads.ts';
@@ -34,18 +35,24 @@ export type ScannedView = Pick<TableView, 'count' | 'memoryBytes' | 'read' | 're
 type Query<Kind> = Extract<CurrentScanQuery, { readonly kind: Kind }>;
 type Steps = Generator<ScanPart, void>;
 
+export interface ScanOptions {
+  /** The scan reads this view instead of the present, and closes it. */
+  readonly view?: ScannedView;
+  /** Restricts a report to the accounts that the grant may read. */
+  readonly grant?: Grant | undefined;
+}
+
 export class ScanSteps {
+  readonly #grant: Grant | undefined;
   readonly #book: AccountBook;
   readonly #appliedOffset: () => number;
   readonly #steps: Steps;
   #view: ScannedView | undefined;
   #ownBytes: () => number = () => 0;
 
-  /**
-   * The result is consistent as of the applied offset at one of the steps, so it is never older than this call. If a
-   * `view` is given, the scan reads that instead, and closes it.
-   */
-  constructor(query: CurrentScanQuery, book: AccountBook, appliedOffset: () => number, view?: ScannedView) {
+  /** The result is consistent as of the applied offset at one of the steps, so it is never older than this call. */
+  constructor(query: CurrentScanQuery, book: AccountBook, appliedOffset: () => number, { view, grant }: ScanOptions = {}) {
+    this.#grant = grant;
     this.#view = view;
     this.#book = book;
     this.#appliedOffset = appliedOffset;
@@ -87,6 +94,10 @@ export class ScanSteps {
     return (this.#view ?? this.#book.table).count;
   }
 
+  #isReadable(id: ByteString): boolean {
+    return this.#grant === undefined || this.#grant.allows('read', id);
+  }
+
   #openView(): { readonly view: ScannedView; readonly offset: number } {
     this.#view ??= this.#book.table.openView();
     return { view: this.#view, offset: this.#appliedOffset() };
@@ -111,7 +122,7 @@ export class ScanSteps {
     for (let number = 0; number < this.#accountCount; number++) {
       if (number > 0 && number % ACCOUNT_SCAN_STEP_ROWS === 0) yield PROGRESS;
       const id = table.idOf(number);
-      if (lowest.isCandidate(id) && id > after && id.startsWith(prefix)) lowest.add(id, number);
+      if (lowest.isCandidate(id) && id > after && id.startsWith(prefix) && this.#isReadable(id)) lowest.add(id, number);
     }
     const { view, offset } = this.#openView();
     for (const { items, isLast } of partsOf(lowest.sorted()))
@@ -120,7 +131,7 @@ export class ScanSteps {
 
   *#list({ prefix, after, limit = Number.POSITIVE_INFINITY }: Query<'list'>): Steps {
     const { table } = this.#book;
-    const order = new IdOrder(table, (id) => id.startsWith(prefix) && id > after);
+    const order = new IdOrder(table, (id) => id.startsWith(prefix) && id > after && this.#isReadable(id));
     this.#ownBytes = () => order.memoryBytes;
     // The view opens only once the sort has covered the whole table, so it keeps no before-images during the sort.
     const addRun = (): void => order.addRun(Math.min(ACCOUNT_SCAN_STEP_ROWS, this.#accountCount - order.examined));
@@ -148,7 +159,14 @@ export class ScanSteps {
       const end = last === undefined ? all.length : firstPlacedAfter(all, last.placedAt);
       const holds = all.slice(from, end).map((hold) => {
         const { id, amount, expiresAt, placedAt } = hold;
-        return { id, from: table.idOf(hold.from), to: table.idOf(hold.to), amount, expiresAt, placedAt };
+        return {
+          id: this.#grant?.owns(id) === false ? '' : id,
+          from: table.idOf(hold.from),
+          to: table.idOf(hold.to),
+          amount,
+          expiresAt,
+          placedAt,
+        };
       });
       from = end;
       yield { ...PROGRESS, offset, holds, isLast: end === all.length };
@@ -173,14 +191,15 @@ export class ScanSteps {
     // one would become a child and then be displaced.
     for (let number = 0; number < view.count; number += TREE_SAMPLE_STRIDE) {
       if (number > 0 && number % (TREE_SAMPLE_STRIDE * ACCOUNT_SCAN_STEP_ROWS) === 0) yield PROGRESS;
-      level.add(view, number, this.#book.table.idOf(number));
+      const id = this.#book.table.idOf(number);
+      if (this.#isReadable(id)) level.add(view, number, id);
     }
     level.restart();
     yield* this.#visitAll(view, (number, id) => level.add(view, number, id));
     for (const { children, isLast } of level.parts()) yield { ...PROGRESS, offset, children, isLast };
   }
 
-  /** Visits every account of the view, and closes it. */
+  /** Visits every readable account of the view, and closes it. */
   *#visitAll(view: ScannedView, visit: (number: number, id: ByteString) => void): Steps {
     const { table } = this.#book;
     for (let number = 0; number < view.count; number++) {
@@ -188,7 +207,8 @@ export class ScanSteps {
         view.releaseBelow(number);
         yield PROGRESS;
       }
-      visit(number, table.idOf(number));
+      const id = table.idOf(number);
+      if (this.#isReadable(id)) visit(number, id);
     }
     view.close();
   }

@@ -4,6 +4,7 @@ import type { AccountTable } from '../../accounts/account-table.ts';
 import { byteString } from '../../accounts/bytes.ts';
 import { reversedId } from '../../accounts/derived-records.ts';
 import { holdDigestOf, postingsOf, tagsIn } from '../../accounts/effects.ts';
+import type { Grant } from '../../accounts/grant.ts';
 import { offsetInId, orderedId, tagPrefix } from '../../accounts/ordered-records.ts';
 import { splitTags } from '../../accounts/tags.ts';
 import type { AnswerOf, FoundTransaction, LoggedDecoder, OffsetRange, SearchQuery } from '../../ports/account-reads.ts';
@@ -16,6 +17,7 @@ import { type AccountHistory, type LoggedTransaction, UNAVAILABLE } from './acco
 import { HistoryError } from './leg-chain.ts';
 import { readSlice, recordsOf, type Slice } from './ordered-reads.ts';
 import type { ReadPacer } from './read-pacer.ts';
+import { type VisibleTransaction, visibleReference, visibleTransaction } from './scoped-reads.ts';
 
 /** A search without tags takes this many consecutive offsets as its candidates. */
 const CONSECUTIVE_CANDIDATES = 1_024;
@@ -27,6 +29,7 @@ export interface SearchParts {
   readonly decoder: LoggedDecoder;
   readonly pacer: ReadPacer;
   readonly wait: ArchiveWait;
+  readonly grant: Grant | undefined;
   /** The last applied offset when the read started. */
   readonly lastOffset: number;
 }
@@ -49,8 +52,11 @@ export class TransactionSearch {
     this.#parts = parts;
   }
 
-  async transactionAt(offset: number): Promise<FoundTransaction> {
-    return this.#found(await this.#read(offset));
+  /** `undefined` if the transaction does not belong to the scoped caller. */
+  async transactionAt(offset: number): Promise<FoundTransaction | undefined> {
+    const logged = await this.#read(offset);
+    const visible = this.#visible(logged);
+    return visible?.isOwn ? this.#found(logged, visible) : undefined;
   }
 
   /** Ends early if `isTimeUp`, even without a match. */
@@ -70,8 +76,9 @@ export class TransactionSearch {
         tags.length === 0 || query.candidates ? await untaggedOffsets(rest, query) : await this.#taggedOffsets(prefixes, rest, query);
       for (const offset of candidates.offsets) {
         const logged = (await this.#mayMatch(prefixes, offset)) ? await this.#read(offset) : undefined;
-        if (logged !== undefined && isMatch(logged, tags, query)) {
-          transactions.push(await this.#found(logged));
+        const visible = logged !== undefined && isMatch(logged, tags, query) ? this.#visible(logged) : undefined;
+        if (logged !== undefined && visible !== undefined && (visible.isOwn || tags.length === 0)) {
+          transactions.push(await this.#found(logged, visible));
           bytes += logged.bytes.length + (logged.effects?.length ?? 0);
         }
         skip({ since: offset, until: offset + 1 });
@@ -111,29 +118,35 @@ export class TransactionSearch {
     return logged;
   }
 
+  #visible({ bytes, effects }: LoggedTransaction): VisibleTransaction | undefined {
+    const { grant, decoder } = this.#parts;
+    const outcome = effects === undefined ? NO_OUTCOME : outcomeOf(effects);
+    return grant === undefined ? { transaction: bytes, outcome, isOwn: true } : visibleTransaction(grant, decoder, bytes, outcome);
+  }
+
   /** Copies the bytes, so that a page does not keep its log entries in memory. */
-  async #found({ offset, entry, bytes, effects }: LoggedTransaction): Promise<FoundTransaction> {
+  async #found({ offset, entry }: LoggedTransaction, { transaction, outcome }: VisibleTransaction): Promise<FoundTransaction> {
     const { table, decoder } = this.#parts;
-    const outcome = effects === undefined ? NO_OUTCOME : new Uint8Array(outcomeOf(effects));
     const assetOf = (id: ByteString) => table.read(defined(table.find(id), 'an account of an outcome'), id).settings.asset;
     return {
       offset,
       entry: { index: entry.index, digest: Uint8Array.from(entry.digest) },
       timestamp: entry.timestamp,
-      transaction: new Uint8Array(bytes),
-      outcome,
+      transaction: new Uint8Array(transaction),
+      outcome: new Uint8Array(outcome),
       assets: decoder.accountsOf(outcome).map((id) => ({ id, asset: assetOf(id) })),
       reversedBy: await this.#reversalOf(offset),
     };
   }
 
   async #reversalOf(original: number): Promise<FoundTransaction['reversedBy']> {
-    const { history, decoder, lastOffset } = this.#parts;
+    const { history, decoder, lastOffset, grant } = this.#parts;
     const records = await history.records([reversedId(original)]);
     if (records === UNAVAILABLE) throw new HistoryError(records);
     const offset = records[0]?.offset;
     if (offset === undefined || offset > lastOffset) return undefined;
-    return { key: decoder.labelOf((await this.#read(offset)).bytes, NO_OUTCOME).key, offset };
+    const reversal = { key: decoder.labelOf((await this.#read(offset)).bytes, NO_OUTCOME).key, offset };
+    return grant === undefined ? reversal : visibleReference(grant, reversal);
   }
 }
 

@@ -2,12 +2,13 @@
 // key index, then admits and proposes everything that is ready in one synchronous step, preserving the order of each
 // stream. Refusals happen before anything is appended.
 
+import { visibleOwnOutcome } from '../../accounts/visible-outcome.ts';
 import { AccountLookup, needsAccountLookup, type RequiredLookups } from '../../ledger/account-lookup.ts';
-import type { AdmissionDecision, Ledger, NamedKeyLookup } from '../../ledger/ledger.ts';
+import type { AdmissionDecision, NamedKeyLookup } from '../../ledger/ledger.ts';
 import type { ClusterFormat } from '../../ports/cluster-format.ts';
 import type { CommittedReply, SubmitReply, SubmitStream } from '../../ports/service.ts';
 import { requiredFormat } from '../../vocabulary/accounts.ts';
-import { assert } from '../../vocabulary/assert.ts';
+import { assert, defined } from '../../vocabulary/assert.ts';
 import { batchBytesOf, encodeBatch, outcomeOf } from '../../vocabulary/batch.ts';
 import {
   BATCH_BYTES_MAX,
@@ -23,6 +24,7 @@ import { AccountReplies, declining } from '../accounts/account-replies.ts';
 import { HoldExpiry } from '../accounts/hold-expiry.ts';
 import { runAccountLookups } from '../accounts/lookup-reader.ts';
 import { iterationBytesOf, waitingBytesOf } from '../accounts/operation-costs.ts';
+import { ScopedReplies, type ScopedRepliesParts } from '../accounts/scoped-replies.ts';
 import type { PartitionContext } from '../background/context.ts';
 import type { Proposal, ReplicaCore } from '../core/replica-core.ts';
 import type { SpaceGuard } from '../leadership/space-guard.ts';
@@ -60,9 +62,8 @@ interface Stream {
 }
 
 /** The components that admission uses. */
-export interface AdmissionParts {
+export interface AdmissionParts extends ScopedRepliesParts {
   readonly core: ReplicaCore;
-  readonly ledger: Ledger;
   readonly reader: EntryReader;
   readonly history: AccountHistory;
   readonly replies: ClientReplies;
@@ -75,6 +76,7 @@ const NO_CLIENT: ReplyTo = { reply: () => undefined, position: 0, isVoid: false 
 export class Admission {
   readonly expiry: HoldExpiry;
   readonly #accountReplies: AccountReplies;
+  readonly #scopedReplies: ScopedReplies;
   readonly #context: PartitionContext;
   readonly #parts: AdmissionParts;
   readonly #streams = new Set<Stream>();
@@ -91,6 +93,7 @@ export class Admission {
     const { core, ledger, replies } = parts;
     this.expiry = new HoldExpiry(context, { core, ledger, onDue: () => this.schedule() });
     this.#accountReplies = new AccountReplies(parts.history, context);
+    this.#scopedReplies = new ScopedReplies(context.timers, parts);
     budget.pendingTransactions.track(partition, () => this.#waitingTransactions + ledger.pendingCount + replies.lateCount);
     budget.pendingBytes.track(partition, () => this.#waitingBytes + (core.leadership === 'none' ? 0 : core.appendedBytes));
   }
@@ -296,28 +299,37 @@ export class Admission {
         batches.add(submission);
         continue;
       }
-      this.#handleDecision(admission, to, batches);
+      this.#handleDecision(admission, submission, to, batches);
       if (admission.kind === 'answered' && admission.result.kind === 'refused' && admission.result.blockedBy !== undefined)
         this.#refuseRequest(stream, message, admission.result);
     }
   }
 
-  #handleDecision(admission: Exclude<AdmissionDecision, { kind: 'admitted' | 'lookup-needed' }>, to: ReplyTo, batches: BatchBuilder): void {
+  #handleDecision(
+    admission: Exclude<AdmissionDecision, { kind: 'admitted' | 'lookup-needed' }>,
+    submission: Submission,
+    to: ReplyTo,
+    batches: BatchBuilder,
+  ): void {
     const { core, replies } = this.#parts;
     if (admission.kind === 'decided') {
       const { offset, logged, decline } = admission;
-      if (decline === undefined) replies.addAppended(offset, to, outcomeOf(logged.effects));
+      if (decline === undefined) replies.addAppended(offset, to, this.#visible(outcomeOf(logged.effects), submission));
       else replies.addAppended(offset, { ...to, reply: declining(to.reply, decline), isVoid: true });
       batches.add(logged);
     } else if (admission.kind === 'late') {
       replies.addLate(core.tip.index + 1, to);
       batches.hasLate = true;
     } else {
-      const reply = this.#accountReplies.completing(to.reply, to.hasOperations === true);
+      const reply = this.#accountReplies.completing(this.#scopedReplies.confirming(to.reply, submission), to.hasOperations === true);
       const { result, isVoid } = admission;
       if (admission.kind === 'answered') reply(to.position, this.#withEntry(result), isVoid);
       else replies.addDependent(admission.offset, { to: { ...to, reply }, result, isVoid, ifLost: admission.ifLost });
     }
+  }
+
+  #visible(outcome: Uint8Array, { scope }: Submission): Uint8Array {
+    return scope === undefined ? outcome : visibleOwnOutcome(defined(this.#parts.ledger.pendingGrant(scope), 'a grant'), outcome);
   }
 
   /** For a duplicate, adds the entry that holds the original transaction to the response. */
@@ -388,7 +400,7 @@ export class Admission {
 }
 
 function notFinalized(format: ClusterFormat): AdmissionDecision {
-  const features = format === 2 ? 'accounts' : 'tags, value dates, `force`, `closePeriod`, conditions and changes of holds';
+  const features = format === 2 ? 'accounts' : 'tags, value dates, `force`, `closePeriod`, conditions, changes of holds and grants';
   const detail = `${features} are not enabled in this upgraded cluster until \`ledgerline upgrade finalize\` is run`;
   return {
     kind: 'answered',

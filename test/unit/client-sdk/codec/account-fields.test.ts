@@ -18,7 +18,14 @@ function sampleOf(name: string, field: codec.FieldDescription): readonly [given:
   switch (field.type) {
     case 'accountId':
     case 'asset':
+    case 'name':
       return [name, name, name];
+    case 'patterns':
+      return [
+        [name, 'a:*'],
+        [name, 'a:*'],
+        [name, 'a:*'],
+      ];
     case 'holdId':
       return [name, name, { id: name, digest: shortDigest(Buffer.from(name)) }];
     case 'metadata':

@@ -134,6 +134,16 @@ function messageOf(one: Operation): Message {
         return { of: { [one.of.kind]: one.of.bytes }, force: one.force || undefined };
       case 'closePeriod':
         return { before: one.before };
+      case 'grant': {
+        const lists = (['debit', 'credit', 'read', 'manage', 'force'] as const).filter((right) => one[right].length > 0);
+        return {
+          name: utf8(one.name),
+          keyPrefix: utf8(one.keyPrefix),
+          ...Object.fromEntries(lists.map((right) => [right, one[right].map(utf8)])),
+        };
+      }
+      case 'revoke':
+        return { name: utf8(one.name) };
       case 'adjust':
         return { hold: utf8(one.hold), by: `${one.by}`, expiresAt: one.expiresAt };
       case 'require': {

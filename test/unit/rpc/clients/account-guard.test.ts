@@ -9,12 +9,13 @@ import { ledgerline } from '#client-sdk/gen/client.js';
 import { Random } from '../../../../cmd/shared/random.ts';
 import type { SubmitResult } from '../../../../consensus/vocabulary/types.ts';
 import type { LimitsRole } from '../../../../rpc/clients/account-guard.ts';
-import { callerOf, pinCertificate } from '../../../../rpc/clients/caller.ts';
+import { callerOf } from '../../../../rpc/clients/caller.ts';
 import { CLIENT_ROLES } from '../../../../rpc/clients/client-roles.ts';
 import { ClientServer } from '../../../../rpc/clients/client-server.ts';
 import type { RpcEvent } from '../../../../rpc/events.ts';
 import { decodeSubmitRequest } from '../../../../rpc/protocol/submit-codec.ts';
 import { accessBy } from '../../../../rpc/tls/access.ts';
+import type { Connections } from '../../../../rpc/tls/connections.ts';
 import { tlsServerCredentials } from '../../../../rpc/tls/server-credentials.ts';
 import { Authority } from '../../../support/certificates.ts';
 import {
@@ -263,11 +264,15 @@ test('a change is reported although the client has disconnected before the resul
   await until('the stream is closed at the partition', () => partition.openStreams === 0);
 });
 
-test('a submit call keeps its role if the connection closes before its handler starts', () => {
+test('a call keeps its role if the connection closes before its handler starts', () => {
   // grpc-js returns an empty context for a closed connection, as for one without TLS.
-  let context: object = { sslPeerCertificate: { subject: { O: 'ledgerline-writer', CN: 'shop' } } };
-  const call = { getAuthContext: () => context, getPeer: () => '127.0.0.1:1' } as ServerInterceptingCallInterface;
-  const pinned = [sdk.ledgerService.submit, sdk.ledgerService.submitOne].map((method) => pinCertificate(method, call));
-  context = {};
-  for (const one of pinned) assert.deepEqual(callerOf(one), { who: 'shop', role: 'writer', remote: '127.0.0.1:1' });
+  const call = {
+    getAuthContext: () => ({}),
+    getPeer: () => '127.0.0.1:1',
+    getConnectionInfo: () => ({}),
+  } as ServerInterceptingCallInterface;
+  const connections = { at: () => ({ caller: { name: 'shop', role: 'scoped' }, parties: new Set() }) } as unknown as Connections;
+  const { interceptor } = accessBy(CLIENT_ROLES, () => undefined, connections);
+  for (const method of [sdk.ledgerService.submit, sdk.ledgerService.submitOne, sdk.ledgerService.readAccounts])
+    assert.deepEqual(callerOf(interceptor(method, call)), { who: 'shop', role: 'scoped', remote: '127.0.0.1:1' });
 });

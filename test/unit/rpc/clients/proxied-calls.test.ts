@@ -32,7 +32,7 @@ test('the declared role restricts every call of a connection without TLS', async
   const roles = ['reader', 'writer', 'admin'];
   for (const { path } of Object.values(sdk.ledgerService)) {
     for (const role of roles) {
-      const isAllowed = roles.indexOf(role) >= roles.indexOf(CLIENT_ROLES.get(path) ?? assert.fail());
+      const isAllowed = roles.indexOf(role) >= roles.indexOf(CLIENT_ROLES.get(path)?.role ?? assert.fail());
       assert.equal((await call(world, path, ['zoë'], [role]))?.code !== 'FORBIDDEN', isAllowed, `${path} as ${role}`);
     }
   }

@@ -118,7 +118,7 @@ test('the table has every call of both protocols', () => {
 });
 
 test('each call is allowed for its role and higher roles', async () => {
-  for (const role of ROLES) {
+  for (const role of ROLES.filter((one) => one !== 'scoped')) {
     const credentials = await withCertificate(`/O=Bank/O=ledgerline-${role}/CN=bob`);
     for (const [path, least] of Object.entries(LEAST)) {
       const refusal = await refusalOf(path, credentials);

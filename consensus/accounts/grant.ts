@@ -1,0 +1,32 @@
+// The rights of one scoped caller. grant-checks.ts applies them to writes, and visible-outcome.ts to results.
+import { type ByteString, type GrantFields, RIGHTS, type Right } from '../vocabulary/accounts.ts';
+
+/** The maximum number of grants in a partition. */
+export const GRANTS_MAX = 1_000;
+
+/** Immutable. A pattern is an account id, or a prefix followed by `*`. */
+export class Grant {
+  readonly fields: GrantFields;
+  readonly #ids: readonly ReadonlySet<ByteString>[];
+  readonly #prefixes: readonly (readonly ByteString[])[];
+
+  constructor({ name, keyPrefix, debit, credit, read, manage, force }: GrantFields) {
+    this.fields = { name, keyPrefix, debit, credit, read, manage, force };
+    const lists = RIGHTS.map((right) => this.fields[right]);
+    this.#ids = lists.map((patterns) => new Set(patterns));
+    this.#prefixes = lists.map((patterns) => patterns.filter((pattern) => pattern.endsWith('*')).map((pattern) => pattern.slice(0, -1)));
+  }
+
+  allows(right: Right, account: ByteString): boolean {
+    const at = RIGHTS.indexOf(right);
+    return this.#prefixes[at]?.some((prefix) => account.startsWith(prefix)) === true || this.#ids[at]?.has(account) === true;
+  }
+
+  /** Whether a named key or a hold id belongs to the caller. */
+  owns(id: ByteString | Uint8Array): boolean {
+    const { keyPrefix } = this.fields;
+    if (typeof id === 'string') return id.startsWith(keyPrefix);
+    for (let at = 0; at < keyPrefix.length; at++) if (id[at] !== keyPrefix.charCodeAt(at)) return false;
+    return true;
+  }
+}

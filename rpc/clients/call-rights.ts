@@ -1,0 +1,44 @@
+// What the handler of a call needs to know about its caller: whether a grant restricts it, and how to audit a refusal.
+// See "Scoped callers" in client.proto. The partition checks the grant itself.
+import { type ByteString, byteStringOf } from '#protocol';
+import type { EntryRef, Refusal } from '../../consensus/vocabulary/types.ts';
+import type { LogRpc } from '../events.ts';
+import type { Role } from '../roles.ts';
+import { safeText } from '../safe-status.ts';
+import { type ClientIdentity, callerOf, contextOf, type IdentifiedCall } from './caller.ts';
+
+export class CallRights {
+  readonly caller: ClientIdentity;
+  /** The name of the caller's grant, if it is scoped. */
+  readonly scope: ByteString | undefined;
+  /** The role that limits the call in addition to the grant. For a scoped caller it is that of its proxy, if any. */
+  readonly role: Role | undefined;
+  readonly #name: string;
+  readonly #log: LogRpc;
+  #lastEntry: EntryRef | undefined;
+
+  /** `name` is that of the method. */
+  constructor(call: IdentifiedCall, name: string, log: LogRpc) {
+    this.caller = callerOf(call);
+    const { who = '', onBehalfOf, role } = this.caller;
+    this.scope = role === 'scoped' ? byteStringOf(onBehalfOf ?? who) : undefined;
+    if (role === 'scoped') this.role = onBehalfOf === undefined ? undefined : contextOf(call).certified?.role;
+    else this.role = role === 'unprotected' ? undefined : role;
+    this.#name = name.charAt(0).toUpperCase() + name.slice(1);
+    this.#log = log;
+  }
+
+  /** Returns `answer`, and logs it if it is FORBIDDEN. */
+  audited<Answer extends { readonly kind: string }>(answer: Answer): Answer {
+    const { code, detail = '' } = answer as Partial<Refusal>;
+    if (code === 'FORBIDDEN') this.#log({ kind: 'client-refused', ...this.caller, call: this.#name, code, detail: safeText(detail) });
+    return answer;
+  }
+
+  /** Replaces the digest with zeros. Consecutive values of one entry share the result, so that it is sent once. */
+  withoutDigest<Value extends { readonly entry: EntryRef }>(value: Value): Value {
+    const { index, digest } = value.entry;
+    if (this.#lastEntry?.index !== index) this.#lastEntry = { index, digest: new Uint8Array(digest.length) };
+    return { ...value, entry: this.#lastEntry };
+  }
+}
