@@ -234,6 +234,7 @@ const grant = message({
   manage: patterns,
   force: patterns,
 });
+export type WireGrant = ValueOf<typeof grant>;
 
 export const readAccountsResponseCodec = codec(
   v1,

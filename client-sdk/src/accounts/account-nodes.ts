@@ -22,7 +22,7 @@ interface Read {
   readonly preferred?: NodeConnection | undefined;
 }
 
-const FORMAT_3_KINDS: readonly ReadKind[] = ['datedBalances', 'datedStatement', 'transaction', 'transactions', 'hold', 'past'];
+const FORMAT_3_KINDS: readonly ReadKind[] = ['datedBalances', 'datedStatement', 'transaction', 'transactions', 'hold', 'past', 'grants'];
 const NOT_FINALIZED = 'are not enabled on this cluster: upgrade every node, then run `ledgerline upgrade finalize`';
 const COMPACTED_HINT =
   'the retained log begins at `offset`: pass a later `since` or `asOf`, or restore a backup to read the earlier history';
@@ -92,7 +92,9 @@ export class AccountNodes {
     const other = this.#others.shift();
     if (other !== undefined) return other;
     const attempts = this.#attempts;
-    const features = FORMAT_3_KINDS.includes(this.#read.kind) ? 'hold reads, transaction reads, value dates and past reports' : 'accounts';
+    const features = FORMAT_3_KINDS.includes(this.#read.kind)
+      ? 'grants, hold reads, transaction reads, value dates and past reports'
+      : 'accounts';
     if (code === 'NOT_FINALIZED') throw new LedgerlineError(code, `${features} ${NOT_FINALIZED}`, { attempts });
     throw new LedgerlineError('COMPACTED', detail ?? `the log begins at offset ${offset}`, { offset, attempts, hint: COMPACTED_HINT });
   }

@@ -17,6 +17,7 @@ import type {
   Account,
   AccountBalance,
   AccountGetOptions,
+  AccountGrant,
   AccountHold,
   AccountHoldDetails,
   AccountHoldsOptions,
@@ -66,7 +67,7 @@ import {
   type Search,
   type StatementQuery,
 } from './account-read-input.ts';
-import { accountOf, assetsOf, lineOf, type PageSource, transactionOf } from './account-results.ts';
+import { accountOf, assetsOf, grantOf, lineOf, type PageSource, transactionOf } from './account-results.ts';
 
 const UINT32_MAX = 2 ** 32 - 1;
 
@@ -191,6 +192,14 @@ export class AccountReader {
       assets: assetsOf(totals),
     }));
     return { ...end, children };
+  }
+
+  async grants(options: CallOptions = {}): Promise<AccountGrant[]> {
+    const call = checkReadOptions(options, this.#partition);
+    checkNoAsOf(options, 'it lists only the grants that are in effect now');
+    checkAnnotationNames(options, []);
+    const { answer } = await queryAccounts(this.#context, { query: { kind: 'grants' }, kind: 'grants' }, call);
+    return answer.grants.map(grantOf);
   }
 
   async #accounts(ids: readonly ByteString[], call: AccountReadOptions): Promise<(Account | undefined)[]> {

@@ -2,10 +2,16 @@
 import { decodeAnnotations } from '../../protocol/account-annotations.ts';
 import { emptyBalances, withJson, withJsonAmounts } from '../../protocol/account-json.ts';
 import { decodeAccountOutcome } from '../../protocol/account-outcome.ts';
-import type { WireAccountState, WireAssetTotal, WireLoggedTransaction, WireStatementLine } from '../../protocol/codec-account-reads.ts';
+import type {
+  WireAccountState,
+  WireAssetTotal,
+  WireGrant,
+  WireLoggedTransaction,
+  WireStatementLine,
+} from '../../protocol/codec-account-reads.ts';
 import { textOfBytes } from '../../protocol/messages-accounts.ts';
 import { parseTransaction, VOID_TYPE } from '../../protocol/transaction.ts';
-import type { Account, AccountAssetTotals, AccountStatementLine, AccountTransaction } from '../api/api-account-reads.ts';
+import type { Account, AccountAssetTotals, AccountGrant, AccountStatementLine, AccountTransaction } from '../api/api-account-reads.ts';
 import type { CursorFormatter } from '../input/cursor.ts';
 import { publicAnnotations, publicKey, publicRef, publicTags } from '../read/account-annotations.ts';
 
@@ -39,6 +45,18 @@ export function accountOf(state: WireAccountState, offset: number): Account {
     metadata: state.metadata === '' ? {} : JSON.parse(textOfBytes(state.metadata)),
     offset,
   });
+}
+
+export function grantOf({ name, keyPrefix, debit, credit, read, manage, force }: WireGrant): AccountGrant {
+  return {
+    name: textOfBytes(name),
+    keyPrefix: textOfBytes(keyPrefix),
+    debit: debit.map(textOfBytes),
+    credit: credit.map(textOfBytes),
+    read: read.map(textOfBytes),
+    manage: manage.map(textOfBytes),
+    force: force.map(textOfBytes),
+  };
 }
 
 export function lineOf(line: WireStatementLine, cursor: string, { partition, cursors }: PageSource): AccountStatementLine {

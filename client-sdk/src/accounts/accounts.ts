@@ -9,11 +9,13 @@ import type {
   AccountAdjust,
   AccountCapture,
   AccountClosePeriod,
+  AccountGrantInput,
   AccountHoldInput,
   AccountKey,
   AccountOpen,
   AccountRelease,
   AccountReverse,
+  AccountRevoke,
   AccountUpdate,
 } from '../api/api-account-inputs.gen.ts';
 import type { AccountReads } from '../api/api-account-reads.ts';
@@ -69,6 +71,8 @@ const CAPTURE = singleWrite('capture', POSTING_FIELDS);
 const RELEASE = singleWrite('release');
 const REVERSE = singleWrite('reverse', POSTING_FIELDS);
 const CLOSE_PERIOD = { ...singleWrite('closePeriod'), type: 'ledgerline.account.close-period' };
+const GRANT = singleWrite('grant');
+const REVOKE = singleWrite('revoke');
 
 function singleWrite(kind: OperationKind, others = WRITE_FIELDS): Write<object> {
   return {
@@ -89,6 +93,7 @@ export class LedgerAccounts implements AccountReads {
   readonly transactions: AccountReads['transactions'];
   readonly totals: AccountReads['totals'];
   readonly tree: AccountReads['tree'];
+  readonly grants: AccountReads['grants'];
   readonly #context: ClientContext;
   readonly #submits: Submits;
 
@@ -106,6 +111,7 @@ export class LedgerAccounts implements AccountReads {
     this.transactions = reader.transactions.bind(reader);
     this.totals = reader.totals.bind(reader);
     this.tree = reader.tree.bind(reader);
+    this.grants = reader.grants.bind(reader);
   }
 
   /** An array cannot carry the other fields of a write, so `options` also accepts them. */
@@ -154,6 +160,14 @@ export class LedgerAccounts implements AccountReads {
 
   closePeriod(input: AccountClosePeriod & WriteFields, options?: CallOptions): Promise<AccountReceipt> {
     return this.#write(CLOSE_PERIOD, input, options);
+  }
+
+  grant(input: AccountGrantInput & WriteFields, options?: CallOptions): Promise<AccountReceipt> {
+    return this.#write(GRANT, input, options);
+  }
+
+  revoke(input: AccountRevoke & WriteFields, options?: CallOptions): Promise<AccountReceipt> {
+    return this.#write(REVOKE, input, options);
   }
 
   async transferMany(list: readonly (AccountTransfer & WriteFields)[], options = NO_OPTIONS): Promise<AccountTransferResult[]> {

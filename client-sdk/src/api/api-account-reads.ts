@@ -182,6 +182,24 @@ export interface AccountTree {
   readonly children: readonly AccountTreeChild[];
 }
 
+/** The rights of a caller with the role scoped. A pattern is an account id, or a prefix followed by `*`. */
+export interface AccountGrant {
+  /** The name of the caller's certificate or token. */
+  readonly name: string;
+  /** The beginning of every idempotency key and hold id of the caller. */
+  readonly keyPrefix: string;
+  /** The accounts that its legs and holds may debit. */
+  readonly debit: readonly string[];
+  /** The accounts that its legs and holds may credit. */
+  readonly credit: readonly string[];
+  /** The accounts whose balances, settings and history it may read. */
+  readonly read: readonly string[];
+  /** The accounts that it may open and update. */
+  readonly manage: readonly string[];
+  /** The accounts whose limits and status it may override or, with `manage`, change. */
+  readonly force: readonly string[];
+}
+
 /** The options of `accounts.get()` for a past balance. */
 export interface AccountAsOfOptions extends AccountGetOptions {
   /** The offset or time of the balance, inclusive. An offset beyond the end of the log fails with INVALID. */
@@ -349,4 +367,6 @@ export interface AccountReads {
    * delimiter after the prefix belongs to the group whose name is the id up to and including the first such delimiter.
    */
   tree(options?: AccountTreeOptions): Promise<AccountTree>;
+  /** Returns the grants of this partition, sorted by name. It needs the role admin. */
+  grants(options?: CallOptions): Promise<AccountGrant[]>;
 }

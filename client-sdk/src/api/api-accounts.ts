@@ -7,6 +7,7 @@ import type {
   AccountAdjust,
   AccountCapture,
   AccountClosePeriod,
+  AccountGrantInput,
   AccountHoldInput,
   AccountKey,
   AccountLegInput,
@@ -14,6 +15,7 @@ import type {
   AccountRelease,
   AccountRequire,
   AccountReverse,
+  AccountRevoke,
   AccountUpdate,
 } from './api-account-inputs.gen.ts';
 import type { AccountReads } from './api-account-reads.ts';
@@ -121,6 +123,13 @@ export interface AccountWrites<Types = NoTypes> {
    * be undone, and needs the role admin. A `before` after the cluster's time is INVALID.
    */
   closePeriod(input: AccountWrite<AccountClosePeriod, Types>, options?: CallOptions): Promise<AccountReceipt>;
+  /** Sets the rights of the scoped caller `name` in this partition, replacing its grant. It needs the role admin. */
+  grant(input: AccountWrite<AccountGrantInput, Types>, options?: CallOptions): Promise<AccountReceipt>;
+  /**
+   * Removes a grant. Once it resolves, no later write of that caller commits and no later read succeeds. It needs the
+   * role admin, and commits even if there is no such grant.
+   */
+  revoke(input: AccountWrite<AccountRevoke, Types>, options?: CallOptions): Promise<AccountReceipt>;
   /**
    * Commits transfers in list order, each under its own key, and resolves with one result for each. It is not atomic:
    * an item that is declined, invalid or past its `commitBefore` does not affect the others. After any other failure,
