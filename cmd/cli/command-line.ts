@@ -4,6 +4,7 @@ import yargs, { type Argv } from 'yargs';
 import { VERSION } from '../../rpc/version.ts';
 import { CommandError, describeError, EXIT, type ExitCode, usageError } from '../shared/exit.ts';
 import { addAccountCommands } from './accounts/account-commands.ts';
+import { addGrantCommands } from './accounts/grant-commands.ts';
 import { addAuditCommands } from './audit/audit-commands.ts';
 import { addBackupCommands } from './backup/backup-commands.ts';
 import { addCertsCommands } from './certs/certs-commands.ts';
@@ -110,7 +111,8 @@ export function parser(host: CommandHost): Argv {
 
 /** Declares all commands. `make pages` also generates docs/reference/cli.md from these declarations. */
 export function addCommands(base: Argv, host: CommandHost): Argv {
-  const client = addStorageCommands(addMembersCommands(addClientCommands(addAccountCommands(base, host), host), host), host);
+  const accounts = addGrantCommands(addAccountCommands(base, host), host);
+  const client = addStorageCommands(addMembersCommands(addClientCommands(accounts, host), host), host);
   const servers = addGatewayCommands(addServerCommands(addBackupCommands(addReceiptCommands(client, host), host), host), host);
   const operator = addChaosCommands(servers, host);
   return addLogCommands(addAuditCommands(addDoctorCommands(addCertsCommands(operator, host), host), host), host);

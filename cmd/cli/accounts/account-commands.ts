@@ -3,12 +3,12 @@
 import type { Argv } from 'yargs';
 import { type CommandHost, handler, KEY, KEY_FORMS, PARTITION, SHARED, TAG_FILTER, text, texts, toggle } from '../common/flags.ts';
 
-const CONNECTION = { ...SHARED, partition: PARTITION } as const;
+export const CONNECTION = { ...SHARED, partition: PARTITION } as const;
 const ANY_WRITE = {
   tag: texts('Tag as NAME=VALUE, such as order=17, which can never be erased; repeatable'),
   'commit-before': text('Commit only before this time of the cluster, e.g. 2026-12-23T14:03Z'),
 } as const;
-const KEYED_WRITE = {
+export const KEYED_WRITE = {
   key: { ...text('Idempotency key, at most 64 bytes: a retry with the same key commits only once'), demandOption: true },
   type: text('Type of the transaction (default: ledgerline.account.COMMAND)'),
   data: text('Data to store in the transaction, such as a memo'),

@@ -90,9 +90,10 @@ export function runWrite(
   });
 }
 
-export function receiptJson({ partition, offset, place, duplicate, durable, key, legs, balances, holds, created }: SubmitReceipt): string {
+export function receiptJson(receipt: SubmitReceipt, more: object = {}): string {
+  const { partition, offset, place, duplicate, durable, key, legs, balances, holds, created } = receipt;
   const changed = holds?.map((hold) => ({ ...hold, expiresAt: hold.expiresAt ?? null }));
-  return jsonText({ partition, offset, place, duplicate, durable, key: keyJson(key), legs, balances, holds: changed, created });
+  return jsonText({ partition, offset, place, duplicate, durable, key: keyJson(key), legs, balances, holds: changed, created, ...more });
 }
 
 function effectLines({ legs = [], holds = [], balances = {} }: SubmitReceipt, assets: Assets): string[] {

@@ -31,7 +31,12 @@ export function addCertsCommands(parser: Argv, { context, done }: CommandHost): 
         (command) =>
           command
             .positional('names', NAMES)
-            .option('role', { choices: ROLES, requiresArg: true, demandOption: true, describe: 'The role to grant' })
+            .option('role', {
+              choices: ROLES,
+              requiresArg: true,
+              demandOption: true,
+              describe: 'The role; scoped has only the rights of its grant',
+            })
             .option('days', DAYS)
             .option('san', SAN)
             .option('dir', DIRECTORY)

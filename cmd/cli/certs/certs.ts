@@ -59,7 +59,13 @@ export async function runIssue(
     const hosts = hostsOf(name).length > 0 ? hostsOf(name) : old.hosts;
     await issue(directory, { name, role: old.role, days, hosts }, { isNew: args.role !== undefined });
   }
-  return show(files, args, context);
+  const exit = await show(files, args, context);
+  const render = new Renderer(outputFormat(args.output, context.env), context.streams);
+  for (const name of args.role === 'scoped' ? args.names : [])
+    render.note(
+      `${name} has no rights until an admin grants them: ledgerline grants set ${name} --key-prefix ${name}: --debit PATTERN --credit PATTERN --read PATTERN`,
+    );
+  return exit;
 }
 
 /** Returns the hosts that `--san` gives for each of `names`. */

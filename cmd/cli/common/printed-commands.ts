@@ -8,7 +8,7 @@ import type { ClientFlags } from './client-settings.ts';
 
 /** A complete client command in a message, with its arguments. Mentions such as `members replace ID` do not match. */
 const CLIENT_COMMAND =
-  /\bledgerline (status|members list|accounts list|upgrade finalize|snapshot (?:list|now)|state range|get \d+|tail(?= --from))(?: (?:-f\b|-o json|--check|--(?:from|partition|node) [\w.-]*\w))*/g;
+  /\bledgerline (status|members list|(?:accounts|grants) list|upgrade finalize|snapshot (?:list|now)|state range|get \d+|tail(?= --from))(?: (?:-f\b|-o json|--check|--(?:from|partition|node) [\w.-]*\w))*/g;
 const CLUSTER_WIDE_COMMANDS = ['status', 'members list', 'upgrade finalize'];
 /** Flags and variables that hold the path of a file that is needed to connect. */
 const FILE_FLAG = /^(?:config|tls[A-Z]\w*)$/;

@@ -1,0 +1,105 @@
+// `ledgerline grants set`, `list` and `revoke`.
+import { randomUUID } from 'node:crypto';
+import type { AccountGrant, SubmitReceipt } from '@ledgerline/client';
+import { RIGHTS, type Right } from '../../../consensus/vocabulary/accounts.ts';
+import { escapedLine } from '../../../rpc/formats/printable.ts';
+import { EXIT, type ExitCode } from '../../shared/exit.ts';
+import { shellLine } from '../../shared/shell.ts';
+import { receiptText } from '../client/submit.ts';
+import { type Context, withClient } from '../common/context.ts';
+import { type CommandHost, parsePartition } from '../common/flags.ts';
+import type { AccountFlags } from './arguments.ts';
+import { type Column, printListing } from './listing.ts';
+import { parseAnyWrite, receiptJson, type WriteContext, type WriteFlags, withAccounts } from './write.ts';
+
+export type RightFlags = { readonly [Name in Right]?: readonly string[] | undefined };
+
+interface ChangeArguments extends Omit<WriteFlags, 'key'> {
+  readonly name: string;
+  readonly key?: string | undefined;
+}
+
+const COLUMNS: readonly Column<AccountGrant>[] = [
+  { name: 'name', cell: ({ name }) => name },
+  { name: 'key prefix', cell: ({ keyPrefix }) => keyPrefix },
+  ...RIGHTS.map((right) => ({ name: right, cell: (grant: AccountGrant) => grant[right].join(' ') || '-' })),
+];
+
+export function runList(args: AccountFlags, context: Context): Promise<ExitCode> {
+  const partition = parsePartition(args.partition);
+  return withClient(context, args, async ({ ledger, render, signal }) => {
+    await printListing(render, await ledger.accounts({ partition }).grants({ signal }), { columns: COLUMNS, json: (grant) => grant });
+    return EXIT.ok;
+  });
+}
+
+export function runSet(args: ChangeArguments & RightFlags & { readonly keyPrefix: string }, host: CommandHost): Promise<ExitCode> {
+  const { name, keyPrefix, debit = [], credit = [], read = [], manage = [], force = [] } = args;
+  return change(args, host, { name, keyPrefix, debit, credit, read, manage, force });
+}
+
+export function runRevoke(args: ChangeArguments, host: CommandHost): Promise<ExitCode> {
+  return change(args, host, undefined);
+}
+
+/** Sets `grant`, or revokes the grant without one. The previous grant is read first, because a receipt lacks it. */
+function change(args: ChangeArguments, host: CommandHost, grant: AccountGrant | undefined): Promise<ExitCode> {
+  const { name, type, data, key = `grants-${randomUUID()}` } = args;
+  const common = { key, type, data, ...parseAnyWrite(args) };
+  // The command that retries an unknown outcome must have the same key.
+  const end = host.args.includes('--') ? host.args.indexOf('--') : host.args.length;
+  const keyed = args.key === undefined ? [...host.args.slice(0, end), '--key', key, ...host.args.slice(end)] : host.args;
+  return withAccounts(args, { ...host, args: keyed }, async (client) => {
+    const { accounts, render, signal, send } = client;
+    const grants = await accounts.grants({ signal });
+    const receipt = await send(() =>
+      grant ? accounts.grant({ ...common, ...grant, signal }) : accounts.revoke({ ...common, name, signal }),
+    );
+    const previous = grants.find((one) => one.name === name);
+    report(client, receipt, { name, previous, grant });
+    if (grant !== undefined) for (const warning of warningsAbout(grant, grants)) render.note(`warning: ${warning}`);
+  });
+}
+
+interface Change {
+  readonly name: string;
+  readonly previous: AccountGrant | undefined;
+  readonly grant: AccountGrant | undefined;
+}
+
+function report({ accounts, render }: WriteContext, receipt: SubmitReceipt, { name, previous, grant }: Change): void {
+  const [before, after] = [previous, grant].map((one) => one && shellLine(grantFlags(one)));
+  const lines = [receiptText(receipt)];
+  if (!receipt.duplicate && after !== undefined) lines.push(`granted ${name}: ${after}`);
+  if (!receipt.duplicate && before !== undefined) lines.push(`${grant ? 'replaced' : 'revoked'} ${name}: ${before}`);
+  render.jsonDocument(receiptJson(receipt, { previous: receipt.duplicate ? undefined : (previous ?? null) }), () =>
+    lines.map(escapedLine).join('\n'),
+  );
+  if (receipt.duplicate && before !== after)
+    render.note(
+      `warning: this command changed nothing. Its key was used before, and the grant of '${name}' has changed since: use a new key`,
+    );
+  if (!receipt.duplicate && (before ?? after) === undefined)
+    render.note(`warning: partition ${accounts.partition} has no grant '${name}', so nothing was revoked: see \`ledgerline grants list\``);
+}
+
+function warningsAbout(grant: AccountGrant, grants: readonly AccountGrant[]): string[] {
+  const { name, keyPrefix } = grant;
+  const overlapping = grants.filter(
+    (other) => other.name !== name && (other.keyPrefix.startsWith(keyPrefix) || keyPrefix.startsWith(other.keyPrefix)),
+  );
+  const literal = new Set(RIGHTS.flatMap((right) => grant[right]).filter((pattern) => pattern.slice(0, -1).includes('*')));
+  return [
+    ...overlapping.map(
+      (other) =>
+        `the key prefix '${keyPrefix}' overlaps '${other.keyPrefix}' of '${other.name}', so both callers can use, read and void the keys that match both`,
+    ),
+    ...[...literal].map((pattern) => `in '${pattern}', only a * at the end is a wildcard`),
+  ];
+}
+
+/** The flags of `grants set` that produce this grant. */
+export function grantFlags(grant: AccountGrant): string[] {
+  const flag = (name: string, value: string): string[] => (value.startsWith('-') ? [`--${name}=${value}`] : [`--${name}`, value]);
+  return [...flag('key-prefix', grant.keyPrefix), ...RIGHTS.flatMap((right) => grant[right].flatMap((pattern) => flag(right, pattern)))];
+}

@@ -1,0 +1,85 @@
+// `ledgerline grants` against an in-memory node.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { openBank } from './bank.ts';
+
+const SET = 'grants set cards --key-prefix card: --debit wallets:* --debit alice --credit shop';
+const CARDS = { name: 'cards', keyPrefix: 'card:', debit: ['wallets:*', 'alice'], credit: ['shop'], read: [], manage: [], force: [] };
+
+test('set and revoke print the grant that they replace, and list prints those of one partition', async (context) => {
+  const { run, out, json } = await openBank(context);
+  const flags = "--key-prefix card: --debit 'wallets:*' --debit alice --credit shop";
+  const first = await run(SET);
+  assert.deepEqual([first.out.split('\n').slice(1), first.err], [[`granted cards: ${flags}`, ''], '']);
+  assert.deepEqual([await json('grants list'), await json('grants list --partition 2')], [[CARDS], []]);
+  assert.match(
+    await out('grants list'),
+    /^NAME +KEY PREFIX +DEBIT +CREDIT +READ +MANAGE +FORCE\ncards +card: +wallets:\* alice +shop +- +- +-\n$/,
+  );
+  assert.ok((await out('grants set cards --key-prefix card: --read *')).endsWith(`--read '*'\nreplaced cards: ${flags}\n`));
+  assert.deepEqual((await json(SET)).previous, { ...CARDS, debit: [], credit: [], read: ['*'] });
+  assert.ok((await out('grants revoke cards')).endsWith(`\nrevoked cards: ${flags}\n`));
+  assert.deepEqual(await json('grants list'), []);
+});
+
+test('an overlapping key prefix, an inner asterisk and an unknown name are warnings', async (context) => {
+  const { run, out } = await openBank(context);
+  await out(SET);
+  for (const prefix of ['card', 'card:', 'card:v2:'])
+    assert.match(
+      (await run(`grants set other --key-prefix ${prefix}`)).err,
+      /^warning: the key prefix '\S+' overlaps 'card:' of 'cards'.*\n$/,
+    );
+  assert.equal((await run('grants set other --key-prefix cards:')).err, '');
+  assert.match((await run('grants set other --key-prefix o: --read a:*:eur --read b:*')).err, /^warning: in 'a:\*:eur', only .*\n$/);
+  const { code, err } = await run('grants revoke card --partition 2');
+  assert.equal(code, 0);
+  assert.match(err, /partition 2 has no grant 'card', so nothing was revoked: see `ledgerline grants list --partition 2`/);
+});
+
+test('a retry is a duplicate, and warns if the grant has changed since', async (context) => {
+  const { run, out, json } = await openBank(context);
+  await out(SET);
+  await out('grants revoke cards --key leak');
+  const retry = await run('grants revoke cards --key leak -o json');
+  assert.deepEqual([JSON.parse(retry.out).duplicate, retry.err], [true, '']);
+  await out(SET);
+  const stale = await run('grants revoke cards --key leak');
+  assert.doesNotMatch(stale.out, /revoked/);
+  assert.match(stale.err, /this command changed nothing.*use a new key/);
+  assert.deepEqual(await json('grants list'), [CARDS]);
+});
+
+test('check names the matching pattern, or prints a command that adds what is missing', async (context) => {
+  const { run, out, json } = await openBank(context);
+  await out(`${SET} --partition 2`);
+  assert.equal(
+    await out('grants check cards --partition 2 --debit wallets:7 --debit alice --key card:1'),
+    "allowed: debit wallets:7: it matches 'wallets:*'\nallowed: debit alice: it matches 'alice'\n" +
+      "allowed: key card:1: it begins with the key prefix 'card:'\n",
+  );
+  const check = 'grants check cards --partition 2 --debit alice2 --credit shop --read=-a';
+  const denied = await run(check);
+  const [debit, , read, fix = ''] = denied.out.split('\n');
+  assert.deepEqual(
+    [denied.code, debit, read],
+    [1, "denied: debit alice2: it matches none of 'wallets:*', 'alice'", 'denied: read -a: the grant has no read patterns'],
+  );
+  await out(fix.replace('to add what is missing: ledgerline ', '').replaceAll("'", ''));
+  assert.equal((await json(check)).allowed, true);
+  assert.deepEqual(await json('grants list --partition 2'), [{ ...CARDS, debit: [...CARDS.debit, 'alice2'], read: ['-a'] }]);
+
+  const key = await run('grants check cards --partition 2 --key card -o json');
+  const checks = [{ right: 'key', id: 'card', matched: null }];
+  assert.deepEqual([key.code, JSON.parse(key.out)], [1, { name: 'cards', partition: 2, allowed: false, checks, command: null }]);
+  assert.match((await run('grants check cards --force a')).out, /partition 1 has no grant 'cards'\n.* --key-prefix PREFIX --force a\n$/);
+});
+
+test('an incomplete command or an oversized grant is a usage error, and writes nothing', async (context) => {
+  const { run, offset } = await openBank(context);
+  const before = await offset();
+  const many = Array.from({ length: 257 }, (_, at) => `--read a${at}`).join(' ');
+  for (const line of ['grants check cards', 'grants set cards', 'grants revoke', `${SET} --force`, `${SET} --read a b`, `${SET} ${many}`])
+    assert.equal((await run(line)).code, 2, line);
+  assert.equal(await offset(), before);
+});
