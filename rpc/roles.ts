@@ -1,7 +1,9 @@
 // The roles that a certificate can have in its subject, as O=ledgerline-ROLE.
 
+/** The roles that a caller of the gateway can have. */
+export const CALLER_ROLES = ['scoped', 'reader', 'writer', 'admin'] as const;
 /** From `reader` on, each role includes the permissions of those before it. `scoped` has only those of its grant. */
-export const ROLES = ['scoped', 'reader', 'writer', 'admin', 'node'] as const;
+export const ROLES = [...CALLER_ROLES, 'node'] as const;
 export type Role = (typeof ROLES)[number];
 
 /** Who may call a gRPC method or an HTTP route. */
@@ -12,7 +14,12 @@ export interface Permission {
   readonly scoped: 'granted' | 'free' | 'denied';
 }
 
-/** Applies to a method that declares no permission. */
+export const FREE: Permission = { role: 'reader', scoped: 'free' };
+export const GRANTED_READ: Permission = { role: 'reader', scoped: 'granted' };
+export const GRANTED_WRITE: Permission = { role: 'writer', scoped: 'granted' };
+export const READER: Permission = { role: 'reader', scoped: 'denied' };
+export const ADMIN: Permission = { role: 'admin', scoped: 'denied' };
+/** Applies to a method or route that declares no permission. */
 export const NODES_ONLY: Permission = { role: 'node', scoped: 'denied' };
 
 export function isPermitted(role: Role, permission: Permission): boolean {

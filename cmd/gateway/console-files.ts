@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import type { FastifyInstance } from 'fastify';
+import { addPlainRoute, type PlainRoute } from '../../rpc/http/route.ts';
 
 const FILES = [
   { path: '/', name: 'index.html', type: 'text/html' },
@@ -32,7 +33,7 @@ interface Loaded {
 export function addConsoleFiles(app: FastifyInstance): void {
   for (const { path, name, type } of FILES) {
     let loaded: Loaded | undefined;
-    app.get(path, async ({ headers }, reply) => {
+    const handle: PlainRoute['handle'] = async ({ headers }, reply) => {
       loaded ??= await load(name);
       const { plain, compressed, etag } = loaded;
       reply.headers({ 'content-security-policy': CONSOLE_POLICY, 'cache-control': 'no-cache', vary: 'Accept-Encoding', etag });
@@ -40,7 +41,8 @@ export function addConsoleFiles(app: FastifyInstance): void {
       reply.type(`${type}; charset=utf-8`);
       const acceptsGzip = /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i.test(String(headers['accept-encoding']));
       return acceptsGzip ? reply.header('content-encoding', 'gzip').send(compressed) : reply.send(plain);
-    });
+    };
+    addPlainRoute(app, { path, permission: 'public', handle });
   }
 }
 

@@ -1,10 +1,10 @@
-// The Prometheus metrics of a gateway, at `/metrics`. No label holds a caller, an id or a key. guards.ts authenticates
-// the request.
+// The Prometheus metrics of a gateway, at `/metrics`. No label holds a caller, an id or a key.
 import type { FastifyInstance } from 'fastify';
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 import type { ApiUsage } from '../../rpc/http/api.ts';
+import { addPlainRoute } from '../../rpc/http/route.ts';
+import { READER } from '../../rpc/roles.ts';
 
-export const METRICS_PATH = '/metrics';
 /** In seconds, up to the default deadline of a call. */
 const DURATION_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
 
@@ -47,9 +47,13 @@ export function addMetrics(app: FastifyInstance, read: () => Promise<GatewayRead
     durations.observe({ method, route }, elapsedTime / 1000);
     done();
   });
-  app.get(METRICS_PATH, async (_request, reply) => {
-    const reading = await read();
-    for (const { field, gauge } of gauges) gauge.set(Number(reading[field]));
-    return reply.type(registry.contentType).send(await registry.metrics());
+  addPlainRoute(app, {
+    path: '/metrics',
+    permission: READER,
+    handle: async (_request, reply) => {
+      const reading = await read();
+      for (const { field, gauge } of gauges) gauge.set(Number(reading[field]));
+      return reply.type(registry.contentType).send(await registry.metrics());
+    },
   });
 }

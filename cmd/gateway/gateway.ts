@@ -9,6 +9,7 @@ import type { Logger } from 'pino';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { createApi } from '../../rpc/http/api.ts';
 import type { ApiContext } from '../../rpc/http/api-context.ts';
+import { addPlainRoute } from '../../rpc/http/route.ts';
 import { CommandError, EXIT } from '../shared/exit.ts';
 import { authenticate } from './authentication.ts';
 import { ClientPool, type Use } from './client-pool.ts';
@@ -162,10 +163,14 @@ function useOf({ response, raw: { socket } }: FastifyRequest): Use {
 }
 
 function addProbes(app: FastifyInstance, readState: () => Promise<string>): void {
-  app.get('/livez', async () => 'ok\n');
-  app.get('/readyz', async (_request, reply) => {
-    const state = await readState();
-    return state === 'READY' ? 'ok\n' : reply.code(503).send(`not ready: ${state}\n`);
+  addPlainRoute(app, { path: '/livez', permission: 'public', handle: async () => 'ok\n' });
+  addPlainRoute(app, {
+    path: '/readyz',
+    permission: 'public',
+    handle: async (_request, reply) => {
+      const state = await readState();
+      return state === 'READY' ? 'ok\n' : reply.code(503).send(`not ready: ${state}\n`);
+    },
   });
 }
 

@@ -6,7 +6,6 @@ import type { Logger } from 'pino';
 import type { HttpCaller } from '../../rpc/http/api-context.ts';
 import { Problem } from '../../rpc/http/problem.ts';
 import { RepeatSuppressor } from '../shared/repeat-suppressor.ts';
-import { METRICS_PATH } from './gateway-metrics.ts';
 import { type HostRules, isAllowedHost, isSameOrigin } from './hosts.ts';
 import type { GatewayLimits } from './settings.ts';
 
@@ -52,7 +51,7 @@ export function addGuards(app: FastifyInstance, options: GuardOptions): void {
     const route = request.routeOptions.url ?? '';
     if (!PROBES.includes(route)) checkHost(request, options);
     checkOrigin(request, options);
-    if (route.startsWith('/v1/') || route === METRICS_PATH) await limitRate(request);
+    if (!request.is404 && request.routeOptions.config.permission !== 'public') await limitRate(request);
   });
   logRefusals(app, options.log);
 }

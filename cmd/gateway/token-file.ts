@@ -4,10 +4,10 @@ import { createHash, randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { CallerRole } from '../../rpc/http/api-context.ts';
+import { CALLER_ROLES } from '../../rpc/roles.ts';
 import { CommandError, EXIT } from '../shared/exit.ts';
 import { decodeText } from '../shared/text-encoding.ts';
 
-const TOKEN_ROLES: readonly CallerRole[] = ['reader', 'writer', 'admin'];
 export const TOKEN_NAME = /^[A-Za-z0-9][\w.@-]{0,63}$/;
 /** Finds tokens in text. Their prefix also lets secret scanners recognize them. */
 export const TOKEN_PATTERN = /llt_[\da-f]{64}/g;
@@ -70,8 +70,8 @@ function parseLine(content: string, line: number): TokenEntry | string | undefin
   if (name === '') return undefined;
   if (fields.length < 3 || fields.length > 4) return 'expected NAME ROLE sha256:HASH, and optionally a time, separated by spaces';
   if (!TOKEN_NAME.test(name)) return 'the name must have 1 to 64 letters, digits, or any of . _ @ -';
-  const role = TOKEN_ROLES.find((known) => known === roleText.toLowerCase());
-  if (role === undefined) return `the role must be one of ${TOKEN_ROLES.join(', ')}`;
+  const role = CALLER_ROLES.find((known) => known === roleText.toLowerCase());
+  if (role === undefined) return `the role must be one of ${CALLER_ROLES.join(', ')}`;
   const hash = /^sha256:([\da-f]{64})$/.exec(hashText.toLowerCase())?.[1];
   if (hash === undefined) return 'the hash must be sha256: followed by 64 hexadecimal digits';
   return { name, role, hash, created, line };

@@ -1,14 +1,8 @@
 // Who may make each call of the client port. A new call does not compile without a permission.
 import { ledgerService } from '#protocol';
 import { healthService } from '../health/health.ts';
-import type { Permission } from '../roles.ts';
+import { ADMIN, FREE, GRANTED_READ, GRANTED_WRITE, type Permission, READER } from '../roles.ts';
 import { reflectionService } from './reflection.ts';
-
-const FREE: Permission = { role: 'reader', scoped: 'free' };
-const GRANTED_READ: Permission = { role: 'reader', scoped: 'granted' };
-const GRANTED_WRITE: Permission = { role: 'writer', scoped: 'granted' };
-const READER: Permission = { role: 'reader', scoped: 'denied' };
-const ADMIN: Permission = { role: 'admin', scoped: 'denied' };
 
 const LEDGER: Readonly<Record<keyof typeof ledgerService, Permission>> = {
   submit: GRANTED_WRITE,

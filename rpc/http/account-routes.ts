@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { ACCOUNT_TREE_CHILDREN_MAX } from '#protocol';
 import { XLSX_TYPE } from '../formats/statement-xlsx.ts';
 import { jsonText, statementLineFields } from '../formats/transaction-json.ts';
+import { GRANTED_READ } from '../roles.ts';
 import {
   accountId,
   booleanParameter,
@@ -24,7 +25,7 @@ import { sendStatement } from './statement-export.ts';
 
 const COMPACTED =
   'the retained log begins at `offset`: pass a later `since`, `asOf` or `effectiveBefore`, or restore a backup to read the earlier history';
-const READ = { method: 'GET', role: 'reader', tag: 'Accounts', hints: { COMPACTED } } as const;
+const READ = { method: 'GET', permission: GRANTED_READ, tag: 'Accounts', hints: { COMPACTED } } as const;
 const ONE_ACCOUNT = { ...READ, params: z.object({ id: accountId }) } as const;
 const prefix = z.string().optional().describe('Selects the accounts whose ids start with this text. Default: all accounts.');
 const past = {

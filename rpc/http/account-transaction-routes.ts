@@ -2,6 +2,7 @@
 import type { AccountTransaction } from '@ledgerline/client';
 import { z } from 'zod';
 import { accountTransactionFields, jsonText } from '../formats/transaction-json.ts';
+import { GRANTED_READ } from '../roles.ts';
 import {
   booleanParameter,
   keyOfUrl,
@@ -18,7 +19,7 @@ import { Page } from './response-json.ts';
 import * as schemas from './response-schemas.ts';
 import { json, type Route, route, untilDisconnected } from './route.ts';
 
-const READ = { method: 'GET', role: 'reader', tag: 'Payments' } as const;
+const READ = { method: 'GET', permission: GRANTED_READ, tag: 'Payments' } as const;
 const NOT_FINAL =
   'this is not final: a write in flight can still commit. Check the partition, and repeat the write with the same Idempotency-Key, or call `POST /v1/keys/-/resolve?key=KEY`';
 

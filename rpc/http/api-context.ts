@@ -16,6 +16,13 @@ export interface HttpCaller {
   readonly certificateIds?: Buffer;
 }
 
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** Set once the caller is authorized for the route. */
+    caller: HttpCaller | null;
+  }
+}
+
 export interface ApiContext {
   /**
    * Authenticates the request with the current credentials, or throws a `Problem` with the status 401. An open stream

@@ -5,7 +5,8 @@ import type { ServerOptions as HttpsOptions } from 'node:https';
 import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { type FastifyHttpOptions, type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
 import { z } from 'zod';
-import { ROLES } from '../roles.ts';
+import { defined } from '../../consensus/vocabulary/assert.ts';
+import { isPermitted, NODES_ONLY } from '../roles.ts';
 import { ACCOUNT_ROUTES } from './account-routes.ts';
 import { ACCOUNT_TRANSACTION_ROUTES } from './account-transaction-routes.ts';
 import { findAmbiguity } from './ambiguous-values.ts';
@@ -13,6 +14,7 @@ import type { ApiContext, HttpCaller } from './api-context.ts';
 import { CLUSTER_ROUTES } from './cluster-routes.ts';
 import { badUrl, handleClientError, notFound, sendProblem } from './error-handlers.ts';
 import { checked } from './fields.ts';
+import { GRANT_ROUTES } from './grant-routes.ts';
 import { idempotencyKey } from './idempotency-key.ts';
 import { type Admission, InFlight } from './in-flight.ts';
 import { parseBody } from './json-body.ts';
@@ -22,7 +24,7 @@ import { openApiDocument } from './openapi.ts';
 import { resumedQuery } from './page-cursor.ts';
 import { isCallerRevoked, Problem } from './problem.ts';
 import { STREAM_TIMING, Streams, type StreamTiming } from './response-stream.ts';
-import type { Call, Route } from './route.ts';
+import { addPlainRoute, type Call, type Route } from './route.ts';
 import { EVENTS_TYPE, sendRetryableProblemAsEvent } from './server-events.ts';
 import { WRITE_ROUTES } from './write-routes.ts';
 
@@ -30,6 +32,7 @@ export const ROUTES: readonly Route[] = [
   ...WRITE_ROUTES,
   ...ACCOUNT_ROUTES,
   ...ACCOUNT_TRANSACTION_ROUTES,
+  ...GRANT_ROUTES,
   ...LOOKUP_ROUTES,
   ...LOG_ROUTES,
   ...CLUSTER_ROUTES,
@@ -38,7 +41,6 @@ export const ROUTES: readonly Route[] = [
 const JSON_TYPE = 'application/json; charset=utf-8';
 /** Above the 768 characters of a percent-encoded id, so that an id that is slightly too long gets a precise error. */
 const SEGMENT_LENGTH_MAX = 2_048;
-const CALLER = 'apiCaller';
 const BODY_BYTES = 'apiBodyBytes';
 const ADMISSION = 'apiAdmission';
 
@@ -83,7 +85,7 @@ export function createApi(context: ApiContext, { extend, streamTiming, ...server
     }
     done(null, body);
   });
-  app.decorateRequest(CALLER, null);
+  app.decorateRequest('caller', null);
   app.decorateRequest(BODY_BYTES, null);
   app.decorateRequest(ADMISSION, null);
   const timing = { ...STREAM_TIMING, ...streamTiming };
@@ -95,15 +97,45 @@ export function createApi(context: ApiContext, { extend, streamTiming, ...server
   });
   app.addHook('onClose', async () => inFlight.close());
   extend?.(app, () => ({ ...inFlight.usage, streams: streams.count }));
+  app.addHook('onRequest', (request, _, done) => {
+    authorize(request, context);
+    done();
+  });
   void app.register(async (scope) => {
     for (const route of ROUTES) addRoute(scope, route, { context, streams, inFlight });
     let document: string | undefined;
-    scope.get('/openapi.json', (_, reply) => {
-      document ??= JSON.stringify(openApiDocument(ROUTES));
-      void reply.type(JSON_TYPE).send(document);
+    addPlainRoute(scope, {
+      path: '/openapi.json',
+      permission: 'public',
+      handle: async (_, reply) => {
+        document ??= JSON.stringify(openApiDocument(ROUTES));
+        return reply.type(JSON_TYPE).send(document);
+      },
     });
   });
   return app;
+}
+
+/** Precedes every route, including those of the host. No caller can use a route that declares no permission. */
+function authorize(request: FastifyRequest, context: ApiContext): void {
+  const { permission = NODES_ONLY, url } = request.routeOptions.config;
+  if (request.is404 || permission === 'public') return;
+  const caller = context.authenticate(request);
+  if (!isPermitted(caller.role, permission)) {
+    const call = `${request.method} ${url.replace(/:(\w+)/, '{$1}')}`;
+    const hint =
+      caller.role === 'scoped' ? `no grant allows this route: use a token or a certificate with the role ${permission.role}` : undefined;
+    throw new Problem(
+      'FORBIDDEN',
+      `${call} requires the role ${permission.role}, but the caller is ${caller.role === 'scoped' ? '' : 'a '}${caller.role}`,
+      { hint },
+    );
+  }
+  request.caller = caller;
+}
+
+function callerOf({ caller }: FastifyRequest): HttpCaller {
+  return defined(caller ?? undefined, 'the caller of an authorized request');
 }
 
 function addRoute(
@@ -114,7 +146,7 @@ function addRoute(
   const options = { deadlineMs: context.deadlineMs };
   const isList = route.query instanceof z.ZodObject && 'cursor' in route.query.shape;
   const callOf = (request: FastifyRequest, reply: FastifyReply): Call => {
-    const caller = request.getDecorator<HttpCaller>(CALLER);
+    const caller = callerOf(request);
     checkEncoding(request.url);
     if (isList) request.query = resumedQuery(request);
     return {
@@ -132,15 +164,11 @@ function addRoute(
   app.route({
     method: route.method,
     url: route.path.replace(/\{(\w+)\}/, ':$1'),
-    config: { hints: route.hints },
+    config: { hints: route.hints, permission: route.permission },
     // A HEAD request would hold a stream open without ever reading it.
     exposeHeadRoute: Object.keys(route.responses).every((type) => type === 'application/json'),
     onRequest: (request, reply, done) => {
-      const caller = context.authenticate(request);
-      if (ROLES.indexOf(caller.role) < ROLES.indexOf(route.role))
-        throw new Problem('FORBIDDEN', `${route.method} ${route.path} requires the role ${route.role}, but the caller is a ${caller.role}`);
-      request.setDecorator(CALLER, caller);
-      const admission = inFlight.admit(caller, reply);
+      const admission = inFlight.admit(callerOf(request), reply);
       if (admission === undefined) reply.hijack();
       else request.setDecorator(ADMISSION, admission);
       if (admission?.body === undefined) done();

@@ -1,10 +1,11 @@
 // The routes that describe the cluster and the caller, with the schemas of their responses.
 import { z } from 'zod';
+import { CALLER_ROLES, FREE, READER } from '../roles.ts';
 import { numberOrTimeParameter } from './fields.ts';
 import { integer, time } from './response-schemas.ts';
 import { json, type Route, route } from './route.ts';
 
-const READ = { method: 'GET', role: 'reader', tag: 'Cluster', query: z.strictObject({}) } as const;
+const READ = { method: 'GET', permission: READER, tag: 'Cluster', query: z.strictObject({}) } as const;
 const ids = z.array(z.string());
 const optionalText = z.string().optional();
 
@@ -57,7 +58,7 @@ const NodeStatus = z
     role: z.enum(['leader', 'follower', 'pre-candidate', 'candidate', 'learner', 'unreachable']),
     last: integer.describe('The index of the last log entry.'),
     applied: integer.describe('The index of the last applied entry.'),
-    digest: z.string().describe('The chain digest at `digestIndex`, in hexadecimal.'),
+    digest: z.string().describe('The chain digest at `digestIndex`, in hexadecimal. Empty for a scoped caller.'),
     storage: StorageStatus.optional(),
     version: optionalText,
     isProtected: z.boolean().optional(),
@@ -134,13 +135,14 @@ const ClusterActivity = z
 const Caller = z
   .object({
     name: optionalText.describe('Absent if the gateway runs without authentication.'),
-    role: z.enum(['reader', 'writer', 'admin']),
+    role: z.enum(CALLER_ROLES),
   })
   .meta({ id: 'Caller', description: 'The authenticated sender of the request.' });
 
 export const CLUSTER_ROUTES: readonly Route[] = [
   route({
     ...READ,
+    permission: FREE,
     path: '/v1/status',
     operationId: 'getStatus',
     summary: 'Get the status of the cluster',
@@ -162,6 +164,7 @@ export const CLUSTER_ROUTES: readonly Route[] = [
   }),
   route({
     ...READ,
+    permission: FREE,
     path: '/v1/caller',
     operationId: 'getCaller',
     summary: 'Identify the caller',

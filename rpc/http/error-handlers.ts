@@ -8,7 +8,7 @@ import type { FailedRequest, RouteHints } from './hints.ts';
 import { partitionOfPlace } from './log-range.ts';
 import { PROBLEM_TYPE, Problem, problemResponse } from './problem.ts';
 
-const METHODS = ['GET', 'HEAD', 'POST', 'PATCH'] as const;
+const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'] as const;
 
 declare module 'fastify' {
   interface FastifyContextConfig {
@@ -17,13 +17,14 @@ declare module 'fastify' {
 }
 
 /** The request may be invalid, and may have matched no route. */
-function failedRequest({ method, headers, params, query, routeOptions }: FastifyRequest): FailedRequest {
+function failedRequest({ method, headers, params, query, routeOptions, caller }: FastifyRequest): FailedRequest {
   const { cursor, after, partition } = Object(query);
   const places: unknown[] = [headers['last-event-id'], cursor, after, Object(params).place];
   return {
     isWrite: method !== 'GET' && method !== 'HEAD',
     partition: places.map(partitionOfPlace).find((found) => found !== undefined) ?? (Number(partition) || 1),
     hints: routeOptions.config?.hints,
+    isScoped: caller?.role === 'scoped',
   };
 }
 

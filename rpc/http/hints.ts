@@ -15,6 +15,7 @@ export interface FailedRequest {
   /** The partition that the request names. The key of an error takes precedence. */
   readonly partition?: number | undefined;
   readonly hints?: RouteHints | undefined;
+  readonly isScoped?: boolean;
 }
 
 /** For the routes that take a key. An error has the key only if its partition is ambiguous or wrong. */
@@ -95,14 +96,24 @@ function generalHint({ code, reason, declined, offset }: LedgerlineError, partit
   }
 }
 
+/** Replaces the general hints that name a route or a role which a scoped caller cannot have. */
+function scopedHint({ code, declined }: LedgerlineError, partition: number): string | undefined {
+  if (code === 'FORBIDDEN')
+    return `a scoped caller has only its grant in partition ${partition}, within the role of the gateway: correct the request or its \`partition\`, or ask an admin for the right that \`detail\` names (\`PUT /v1/grants/{name}\`)`;
+  if (code !== 'KEY_REUSED' || declined !== undefined) return undefined;
+  return `another transaction has this key: compare with \`GET /v1/account-transactions/-?key=KEY&partition=${partition}\`. If it is the same payment, it is done; if not, use another key`;
+}
+
 /** These codes describe the key itself. Any other refusal describes only one attempt. */
 const KEY_CODES: readonly ErrorCode[] = ['DECLINED', 'VOID', 'KEY_REUSED', 'KEY_EXPIRED'];
 const EARLIER_ATTEMPT =
   'An earlier attempt with this Idempotency-Key may still commit: keep the key, or call `POST /v1/keys/-/resolve?key=KEY` before you give up or use another';
 
-export function httpHint(error: LedgerlineError, { isWrite, partition = 1, hints }: FailedRequest): string {
+export function httpHint(error: LedgerlineError, { isWrite, partition = 1, hints, isScoped }: FailedRequest): string {
   if (error.outcome === 'unknown') return `a write under this key is in doubt: ${RETRY_READ}`;
   const own = hints?.[error.code];
-  const hint = (typeof own === 'function' ? own(error) : own) ?? generalHint(error, error.key?.partition ?? partition) ?? error.hint;
+  const where = error.key?.partition ?? partition;
+  const general = (isScoped ? scopedHint(error, where) : undefined) ?? generalHint(error, where);
+  const hint = (typeof own === 'function' ? own(error) : own) ?? general ?? error.hint;
   return isWrite && !KEY_CODES.includes(error.code) ? `${hint}. ${EARLIER_ATTEMPT}` : hint;
 }

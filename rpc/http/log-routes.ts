@@ -2,6 +2,7 @@
 import { type Ledgerline, LedgerlineError, type Tail, type TailFilter, type TailPage, type TailState } from '@ledgerline/client';
 import { TailOverload } from '@ledgerline/client/internal';
 import { z } from 'zod';
+import { READER } from '../roles.ts';
 import {
   integerParameter,
   numberOrTimeParameter,
@@ -19,7 +20,7 @@ import type { ResponseStream } from './response-stream.ts';
 import { type Call, json, type Route, route } from './route.ts';
 import { beginEvents, EVENTS_TYPE, problemEvent, progressBlock, sendPage } from './server-events.ts';
 
-const READ = { method: 'GET', role: 'reader', tag: 'Log' } as const;
+const READ = { method: 'GET', permission: READER, tag: 'Log' } as const;
 
 const EventsQuery = z.strictObject({
   from: integerParameter('The first offset. Default: 1.', { min: 1 }).optional(),

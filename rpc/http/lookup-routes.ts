@@ -2,6 +2,7 @@
 import type { StateEntry } from '@ledgerline/client';
 import { z } from 'zod';
 import { bytesMember } from '../formats/bytes-text.ts';
+import { GRANTED_READ, READER } from '../roles.ts';
 import {
   base64,
   bytesField,
@@ -22,7 +23,7 @@ import { keyAnswerText, nameCursor, nameOfCursor, Page, transactionText } from '
 import * as schemas from './response-schemas.ts';
 import { json, type Route, route } from './route.ts';
 
-const READ = { method: 'GET', role: 'reader' } as const;
+const READ = { method: 'GET', permission: READER } as const;
 
 const StateQuery = z.strictObject({
   prefix: z.string().optional().describe('Selects the keys that start with this text. It excludes `from` and `to`.'),
@@ -57,6 +58,7 @@ function endOfPrefix(prefix: Buffer): Buffer | undefined {
 export const LOOKUP_ROUTES: readonly Route[] = [
   route({
     ...READ,
+    permission: GRANTED_READ,
     path: '/v1/keys/{key}',
     tag: 'Keys',
     operationId: 'lookupKey',

@@ -1,5 +1,6 @@
 // Generates the OpenAPI 3.1 document from the routes. A schema with an `id` becomes a named component.
 import { z } from 'zod';
+import type { Permission } from '../roles.ts';
 import { VERSION } from '../version.ts';
 import { PROBLEM_TYPE } from './problem.ts';
 import { ProblemDocument, Receipt } from './response-schemas.ts';
@@ -15,10 +16,17 @@ the request with the same key. Use a new key for the same payment only after \`D
 const TAGS: Readonly<Record<Route['tag'], string>> = {
   Payments: 'Transfers, holds and reversals.',
   Accounts: 'Accounts, their balances and their statements.',
+  Grants: 'The rights of callers with the role `scoped`.',
   Keys: 'The outcome of a write, by its idempotency key.',
   Log: 'The committed transactions of a partition.',
   State: 'The key-value state that results from deltas.',
   Cluster: 'The health of the cluster, and the identity of the caller.',
+};
+
+const SCOPED: Readonly<Record<Permission['scoped'], string>> = {
+  granted: 'A `scoped` caller is limited to its grant.',
+  free: 'A `scoped` caller needs no grant.',
+  denied: 'A `scoped` caller is refused.',
 };
 
 const KEY_HEADER = z.string().min(1).describe('Identifies the write: 1 to 64 bytes of UTF-8, the same in every retry.');
@@ -28,7 +36,7 @@ const RETRY_AFTER = { 'Retry-After': { description: 'The seconds to wait before 
 const PROBLEMS = {
   Invalid: { status: '400', description: 'The request is invalid.' },
   Unauthenticated: { status: '401', description: 'The token or certificate is missing, invalid or revoked.' },
-  Forbidden: { status: '403', description: 'The role of the caller does not permit the request.' },
+  Forbidden: { status: '403', description: 'The role or the grant of the caller does not permit the request.' },
   NotFound: { status: '404', description: 'There is no such account, hold, transaction or state key.' },
   Conflict: { status: '409', description: 'The request conflicts with the state of the ledger: see `code` and `hint`.' },
   Declined: { status: '422', description: 'No money moved, and the key is consumed. Resolve the `reason`, then use a new key.' },
@@ -70,7 +78,8 @@ function simplify({ jsonSchema }: { readonly jsonSchema: z.core.JSONSchema.BaseS
 }
 
 function operation(route: Route, components: Components): object {
-  const { operationId, summary, description, tag, role, publishedBody: body = route.body } = route;
+  const { operationId, summary, description, tag, publishedBody: body = route.body } = route;
+  const { role, scoped } = route.permission;
   const headers = z.object({ ...(route.needsKey ? { 'Idempotency-Key': KEY_HEADER } : {}), ...route.headers });
   const content = Object.entries(route.responses).map(([type, schema]) => [type, { schema: components.convert(schema) }]);
   const problems = Object.entries(PROBLEMS)
@@ -81,7 +90,7 @@ function operation(route: Route, components: Components): object {
   return {
     operationId,
     summary,
-    description: `${description}\n\nRequires the role \`${role}\` or higher.`,
+    description: `${description}\n\nRequires the role \`${role}\` or higher. ${SCOPED[scoped]}`,
     tags: [tag],
     parameters: [
       ...components.parameters('path', route.params),

@@ -114,11 +114,16 @@ export function problemResponse(thrown: unknown, request: FailedRequest): Proble
 }
 
 /** How a node words the refusal of a certificate itself, as opposed to its role. Both have the code FORBIDDEN. */
-const CERTIFICATE_REFUSED = /the certificate of '[^']*' (?!has O=)|requires a client certificate/;
+const CERTIFICATE_REFUSED = /the certificate of '[^']*' (?!has O=|has the role )|requires a client certificate/;
 
 /** Whether a node refused a call because the certificate of the gateway's caller is revoked. */
-export function isCallerRevoked({ code, message }: LedgerlineError): boolean {
-  return code === 'FORBIDDEN' && /the certificate of the caller '.*', or its CA, was revoked/.test(message);
+export function isCallerRevoked(error: LedgerlineError): boolean {
+  return isForbiddenBy(error, /the certificate of the caller '.*', or its CA, was revoked/);
+}
+
+/** Ignores text in double quotes, such as an account id, which the caller chooses. */
+function isForbiddenBy({ code, message }: LedgerlineError, wording: RegExp): boolean {
+  return code === 'FORBIDDEN' && wording.test(message.replace(/"(?:[^"\\]|\\.)*"/g, ''));
 }
 
 function reportable(thrown: unknown): Problem | LedgerlineError {
@@ -126,7 +131,7 @@ function reportable(thrown: unknown): Problem | LedgerlineError {
   if (!LedgerlineError.is(thrown)) return new Problem('INTERNAL', 'the gateway failed unexpectedly');
   if (isCallerRevoked(thrown) && thrown.outcome === 'none')
     return new Problem('UNAUTHENTICATED', thrown.message, { hint: 'use a new certificate, such as one from `ledgerline certs renew`' });
-  if (thrown.code !== 'FORBIDDEN' || !CERTIFICATE_REFUSED.test(thrown.message)) return thrown;
+  if (!isForbiddenBy(thrown, CERTIFICATE_REFUSED)) return thrown;
   return new Problem('UNAVAILABLE', `the cluster refuses the certificate of the gateway: ${thrown.message}`);
 }
 

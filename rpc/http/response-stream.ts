@@ -52,14 +52,15 @@ export class Streams {
   }
 
   /** Rejects only if `send` fails before the response has begun. After that, a failure aborts the connection. */
-  async run({ name }: HttpCaller, reply: FastifyReply, send: (stream: ResponseStream) => Promise<void>): Promise<undefined> {
+  async run(caller: HttpCaller, reply: FastifyReply, send: (stream: ResponseStream) => Promise<void>): Promise<undefined> {
+    const { name } = caller;
     const { closing, streamsMax } = this.#context;
     if (closing.aborted) throw shuttingDown();
     const open = this.#open.get(name) ?? new Set();
     if (open.size >= streamsMax) throw new Problem('TOO_MANY_STREAMS', `a caller can have at most ${streamsMax} open streams and exports`);
     const stream = new ResponseStream(reply, this.#timing, () => this.#readAhead.reserve(name, READ_AHEAD_BYTES));
     this.#open.set(name, open.add(stream));
-    const timer = setInterval(() => this.#authenticate(stream, reply), this.#timing.authenticateMs);
+    const timer = setInterval(() => this.#authenticate(stream, reply, caller), this.#timing.authenticateMs);
     try {
       await send(stream);
     } catch (error) {
@@ -75,9 +76,12 @@ export class Streams {
     return undefined;
   }
 
-  #authenticate(stream: ResponseStream, { request }: FastifyReply): void {
+  /** A stream reads with the rights that its caller had at the start, and an edit of the tokens file can restrict them. */
+  #authenticate(stream: ResponseStream, { request }: FastifyReply, before: HttpCaller): void {
     try {
-      this.#context.authenticate(request);
+      const { name, role } = this.#context.authenticate(request);
+      if (role === 'scoped' && (role !== before.role || name !== before.name))
+        throw new Problem('FORBIDDEN', `the token now belongs to the scoped caller '${name}'`, { hint: 'repeat the request' });
     } catch (error) {
       stream.interrupt(error);
     }

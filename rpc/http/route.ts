@@ -1,8 +1,9 @@
 // The description of a route, from which api.ts serves it and openapi.ts documents it.
 import type { CallOptions, Ledgerline } from '@ledgerline/client';
-import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { z } from 'zod';
-import type { CallerRole, HttpCaller } from './api-context.ts';
+import type { Permission } from '../roles.ts';
+import type { HttpCaller } from './api-context.ts';
 import type { RouteHints } from './hints.ts';
 import type { ResponseStream } from './response-stream.ts';
 
@@ -23,12 +24,12 @@ export interface Call<Params = unknown, Query = unknown, Body = unknown> {
 }
 
 interface RouteFields<Params, Query, Body> {
-  readonly method: 'GET' | 'POST' | 'PATCH';
+  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   /** In OpenAPI's notation: `/v1/accounts/{id}`. */
   readonly path: string;
-  readonly role: CallerRole;
+  readonly permission: Permission;
   readonly operationId: string;
-  readonly tag: 'Accounts' | 'Payments' | 'Keys' | 'Log' | 'State' | 'Cluster';
+  readonly tag: 'Accounts' | 'Payments' | 'Grants' | 'Keys' | 'Log' | 'State' | 'Cluster';
   readonly summary: string;
   readonly description: string;
   readonly needsKey?: true;
@@ -53,6 +54,24 @@ export type Route<Params = unknown, Query = unknown, Body = unknown> = RouteFiel
     /** For a route that works while the cluster is down. */
     | { handleLocally(call: Call<Params, Query, Body>): Result }
   );
+
+/** A GET route outside /v1, which /openapi.json does not describe. */
+export interface PlainRoute {
+  readonly path: string;
+  /** A `public` route needs no credentials. */
+  readonly permission: Permission | 'public';
+  handle(request: FastifyRequest, reply: FastifyReply): Promise<unknown>;
+}
+
+declare module 'fastify' {
+  interface FastifyContextConfig {
+    readonly permission?: PlainRoute['permission'];
+  }
+}
+
+export function addPlainRoute(app: FastifyInstance, { path, permission, handle }: PlainRoute): void {
+  app.get(path, { config: { permission } }, handle);
+}
 
 /** Infers the types of a handler's arguments from the schemas. */
 export function route<Params, Query, Body>(definition: Route<Params, Query, Body>): Route {

@@ -22,6 +22,7 @@ import { z } from 'zod';
 import { DELTAS_MAX } from '#protocol';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { parseDeltas } from '../formats/delta-json.ts';
+import { ADMIN, GRANTED_WRITE } from '../roles.ts';
 import {
   accountId,
   base64,
@@ -53,10 +54,10 @@ import { type Call, json, type Route, route } from './route.ts';
 /** Bounds the size of a response, and how much work counts as one request for the limits of a caller. */
 const BATCH_TRANSFERS_MAX = 1_000;
 
-const WRITE = { method: 'POST', role: 'writer', query: partitionQuery, responses: json(Receipt) } as const;
-const PAYMENT = { ...WRITE, tag: 'Payments', needsKey: true } as const;
+const WRITE = { method: 'POST', permission: GRANTED_WRITE, query: partitionQuery, responses: json(Receipt) } as const;
+export const PAYMENT = { ...WRITE, tag: 'Payments', needsKey: true } as const;
 
-const content = {
+export const content = {
   type: z.string().optional().describe('The type of the transaction, 1 to 64 bytes. Default: `ledgerline.account.` and the operation.'),
   data: text.optional().describe('Opaque content for readers of the log.'),
   dataBase64: base64.optional().describe('Instead of `data`, for bytes that are not UTF-8.'),
@@ -168,7 +169,7 @@ function partitionOf(query: Partitioned, body: Partitioned): Partitioned {
   return { partition: body.partition ?? query.partition };
 }
 
-function accountsOf(ledger: Ledgerline, { query, body }: Call<unknown, Partitioned, Partitioned>): Accounts {
+export function accountsOf(ledger: Ledgerline, { query, body }: Call<unknown, Partitioned, Partitioned>): Accounts {
   return ledger.accounts(partitionOf(query, body));
 }
 
@@ -178,7 +179,7 @@ function fieldsOf<Body extends Content>(body: Body) {
   return Object.assign(fields, { data: bytesField<'data'>(body, 'data') });
 }
 
-function inputOf<Body extends Content>({ body, key }: Call<unknown, unknown, Body>) {
+export function inputOf<Body extends Content>({ body, key }: Call<unknown, unknown, Body>) {
   return Object.assign(fieldsOf(body), { key });
 }
 
@@ -194,14 +195,15 @@ function batchItem(given: unknown): AccountWrite<AccountTransfer> | Problem {
   }
 }
 
-async function transferBatch(accounts: Accounts, transfers: readonly unknown[], { options, reply }: Call): Promise<string> {
+async function transferBatch(accounts: Accounts, transfers: readonly unknown[], { options, reply, caller }: Call): Promise<string> {
   const items = transfers.map(batchItem);
   const valid = items.filter((item): item is AccountWrite<AccountTransfer> => !(item instanceof Problem));
   const sent = (await accounts.transferMany(valid, options)).values();
+  const request = { isWrite: true, partition: accounts.partition, isScoped: caller.role === 'scoped' };
   const results = items.map((item) => {
     const result = item instanceof Problem ? ({ ok: false, error: item } as const) : sent.next().value;
     if (result?.ok) return `{"ok":true,"receipt":${receiptText(result.receipt)}}`;
-    const { headers, document } = problemResponse(result?.error, { isWrite: true, partition: accounts.partition });
+    const { headers, document } = problemResponse(result?.error, request);
     if ('retry-after' in headers) reply.header('retry-after', headers['retry-after']);
     return JSON.stringify({ ok: false, error: { ...document, hint: document.hint.replace('Idempotency-Key', '`key`') } });
   });
@@ -359,7 +361,7 @@ export const WRITE_ROUTES: readonly Route[] = [
   }),
   route({
     ...PAYMENT,
-    role: 'admin',
+    permission: ADMIN,
     path: '/v1/period-closes',
     tag: 'Accounts',
     operationId: 'closePeriod',
@@ -374,7 +376,8 @@ export const WRITE_ROUTES: readonly Route[] = [
     tag: 'Log',
     operationId: 'submit',
     summary: 'Submit a transaction',
-    description: 'Commits account operations atomically with opaque data, or with deltas that change the key-value state.',
+    description:
+      'Commits account operations atomically with opaque data, or with deltas that change the key-value state. A scoped caller must send `operations`, and cannot use `deltas` or `locks`.',
     body: TransactionRequest,
     hints: { COMPACTED: 'replace the `reverse` or the late `capture` with a `transfer`, under the same key: a new key could pay twice' },
     handle: async (ledger, { query, body, key, options }) => {

@@ -53,7 +53,8 @@ export class HttpClient {
     const { response, isReused } = await this.#request(method, path, options);
     const { statusCode: status = 0, headers } = response;
     const bytes = await buffer(response);
-    return { status, headers, bytes, json: headers['content-type']?.includes('json') ? JSON.parse(String(bytes)) : {}, isReused };
+    const isJson = method !== 'HEAD' && headers['content-type']?.includes('json');
+    return { status, headers, bytes, json: isJson ? JSON.parse(String(bytes)) : {}, isReused };
   }
 
   /** Opens a stream. `ended` resolves with its text when it ends or its connection closes. */

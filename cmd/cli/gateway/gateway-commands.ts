@@ -1,11 +1,11 @@
 // Declares `ledgerline gateway` and its `token` commands. Handlers are loaded on demand.
 import type { Argv } from 'yargs';
+import { CALLER_ROLES } from '../../../rpc/roles.ts';
 import { DEFAULT_LIMITS } from '../../gateway/settings.ts';
 import { type CommandHost, handler, OUTPUT, SHARED, text, texts } from '../common/flags.ts';
 
 const TOKENS = text('File of token hashes (LEDGERLINE_GATEWAY_TOKENS)');
 const NAME = { type: 'string', demandOption: true, describe: 'Name of the caller, as the audit log shows it' } as const;
-const ROLES = ['reader', 'writer', 'admin'] as const;
 
 const GATEWAY_FLAGS = {
   listen: text('Address to listen on, as HOST:PORT; port 0 selects a free one (default 127.0.0.1:7400)'),
@@ -54,7 +54,12 @@ function addTokenCommands(parser: Argv, { context, done }: CommandHost): Argv {
       (command) =>
         command
           .positional('name', NAME)
-          .option('role', { choices: ROLES, requiresArg: true, demandOption: true, describe: 'The role to grant' })
+          .option('role', {
+            choices: CALLER_ROLES,
+            requiresArg: true,
+            demandOption: true,
+            describe: 'The role of the caller; a scoped one has only the rights of its grant',
+          })
           .options({ tokens: TOKENS, output: OUTPUT })
           .example('$0 gateway token create shop --role writer --tokens tokens.txt', 'for a payment service'),
       handler(done, [], async (argv) => (await import('./tokens.ts')).runCreate(argv, context)),

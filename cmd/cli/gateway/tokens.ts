@@ -23,7 +23,9 @@ export async function runCreate(
   const { name, role } = args;
   const token = await createToken(file, { name, role });
   render.document({ name, role, token }, () => token);
-  if (render.format === 'table') render.note(`added the ${role} '${name}' to ${file}; the token cannot be shown again`);
+  if (render.format === 'table') render.note(`added '${name}' with the role ${role} to ${file}; the token cannot be shown again`);
+  if (render.format === 'table' && role === 'scoped')
+    render.note(`give it rights with \`ledgerline grants set ${name}\`; a gateway before version 0.3.0 cannot use this file`);
   return EXIT.ok;
 }
 

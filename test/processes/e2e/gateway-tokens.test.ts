@@ -70,7 +70,7 @@ test('the file may be saved on Windows, and an invalid line is reported without 
   }
   for (const [second, fault] of [
     ['till writer llt_secret', 'the hash must be sha256: followed by 64 hexadecimal digits'],
-    [`till node sha256:${hashOf('y')}`, 'the role must be one of reader, writer, admin'],
+    [`till node sha256:${hashOf('y')}`, 'the role must be one of scoped, reader, writer, admin'],
     [`shop admin sha256:${hashOf('y')}`, 'line 1 has the same name'],
     [`till admin sha256:${hashOf('x')}`, 'line 1 has the same hash'],
   ]) {

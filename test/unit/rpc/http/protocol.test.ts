@@ -30,7 +30,7 @@ test('every route checks the caller and the role before it reads the body', asyn
     assertProblem(unknown, [401, 'UNAUTHENTICATED']);
     assert.equal(unknown.headers['www-authenticate'], 'Bearer');
     const reader = await api.send(method, `${url}?unknown`, { body, headers: { authorization: 'Bearer support' } });
-    assertProblem(reader, method === 'GET' ? INVALID : [403, 'FORBIDDEN']);
+    assertProblem(reader, method === 'GET' && path !== '/v1/grants' ? INVALID : [403, 'FORBIDDEN']);
   }
 });
 
@@ -126,6 +126,7 @@ const VALID_BODIES: Readonly<Record<string, object>> = {
   reverse: { of: 'a' },
   closePeriod: { before: '1970-01-01T00:00:00Z' },
   transferMany: { transfers: [{ key: 'item', from: 'a', to: 'b', amount: '0' }, null] },
+  grant: { keyPrefix: 'a' },
   submit: { type: 't', data: '' },
 };
 const TEXTS = [

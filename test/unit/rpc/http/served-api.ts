@@ -58,7 +58,14 @@ export async function serveApi(memory: MemoryLedger, overrides: Partial<ApiConte
 
   async function open(method: string, path: string, { key, body, headers }: Sent = {}): Promise<IncomingMessage> {
     const bytes = body === undefined || Buffer.isBuffer(body) ? body : Buffer.from(typeof body === 'string' ? body : JSON.stringify(body));
-    const all = { ...(bytes && { 'content-type': 'application/json' }), ...(key !== undefined && { 'idempotency-key': key }), ...headers };
+    // Node.js does not frame the body of a DELETE by itself.
+    const length = method === 'DELETE' && bytes && { 'content-length': bytes.length };
+    const all = {
+      ...(bytes && { 'content-type': 'application/json' }),
+      ...length,
+      ...(key !== undefined && { 'idempotency-key': key }),
+      ...headers,
+    };
     const [response] = await once(request({ host: '127.0.0.1', port, method, path, headers: all, agent: false }).end(bytes), 'response');
     return response;
   }

@@ -1,0 +1,177 @@
+// A whole gateway in front of an in-memory ledger: the permission of every route, the routes for grants, and what a
+// scoped caller can do and see.
+import assert from 'node:assert/strict';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import type { FastifyInstance, RouteOptions } from 'fastify';
+import { pino } from 'pino';
+import { gatewaySettings } from '../../../../cmd/cli/gateway/gateway-flags.ts';
+import { startGateway } from '../../../../cmd/gateway/gateway.ts';
+import { createToken } from '../../../../cmd/gateway/token-edits.ts';
+import { memoryLedger } from '../../../../cmd/testkit/index.ts';
+import type { CallerRole } from '../../../../rpc/http/api-context.ts';
+import { HttpClient } from '../../../support/http-client.ts';
+import { assertProblem, checkResponse, type Received, type Sent, serveApi } from '../../rpc/http/served-api.ts';
+
+const FORBIDDEN = [403, 'FORBIDDEN'] as const;
+const memory = await memoryLedger();
+const directory = await mkdtemp(join(tmpdir(), 'scoped-callers-'));
+const tokensFile = join(directory, 'tokens.txt');
+const roles: Readonly<Record<string, CallerRole>> = { finance: 'admin', service: 'writer', cards: 'scoped', stranger: 'scoped' };
+const tokens = new Map<string, string>();
+for (const [name, role] of Object.entries(roles)) tokens.set(name, await createToken(tokensFile, { name, role }));
+
+/** Every route that the server registers, by any means. */
+const served: RouteOptions[] = [];
+const collectRoutes = (message: unknown): void =>
+  void (message as { fastify: FastifyInstance }).fastify.addHook('onRoute', (route) => void served.push({ ...route }));
+subscribe('fastify.initialization', collectRoutes);
+const settings = gatewaySettings({ listen: '0', tokens: tokensFile }, {}, { url: memory.url, deadlineMs: 60_000 });
+const gateway = await startGateway(settings, pino({ level: 'silent' }));
+unsubscribe('fastify.initialization', collectRoutes);
+after(async () => {
+  await gateway.close();
+  await memory.close();
+  await rm(directory, { recursive: true });
+});
+
+async function send(caller: string, call: string, { key, body }: Pick<Sent, 'body'> & { readonly key?: string } = {}): Promise<Received> {
+  const [method = '', path = ''] = call.split(' ');
+  const text = body === undefined ? undefined : JSON.stringify(body);
+  const content = text === undefined ? {} : { 'content-type': 'application/json', 'content-length': String(Buffer.byteLength(text)) };
+  const client = new HttpClient(gateway.url, { token: tokens.get(caller) ?? '' });
+  const headers = { ...content, ...(key === undefined ? {} : { 'idempotency-key': key }) };
+  const result = await client.send(method, path, { headers, ...(text === undefined ? {} : { body: text }) });
+  const received = {
+    ...result,
+    text: String(result.bytes),
+    json: result.headers['content-type']?.includes('json') ? result.json : undefined,
+  };
+  checkResponse(method, path, received);
+  return received;
+}
+
+async function ok(...request: Parameters<typeof send>): Promise<Received['json']> {
+  const { status, text, json } = await send(...request);
+  assert.equal(status, 200, text);
+  return json ?? text;
+}
+
+const CARDS = { keyPrefix: 'card:', debit: ['wallets:*'], credit: ['network'], read: ['wallets:*'] };
+const accounts = memory.ledger.accounts();
+await accounts.open(['bank', 'network', 'wallets:ann'].map((id) => ({ id, asset: 'EUR/2', min: id === 'bank' ? null : 0n })));
+await accounts.grant({ key: 'grant', name: 'cards', ...CARDS });
+
+test('every route of the gateway declares what a scoped caller may do', () => {
+  const declared: Record<string, string[]> = {};
+  for (const { method, url, config } of served) {
+    const permission = config?.permission ?? assert.fail(`${method} ${url} declares no permission`);
+    const name = permission === 'public' ? permission : `${permission.role}, ${permission.scoped}`;
+    if (method !== 'HEAD') declared[name] = [...(declared[name] ?? []), `${method} ${url}`].sort();
+  }
+  const get = (...paths: string[]) => paths.map((path) => `GET ${path}`).sort();
+  const post = (...paths: string[]) => paths.map((path) => `POST /v1/${path}`).sort();
+  assert.deepEqual(declared, {
+    public: get('/', '/console.css', '/console.js', '/livez', '/openapi.json', '/readyz'),
+    'reader, free': get('/v1/caller', '/v1/status'),
+    'reader, granted': get(
+      ...['', '/:id', '/:id/holds', '/:id/statement'].map((path) => `/v1/accounts${path}`),
+      ...['/v1/account-transactions', '/v1/account-transactions/:key', '/v1/account-tree', '/v1/holds/:id', '/v1/keys/:key', '/v1/totals'],
+    ),
+    'reader, denied': get(
+      ...['/metrics', '/v1/activity', '/v1/log', '/v1/log/events', '/v1/receipts/:place'],
+      ...['/v1/state', '/v1/state/:key', '/v1/transactions/:offset'],
+    ),
+    'writer, granted': [
+      'PATCH /v1/accounts/:id',
+      ...post(
+        ...['accounts', 'adjustments', 'captures', 'holds', 'keys/:key/resolve', 'releases', 'reversals'],
+        ...['transactions', 'transfer-batches', 'transfers'],
+      ),
+    ],
+    'admin, denied': ['DELETE /v1/grants/:name', 'GET /v1/grants', 'POST /v1/period-closes', 'PUT /v1/grants/:name'],
+  });
+});
+
+test('each route enforces its declaration, also for HEAD', async () => {
+  const [anonymous, scoped] = [new HttpClient(gateway.url), new HttpClient(gateway.url, { token: tokens.get('cards') ?? '' })];
+  for (const { method, url, config: { permission } = {} } of served) {
+    const statusFor = async (client: HttpClient) => (await client.send(String(method), `${url}?unknown`, { headers: {} })).status;
+    const isDenied = permission !== 'public' && permission?.scoped === 'denied';
+    const refusals = [(await statusFor(anonymous)) === 401, (await statusFor(scoped)) === 403];
+    assert.deepEqual(refusals, [permission !== 'public', isDenied], `${method} ${url}`);
+  }
+  assertProblem(
+    await send('cards', 'GET /v1/state/a'),
+    FORBIDDEN,
+    /\{key\} requires the role reader, but the caller is scoped \| no grant/,
+  );
+});
+
+test('a route without a declaration refuses even an admin', async (context) => {
+  const api = await serveApi(memory, {}, { extend: (app) => void app.get('/undeclared', async () => 'secret') });
+  context.after(api.close);
+  assertProblem(await api.send('GET', '/undeclared', { headers: { authorization: 'Bearer finance' } }), FORBIDDEN);
+});
+
+test('the OpenAPI document states the permission of each route', async () => {
+  const { paths } = await ok('cards', 'GET /openapi.json');
+  assert.match(paths['/v1/transfers'].post.description, /role `writer` or higher. A `scoped` caller is limited to its grant.$/);
+  assert.match(paths['/v1/caller'].get.description, /needs no grant.$/);
+  assert.match(paths['/v1/grants/{name}'].delete.description, /role `admin` or higher. A `scoped` caller is refused.$/);
+});
+
+test('an admin sets, lists and revokes a grant, idempotently', async () => {
+  const body = { keyPrefix: 's:', read: ['bank'], tags: { ticket: '7' } };
+  assertProblem(await send('stranger', 'GET /v1/accounts/bank'), FORBIDDEN, /no grant/);
+  assertProblem(await send('service', 'PUT /v1/grants/stranger', { key: 'set', body }), FORBIDDEN, /role admin/);
+  const { offset } = await ok('finance', 'PUT /v1/grants/stranger', { key: 'set', body });
+  const retry = await ok('finance', 'PUT /v1/grants/-?name=stranger', { key: 'set', body });
+  assert.deepEqual([retry.offset, retry.duplicate], [offset, true]);
+  assertProblem(await send('finance', 'PUT /v1/grants/other', { key: 'set', body }), [409, 'KEY_REUSED']);
+  const none = { debit: [], credit: [], manage: [], force: [] };
+  assert.deepEqual((await ok('finance', 'GET /v1/grants')).grants, [
+    { name: 'cards', ...none, ...CARDS },
+    { name: 'stranger', ...none, keyPrefix: 's:', read: ['bank'] },
+  ]);
+  await ok('stranger', 'GET /v1/accounts/bank');
+  assert.equal((await ok('finance', 'DELETE /v1/grants/stranger', { key: 'revoke' })).duplicate, false);
+  assert.equal((await ok('finance', 'DELETE /v1/grants/stranger', { key: 'revoke', body: {} })).duplicate, true);
+  assertProblem(await send('stranger', 'GET /v1/accounts/bank'), FORBIDDEN, /no grant/);
+  await ok('finance', 'DELETE /v1/grants/unknown', { key: 'revoke-unknown', body: { tags: { ticket: '8' } } });
+});
+
+test('an invalid change of a grant writes nothing', async () => {
+  const before = await memory.ledger.committedOffset();
+  for (const [body, pattern] of [
+    [{}, /keyPrefix/],
+    [{ keyPrefix: '' }, /keyPrefix/],
+    [{ keyPrefix: 'a', read: '*' }, /read/],
+    [{ keyPrefix: 'a', reed: ['*'] }, /reed/],
+    [{ keyPrefix: 'a', read: Array.from({ length: 257 }, (_, at) => `a${at}`) }, /256 patterns/],
+  ] as const)
+    assertProblem(await send('finance', 'PUT /v1/grants/a', { key: 'invalid', body }), [400, 'INVALID'], pattern);
+  assertProblem(await send('finance', 'DELETE /v1/grants/cards'), [400, 'INVALID'], /Idempotency-Key/);
+  assertProblem(await send('finance', 'DELETE /v1/grants/cards?partition=2', { key: 'invalid' }), [400, 'UNKNOWN_PARTITION']);
+  assertProblem(await send('finance', 'GET /v1/grants?partition=2'), [400, 'UNKNOWN_PARTITION']);
+  assert.equal((await send('finance', 'GET /v1/grants/cards')).headers.allow, 'PUT, DELETE');
+  assert.equal(await memory.ledger.committedOffset(), before);
+});
+
+test('a violation is a 403 that names the missing right, whatever the request quotes', async () => {
+  const ids = ['bank', 'requires a client certificate', `" the certificate of the caller 'a', or its CA, was revoked`];
+  for (const from of ids) {
+    const body = { from, to: 'network', amount: '1' };
+    const refused = await send('cards', 'POST /v1/transfers', { key: 'card:refused', body });
+    assertProblem(refused, FORBIDDEN, /the right `debit` on account.*PUT \/v1\/grants/);
+    assert.equal(refused.json.outcome, 'none');
+    const { results } = await ok('cards', 'POST /v1/transfer-batches', { body: { transfers: [{ key: 'card:refused', ...body }] } });
+    assert.deepEqual([results[0].error.status, /PUT \/v1\/grants/.test(results[0].error.hint)], [403, true]);
+  }
+  assert.deepEqual(await ok('cards', 'GET /v1/keys/card:refused'), { kind: 'not-yet' });
+  assertProblem(await send('cards', 'POST /v1/keys/grant/resolve'), FORBIDDEN, /keyPrefix/);
+  assertProblem(await send('cards', 'POST /v1/transactions', { key: 'card:plain', body: { type: 't', data: '' } }), FORBIDDEN);
+});
