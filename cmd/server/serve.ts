@@ -1,7 +1,7 @@
 // Runs one node. This is the composition root, which chooses the implementation of each consensus/ports interface.
 
 import { randomBytes } from 'node:crypto';
-import { setTimeout as delay, setTimeout as sleep } from 'node:timers/promises';
+import { setTimeout as delay } from 'node:timers/promises';
 import { deltasOf } from '#protocol';
 import { UpgradeFinalizer } from '../../consensus/node/membership/upgrade-finalizer.ts';
 import { Node, type NodeOptions } from '../../consensus/node/node.ts';
@@ -18,11 +18,12 @@ import { escapedText } from '../../rpc/formats/printable.ts';
 import { FormingDriver, FormingError } from '../../rpc/peers/forming-driver.ts';
 import { PeerServer } from '../../rpc/peers/peer-server.ts';
 import { VERSION } from '../../rpc/version.ts';
+import { AUDIT_CLOSE_MS, AuditLog } from '../shared/audit/audit-log.ts';
+import { closeWithTimeout } from '../shared/close-with-timeout.ts';
 import { CommandError, describeError, EXIT, type ExitCode } from '../shared/exit.ts';
 import { parentGone } from '../shared/parent-gone.ts';
 import { pathOf } from '../shared/paths.ts';
 import type { NodeArchive, NodeArchiveOptions } from './archive/node-archive.ts';
-import { NodeAudit } from './audit/node-audit.ts';
 import { checkUsableDirectory, openKeyIndex } from './directory-guard.ts';
 import { FreeSpace } from './free-bytes.ts';
 import { tuneGc } from './gc-tuning.ts';
@@ -52,8 +53,6 @@ import { tracingSettings } from './tracing/tracing-settings.ts';
  * closed anyway, and recover the missing writes from the log.
  */
 const NODE_CLOSE_MS = 2_000;
-/** The timeout for flushing the audit log, whose disk may hang. */
-const AUDIT_CLOSE_MS = 1_000;
 /** The timeout for exporting the remaining spans. */
 const TRACING_CLOSE_MS = 1_000;
 /** The interval for polling whether the other members have raised their format. */
@@ -79,7 +78,7 @@ export async function runNode(
   const wasReassigned = loaded.pod !== undefined && (await wipeIfReassigned(loaded.node.data));
   const config = await resolvePodNodeId(loaded);
   const nodeLog = openLog(config);
-  const audit = new NodeAudit({ path: config.audit.file, node: config.node.id, log: nodeLog.log });
+  const audit = new AuditLog({ path: config.audit.file, node: config.node.id, log: nodeLog.log });
   const log: Log = (event, fields, message) => {
     audit.handleEvent(event, fields);
     nodeLog.log(event, fields, message);
@@ -120,7 +119,7 @@ interface ServeContext {
   readonly opened: Closer[];
   readonly exitNow: (error: unknown) => never;
   readonly trace: NodeOptions['trace'];
-  readonly audit: NodeAudit;
+  readonly audit: AuditLog;
   readonly metrics: NodeMetrics | undefined;
   readonly tracing: NodeTracing | undefined;
 }
@@ -476,11 +475,4 @@ function stackOf(error: unknown): string {
 function untilAborted(signal: AbortSignal): Promise<void> {
   if (signal.aborted) return Promise.resolve();
   return new Promise((resume) => signal.addEventListener('abort', () => resume(), { once: true }));
-}
-
-/** Resolves when `close` has finished, or after `ms`. Rejects if `close` rejects before that. */
-export async function closeWithTimeout(close: () => Promise<void>, ms: number): Promise<void> {
-  const closed = new AbortController();
-  const late = sleep(ms, undefined, { signal: closed.signal }).catch(() => undefined);
-  await Promise.race([close(), late]).finally(() => closed.abort());
 }

@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { createGunzip, gunzipSync } from 'node:zlib';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
-import { type AuditVerdict, type LoggedEnd, verifyAudit } from '../../server/audit/verify-chain.ts';
+import { type AuditVerdict, type LoggedEnd, verifyAudit } from '../../shared/audit/verify-chain.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { outputFormat } from '../common/client-settings.ts';

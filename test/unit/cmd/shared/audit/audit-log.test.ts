@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { NodeAudit } from '../../../../../cmd/server/audit/node-audit.ts';
-import { verifyAudit } from '../../../../../cmd/server/audit/verify-chain.ts';
+import { AuditLog } from '../../../../../cmd/shared/audit/audit-log.ts';
+import { verifyAudit } from '../../../../../cmd/shared/audit/verify-chain.ts';
 import { temporaryDirectory } from '../../../../support/processes.ts';
 
 const REFUSED = { remote: '10.0.0.9:1000', call: 'ChangeMembers', code: 'FORBIDDEN', detail: 'no certificate' };
@@ -13,7 +13,7 @@ const ACT = { who: 'operator', role: 'admin', remote: '10.0.0.8:1000', act: 'cha
 test('every change is written, and repeated denials are aggregated', async (t) => {
   const path = join(await temporaryDirectory({ after: (run) => t.after(run) }), 'audit.log');
   const logged: unknown[] = [];
-  const audit = new NodeAudit({ path, node: 'n1', log: (event, fields) => logged.push([event, fields]) });
+  const audit = new AuditLog({ path, node: 'n1', log: (event, fields) => logged.push([event, fields]) });
   audit.handleEvent('starting', { version: '9.9.9', data: '/data' });
   audit.begin();
   for (let port = 1; port <= 100; port++) audit.handleEvent('client-refused', { ...REFUSED, remote: `10.0.0.9:${port}` });
@@ -61,7 +61,7 @@ test('every change is written, and repeated denials are aggregated', async (t) =
 
 test('bulk reads are aggregated per client, and a client on many hosts displaces no other', async (t) => {
   const path = join(await temporaryDirectory({ after: (run) => t.after(run) }), 'audit.log');
-  const audit = new NodeAudit({ path, node: 'n1', log: () => undefined });
+  const audit = new AuditLog({ path, node: 'n1', log: () => undefined });
   audit.begin();
   const read = (who: string, remote: string, bytes: number): void => {
     const call = { act: 'read-log', who, role: 'reader', remote, partition: 1, fromOffset: 1 };
@@ -91,7 +91,7 @@ test('bulk reads are aggregated per client, and a client on many hosts displaces
 
 test('a node that never locked its data directory writes nothing', async (t) => {
   const path = join(await temporaryDirectory({ after: (run) => t.after(run) }), 'audit.log');
-  const audit = new NodeAudit({ path, node: 'n1', log: () => assert.fail() });
+  const audit = new AuditLog({ path, node: 'n1', log: () => assert.fail() });
   audit.handleEvent('starting', {});
   audit.reopen();
   await audit.close();
@@ -100,7 +100,7 @@ test('a node that never locked its data directory writes nothing', async (t) => 
 
 test('every account of a large transaction has a line, displaces no other line, and forbidden attempts are counted', async (t) => {
   const path = join(await temporaryDirectory({ after: (run) => t.after(run) }), 'audit.log');
-  const audit = new NodeAudit({ path, node: 'n1', log: () => undefined });
+  const audit = new AuditLog({ path, node: 'n1', log: () => undefined });
   audit.begin();
   const open = { who: 'operator', role: 'admin', remote: '10.0.0.8:1000', act: 'open-account', min: 'none', partition: 1 };
   for (let at = 0; at < 5000; at++) audit.handleEvent('client-acted', { ...open, account: `a${at}`, outcome: 'done', offset: 1 });
@@ -133,7 +133,7 @@ test('every account of a large transaction has a line, displaces no other line, 
 
 test('the reads of a proxy with too many callers are counted under its own name, and displace no other client', async (t) => {
   const path = join(await temporaryDirectory({ after: (run) => t.after(run) }), 'audit.log');
-  const audit = new NodeAudit({ path, node: 'n1', log: () => undefined });
+  const audit = new AuditLog({ path, node: 'n1', log: () => undefined });
   audit.begin();
   const read = { act: 'read-log', role: 'reader', remote: '10.0.0.1:1', outcome: 'begun' };
   for (let caller = 0; caller < 1_000; caller++) audit.handleEvent('client-acted', { ...read, who: 'gateway', onBehalfOf: `c${caller}` });

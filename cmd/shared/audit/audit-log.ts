@@ -1,5 +1,5 @@
-// The audit log of a running node. It receives every event that the node logs, records the auditable ones, and reports
-// its latest line number and digest in the node's log.
+// The audit log of a running node or gateway. It receives the events that the process logs, records the auditable
+// ones, and reports its latest line number and digest in the log of the process.
 import type { ClientAction } from '../../../rpc/events.ts';
 import { AuditFile } from './audit-file.ts';
 import type { AuditPosition, AuditRecord } from './audit-line.ts';
@@ -9,17 +9,19 @@ import { ReadTally, Tally } from './tally.ts';
 /** The delay between a write and its `audit-end` event. One event covers all lines written during the delay. */
 const REPORT_END_MS = 60_000;
 const HOUR_MS = 3_600_000;
+/** The timeout for flushing the audit log, whose disk may hang. */
+export const AUDIT_CLOSE_MS = 1_000;
 
-export interface NodeAuditOptions {
+export interface AuditLogOptions {
   /** `undefined` disables the audit log. */
   readonly path: string | undefined;
   readonly node: string;
-  /** Writes an event to the node's log. */
+  /** Writes an event to the log of the process. */
   readonly log: (event: 'audit-end' | 'audit-failed' | 'audit-recovered', fields: Readonly<Record<string, unknown>>) => void;
 }
 
-export class NodeAudit {
-  readonly #options: NodeAuditOptions;
+export class AuditLog {
+  readonly #options: AuditLogOptions;
   readonly #file: AuditFile | undefined;
   readonly #tallies: Readonly<Record<Group, Tally | ReadTally>> = {
     acts: new Tally(),
@@ -34,7 +36,7 @@ export class NodeAudit {
   #end: AuditPosition | undefined;
   #reportTimer: NodeJS.Timeout | undefined;
 
-  constructor(options: NodeAuditOptions) {
+  constructor(options: AuditLogOptions) {
     const { path, node, log } = options;
     this.#options = options;
     if (path === undefined) return;
@@ -60,7 +62,7 @@ export class NodeAudit {
     return this.#file === undefined ? undefined : ({ kind, ...fields }) => this.handleEvent(kind, fields);
   }
 
-  /** Handles an event of the node's log. Never throws. */
+  /** Handles a logged event. Never throws. */
   handleEvent(event: string, fields: Readonly<Record<string, unknown>> = {}): void {
     if (this.#file === undefined) return;
     const audited = auditedOf(event, fields);
@@ -71,7 +73,7 @@ export class NodeAudit {
     if (counted !== undefined) this.#hourTimer ??= setTimeout(() => this.#endHour(), HOUR_MS).unref();
   }
 
-  /** Starts writing. Call it once the process holds the data directory lock, which guarantees a single writer. */
+  /** Starts writing. Call it once the process holds its data directory lock or its port, which guarantees a single writer. */
   begin(): void {
     const early = this.#startupBuffer ?? [];
     this.#startupBuffer = undefined;

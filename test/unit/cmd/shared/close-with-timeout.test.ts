@@ -1,7 +1,7 @@
 // Regression test: a node on a full disk did not exit on shutdown, because its state store was waiting for space.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { closeWithTimeout } from '../../../../cmd/server/serve.ts';
+import { closeWithTimeout } from '../../../../cmd/shared/close-with-timeout.ts';
 
 test('a close that hangs is abandoned after its timeout', async () => {
   await closeWithTimeout(() => new Promise(() => undefined), 1);
