@@ -1,8 +1,10 @@
-// The gateway's log: JSON lines in the format of a node's log. Successful requests are not logged.
+// The gateway's log and its audit log, in the formats of a node. Successful requests are not logged.
+import { hostname } from 'node:os';
 import { type Logger, pino } from 'pino';
+import { AuditLog } from '../shared/audit/audit-log.ts';
 import { lineWriter } from '../shared/line-writer.ts';
 import { redacted } from '../shared/redact.ts';
-import { TOKEN_PATTERN } from './token-file.ts';
+import { withoutTokens } from './token-file.ts';
 
 /** Logs to a file descriptor, which the caller closes. */
 export function openGatewayLog(fd: number, level: 'info' | 'warn' = 'info'): Logger {
@@ -10,7 +12,25 @@ export function openGatewayLog(fd: number, level: 'info' | 'warn' = 'info'): Log
   const writer = lineWriter(fd, base);
   return pino(
     { level, base, timestamp: pino.stdTimeFunctions.isoTime, formatters: { level: (label) => ({ level: label }) } },
-    // A caller can put its token anywhere, such as in a path that an error message quotes.
-    { write: (line) => writer.write(redacted(line).replace(TOKEN_PATTERN, '(left out)')) },
+    { write: (line) => writer.write(withoutTokens(redacted(line))) },
   );
+}
+
+const AUDIT_EVENTS = {
+  'audit-end': ['info', 'latest audit log digest, for `ledgerline audit verify --log`'],
+  'audit-failed': ['warn', 'cannot write the audit log: buffering lines in memory; callers are not affected'],
+  'audit-recovered': ['info', 'writing the audit log again'],
+} as const;
+
+/** Without a `path`, it records nothing. */
+export function gatewayAudit(path: string | undefined, log: Logger): AuditLog {
+  const node = `gateway@${hostname()}`;
+  return new AuditLog({
+    path,
+    node,
+    log: (event, fields) => {
+      const [level, message] = AUDIT_EVENTS[event];
+      log[level]({ event, node, ...fields }, message);
+    },
+  });
 }

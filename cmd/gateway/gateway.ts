@@ -10,10 +10,14 @@ import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { createApi } from '../../rpc/http/api.ts';
 import type { ApiContext } from '../../rpc/http/api-context.ts';
 import { addPlainRoute } from '../../rpc/http/route.ts';
+import { VERSION } from '../../rpc/version.ts';
+import { AUDIT_CLOSE_MS, type AuditLog } from '../shared/audit/audit-log.ts';
+import { closeWithTimeout } from '../shared/close-with-timeout.ts';
 import { CommandError, EXIT } from '../shared/exit.ts';
 import { authenticate } from './authentication.ts';
 import { ClientPool, type Use } from './client-pool.ts';
 import { addConsoleFiles } from './console-files.ts';
+import { gatewayAudit } from './gateway-log.ts';
 import { addMetrics } from './gateway-metrics.ts';
 import { addGuards } from './guards.ts';
 import { HttpsPort } from './https-port.ts';
@@ -33,6 +37,8 @@ const DRAIN_MARGIN_MS = 5_000;
 export interface Gateway {
   /** Without a trailing slash. */
   readonly url: string;
+  /** Continues the audit log in a new file, after log rotation. */
+  reopenAudit(): void;
   /**
    * Stops listening, ends the streams, and waits up to `drainMs` for the requests in flight. By default that is longer
    * than their deadline. Idempotent.
@@ -43,6 +49,7 @@ export interface Gateway {
 interface Parts {
   readonly settings: GatewaySettings;
   readonly log: Logger;
+  readonly audit: AuditLog;
   readonly tokens: TokenStore | undefined;
   readonly https: HttpsPort | undefined;
   readonly pool: ClientPool;
@@ -62,19 +69,22 @@ export async function startGateway(settings: GatewaySettings, log: Logger): Prom
   setMaxListeners(0, closing.signal);
   const pool = new ClientPool(settings.cluster, settings.limits);
   const readiness = new Readiness(() => pool.connect({ name: undefined, role: 'admin' }), log);
+  const audit = gatewayAudit(settings.auditFile, log);
+  audit.handleEvent('starting', { version: VERSION });
   let tokens: TokenStore | undefined;
   let https: HttpsPort | undefined;
   const release = async (): Promise<void> => {
     tokens?.close();
     https?.close();
-    await Promise.all([readiness.close(), pool.close()]);
+    await Promise.all([readiness.close(), pool.close(), closeWithTimeout(() => audit.close(), AUDIT_CLOSE_MS)]);
   };
   try {
     if (settings.tokensFile !== undefined) tokens = await TokenStore.open(settings.tokensFile, log);
     if (settings.https !== undefined) https = await HttpsPort.open(settings.https, log);
     const connections = new OpenConnections();
-    const app = createApp({ settings, log, tokens, https, pool, readiness, connections, closing: closing.signal });
+    const app = createApp({ settings, log, audit, tokens, https, pool, readiness, connections, closing: closing.signal });
     const url = await listen(app, settings);
+    audit.begin();
     log.info({ event: 'listening', url, authentication: hasAuthentication(settings) }, 'the gateway is listening');
     // Logs whether the cluster is reachable, and never rejects.
     void readiness.state();
@@ -86,7 +96,7 @@ export async function startGateway(settings: GatewaySettings, log: Logger): Prom
       log[interrupted === 0 ? 'info' : 'warn']({ event: 'stopped', interrupted }, 'the gateway has stopped');
     };
     let closed: Promise<void> | undefined;
-    return { url, close: (drainMs) => (closed ??= shutDown(drainMs)) };
+    return { url, reopenAudit: () => audit.reopen(), close: (drainMs) => (closed ??= shutDown(drainMs)) };
   } catch (error) {
     await release();
     throw error;
@@ -99,7 +109,7 @@ declare module 'fastify' {
   }
 }
 
-function createApp({ settings, log, tokens, https, pool, readiness, connections, closing }: Parts): FastifyInstance {
+function createApp({ settings, log, audit, tokens, https, pool, readiness, connections, closing }: Parts): FastifyInstance {
   const { limits, isBehindProxy } = settings;
   const credentials = { tokens, certificates: settings.https?.clientCa === undefined ? undefined : https };
   const context: ApiContext = {
@@ -143,7 +153,7 @@ function createApp({ settings, log, tokens, https, pool, readiness, connections,
         request.response = reply.raw;
         done();
       });
-      addGuards(server, { hosts, scheme, limits, authenticate: context.authenticate, log });
+      addGuards(server, { hosts, scheme, limits, authenticate: context.authenticate, log, audit });
       addMetrics(server, async () => ({ isReady: (await state()) === 'READY', connections: connections.count, ...usage() }));
     },
   });

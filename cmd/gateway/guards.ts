@@ -1,13 +1,15 @@
 // The checks that precede every route: `Host`, `Origin`, authentication and rates. Also sets the security headers, and
-// logs refused requests.
+// logs and audits refused requests.
 import { fastifyRateLimit } from '@fastify/rate-limit';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Logger } from 'pino';
 import type { HttpCaller } from '../../rpc/http/api-context.ts';
 import { Problem } from '../../rpc/http/problem.ts';
+import type { AuditLog } from '../shared/audit/audit-log.ts';
 import { RepeatSuppressor } from '../shared/repeat-suppressor.ts';
 import { type HostRules, isAllowedHost, isSameOrigin } from './hosts.ts';
 import type { GatewayLimits } from './settings.ts';
+import { withoutTokens } from './token-file.ts';
 
 /** Probes address the gateway by any name, and have no credentials. */
 const PROBES = ['/livez', '/readyz'];
@@ -30,6 +32,7 @@ export interface GuardOptions {
   readonly limits: GatewayLimits;
   readonly authenticate: (request: FastifyRequest) => HttpCaller;
   readonly log: Logger;
+  readonly audit: AuditLog;
 }
 
 declare module 'fastify' {
@@ -53,7 +56,7 @@ export function addGuards(app: FastifyInstance, options: GuardOptions): void {
     checkOrigin(request, options);
     if (!request.is404 && request.routeOptions.config.permission !== 'public') await limitRate(request);
   });
-  logRefusals(app, options.log);
+  logRefusals(app, options);
 }
 
 function checkHost({ headers: { host = '' } }: FastifyRequest, { hosts }: GuardOptions): void {
@@ -101,7 +104,7 @@ function rateLimiter(app: FastifyInstance, { limits, authenticate }: GuardOption
 }
 
 /** Logs the route instead of the path, which can contain an idempotency key. Repeats are counted for a minute. */
-function logRefusals(app: FastifyInstance, log: Logger): void {
+function logRefusals(app: FastifyInstance, { log, audit }: GuardOptions): void {
   const repeats = new RepeatSuppressor({ 'request-refused': ['remote', 'call', 'code'] }, () => performance.now());
   const errors = new WeakMap<FastifyRequest, Error>();
   app.addHook('onError', (request, _reply, error, done) => {
@@ -112,11 +115,15 @@ function logRefusals(app: FastifyInstance, log: Logger): void {
     if (LOGGED_STATUSES.includes(statusCode)) {
       const { name: who, role } = request.authenticated ?? {};
       const call = `${request.method} ${request.routeOptions.url ?? '(unknown route)'}`;
-      const detail = errors.get(request)?.message.slice(0, QUOTED_MAX);
+      const error = errors.get(request);
+      const [remote, detail] = [request.ip, error?.message].map((text) => text && withoutTokens(text).slice(0, QUOTED_MAX));
       // The caller is part of the cause, so that callers which share an address are each logged.
-      const admitted = repeats.take('request-refused', { remote: `${request.ip} ${who}`, call, code: statusCode });
-      const fields = { event: 'request-refused', who, role, remote: request.ip, call, status: statusCode, detail };
+      const admitted = repeats.take('request-refused', { remote: `${remote} ${who}`, call, code: statusCode });
+      const fields = { event: 'request-refused', who, role, remote, call, status: statusCode, detail };
       if (admitted !== undefined) log.warn({ ...fields, repeated: admitted.repeated }, 'refused a request');
+      // The nodes audit their own refusals. A 429 without a caller replaces a 401.
+      const isAudited = statusCode === 401 || statusCode === 403 || (statusCode === 429 && request.authenticated === null);
+      if (isAudited && error instanceof Problem) audit.handleEvent('request-refused', fields);
     }
     done();
   });

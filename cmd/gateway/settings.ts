@@ -58,6 +58,8 @@ export interface GatewaySettings {
   readonly https?: HttpsFiles | undefined;
   /** Enables authentication by bearer token. */
   readonly tokensFile?: string | undefined;
+  /** Enables the audit log. */
+  readonly auditFile?: string | undefined;
   readonly isBehindProxy: boolean;
   /** Refuses a request with an ambiguous value, instead of logging it. */
   readonly isStrict: boolean;

@@ -9,8 +9,8 @@ import { CommandError, EXIT } from '../shared/exit.ts';
 import { decodeText } from '../shared/text-encoding.ts';
 
 export const TOKEN_NAME = /^[A-Za-z0-9][\w.@-]{0,63}$/;
-/** Finds tokens in text. Their prefix also lets secret scanners recognize them. */
-export const TOKEN_PATTERN = /llt_[\da-f]{64}/g;
+/** Finds tokens in text, even truncated ones. Their prefix also lets secret scanners recognize them. */
+const TOKEN_PATTERN = /llt_[\da-f]{16,}/gi;
 export const FILE_HEADER = '# Tokens of `ledgerline gateway`: NAME ROLE sha256:HASH CREATED';
 
 export interface TokenEntry {
@@ -30,6 +30,11 @@ export interface TokenFile {
 
 export function newToken(): string {
   return `llt_${randomBytes(32).toString('hex')}`;
+}
+
+/** For logs. A caller can put its token anywhere, such as in a path or a header that an error message quotes. */
+export function withoutTokens(text: string): string {
+  return text.replace(TOKEN_PATTERN, '(left out)');
 }
 
 export function hashOf(token: string): string {

@@ -14,6 +14,7 @@ const GATEWAY_FLAGS = {
   'https-client-ca': text('Accept client certificates from the CAs in this file'),
   'https-revoked': text('Revocation lists of those CAs (default: crl.pem beside the client CA, if it exists)'),
   tokens: text('Accept the bearer tokens of this file'),
+  'audit-file': text('Record refused requests in this audit log; SIGHUP then reopens it'),
   'behind-tls-proxy': { type: 'boolean', describe: 'A proxy terminates TLS; authentication is still required' },
   'allow-host': texts('Another name to accept in the Host header, or *; repeatable'),
   strict: { type: 'boolean', describe: 'Refuse numbers with a decimal point or an exponent, and null as a limit' },

@@ -31,6 +31,7 @@ export function gatewaySettings(
     listen: read('listen', parseListen) ?? DEFAULT_LISTEN,
     https: httpsFiles(read),
     tokensFile: read('tokens', parsePath),
+    auditFile: read('audit-file', parsePath),
     isBehindProxy: read('behind-tls-proxy', parseBoolean) ?? false,
     isStrict: read('strict', parseBoolean) ?? false,
     allowedHosts: read('allow-host', parseHosts) ?? [],

@@ -15,6 +15,8 @@ export async function runGateway(
   const { url, tls, timeoutMs, output } = await clientSettings(flags, env);
   const settings = gatewaySettings(flags, env, { url, tls, deadlineMs: timeoutMs });
   const gateway = await startGateway(settings, openGatewayLog(process.stderr.fd));
+  // Log rotation sends SIGHUP, which would otherwise interrupt the command.
+  if (settings.auditFile !== undefined) process.removeAllListeners('SIGHUP').on('SIGHUP', gateway.reopenAudit);
   try {
     new Renderer(output, streams).document(
       { http: gateway.url },

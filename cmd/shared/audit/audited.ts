@@ -1,5 +1,5 @@
-// Maps the node's log events to audit records. Except for successful changes and logged account operations, events can
-// repeat without limit and are therefore aggregated.
+// Maps the log events of a node or gateway to audit records. Except for successful changes and logged account
+// operations, events can repeat without limit and are therefore aggregated.
 import type { AuditRecord } from './audit-line.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -28,6 +28,8 @@ export function auditedOf(event: string, fields: Fields): Audited | undefined {
       return auditedAction(fields);
     case 'client-refused':
       return fields.code === 'FORBIDDEN' ? refusalOf({ ...fields, reason: fields.detail }) : undefined;
+    case 'request-refused':
+      return refusalOf({ ...fields, reason: fields.detail });
     case 'peer-refused': {
       const { code, detail } = fields.refusal as { readonly code: string; readonly detail: string };
       return refusalOf({ ...fields, call: 'peer', claims: fields.about, reason: `${code}: ${detail}` });

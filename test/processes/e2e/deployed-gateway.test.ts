@@ -37,7 +37,7 @@ function commandsUnder(heading: string): string[] {
   return commandsIn(sections.find((section) => section.startsWith(`${heading}\n`)) ?? assert.fail(heading));
 }
 
-const under = (root: string, text: string): string => text.replace(/(?<=^|\s)\/etc\//g, `${root}/etc/`);
+const under = (root: string, text: string): string => text.replace(/(?<=^|\s)\/(etc|var)\//g, `${root}/$1/`);
 const variablesUnder = (root: string, variables: Variables): Variables =>
   Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, under(root, value)]));
 
@@ -90,7 +90,10 @@ test('the gateway of the systemd unit makes a payment', async (t) => {
   const variables = Object.fromEntries([...valuesOf('Environment'), ...fromFiles].map((line) => line.split('=')));
   const [, ...args] = valuesOf('ExecStart').join().split(' ');
   rmSync(join(root, 'certs'), { recursive: true });
+  const logs = join(root, 'var/log', valuesOf('LogsDirectory').join());
+  mkdirSync(logs, { recursive: true });
   await checkGateway({ root, args, variables, host: 'pay.example.com', token });
+  assert.match(readFileSync(join(logs, 'audit.log'), 'utf8'), /"event":"refused".*"call":"POST \/v1\/transfers"/);
 });
 
 test('the gateway of the Kubernetes manifests makes a payment', async (t) => {

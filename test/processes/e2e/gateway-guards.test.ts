@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { readFile, rename, writeFile } from 'node:fs/promises';
 import { request } from 'node:http';
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
@@ -247,4 +249,49 @@ test('the metrics count responses by route and open streams, and need the creden
   await t.test('promtool accepts them', { skip: needs('promtool') }, () => {
     execFileSync('promtool', ['check', 'metrics'], { input: text });
   });
+});
+
+test('the audit log has the refusals of the gateway itself, aggregated, without tokens, and across a rotation', async (t) => {
+  const directory = await temporaryDirectory(t);
+  const [file, rotated, ownTokens, logFile] = ['audit.log', 'audit.log.1', 'tokens.txt', 'gateway.log'].map((name) =>
+    join(directory, name),
+  ) as [string, string, string, string];
+  const token = await createToken(ownTokens, { name: 'cards', role: 'scoped' });
+  const audited = await startGateway(t, cluster, { args: ['--tokens', ownTokens, '--audit-file', file, '--max-failed-auth', '2'] });
+  const [cards, stranger] = [new HttpClient(audited.http, { token }), new HttpClient(audited.http, { token: `${token}0` })];
+  for (const status of [401, 401, 429, 429]) assert.equal((await stranger.get('/v1/keys/secret-key')).status, status);
+  await until('the refusal is written', async () => existsSync(file) && (await readFile(file, 'utf8')).includes('refused'));
+  await rename(file, rotated);
+  audited.process.kill('SIGHUP');
+  await until('the file is reopened', () => existsSync(file));
+  assert.equal((await cards.get('/v1/log')).status, 403);
+  // The message quotes only a part of this token.
+  assert.equal((await cards.get('/v1/caller', { origin: token.padStart(201, 'x') })).status, 403);
+  await until('a node refuses a read', async () => (await cards.get('/v1/totals')).status === 403);
+  assert.equal(await audited.stop(), 0);
+
+  const text = (await readFile(rotated, 'utf8')) + (await readFile(file, 'utf8'));
+  const records = text
+    .trimEnd()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  const summaries = records.map(({ event, who, role, remote, call, repeated }) =>
+    [event, who, role, remote, call, repeated].filter(Boolean),
+  );
+  assert.deepEqual(summaries, [
+    ['start'],
+    ['refused', '127.0.0.1', 'GET /v1/keys/:key'],
+    ['continued'],
+    ['refused', 'cards', 'scoped', '127.0.0.1', 'GET /v1/log'],
+    ['refused', '127.0.0.1', 'GET /v1/caller'],
+    ['refused', '127.0.0.1', 'GET /v1/keys/:key', 3],
+    ['stop'],
+  ]);
+  assert.match(records[3].reason, /requires the role reader/);
+  assert.doesNotMatch(text + audited.log(), /llt_|secret-key/);
+  await writeFile(logFile, audited.log());
+  const verify = async () => (await commandInProcess(['audit', 'verify', rotated, file, '--log', logFile])).code;
+  assert.equal(await verify(), 0);
+  await writeFile(file, (await readFile(file, 'utf8')).replace(/.*"event":"stop".*\n/, ''));
+  assert.equal(await verify(), 6);
 });
