@@ -17,6 +17,7 @@ import {
   writeAnnotations,
   writeBareTransaction,
   writeDeclineOutcome,
+  writeHeader,
   writeOutcome,
   writePlainOutcome,
 } from './outcome.ts';
@@ -41,7 +42,10 @@ export function acceptedTransaction(submission: Submission, draft: Draft, annota
   }
   const outcomeAt = writer.length;
   writeOutcome(writer, draft);
-  return withEffects(submission, annotationBytes + annotate(annotations, draft), endEffects(outcomeAt));
+  annotationBytes += annotate(annotations, draft);
+  // A batch with an empty outcome is invalid. An unauthenticated change of a grant therefore gets an empty `caller`.
+  if (writer.length === outcomeAt) writeHeader(writer, 5, 0);
+  return withEffects(submission, annotationBytes, endEffects(outcomeAt));
 }
 
 export function plainTransaction(submission: Submission, transfer: PlainTransfer, annotations: Annotations | undefined): Decided {
