@@ -1,5 +1,6 @@
 // Resolves `--to` and `--until` to the history to restore from an archive, and describes that history.
 import type { Archive, EarlierArchive } from '../../../log/archive/archive-types.ts';
+import { ChunkWalk } from '../../../log/archive/restore/chunk-walk.ts';
 import {
   type PartitionPlan,
   type PartitionTarget,
@@ -27,6 +28,7 @@ import {
   toFlags,
   withIsoTime,
 } from './restore-plan.ts';
+import type { OmittedLog } from './undone-grants.ts';
 
 type Options = PlanOptions & { readonly previous?: readonly EarlierArchive[] };
 
@@ -60,9 +62,18 @@ export async function archivePlan(archive: Archive, targets: readonly PartitionT
     history,
     marks: partitions.map(({ info }) => info),
     to: toValues(history),
+    omitted: partitions.filter((_, at) => targets[at]?.point !== undefined).map((partition) => omittedLog(archive, partition)),
     json: { ...historyJson(history), ...(hasTarget ? { ends } : {}) },
     text: [historyText(history), ...ends.filter(({ leftOut }) => leftOut !== null).map(endText)].join('\n'),
   };
+}
+
+function omittedLog(archive: Archive, { partition, base, last }: PlannedPartition): OmittedLog {
+  async function* entries() {
+    // The target may split the last entry.
+    yield* (await ChunkWalk.open(archive, partition)).entriesAfter({ index: Math.max(last.index - 1, base.index) });
+  }
+  return { partition, from: last.nextOffset, entries };
 }
 
 /** A new archive receives the local log again. Until that upload finishes, the earlier archive may have more of it. */

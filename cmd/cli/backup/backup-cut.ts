@@ -3,7 +3,7 @@
 import { type Cut, cutPartition } from '../../../log/backup/cutting.ts';
 import { backupHistory } from '../../../log/backup/history-source.ts';
 import type { BackedUpPartition } from '../../../log/backup/manifest.ts';
-import type { BackupSource } from '../../../log/backup/reading.ts';
+import { type BackupSource, readBackupEntries } from '../../../log/backup/reading.ts';
 import type { CommandError } from '../../shared/exit.ts';
 import { asCommandError } from '../common/log-errors.ts';
 import { manifestJson, manifestText } from './backup-open.ts';
@@ -48,13 +48,19 @@ export async function cutBackup(
   return { source: { ...source, manifest: { ...manifest, partitions } }, ends };
 }
 
-/** `ends` are those of `cutBackup`. A time can resolve differently on the next node, so the plan names offsets. */
-export function backupPlan(source: BackupSource, ends: readonly CutEnd[] = []): RestorePlan {
+/** `source` and `ends` are those of `cutBackup(whole)`. A time can resolve differently later, so the plan names offsets. */
+export function backupPlan(source: BackupSource, ends: readonly CutEnd[] = [], whole = source): RestorePlan {
   const { manifest } = source;
+  const omitted = whole.manifest.partitions.flatMap((original, at) => {
+    const { partition, base, last } = manifest.partitions[at] ?? original;
+    const entries = () => readBackupEntries(whole, original, Math.max(last.index, base.index + 1));
+    return last.nextOffset < original.last.nextOffset ? [{ partition, from: last.nextOffset, entries }] : [];
+  });
   return {
     history: backupHistory(source),
     marks: manifest.partitions.map(({ state }) => state),
     to: ends.map(({ partition, lastOffset }) => `${partition}:${lastOffset}`),
+    omitted,
     json: { ...manifestJson(manifest), ...(ends.length === 0 ? {} : { ends }) },
     text: [manifestText(manifest), ...ends.map(endText)].join('\n'),
   };

@@ -9,6 +9,7 @@ import { CommandError, EXIT, usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { parseInteger } from '../common/client-settings.ts';
 import { parseTime } from '../common/parse-time.ts';
+import type { OmittedLog } from './undone-grants.ts';
 
 export interface CutArguments {
   /** The last offset to restore, as `OFFSET` or `PARTITION:OFFSET`. */
@@ -24,6 +25,8 @@ export interface RestorePlan {
   readonly marks: readonly (StateMark | undefined)[];
   /** The values of `--to` that select the same history on another node. */
   readonly to: readonly string[];
+  /** For each partition with a recovery target, the log after it. */
+  readonly omitted: readonly OmittedLog[];
   readonly json: Record<string, unknown>;
   readonly text: string;
 }

@@ -29,6 +29,7 @@ import { bytesOf, type OutputContext, openBackup, RESUME_NOTE, withProgress } fr
 import { previousArchives, resolveLink } from './restore-link.ts';
 import { type CutArguments, type RestorePlan, toFlags } from './restore-plan.ts';
 import { checkTarget, nextStepsText, restoreInto, rootWarning } from './restore-target.ts';
+import { undoneGrantsWarning } from './undone-grants.ts';
 
 export interface RestoreArguments extends ArchiveFlags, CutArguments {
   readonly dir: string;
@@ -71,7 +72,7 @@ async function restoreFromBackup(directory: string, args: RestoreArguments, outp
   const uneven = ends.length === 0 ? await unevenPartitionsWarning(backup) : undefined;
   if (uneven !== undefined) output.render.note(uneven);
   const archive = await resolveLink(source, { flags: args, config }, output);
-  const restore = { config, others, plan: backupPlan(source, ends), archive, bytes: bytesOf(source.manifest) };
+  const restore = { config, others, plan: backupPlan(source, ends, backup), archive, bytes: bytesOf(source.manifest) };
   await execute(restore, output);
   return restore;
 }
@@ -112,7 +113,7 @@ async function restoreFromArchive(url: ArchiveUrl, args: RestoreArguments, outpu
   });
 }
 
-async function execute({ config, plan: { history }, archive, bytes }: Restore, output: OutputContext): Promise<void> {
+async function execute({ config, plan: { history, omitted }, archive, bytes }: Restore, output: OutputContext): Promise<void> {
   const { context, render } = output;
   const directory = { ...config.node, partitions: history.partitions.length, segmentBytes: config.segmentBytes };
   let transactions = 0;
@@ -135,6 +136,11 @@ async function execute({ config, plan: { history }, archive, bytes }: Restore, o
     if (warning !== undefined) render.note(warning);
   } finally {
     if (context.signal.aborted) render.note(RESUME_NOTE);
+  }
+  // Grants need cluster format 3.
+  for (const log of history.clusterFormat < 3 ? [] : omitted) {
+    const warning = await undoneGrantsWarning(log, context.signal);
+    if (warning !== undefined) render.note(warning);
   }
 }
 

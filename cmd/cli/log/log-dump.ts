@@ -4,8 +4,10 @@
 import type { CommittedTransaction } from '@ledgerline/client';
 import { committedTransaction } from '@ledgerline/client/internal';
 import { splitTransactions, WireError } from '#protocol';
+import { textOf } from '../../../consensus/accounts/bytes.ts';
+import { postingsOf } from '../../../consensus/accounts/effects.ts';
 import { type Membership, MembershipError, membershipTextOf, readMembership } from '../../../consensus/ports/membership.ts';
-import { batchOutcomes, batchTransactions, isBatch } from '../../../consensus/vocabulary/batch.ts';
+import { batchOutcomes, batchRows, batchTransactions, isBatch } from '../../../consensus/vocabulary/batch.ts';
 import { toHex } from '../../../log/format/bytes.ts';
 import { chainDigest } from '../../../log/format/chain-digest.ts';
 import type { SegmentInventory } from '../../../log/inspect/partition-inventory.ts';
@@ -14,6 +16,8 @@ import { type DirectoryRecord, isSupersededEntry, walkDirectory } from '../../..
 import { transactionJson } from '../../../rpc/formats/transaction-json.ts';
 import { EnvelopeError } from '../../../rpc/protocol/envelope.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
+import { shellLine } from '../../shared/shell.ts';
+import { grantFlags } from '../accounts/grants.ts';
 import { parseInteger } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';
 import { parseTime } from '../common/parse-time.ts';
@@ -188,7 +192,7 @@ function formatFrame(
     const time = new Date(timestamp).toISOString();
     const head = `    ${at(position)}    ${type} ${index}, term ${term}, ${time}${offsets}, ${payloadBytes} bytes, ${sums}${voidText(isVoid)}`;
     const chain = `                    digest ${digest ?? 'unknown'} after ${toHex(previousDigest)}`;
-    return [head, chain, ...payloadLines(decoded)];
+    return [head, chain, ...payloadLines(decoded, payload)];
   };
   return { json: decoded === undefined ? json : `${json.slice(0, -1)},${payloadMember(decoded)}}`, text };
 }
@@ -199,13 +203,25 @@ function payloadMember(decoded: DecodedPayload): string {
   return `"transactions":[${decoded.transactions.map((transaction) => transactionJson(transaction)).join(',')}]`;
 }
 
-function payloadLines(decoded: DecodedPayload | undefined): string[] {
+function payloadLines(decoded: DecodedPayload | undefined, payload: Uint8Array): string[] {
   if (decoded === undefined) return [];
   if (decoded.kind === 'unreadable') return [`                    payload: ${decoded.why}`];
   if (decoded.kind === 'membership') {
     return [`                    of cluster ${decoded.cluster}: ${membershipTextOf(decoded.membership)}`];
   }
-  return decoded.transactions.map((transaction) => `                ${transactionLine(transaction)}`);
+  const rows = batchRows(payload, decoded.transactions.length);
+  return decoded.transactions.flatMap((transaction, at) => [
+    `                ${transactionLine(transaction)}`,
+    ...grantChanges(rows[at]?.effects).map((words) => `                          ${shellLine(words.map(textOf))}`),
+  ]);
+}
+
+/** Each change as the words of a command. Only the postings record it, so a tail cannot print it. */
+function grantChanges(effects: Uint8Array | undefined): string[][] {
+  return postingsOf(effects).flatMap((posting) => {
+    if (posting.kind === 'grant') return [['grants', 'set', posting.grant.name, ...grantFlags(posting.grant)]];
+    return posting.kind === 'revoke' ? [['grants', 'revoke', posting.name]] : [];
+  });
 }
 
 function formatDamage({ part, position, bytes, what }: WalkedDamage, location: Location): OutputRecord {

@@ -2,9 +2,10 @@
 // docs/operating/restore.md produce a cluster that has only the valid ones.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { readFile, rm } from 'node:fs/promises';
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { pathToFileURL } from 'node:url';
 import { Ledgerline, type SubmitReceipt } from '@ledgerline/client';
 import { memoryStore } from '@ledgerline/client/memory';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
@@ -124,4 +125,52 @@ test('point-in-time recovery excludes exactly the bad transactions', { timeout: 
     const { ends } = JSON.parse(await succeeds([...words, '--until', time, '-o', 'json']));
     assert.deepEqual(ends, [{ partition: 1, lastOffset: offset - 1, leftOut: { offset, time } }]);
   });
+});
+
+test('grants survive snapshots and restores, and a restore warns of the changes that it undoes', { timeout: 180_000 }, async (context) => {
+  const cluster = await startCluster(context, { nodes: 1 });
+  const directory = await temporaryDirectory(context);
+  const [backup, archive] = [join(directory, 'backup'), pathToFileURL(join(directory, 'archive')).href];
+  await using ledger = await Ledgerline.connect(cluster.url);
+  const accounts = ledger.accounts();
+  const grant = (name: string, read: string) => accounts.grant({ key: `${name}-${read}`, name, keyPrefix: `${name}:`, read: [read] });
+  await accounts.open({ id: 'a', asset: 'EUR/2' });
+  await grant('in-snapshot', 'a');
+  await grant('leaked', 'a');
+  await succeeds(['snapshot', 'now'], cluster);
+  await succeeds(['backup', 'save', archive, '--snapshot'], cluster);
+  // One entry has the last restored transaction and the first omitted one.
+  const [{ offset }] = await Promise.all([grant('in-log', 'a'), accounts.revoke({ key: 'leak', name: 'leaked' })]);
+  const lastChange = await grant('in-snapshot', 'b');
+  await put(ledger, 'late', '1');
+  for (const target of [backup, archive]) await succeeds(['backup', 'save', target], cluster);
+  const dumped = await succeeds(['log', 'dump', join(backup, 'data-0001'), '--payload']);
+  assert.match(dumped, /^ +grants revoke leaked$.*^ +grants set in-snapshot --key-prefix in-snapshot: --read b$/ms);
+
+  let restores = 0;
+  const restore = async (source: string, ...flags: string[]) => {
+    const next = await DevCluster.prepare({ directory: join(directory, `next-${restores++}`), nodes: 1, partitions: 1, basePort: 0 });
+    context.after(() => next.stop('SIGKILL'));
+    const { code, err } = await commandInProcess(['restore', source, '--config', next.configFile('n1'), ...flags]);
+    assert.equal(code, 0, err);
+    return { next, undone: /WARNING: revocations and changes of grants (.*)\. Repeat/.exec(err)?.[1] };
+  };
+  const grantsOf = async (next: DevCluster): Promise<string[]> => {
+    next.startNode('n1');
+    await ready(next);
+    await using restored = await Ledgerline.connect(next.url, { deadlineMs: READY_MS });
+    return (await restored.accounts().grants()).map(({ name, read }) => `${name} ${read}`);
+  };
+  for (const source of [backup, archive]) {
+    const { next, undone } = await restore(source, '--to', String(offset));
+    assert.equal(undone, `after offset ${offset} of partition 1 are undone: 'leaked' was revoked, 'in-snapshot' was set`);
+    assert.deepEqual(await grantsOf(next), ['in-log a', 'in-snapshot a', 'leaked a']);
+    assert.equal((await restore(source, '--to', String(lastChange.offset))).undone, undefined);
+  }
+  const whole = await restore(archive);
+  assert.deepEqual([whole.undone, await grantsOf(whole.next)], [undefined, ['in-log a', 'in-snapshot b']]);
+
+  const chunks = (await readdir(join(directory, 'archive'), { recursive: true })).filter((name) => name.endsWith('.chunk'));
+  for (const name of chunks.sort().slice(-1)) await writeFile(join(directory, 'archive', name), 'damaged');
+  assert.match(String((await restore(archive, '--to', String(offset - 1))).undone), /not all of the later log was searched/);
 });
