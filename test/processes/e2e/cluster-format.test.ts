@@ -133,7 +133,7 @@ async function checkEarlierHolds(ledger: Ledgerline): Promise<void> {
   assert.equal((await accounts.capture({ key: 'capture', hold: 'captured', amount: 5n })).duplicate, true);
   await accounts.adjust({ key: 'adjust', hold: 'open', by: 5n });
   const clear = (key: string, hold: string) => accounts.capture({ key, hold, amount: 7n, excess: 'forced' });
-  await clear('clear', 'released');
+  await clear('late-clearing', 'released');
   for (const hold of ['released', 'captured']) await assert.rejects(clear(`clear-${hold}`, hold), { reason: 'HOLD_CAPTURED' });
   assert.deepEqual(await readAll(), ['open 45 10, 3 transactions', 'captured 0 15, 3 transactions', 'released 0 17, 4 transactions']);
 }

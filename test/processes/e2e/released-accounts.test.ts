@@ -58,7 +58,7 @@ after(() => cleanups.run());
 /** Commits each operation and option of conditions and of holds that change. */
 async function writeCardHistory(): Promise<void> {
   const accounts = ledger.accounts();
-  const [from, to, hold] = ['card:wallet', 'card:shop', 'card:hold'];
+  const [from, to, hold] = ['card:holder', 'card:shop', 'card:hold'];
   await accounts.open([
     { id: from, asset: 'EUR/2', min: -50n },
     { id: to, asset: 'EUR/2' },
