@@ -129,6 +129,13 @@ test('revocation, shutdown and a closed client end a stream with a problem event
   }
 });
 
+test('a stream ends when its token becomes scoped', async (t) => {
+  const api = await serve(t);
+  const response = await api.open('GET', '/v1/log/events?from=999');
+  api.roles.set('service', 'scoped');
+  assert.match(await text(response), /event: problem\ndata: \{.*"code":"FORBIDDEN"/);
+});
+
 test('a slow reader gets every transaction, with little buffered for it', async (t) => {
   const api = await serve(t);
   const { response, served } = await stalled(api, EVENTS);
