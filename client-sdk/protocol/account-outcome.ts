@@ -132,7 +132,8 @@ class TouchedAccounts {
     }
     this.ids.push(id);
     if (isCreated) this.created.push(id);
-    setBalance(this.balances, id, integerAt(reader, balanceAt));
+    // A node omits only the balance of an account that a scoped caller may not read. It writes a zero as "0".
+    if (balanceAt !== undefined) setBalance(this.balances, id, integerAt(reader, balanceAt));
   }
 
   #readId(reader: WireReader): string {
@@ -196,7 +197,8 @@ function readHold(reader: WireReader, ids: readonly string[]): AccountHoldChange
   }
   const state = HOLD_STATES[code];
   if (state === undefined) throw new WireError(`hold state ${code} is unknown`);
-  return { id, from: idAt(ids, from), to: idAt(ids, to), state, amount: integerAt(reader, amountAt), expiresAt };
+  const hold = { from: idAt(ids, from), to: idAt(ids, to), state, amount: integerAt(reader, amountAt), expiresAt };
+  return id === '' ? (hold as AccountHoldChange) : { id, ...hold };
 }
 
 function idAt(ids: readonly string[], position: number): string {

@@ -2,7 +2,9 @@
 
 /** The range of protocol versions that this code supports, inclusive. */
 export const PROTOCOL_MIN = 1;
-export const PROTOCOL_MAX = 1;
+export const PROTOCOL_MAX = 2;
+/** The first version whose nodes enforce the role scoped for a proxy. Its messages are those of version 1. */
+export const PROTOCOL_SCOPED = 2;
 
 export interface ClientHello {
   /** Cluster id; `undefined` on first contact. */

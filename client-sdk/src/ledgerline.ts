@@ -95,6 +95,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     this.#submits = new Submits(context, {
       search: (options) => this.#keyResolver.search(options),
       get: (offset, options) => this.get(offset, options),
+      transaction: (key, options) => this.accounts({ partition: options.partition }).transaction(key, options),
       lookup: (key, options) => this.lookup(key, { ...options, linearizable: true }),
       limits: () => this.limits,
       checkOpen: () => this.#checkOpen(),
@@ -121,9 +122,10 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     const { addresses, onlyGivenAddresses } = parseTarget(url, options);
     const defaultDeadlineMs = checkDeadline(options.defaultDeadlineMs ?? DEFAULT_DEADLINE_MS);
     const clientOptions = proxyOptionsOf(options.onBehalfOf);
+    const isForScoped = options.onBehalfOf?.role === 'scoped';
     const { deadlineMs, signal } = options;
     const tls = options.tls === undefined ? undefined : await TlsIdentity.open(options.tls);
-    const cluster = new Cluster(addresses, name, tls, { onlyGivenAddresses, clientOptions });
+    const cluster = new Cluster(addresses, name, tls, { onlyGivenAddresses, clientOptions, isForScoped });
     const context = clientContext(cluster, { payloads, defaultDeadlineMs, tracer });
     try {
       await withScope(context, { deadlineMs, signal, partition: 0 }, (scope) => firstContact(cluster, scope));

@@ -68,7 +68,7 @@ export class Faults {
       readApplied: (options) => this.#delayed(() => service.readApplied(options)),
       readState: (query, at, timeoutMs) => this.#delayed(() => service.readState(query, at, timeoutMs)),
       readAccounts: (query, options) => this.#delayed(() => service.readAccounts(query, options)),
-      scanAccounts: (query, timeoutMs) => this.#delayed(() => service.scanAccounts(query, timeoutMs)),
+      scanAccounts: (...parameters) => this.#delayed(() => service.scanAccounts(...parameters)),
     });
   }
 

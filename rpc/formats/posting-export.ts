@@ -26,8 +26,9 @@ export const EXPORT_FORMATS: Readonly<Record<'csv' | 'ndjson' | 'hledger', Expor
 
 type Posting = ReturnType<typeof postingsOf>[number];
 
-function postingsOf({ key, effectiveAt, legs, assets, tags, type, offset, timestamp }: AccountTransaction) {
-  const head = { id: typeof key === 'string' ? key : keyText(key), date: new Date(effectiveAt).toISOString() };
+function postingsOf({ key, effectiveAt, legs, assets, tags = {}, type, offset, timestamp }: AccountTransaction) {
+  // The id groups the rows of a transaction, so a key that is hidden from a scoped caller needs a substitute.
+  const head = { id: keyText(key ?? `offset ${offset}`), date: new Date(effectiveAt).toISOString() };
   const tail = { tags, type, offset, timestamp: new Date(timestamp).toISOString() };
   const posting = (account: string, units: bigint) => {
     const asset = assets[account] ?? '';
@@ -48,7 +49,7 @@ function jsonLine(posting: Posting): string {
 
 function journalEntry(transaction: AccountTransaction, day: string): string {
   const postings = postingsOf(transaction);
-  const tags = Object.entries(transaction.tags).map(([name, value]) => `    ; ${encoded(name, /[ ,]/g)}:${encoded(value, /,/g)}\n`);
+  const tags = Object.entries(transaction.tags ?? {}).map(([name, value]) => `    ; ${encoded(name, /[ ,]/g)}:${encoded(value, /,/g)}\n`);
   const lines = postings.map(({ account, amount, units, asset }) => {
     const code = encoded(assetCode(asset), /[";]/g);
     return `    ${encoded(account, /^[([*!;]/g)}  ${amount ?? units} ${/^[\p{L}\p{Sc}]+$/u.test(code) ? code : `"${code}"`}\n`;

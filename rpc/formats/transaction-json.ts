@@ -37,9 +37,9 @@ export function keyJson(key: string | KeyInput): KeyJson {
   return maybeText(key.named) ?? { base64: Buffer.from(key.named).toString('base64') };
 }
 
-/** A key for a table cell. */
-export function keyText(key: string | KeyInput): string {
-  const json = keyJson(key);
+/** A key for a table cell. It is empty if the key is hidden from a scoped caller. */
+export function keyText(key: string | KeyInput | undefined): string {
+  const json = keyJson(key ?? '');
   if (typeof json === 'string') return json;
   return 'generated' in json ? `generated ${json.generated}` : `base64 ${json.base64}`;
 }
@@ -82,7 +82,7 @@ export function annotationFields(transaction: CommittedTransaction): object {
 /** The fields of an account transaction, for `jsonText`. */
 export function accountTransactionFields({ data, reversedBy, ...fields }: AccountTransaction): object {
   const links = { reverses: fields.reverses.map(withKeyJson), reversedBy: reversedBy && withKeyJson(reversedBy) };
-  return { ...withKeyJson(fields), ...links, ...bytesMember('data', data) };
+  return { ...withKeyJson(fields), ...links, ...(data && bytesMember('data', data)) };
 }
 
 /** For `jsonText`. */
@@ -90,8 +90,8 @@ export function statementLineFields(line: AccountStatementLine): object {
   return { ...withKeyJson(line), reverses: line.reverses.map(withKeyJson) };
 }
 
-function withKeyJson(owner: { readonly key: string | KeyInput }): object {
-  return { ...owner, key: keyJson(owner.key) };
+function withKeyJson(owner: { readonly key?: string | KeyInput }): object {
+  return owner.key === undefined ? owner : { ...owner, key: keyJson(owner.key) };
 }
 
 /** JSON in which each `bigint` is a string of digits. */
@@ -128,6 +128,6 @@ export function withoutWhiteSpace(json: string): string {
 }
 
 /** The data for a table cell: its text if it is UTF-8, and otherwise its size. */
-export function dataText(data: Uint8Array): string {
+export function dataText(data: Uint8Array = new Uint8Array(0)): string {
   return maybeText(data) ?? `(${data.length} bytes)`;
 }

@@ -7,7 +7,6 @@ import {
   encodeSubmitRequest,
   helloParts,
   MessageParts,
-  PROTOCOL_MAX,
   PROTOCOL_MIN,
   TRANSACTION_TAG,
   tag,
@@ -24,7 +23,7 @@ const PARTITION_TAG = tag(2, WIRE_VARINT);
 const ONE_TRANSACTION_TAG = tag(3, WIRE_BYTES);
 /** Limits the memory needed to merge repeated occurrences of the transaction field. */
 const TRANSACTION_PARTS_MAX = 4_096;
-const DEFAULT_HELLO = { cluster: undefined, protocolMin: PROTOCOL_MIN, protocolMax: PROTOCOL_MAX, client: '' };
+const DEFAULT_HELLO = { cluster: undefined, protocolMin: PROTOCOL_MIN, protocolMax: PROTOCOL_MIN, client: '' };
 
 /**
  * Converts a SubmitOneRequest to the equivalent SubmitRequest. The transaction is copied without being decoded, so that

@@ -69,7 +69,7 @@ export class BookkeepingReads {
     assert.equal(all.length, model.versions.length);
     for (const [at, version] of model.versions.entries()) this.#assertTransactions(all.slice(at, at + 1), [version]);
     for (const expected of this.#random.shuffle(all).slice(0, 50))
-      assert.deepEqual(await this.#accounts.transaction(expected.key), expected);
+      assert.deepEqual(await this.#accounts.transaction(expected.key ?? ''), expected);
     for (const id of model.books.accounts.keys()) {
       const lines = statementOf(model, id, { isByDate: true });
       if (new Set(lines.map(({ offset }) => offset)).size >= LONG_STATEMENT_TRANSACTIONS) this.#seen.add('long statement');

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { type CommittedTransaction, Ledgerline, LedgerlineError, type SubmitReceipt } from '@ledgerline/client';
 import { cardTests } from './card-suite.ts';
+import { grantTests } from './grant-suite.ts';
 
 /** A ledger with at least two partitions. */
 export interface LedgerUnderTest {
@@ -37,6 +38,7 @@ export function ledgerSuite(name: string, open: () => Promise<LedgerUnderTest>):
     readTests(on);
     transactTests(on);
     cardTests(on);
+    grantTests(on);
   });
 }
 

@@ -109,6 +109,34 @@ withLedger('while responses are lost, a submit has an unknown outcome, which its
 });
 
 withLedger(
+  'after a lost response and a revocation, every FORBIDDEN under the key has an unknown outcome',
+  async (testing) => {
+    const admin = testing.ledger.accounts({ partition: 2 });
+    await admin.open(['a', 'b'].map((id) => ({ id, asset: 'EUR/2', min: null })));
+    const grant = { name: 'cards', keyPrefix: 'card:', debit: ['a'], credit: ['b'] };
+    await admin.grant({ key: 'grant', ...grant });
+    await using scoped = await Ledgerline.connect(testing.url, { onBehalfOf: { name: 'cards', role: 'scoped' } });
+    const accounts = scoped.accounts({ partition: 2 });
+    const payment = { key: 'card:1', from: 'a', to: 'b', amount: 1n };
+    const inDoubt = { code: 'FORBIDDEN', outcome: 'unknown', hint: /do not use a new key/ };
+    testing.dropNextResponse();
+    // The revocation precedes the second attempt.
+    void testing.beforeNextCommit(async () => undefined);
+    void testing.beforeNextCommit(() => admin.revoke({ key: 'revoke', name: 'cards' }));
+    await assert.rejects(accounts.transfer(payment), inDoubt);
+    await assert.rejects(accounts.transfer(payment), inDoubt);
+    for (const options of [{ partition: 2 }, {}]) {
+      await assert.rejects(scoped.lookup('card:1', options), inDoubt);
+      await assert.rejects(scoped.resolve('card:1', options), inDoubt);
+    }
+    await assert.rejects(scoped.submit({ type: 'a', key: { named: 'card:2', partition: 2 }, data: '' }), inDoubt);
+    await admin.grant({ key: 'grant-again', ...grant });
+    assert.equal((await accounts.transfer(payment)).duplicate, true);
+  },
+  { partitions: 2 },
+);
+
+withLedger(
   'delayed transactions of one client keep their order',
   async ({ ledger }) => {
     const receipts: Promise<SubmitReceipt>[] = [];

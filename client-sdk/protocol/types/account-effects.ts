@@ -12,7 +12,7 @@ export interface AccountLeg {
 
 /** The state of a hold right after a transaction changed it. */
 export interface AccountHoldChange {
-  /** The id of the hold. */
+  /** The id of the hold. For a scoped caller it is absent unless it begins with the caller's `keyPrefix`. */
   readonly id: string;
   /** The id of the account that a capture debits. */
   readonly from: string;
@@ -30,7 +30,7 @@ export interface AccountHoldChange {
 export interface AccountEffects {
   /** The posted legs, in order. Placing or releasing a hold posts none. */
   readonly legs: readonly AccountLeg[];
-  /** The resulting balance of each account that the transaction touched. */
+  /** The resulting balance of each account that the transaction touched, and that the caller may read. */
   readonly balances: Readonly<Record<string, bigint>>;
   /** The holds that the transaction changed, in order. */
   readonly holds: readonly AccountHoldChange[];

@@ -3,6 +3,7 @@ import { withJson } from '../../protocol/account-json.ts';
 import type {
   WireAccountScan,
   WireAssetTotal,
+  WireOpenHold,
   WireReport,
   WireScanPart,
   WireStatementLine,
@@ -70,6 +71,8 @@ import {
 import { accountOf, assetsOf, grantOf, lineOf, type PageSource, transactionOf } from './account-results.ts';
 
 const UINT32_MAX = 2 ** 32 - 1;
+/** Begins the substitute for a hold id that is hidden from a scoped caller. UTF-8 never contains this byte. */
+const HIDDEN_ID = '\xff';
 
 type Found = Account | AccountBalance | undefined;
 
@@ -284,13 +287,14 @@ export class AccountReader {
           `the cursor is at offset ${after.placedAt}, but the log ends at offset ${offset}: it is from another cluster or history`,
         );
       // A node never splits the holds of one transaction across parts.
-      for (const hold of holds.toSorted(compareHolds)) {
+      for (const hold of withPositions(holds).sort(compareHolds)) {
         if (after !== undefined && compareHolds(hold, after) <= 0) continue;
         checkNotAborted(call);
         after = hold;
         const { id, from, to, amount, expiresAt } = hold;
         const cursor = holdCursorOf(this.#partition, hold);
-        yield withJson({ id: textOfBytes(id), from: textOfBytes(from), to: textOfBytes(to), amount, expiresAt, cursor, offset });
+        const fields = { from: textOfBytes(from), to: textOfBytes(to), amount, expiresAt, cursor, offset };
+        yield withJson(id.startsWith(HIDDEN_ID) ? (fields as AccountHold) : { id: textOfBytes(id), ...fields });
         if (--left === 0) return;
       }
     }
@@ -374,4 +378,16 @@ function checkNotAborted({ signal }: CallOptions): void {
  */
 function compareHolds(left: HoldPosition, right: HoldPosition): number {
   return left.placedAt - right.placedAt || Number(left.id > right.id) - Number(left.id < right.id);
+}
+
+/**
+ * Gives the holds with a hidden id distinct positions. They are counted from the last one of their transaction, so if
+ * one ends between two pages, another may be repeated, but none is skipped.
+ */
+function withPositions(holds: readonly WireOpenHold[]): WireOpenHold[] {
+  let later = 0;
+  return holds.toReversed().map((hold, at, reversed) => {
+    if (reversed[at - 1]?.placedAt !== hold.placedAt) later = 0;
+    return hold.id === '' ? { ...hold, id: `${HIDDEN_ID}${UINT32_MAX - later++}` } : hold;
+  });
 }

@@ -10,7 +10,8 @@ import type {
   WireStatementLine,
 } from '../../protocol/codec-account-reads.ts';
 import { textOfBytes } from '../../protocol/messages-accounts.ts';
-import { parseTransaction, VOID_TYPE } from '../../protocol/transaction.ts';
+import { type ParsedTransaction, parseTransaction, VOID_TYPE } from '../../protocol/transaction.ts';
+import { WireReader } from '../../protocol/wire.ts';
 import type { Account, AccountAssetTotals, AccountGrant, AccountStatementLine, AccountTransaction } from '../api/api-account-reads.ts';
 import type { CursorFormatter } from '../input/cursor.ts';
 import { publicAnnotations, publicKey, publicRef, publicTags } from '../read/account-annotations.ts';
@@ -67,22 +68,22 @@ export function lineOf(line: WireStatementLine, cursor: string, { partition, cur
     cursor,
     timestamp,
     effectiveAt,
-    key: line.key === undefined ? '' : publicKey(line.key, partition),
+    ...(line.key && { key: publicKey(line.key, partition), tags: publicTags(line.tags) }),
     type,
-    tags: publicTags(line.tags),
     reverses: line.reverses.map((original) => publicRef(original, partition)),
     counterparty: textOfBytes(line.counterparty),
     amount,
     balance,
-  });
+  } as AccountStatementLine);
 }
 
 /** Throws WireError. */
 export function transactionOf(logged: WireLoggedTransaction, { partition, cursors }: PageSource): AccountTransaction {
   const { offset, timestamp, entry, outcome, reversedBy } = logged;
-  const { key, type, data } = parseTransaction(logged.transaction);
+  const { key, type, data } = parseVisible(logged.transaction);
   const decoded = decodeAccountOutcome(outcome);
   const annotations = decodeAnnotations(outcome);
+  const { tags, ...recorded } = publicAnnotations(annotations, { partition, timestamp });
   const { from, to, amount } = annotations.attempted ?? {};
   const { legs, holds, balances } = 'declined' in decoded ? { legs: [], holds: [], balances: emptyBalances() } : decoded;
   const used = new Set([...legs, ...holds].flatMap((item) => [item.from, item.to]));
@@ -91,11 +92,10 @@ export function transactionOf(logged: WireLoggedTransaction, { partition, cursor
     status: 'declined' in decoded ? 'declined' : type === VOID_TYPE ? 'void' : 'committed',
     offset,
     cursor: cursors.cursorAt(offset, entry) ?? '',
-    key: publicKey(key, partition),
+    ...(key && data && { key: publicKey(key, partition), data: Buffer.from(data), tags }),
     type,
     timestamp,
-    data: Buffer.from(data),
-    ...publicAnnotations(annotations, { partition, timestamp }),
+    ...recorded,
     legs,
     holds,
     balances,
@@ -103,4 +103,14 @@ export function transactionOf(logged: WireLoggedTransaction, { partition, cursor
     ...(reversedBy && { reversedBy: publicRef(reversedBy, partition) }),
     ...('declined' in decoded && { declined: withJson({ ...decoded.declined, from, to, amount }) }),
   });
+}
+
+/** A scoped caller gets only the first field, the type, of a transaction that is not its own. Throws WireError. */
+function parseVisible(transaction: Uint8Array): Partial<ParsedTransaction> & { readonly type: string } {
+  const outer = new WireReader(transaction);
+  outer.varint();
+  const fields = outer.field();
+  fields.varint();
+  const type = fields.string();
+  return fields.isAtEnd ? { type } : parseTransaction(transaction);
 }

@@ -3,9 +3,10 @@
 import { decodeActivityResponse, encodeActivityRequest } from '../../protocol/codec-activity.ts';
 import type { NodeActivity } from '../../protocol/types/activity.ts';
 import type { ActivityOptions, ClusterActivity } from '../api/api-activity.ts';
-import { invalid } from '../api/errors.ts';
+import { invalid, LedgerlineError } from '../api/errors.ts';
 import { type CallScope, type ClientContext, withScope } from '../cluster/call-scope.ts';
 import { ATTEMPT_MS, type Cluster } from '../cluster/cluster.ts';
+import { isDenied } from '../cluster/connection.ts';
 
 /** See `Ledgerline.activity`. */
 export function clusterActivity(context: ClientContext, options: ActivityOptions): Promise<ClusterActivity> {
@@ -35,7 +36,8 @@ async function nodeActivity(
     const timeoutMs = Math.min(ATTEMPT_MS, remainingMs / 2);
     const { hello, ...activity } = decodeActivityResponse(await connection.unary('activity', request, { timeoutMs, signal }));
     return cluster.learnHello(connection, hello).node === id ? { id, ...activity } : undefined;
-  } catch {
+  } catch (cause) {
+    if (isDenied(cause)) throw new LedgerlineError('FORBIDDEN', cause.message, { cause });
     return undefined;
   }
 }

@@ -18,8 +18,8 @@ export interface AnnotationOptions {
 
 /** A reference to another transaction of the same partition. */
 export interface TransactionRef {
-  /** Its idempotency key. A named key that is valid UTF-8 is a string. */
-  readonly key: string | KeyInput;
+  /** Its idempotency key, as a string if it is named and UTF-8. Absent if it is hidden from a scoped caller. */
+  readonly key?: string | KeyInput;
   /** Its offset. */
   readonly offset: number;
 }

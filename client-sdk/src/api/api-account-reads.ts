@@ -55,7 +55,7 @@ export interface AccountBalance {
 
 /** A hold that is open as of `offset`. */
 export interface AccountHold {
-  /** The id of the hold. */
+  /** The id of the hold. For a scoped caller it is absent unless it begins with the caller's `keyPrefix`. */
   readonly id: string;
   /** The id of the account that a capture debits. */
   readonly from: string;
@@ -85,7 +85,7 @@ export interface AccountHoldDetails extends Omit<AccountHoldChange, 'amount'> {
 }
 
 /** One posted leg, from the point of view of one of its two accounts. */
-export interface AccountStatementLine extends Pick<AccountAnnotations, 'effectiveAt' | 'tags' | 'reverses'> {
+export interface AccountStatementLine extends Pick<AccountAnnotations, 'effectiveAt' | 'reverses'> {
   /** The offset of the transaction. Several lines can have the same offset. */
   readonly offset: number;
   /** The cursor of the transaction in the log, as in `CommittedTransaction.place`. */
@@ -94,8 +94,13 @@ export interface AccountStatementLine extends Pick<AccountAnnotations, 'effectiv
   readonly cursor: string;
   /** The timestamp of the transaction, in milliseconds since 1970. */
   readonly timestamp: number;
-  /** The idempotency key of the transaction. A named key that is valid UTF-8 is a string. */
+  /**
+   * The idempotency key of the transaction. A named key that is valid UTF-8 is a string. For a scoped caller it is
+   * absent unless the transaction is its own.
+   */
   readonly key: string | KeyInput;
+  /** The tags of the transaction, including inherited ones. Absent if `key` is. */
+  readonly tags?: Tags;
   /** The type of the transaction. */
   readonly type: string;
   /** The id of the other account of the leg. */
@@ -107,7 +112,7 @@ export interface AccountStatementLine extends Pick<AccountAnnotations, 'effectiv
 }
 
 /** A transaction, a decline or a void, with everything that the log records about its effect on accounts. */
-export interface AccountTransaction extends AccountAnnotations, Omit<AccountEffects, 'created'> {
+export interface AccountTransaction extends Omit<AccountAnnotations, 'tags'>, Omit<AccountEffects, 'created'> {
   /**
    * Only a `committed` transaction can have moved money. A `transact` that refused its request is also `committed`,
    * with the type `transact.answer` and no legs.
@@ -117,14 +122,19 @@ export interface AccountTransaction extends AccountAnnotations, Omit<AccountEffe
   readonly offset: number;
   /** The cursor of the transaction in the log. Pass it as `after` to continue a search or a tail. */
   readonly cursor: string;
-  /** The idempotency key of the transaction. A named key that is valid UTF-8 is a string. */
-  readonly key: string | KeyInput;
+  /**
+   * The idempotency key of the transaction. A named key that is valid UTF-8 is a string. For a scoped caller it is
+   * absent unless the transaction is its own.
+   */
+  readonly key?: string | KeyInput;
+  /** The tags of the request, and those that it inherited. Absent if `key` is. */
+  readonly tags?: Tags;
   /** The type of the transaction. That of a decline or a void is `ledgerline.void`. */
   readonly type: string;
   /** The timestamp of the transaction, in milliseconds since 1970. */
   readonly timestamp: number;
-  /** The opaque content. Empty if there is none. */
-  readonly data: Uint8Array;
+  /** The opaque content. Empty if there is none, and absent if `key` is. */
+  readonly data?: Uint8Array;
   /** The asset of each account in `legs` and `holds`. */
   readonly assets: Readonly<Record<string, string>>;
   /** Set if the transaction has been reversed by the time of the read. */

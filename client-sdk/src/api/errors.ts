@@ -107,6 +107,18 @@ const MEANINGS: Readonly<Record<ErrorCode, Meaning>> = {
 
 const UNKNOWN_HINT = 'the transaction may be in the log: submit it again with `key: error.key`, or call `resolve(error.key)`';
 
+/** How a node words FORBIDDEN for a request that a scoped caller may not make, as opposed to an invalid certificate. */
+const OUT_OF_SCOPE = /the scoped caller '|has the role scoped|has O=ledgerline-scoped|the certificate of the proxy '/;
+const OUT_OF_SCOPE_HINT =
+  'the message names what is missing: correct the request, or have an admin allow it (`ledgerline grants check` explains a grant). Keep the same key for a retry';
+const FORBIDDEN_UNKNOWN_HINT =
+  'an earlier attempt may be in the log, so do not use a new key: once the rights are restored, submit it again with `key: error.key`, or have a client with the role writer call `resolve(error.key)`';
+
+/** Whether every node would refuse the request of a scoped caller, so that a retry needs other rights. */
+export function isOutOfScope({ code, message }: { readonly code: string | undefined; readonly message: string }): boolean {
+  return code === 'FORBIDDEN' && OUT_OF_SCOPE.test(message);
+}
+
 export interface ErrorDetails {
   readonly outcome?: Outcome;
   readonly attempts?: number;
@@ -184,8 +196,10 @@ export class LedgerlineError extends Error {
     super(message, details.cause === undefined ? undefined : { cause: details.cause });
     this.code = code;
     this.outcome = details.outcome ?? 'none';
-    this.retryable = MEANINGS[code].retryable;
-    this.hint = this.outcome === 'unknown' ? (details.unknownHint ?? UNKNOWN_HINT) : (details.hint ?? MEANINGS[code].hint);
+    const meaning = isOutOfScope({ code, message }) ? { retryable: false, hint: OUT_OF_SCOPE_HINT } : MEANINGS[code];
+    this.retryable = meaning.retryable;
+    const unknownHint = details.unknownHint ?? (code === 'FORBIDDEN' ? FORBIDDEN_UNKNOWN_HINT : UNKNOWN_HINT);
+    this.hint = this.outcome === 'unknown' ? unknownHint : (details.hint ?? meaning.hint);
     this.attempts = details.attempts ?? 0;
     this.key = details.key;
     this.lock = details.lock;

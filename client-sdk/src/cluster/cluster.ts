@@ -1,10 +1,11 @@
 // The client's view of the cluster: its id and limits, the leader of each partition, and committed offsets. Every
 // response updates it. routes.ts owns the connections.
 
+import { X509Certificate } from 'node:crypto';
 import type { ClientOptions } from '@grpc/grpc-js';
 import type { DescribeResponse, WantedLeader } from '../../protocol/codec-describe.ts';
 import { decodeDescribeResponse, encodeDescribeRequest } from '../../protocol/codec-describe.ts';
-import { type ClientHello, commonProtocol, PROTOCOL_MAX, PROTOCOL_MIN, type ServerHello } from '../../protocol/hello.ts';
+import { type ClientHello, commonProtocol, PROTOCOL_MAX, PROTOCOL_MIN, PROTOCOL_SCOPED, type ServerHello } from '../../protocol/hello.ts';
 import type { ClusterLimits } from '../../protocol/types/common.ts';
 import { WireError } from '../../protocol/wire.ts';
 import { publishEvent } from '../api/api-events.ts';
@@ -12,7 +13,7 @@ import { LedgerlineError } from '../api/errors.ts';
 import { type NodeConnection, transportError } from './connection.ts';
 import { type Diagnosis, leaderOutOfReach, noNodeResponds, refusalAt } from './diagnosis.ts';
 import { Routes } from './routes.ts';
-import { dialCredentials, type TlsIdentity } from './tls.ts';
+import { dialCredentials, organizationsOf, type TlsIdentity } from './tls.ts';
 
 /** A node that does not respond to Describe within this time is considered paused or down. */
 export const ATTEMPT_MS = 1_000;
@@ -51,6 +52,8 @@ interface Leader {
 export class Cluster {
   readonly #client: string;
   readonly #tls: TlsIdentity | undefined;
+  /** The client acts on behalf of a scoped caller. */
+  readonly #isForScoped: boolean;
   readonly #routes: Routes;
   readonly #leaders = new Map<number, Leader>();
   readonly #applied = new Map<number, number>();
@@ -71,9 +74,10 @@ export class Cluster {
     addresses: readonly string[],
     client: string,
     tls?: TlsIdentity,
-    { onlyGivenAddresses = false, clientOptions = {} as ClientOptions } = {},
+    { onlyGivenAddresses = false, clientOptions = {} as ClientOptions, isForScoped = false } = {},
   ) {
     this.#tls = tls;
+    this.#isForScoped = isForScoped;
     const credentials = tls === undefined ? undefined : dialCredentials(tls);
     this.#routes = new Routes(
       { addresses, onlyGivenAddresses },
@@ -109,8 +113,21 @@ export class Cluster {
     return this.#routes.members;
   }
 
+  /** Whether a grant restricts this client. */
+  isScoped(): boolean {
+    const certificate = this.#tls?.options.cert;
+    if (this.#isForScoped || typeof certificate !== 'string') return this.#isForScoped;
+    return organizationsOf(new X509Certificate(certificate).toLegacyObject()).includes('ledgerline-scoped');
+  }
+
+  /** Every request has a hello, so a node that would ignore the role scoped refuses the request before it runs it. */
   hello(): ClientHello {
-    return { cluster: this.#id, protocolMin: PROTOCOL_MIN, protocolMax: PROTOCOL_MAX, client: this.#client };
+    return {
+      cluster: this.#id,
+      protocolMin: this.#isForScoped ? PROTOCOL_SCOPED : PROTOCOL_MIN,
+      protocolMax: PROTOCOL_MAX,
+      client: this.#client,
+    };
   }
 
   /**

@@ -24,6 +24,7 @@ import {
 } from '../../protocol/hello.ts';
 import { ledgerService } from '../../protocol/service-definition.ts';
 import type { SnapshotPosition } from '../../protocol/types/storage.ts';
+import { isOutOfScope } from '../api/errors.ts';
 import { type CallSlot, Channels } from './channels.ts';
 import { DownloadChannel } from './download-channel.ts';
 import { holdOneMessage } from './hold-one-message.ts';
@@ -124,6 +125,11 @@ export function isForbidden(cause: unknown): cause is TransportError {
   return cause instanceof TransportError && cause.code === 'FORBIDDEN';
 }
 
+/** Whether the call is closed to a scoped caller. The node is healthy, and every other node would refuse it too. */
+export function isDenied(cause: unknown): cause is TransportError {
+  return cause instanceof TransportError && isOutOfScope(cause);
+}
+
 export function isUnimplemented(cause: unknown): boolean {
   return cause instanceof TransportError && cause.isUnimplemented;
 }
@@ -221,7 +227,7 @@ export class NodeConnection {
       this.isFailing = false;
       return response;
     } catch (error) {
-      if (!signal?.aborted && !isUnimplemented(error)) this.isFailing = true;
+      if (!signal?.aborted && !isUnimplemented(error) && !isDenied(error)) this.isFailing = true;
       throw error;
     }
   }

@@ -7,7 +7,7 @@ import { LedgerlineError } from '../api/errors.ts';
 import { aborted } from './backoff.ts';
 import { type CallScope, READ_RETRY } from './call-scope.ts';
 import { ATTEMPT_MS, type Cluster } from './cluster.ts';
-import { isForbidden, isUnimplemented, type NodeConnection, TransportError, type UnaryMethod } from './connection.ts';
+import { isDenied, isForbidden, isUnimplemented, type NodeConnection, TransportError, type UnaryMethod } from './connection.ts';
 import { overloadOf } from './diagnosis.ts';
 
 /** Each attempt has a longer timeout, up to this multiple of `ATTEMPT_MS`. Frequent retries do not help a slow disk. */
@@ -21,8 +21,8 @@ const LAST_ATTEMPT_MS = 100;
 const FINAL_STRETCH_MS = 250;
 
 /**
- * Calls that require a particular role, for which FORBIDDEN is final. All other calls are open to every authenticated
- * client, so they are retried: that node is misconfigured, or the certificate has expired and may soon be replaced.
+ * Calls that require a particular role, for which FORBIDDEN is final. All other calls are open to every role except
+ * scoped, so they are retried: that node is misconfigured, or the certificate has expired and may soon be replaced.
  */
 const PRIVILEGED: readonly UnaryMethod[] = ['resolve', 'changeMembers', 'takeSnapshot', 'transferLeadership', 'finalizeUpgrade'];
 
@@ -121,7 +121,7 @@ async function attempt<T extends Tagged>(cluster: Cluster, options: Attempt<T>):
     const isWrongCluster = cause instanceof TransportError && cause.code === 'WRONG_CLUSTER';
     const isInvalid = cause instanceof TransportError && cause.isInvalid;
     if (isForbidden(cause) || isWrongCluster || isInvalid) scope.isInDoubt = wasInDoubt;
-    if (isForbidden(cause) && PRIVILEGED.includes(call.method)) throw scope.failure('FORBIDDEN', cause.message);
+    if (isForbidden(cause) && (PRIVILEGED.includes(call.method) || isDenied(cause))) throw scope.failure('FORBIDDEN', cause.message);
     // The node may be hung. Probes detect that and find the new leader, even if every call has a short deadline.
     if (scope.hasExpired) cluster.probe();
     scope.check();

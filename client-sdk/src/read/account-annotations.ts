@@ -27,7 +27,7 @@ export function publicTags(tags: EncodedTags): Tags {
 }
 
 export function publicRef({ key, offset }: WireTransactionRef, partition: number): TransactionRef {
-  return { key: key === undefined ? '' : publicKey(key, partition), offset };
+  return key === undefined ? { offset } : { key: publicKey(key, partition), offset };
 }
 
 /** Copies the bytes, so that a stored key does not keep its whole page in memory. */

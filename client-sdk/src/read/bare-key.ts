@@ -3,14 +3,18 @@
 
 import type { AccountDecline } from '../../protocol/types/account-effects.ts';
 import type { KeyInput, LookupAnswer, ResolveAnswer } from '../api/api.ts';
-import { invalid, LedgerlineError } from '../api/errors.ts';
+import { invalid, isOutOfScope, LedgerlineError } from '../api/errors.ts';
 
 const UNRESOLVED_HINT = 'the transaction may be in the log of any partition: call `resolve(error.key)` until it returns';
+const SCOPED_HINT =
+  'without `partition`, the key needs a grant in every partition: pass `partition`, or ask a client with the role writer. The transaction may be in the log, so do not use a new key';
 
 /** The calls for one key, all within the deadline of the caller. */
 export interface BareKeyCalls {
   readonly key: KeyInput;
   readonly partitions: number;
+  /** Whether this client has a call under the key in doubt, in any partition. */
+  isInDoubt(): boolean;
   lookup(partition: number): Promise<LookupAnswer>;
   resolve(partition: number): Promise<ResolveAnswer>;
   /** A generated key contains an offset that was committed in its partition, which rules out any shorter log. */
@@ -32,7 +36,7 @@ export async function lookupEverywhere(calls: BareKeyCalls): Promise<LookupAnswe
   try {
     return await findEverywhere(calls);
   } catch (error) {
-    throw withBareKey(error, calls.key);
+    throw withBareKey(error, calls.key, calls.isInDoubt() ? 'unknown' : undefined);
   }
 }
 
@@ -115,6 +119,7 @@ async function commitInOtherPartitions(
 function withBareKey(error: unknown, key: KeyInput, outcome?: 'unknown'): unknown {
   if (!LedgerlineError.is(error) || (error.code === 'INVALID' && error.outcome === 'none')) return error;
   const { code, message, attempts, offset, hint, cause } = error;
-  const details = { outcome: outcome ?? error.outcome, key, attempts, offset, hint, unknownHint: UNRESOLVED_HINT, cause };
+  const hints = isOutOfScope(error) ? { hint: SCOPED_HINT, unknownHint: SCOPED_HINT } : { hint, unknownHint: UNRESOLVED_HINT };
+  const details = { outcome: outcome ?? error.outcome, key, attempts, offset, ...hints, cause };
   return new LedgerlineError(code, message, details);
 }

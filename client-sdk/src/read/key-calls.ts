@@ -62,6 +62,7 @@ export class KeyCalls {
     return {
       key,
       partitions,
+      isInDoubt: () => Array.from({ length: partitions }).some((_, at) => this.#parts.inDoubtKeys(at + 1)?.has(key)),
       lookup: (partition) => this.lookup(key, { ...to(partition), linearizable: true }),
       resolve: (partition) => this.resolve(key, to(partition)),
       mayBelongTo: async (partition) =>

@@ -86,8 +86,9 @@ export class KeyResolver {
     try {
       return (await searchKey({ partition: scope.partition, key }, committed, (range) => this.#read(scope, range))) ?? { kind: 'nowhere' };
     } catch (cause) {
-      if (!LedgerlineError.is(cause) || cause.code !== 'COMPACTED') throw cause;
+      if (!LedgerlineError.is(cause) || (cause.code !== 'COMPACTED' && cause.code !== 'FORBIDDEN')) throw cause;
       scope.isInDoubt = true;
+      if (cause.code === 'FORBIDDEN') throw scope.failure('KEY_EXPIRED', 'the key has expired, and a scoped caller cannot search the log');
       throw scope.failure('KEY_EXPIRED', 'the key has expired, and the part of the log that could hold it was compacted');
     }
   }

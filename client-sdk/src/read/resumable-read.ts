@@ -5,7 +5,14 @@ import { FLOW_CONTROL_WINDOW_BYTES, type ServerHello } from '../../protocol/hell
 import type { CallOptions } from '../api/api.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { CallScope, type ClientContext } from '../cluster/call-scope.ts';
-import { type Download, type DownloadMethod, type NodeConnection, TransportError, transportError } from '../cluster/connection.ts';
+import {
+  type Download,
+  type DownloadMethod,
+  isDenied,
+  type NodeConnection,
+  TransportError,
+  transportError,
+} from '../cluster/connection.ts';
 import { overloadOf } from '../cluster/diagnosis.ts';
 import { NodeChoice } from '../cluster/node-choice.ts';
 import { partitionHint } from './partition-hint.ts';
@@ -114,7 +121,9 @@ function handleMessage<T>(bytes: Buffer, { context, connection, reading, node }:
 /** Returns the final error if a retry cannot help. */
 function terminalError(cause: unknown, partition: number): LedgerlineError | undefined {
   if (cause instanceof LedgerlineError) return cause;
-  const { code, offset, index, snapshot, message } = transportError('node', cause);
+  const error = transportError('node', cause);
+  const { code, offset, index, snapshot, message } = error;
+  if (isDenied(error)) return new LedgerlineError('FORBIDDEN', message, { cause });
   if (code === 'COMPACTED')
     return new LedgerlineError('COMPACTED', message, { offset: offset ?? index, snapshot, cause, hint: partitionHint(code, partition) });
   if (code === 'UNKNOWN_SNAPSHOT') return new LedgerlineError(code, message, { cause, hint: partitionHint(code, partition) });

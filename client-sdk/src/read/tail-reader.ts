@@ -8,7 +8,7 @@ import { LedgerlineError } from '../api/errors.ts';
 import type { Abortable } from '../cluster/abort-hub.ts';
 import { backoffMs } from '../cluster/backoff.ts';
 import type { ClientContext } from '../cluster/call-scope.ts';
-import { type NodeConnection, TransportError, transportError } from '../cluster/connection.ts';
+import { isDenied, type NodeConnection, TransportError, transportError } from '../cluster/connection.ts';
 import { NodeChoice } from '../cluster/node-choice.ts';
 import { catchRejection } from '../input/thenables.ts';
 import { Fifo } from '../submit/fifo.ts';
@@ -314,7 +314,7 @@ export class TailReader implements TailStreamEvents, Abortable {
       } else this.#onCompacted(cause).catch((failure: unknown) => this.#reconnect(failure));
       return;
     }
-    this.#options.context.cluster.noteFailure(stream.connection, cause);
+    if (!isDenied(cause)) this.#options.context.cluster.noteFailure(stream.connection, cause);
     this.#reconnect(cause);
   }
 
@@ -364,6 +364,7 @@ export class TailReader implements TailStreamEvents, Abortable {
     }
     const { code, message } = transportError('node', cause);
     if (code === 'UNKNOWN_PARTITION') return new LedgerlineError(code, message, { cause });
+    if (isDenied(cause)) return new LedgerlineError('FORBIDDEN', message, { cause });
     if (code === 'INVALID') return new LedgerlineError('PROTOCOL', message, { cause });
     return undefined;
   }

@@ -5,7 +5,7 @@ import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import type { Writable } from '../../protocol/transaction.ts';
 import type { AccountDecline, AccountDeclineReason } from '../../protocol/types/account-effects.ts';
-import { type ErrorDetails, LedgerlineError } from '../api/errors.ts';
+import { type ErrorDetails, isOutOfScope, LedgerlineError } from '../api/errors.ts';
 
 /** `account` is quoted. */
 type Explain = (account: string, partition: number) => readonly [message: string, advice: string];
@@ -72,9 +72,10 @@ const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
 /** How earlier releases reject a field of a transaction or of an account operation: before 0.2.0, and since then. */
 const UNKNOWN_FIELD = /^field \d+ is unknown|^(?:the transaction|account operation \d+: [\w ]+) has the unknown field \d+/;
 
-const FORMAT_3_KINDS = ['closePeriod', 'adjust', 'require'];
+const FORMAT_3_KINDS = ['closePeriod', 'adjust', 'require', 'grant', 'revoke'];
 const FORMAT_3_FIELDS = ['force', 'excess', 'expiresAt'];
-const FORMAT_3_FEATURES = 'tags, value dates, `force`, `closePeriod`, `require`, `adjust`, `excess` and holds with `upTo` or `expiresAt`';
+const FORMAT_3_FEATURES =
+  'grants, tags, value dates, `force`, `closePeriod`, `require`, `adjust`, `excess` and holds with `upTo` or `expiresAt`';
 
 interface DeclineDetails extends Pick<ErrorDetails, 'key' | 'offset' | 'attempts'> {
   readonly partition: number;
@@ -131,8 +132,8 @@ export function maybeAccountRefusal(
     case 'FORBIDDEN': {
       const hint =
         'use a certificate with O=ledgerline-admin or a gateway token with the role admin, or grant this permission to writers in the configuration, then retry with the same key';
-      const message = 'the role of this client may not open an account that can go below zero, or change a limit or a status';
-      return new LedgerlineError(code, detail ?? message, { ...details, hint });
+      const message = detail ?? 'the role of this client may not open an account that can go below zero, or change a limit or a status';
+      return new LedgerlineError(code, message, isOutOfScope({ code, message }) ? details : { ...details, hint });
     }
     case 'COMPACTED': {
       const hint = call.accountOperations?.some(({ kind }) => kind === 'reverse')

@@ -3,7 +3,7 @@
 
 import type { BufferPool } from '../../protocol/buffer-pool.ts';
 import type { ErrorCode } from '../api/api.ts';
-import type { LedgerlineError } from '../api/errors.ts';
+import { isOutOfScope, type LedgerlineError } from '../api/errors.ts';
 import { OutgoingMessage, TRANSACTIONS_MAX } from './outgoing-message.ts';
 import type { OrderedCalls, SubmitCall } from './submit-call.ts';
 
@@ -14,8 +14,8 @@ const FINAL_CODES: readonly ErrorCode[] = ['DECLINED', 'KEY_REUSED', 'VOID', 'IN
 const CALL_BYTES = 128;
 
 /** Whether the calls after a failed one must not be sent, because a retry of the failed call could still commit. */
-export function stopsSequence({ code }: LedgerlineError): boolean {
-  return !FINAL_CODES.includes(code);
+export function stopsSequence(error: LedgerlineError): boolean {
+  return !FINAL_CODES.includes(error.code) && !isOutOfScope(error);
 }
 
 /** The error message of a call that is not sent because of `cause`. The error has the code of `cause`. */

@@ -15,6 +15,7 @@ import type {
   SubmitReceipt,
   TransactionInput,
 } from '../api/api.ts';
+import type { AccountTransaction } from '../api/api-account-reads.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { ACCOUNT_OPERATIONS, ANNOTATIONS, type WithAccountOperations } from '../input/copy-input.ts';
 import { operationOf } from '../input/type-version.ts';
@@ -24,6 +25,9 @@ import type { RetryCheck, SubmitCall } from './submit-call.ts';
 export interface RetryCalls {
   readonly payloads: Payloads;
   get(offset: number, options: ReadOptions): Promise<CommittedTransaction | undefined>;
+  /** A scoped caller may not call `get`, and reads its own transactions with `transaction`. */
+  isScoped(): boolean;
+  transaction(key: KeyInput, options: ReadOptions): Promise<AccountTransaction | undefined>;
   /** Must be linearizable. */
   lookup(key: KeyInput, options: CallOptions): Promise<LookupAnswer>;
   /** Sends the input as it is, without applying a schema. */
@@ -39,18 +43,27 @@ export async function firstAttempt(calls: RetryCalls, call: SubmitCall, offset: 
   const { partition, deadlineMs, signal } = call;
   const original = call.retry?.original;
   const sent: Content = call.transaction;
+  const options = { partition, deadlineMs, signal };
   let stored: CommittedTransaction | undefined;
+  let content: Content | undefined;
   try {
-    stored = await calls.get(offset, { partition, deadlineMs, signal });
+    if (calls.isScoped()) {
+      const own = await calls.transaction(call.key, options);
+      // The leader compares the header, which this read does not return.
+      content = own?.data && { type: own.type, data: own.data, header: sent.header, deltas: [] };
+    } else {
+      stored = await calls.get(offset, options);
+      content = stored?.isVoid ? undefined : stored;
+    }
   } catch (error) {
     if (!LedgerlineError.is(error) || error.code !== 'COMPACTED') throw error;
     if (original === undefined || isSameContent(sent, withPayload(sent, original))) return undefined;
     return compareAtLeader(calls, call, withPayload(sent, original));
   }
-  if (stored === undefined || stored.isVoid || !isEquivalent(calls, { sent, original }, stored)) return undefined;
-  if (!call.usesAccounts) return stored.balances === undefined ? stored : undefined;
+  if (content === undefined || !isEquivalent(calls, { sent, original }, content)) return undefined;
+  if (!call.usesAccounts) return stored?.balances === undefined ? stored : undefined;
   // The log has the effects of account operations, not the operations. If all else matches, the operations differ.
-  return stored.type === sent.type && isSameContent(sent, stored) ? undefined : compareAtLeader(calls, call, stored);
+  return content.type === sent.type && isSameContent(sent, content) ? undefined : compareAtLeader(calls, call, content);
 }
 
 /** Whether the contents differ at most in the version of the type, and in fields that a schema strips. */

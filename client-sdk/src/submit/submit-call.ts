@@ -305,7 +305,7 @@ export class SubmitCall implements Timed, Abortable {
    */
   refusalError(refusal: WireRefusal, isStable: boolean): LedgerlineError {
     if (refusal.decline !== undefined) return this.declineError(publicDecline(refusal.decline), refusal);
-    const refused = this.usesAccounts ? maybeAccountRefusal(this, refusal) : undefined;
+    const refused = this.usesAccounts || refusal.code === 'FORBIDDEN' ? maybeAccountRefusal(this, refusal) : undefined;
     if (refused !== undefined) return refused;
     const missed = this.timeLimit === undefined ? undefined : maybeTimeLimitError(this, this.timeLimit, refusal, this.#owner.inDoubtKeys);
     if (missed !== undefined) return missed;

@@ -32,7 +32,7 @@ type Completion = Pick<SubmitCallOptions, 'resolve' | 'reject' | 'sequence'>;
 type Keyed = Pick<TransactOptions, 'key' | 'partition' | 'route'>;
 
 /** The dependencies that the client provides to `Submits`. */
-export interface SubmitsParts extends Pick<RetryCalls, 'get' | 'lookup'> {
+export interface SubmitsParts extends Pick<RetryCalls, 'get' | 'transaction' | 'lookup'> {
   readonly search: KeySearch;
   limits(): Parameters<typeof checkInput>[2]['limits'];
   /** Throws CLOSED if the client is closed. */
@@ -56,6 +56,8 @@ export class Submits {
       submit: (input, options, retry) => new Promise((resolve, reject) => this.#send(input, options, { resolve, reject }, retry)),
       payloads: context.payloads,
       get: parts.get,
+      isScoped: () => context.cluster.isScoped(),
+      transaction: parts.transaction,
       lookup: parts.lookup,
     };
   }

@@ -164,3 +164,16 @@ test('the audit log records which client changed which account, and the released
     await promisify(execFile)(process.execPath, [released.main, 'audit', 'verify', auditFile]);
   });
 });
+
+test('a client with a scoped certificate recognizes a reused key, and is refused a tail at once', async () => {
+  await issue(join(directory, 'certs'), { name: 'cards', role: 'scoped', days: 1 }, { isNew: true });
+  cluster.startNode('n1');
+  await admin
+    .accounts()
+    .grant({ key: 'grant', name: 'cards', keyPrefix: 'card:', debit: ['mint'], credit: ['alice'], deadlineMs: READY_MS });
+  await using cards = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS, tls: tlsFilesOf('cards', directory) });
+  const payment = { key: 'card:1', from: 'mint', to: 'alice', amount: 1n };
+  assert.deepEqual((await cards.accounts().transfer(payment)).balances, {});
+  await assert.rejects(cards.get(1, { deadlineMs: 600_000 }), { code: 'FORBIDDEN', retryable: false });
+  await assert.rejects(cards.accounts().transfer({ ...payment, amount: 2n }), { code: 'KEY_REUSED', outcome: 'none' });
+});

@@ -46,7 +46,7 @@ async function contentsOf(ledger: Ledgerline, partitions: readonly number[]): Pr
     for await (const { key, value } of ledger.state({ partition }).range({}))
       contents.push([key, value].map((bytes) => `${Buffer.from(bytes)}`));
     for await (const { cursor: _cursor, caller: _caller, data, ...transaction } of accounts.transactions({ declined: true })) {
-      if (typeof transaction.key === 'string') contents.push({ ...transaction, data: Buffer.from(data).toString('latin1') });
+      if (typeof transaction.key === 'string') contents.push({ ...transaction, data: Buffer.from(data ?? []).toString('latin1') });
     }
   }
   return contents;

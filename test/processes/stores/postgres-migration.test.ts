@@ -50,7 +50,7 @@ async function setUp(context: TestContext) {
     async assertCopied(): Promise<void> {
       for (const date of DATES) assert.deepEqual(await differences(pool, accounts, date), [], date.toISOString());
       const copied: string[] = [];
-      for await (const { tags } of accounts.transactions()) if (tags.row !== undefined) copied.push(tags.row);
+      for await (const { tags } of accounts.transactions()) if (tags?.row !== undefined) copied.push(tags.row);
       const { rows } = await pool.query('SELECT id FROM transfers');
       assert.deepEqual(copied.sort(), rows.map(({ id }) => id).sort());
     },

@@ -425,7 +425,7 @@ describe('recipe: month-end close', () => {
     await assert.rejects(postLine(accounts, 'd', first), { code: 'KEY_REUSED' });
     assert.deepEqual(await row(), [70_00n, true, 15_00n]);
     const late = [];
-    for await (const { effectiveAt, tags } of accounts.transactions({ tags: { file: 'c' } })) late.push([effectiveAt, tags.settled]);
+    for await (const { effectiveAt, tags } of accounts.transactions({ tags: { file: 'c' } })) late.push([effectiveAt, tags?.settled]);
     assert.deepEqual(late, [[Date.parse('2026-02-02'), '2026-01-31']]);
   });
 

@@ -4,7 +4,7 @@
 import type { CommittedTransaction } from '../../api/api.ts';
 import type { FollowState } from '../../api/api-derive.ts';
 import type { Records, WriteOptions, WriteScope } from '../../api/api-store.ts';
-import { LedgerlineError } from '../../api/errors.ts';
+import { isOutOfScope, LedgerlineError } from '../../api/errors.ts';
 import { IsolationError } from '../../api/isolation-error.ts';
 import { StoppedError } from '../../api/stopped-error.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
@@ -290,6 +290,8 @@ export class Build<Db> {
   async fail(thrown: unknown): Promise<BuildResult | undefined> {
     const { plan, space } = this.#options;
     const error = LedgerlineError.is(thrown) || StoppedError.is(thrown) ? thrown : new StoppedError(plan.label, {}, thrown);
+    // Another instance may have the role that this one lacks.
+    if (LedgerlineError.is(error) && isOutOfScope(error)) return { kind: 'failed', error, isRecorded: false };
     try {
       await plan.store.write(space, async (_, records) => {
         await this.#checkCurrent(records);

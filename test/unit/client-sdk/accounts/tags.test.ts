@@ -112,7 +112,7 @@ test('tags have limits, and bad input names the next step', async (t) => {
   for (const [at, tags] of valid.entries()) {
     await accounts.transfer({ key: `k${at}`, ...PAY, tags });
     const found = await collect(accounts.transactions({ tags }));
-    assert.deepEqual(json(found.map((one) => Object.entries(one.tags))), [Object.entries(tags)]);
+    assert.deepEqual(json(found.map((one) => Object.entries(one.tags ?? {}))), [Object.entries(tags)]);
   }
   const cases: [unknown, RegExp][] = [
     [manyTags(9), /more than 8 tags/],

@@ -145,6 +145,7 @@ describe('a key without a partition', () => {
 // Offsets are per partition, so a recent key of a quiet partition can lie in the compacted part of a busy one.
 test('a generated key that has expired in partition 1 is still found in its own partition', async () => {
   const calls = (committedIn: number | undefined): BareKeyCalls => ({
+    isInDoubt: () => false,
     key: { generated: new Uint8Array(16) },
     partitions: 3,
     lookup: async (partition) => {
