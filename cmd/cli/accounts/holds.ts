@@ -1,5 +1,4 @@
 // `ledgerline hold`, `adjust`, `capture` and `release`.
-import { LedgerlineError } from '@ledgerline/client';
 import { decimalsOf, hasKnownDecimals } from '../../../rpc/formats/amounts.ts';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
 import { parseMilliseconds } from '../../shared/units.ts';
@@ -15,6 +14,7 @@ import {
   requiredAmount,
   type TypedAmount,
 } from './arguments.ts';
+import { ignoring } from './assets.ts';
 import { runWrite, type WriteContext, type WriteFlags } from './write.ts';
 
 /** Without `getHold`, `capture --amount` searches at most this many accounts for a hold. */
@@ -119,7 +119,8 @@ interface HoldAndKey {
  */
 async function assetOfHold(client: WriteContext, { hold, key }: HoldAndKey): Promise<string> {
   const found = await client.accounts.getHold(hold, { signal: client.signal }).catch(ignoring('NOT_FINALIZED', 'COMPACTED'));
-  const account = found?.from ?? (await debitedAccount(client, { hold, key: hold })) ?? (await debitedAccount(client, { hold, key }));
+  if (found !== undefined) return client.assets.find([found.from, found.to]);
+  const account = (await debitedAccount(client, { hold, key: hold })) ?? (await debitedAccount(client, { hold, key }));
   const asset = account === undefined ? await searchOpenHolds(client, hold) : await client.assets.find([account]);
   if (asset !== undefined) return asset;
   throw usageError(
@@ -135,13 +136,6 @@ async function debitedAccount({ ledger, accounts, signal }: WriteContext, { hold
   const answer = await ledger.lookup(key, options).catch(ignoring('COMPACTED', 'INVALID'));
   if (answer?.kind !== 'committed') return undefined;
   return (await ledger.get(answer.offset, options).catch(ignoring('COMPACTED')))?.holds?.find(({ id }) => id === hold)?.from;
-}
-
-/** For `catch`: resolves with `undefined` after an error with one of these codes. */
-function ignoring(...codes: readonly LedgerlineError['code'][]): (error: unknown) => undefined {
-  return (error) => {
-    if (!LedgerlineError.is(error) || !codes.includes(error.code)) throw error;
-  };
 }
 
 /** If the hold is not open, but all assets have the same number of decimals, returns any one of those assets. */

@@ -7,6 +7,7 @@ import { shellLine } from '../../shared/shell.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
 import { parsePartition } from '../common/flags.ts';
 import { parseTime } from '../common/parse-time.ts';
+import { HIDDEN } from '../common/transaction-text.ts';
 import { type AccountFlags, accountIds, type IdsFlags, parsePosition } from './arguments.ts';
 import { Assets } from './assets.ts';
 import { type Column, type Listing, printListing, tableOf, timeText } from './listing.ts';
@@ -83,7 +84,7 @@ const DETAIL_COLUMNS: readonly Column<Account>[] = [
   { name: 'metadata', cell: ({ metadata }) => JSON.stringify(metadata) },
 ];
 const HOLD_COLUMNS: readonly Column<Omit<AccountHold, 'cursor'> & { readonly asset: string }>[] = [
-  { name: 'hold', cell: ({ id }) => id },
+  { name: 'hold', cell: ({ id = HIDDEN }) => id },
   { name: 'from', cell: ({ from }) => from },
   { name: 'to', cell: ({ to }) => to },
   amountColumn('amount', ({ amount }) => amount),
@@ -124,8 +125,10 @@ async function showCurrent({ render, signal }: ClientContext, accounts: Accounts
     json: (row) => ({ ...row, holds: row.holds.map(({ cursor: _, ...hold }) => ({ ...hold, expiresAt: hold.expiresAt ?? null })) }),
   });
   // A hold between two of the accounts is printed once.
-  const holds = new Map(rows.flatMap(({ asset, holds }) => holds.map((hold) => [hold.id, { ...hold, asset }] as const)));
-  if (render.format === 'table' && holds.size > 0) render.jsonDocument('', () => `\n${tableOf(holds.values(), HOLD_COLUMNS)}`);
+  const holds = rows.flatMap(({ id, asset, holds }) =>
+    holds.filter(({ from }) => from === id || !ids.includes(from)).map((hold) => ({ ...hold, asset })),
+  );
+  if (render.format === 'table' && holds.length > 0) render.jsonDocument('', () => `\n${tableOf(holds, HOLD_COLUMNS)}`);
   return rows;
 }
 
@@ -155,7 +158,11 @@ export async function runShowHold(args: AccountFlags & { readonly holdId: string
         hint: 'check the id and --partition; the id defaults to the key of the `hold` command',
       });
     const { state, captured, expiresAt, offset } = hold;
-    const asset = await new Assets(accounts, signal).find([hold.from]);
+    const assets = new Assets(accounts, signal);
+    await assets.load([hold.from]);
+    if (assets.isHidden(hold.from)) await assets.load([hold.to]);
+    // Without a readable account, the amounts are in the smallest unit.
+    const asset = assets.of(hold.from) ?? assets.of(hold.to) ?? 'units';
     const table = tableOf(
       [{ ...hold, asset }],
       [

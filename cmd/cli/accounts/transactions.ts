@@ -6,7 +6,7 @@ import { parseKey } from '../client/key-arguments.ts';
 import { type Context, withClient } from '../common/context.ts';
 import { parsePartition, parseTags } from '../common/flags.ts';
 import { tableText } from '../common/table.ts';
-import { accountRows, annotationRows, summaryText } from '../common/transaction-text.ts';
+import { accountRows, annotationRows, HIDDEN, summaryText } from '../common/transaction-text.ts';
 import { type AccountFlags, parseRange, type RangeFlags } from './arguments.ts';
 import { type Column, printListing, timeText } from './listing.ts';
 
@@ -28,7 +28,7 @@ const EXIT_OF_STATUS = { committed: EXIT.ok, declined: EXIT.declined, void: EXIT
 const COLUMNS: readonly Column<AccountTransaction>[] = [
   { name: 'offset', isNumber: true, cell: ({ offset }) => String(offset) },
   { name: 'timestamp', cell: ({ timestamp }) => timeText(timestamp) },
-  { name: 'key', cell: ({ key }) => keyText(key) },
+  { name: 'key', cell: ({ key }) => keyText(key ?? HIDDEN) },
   { name: 'type', cell: ({ type }) => type },
   { name: 'status', cell: ({ status }) => status },
   { name: 'cursor', cell: ({ cursor }) => cursor },

@@ -97,10 +97,11 @@ export function receiptJson(receipt: SubmitReceipt, more: object = {}): string {
 }
 
 function effectLines({ legs = [], holds = [], balances = {} }: SubmitReceipt, assets: Assets): string[] {
-  const money = (amount: bigint, account: string): string => moneyText(amount, assets.of(account));
+  // A scoped caller may be able to read only one account of a leg.
+  const money = (amount: bigint, id: string, other = id): string => moneyText(amount, assets.of(id) ?? assets.of(other));
   const changes = [
-    ...legs.map(({ from, to, amount }) => `moved ${money(amount, from)} from ${from} to ${to}`),
-    ...holds.map((hold) => holdText(hold, money(hold.amount, hold.from))),
+    ...legs.map(({ from, to, amount }) => `moved ${money(amount, from, to)} from ${from} to ${to}`),
+    ...holds.map((hold) => holdText(hold, money(hold.amount, hold.from, hold.to))),
   ].map(escapedLine);
   const rows = Object.entries(balances);
   if (rows.length === 0) return changes;

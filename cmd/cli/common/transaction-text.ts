@@ -6,6 +6,9 @@ import { deltaText } from '../../../rpc/formats/delta-json.ts';
 import { dataText, keyText } from '../../../rpc/formats/transaction-json.ts';
 import { tableText } from './table.ts';
 
+/** Stands for a key or a hold id that a scoped caller may not see. */
+export const HIDDEN = '(hidden)';
+
 /** Options for truncating long data, and for suggesting the command that prints it in full. */
 export interface Truncation {
   readonly charactersMax: number;
@@ -87,8 +90,8 @@ export function annotationRows(transaction: Described): Row[] {
     const [lower, upper] = [min, max].map((limit) => (limit === null ? 'none' : decimalText(limit, asset)));
     rows.push(['set', `${id} ${asset} min ${lower} max ${upper} ${status} ${JSON.stringify(metadata)}`]);
   }
-  for (const { key, offset } of reverses) rows.push(['reverses', `${keyText(key)} at offset ${offset}`]);
-  if (reversedBy !== undefined) rows.push(['reversed by', `${keyText(reversedBy.key)} at offset ${reversedBy.offset}`]);
+  for (const { key, offset } of reverses) rows.push(['reverses', `${keyText(key ?? HIDDEN)} at offset ${offset}`]);
+  if (reversedBy !== undefined) rows.push(['reversed by', `${keyText(reversedBy.key ?? HIDDEN)} at offset ${reversedBy.offset}`]);
   if (closedBefore !== undefined) rows.push(['closed before', new Date(closedBefore).toISOString()]);
   if (effectiveAt !== timestamp) rows.push(['effective', new Date(effectiveAt).toISOString()]);
   for (const [name, value] of Object.entries(tags)) rows.push(['tag', `${name}=${value}`]);
@@ -96,7 +99,7 @@ export function annotationRows(transaction: Described): Row[] {
   return rows;
 }
 
-function holdText({ id, from, to, state, expiresAt }: AccountHoldChange, money: string): string {
+function holdText({ id = HIDDEN, from, to, state, expiresAt }: AccountHoldChange, money: string): string {
   const expiry = state === 'open' && expiresAt !== undefined ? ` until ${new Date(expiresAt).toISOString()}` : '';
   return `${id} ${state}: ${from} -> ${to} ${money} ${state === 'open' ? 'reserved' : 'freed'}${expiry}`;
 }

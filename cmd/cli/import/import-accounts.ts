@@ -3,6 +3,7 @@
 import { LedgerlineError } from '@ledgerline/client';
 import { ACCOUNT_METADATA_BYTES_MAX, ASSET_BYTES_MAX } from '#protocol';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
+import { ignoring } from '../accounts/assets.ts';
 import type { Context } from '../common/context.ts';
 import type { BadLine, ImportRecord } from './import-records.ts';
 import { RERUN } from './import-sending.ts';
@@ -60,7 +61,8 @@ export async function openAccounts(rows: readonly AccountRow[], file: RowFile, o
   for (let at = 0; at < rows.length; at += ACCOUNTS_PER_OPEN) {
     const page = rows.slice(at, at + ACCOUNTS_PER_OPEN);
     const ids = page.map(({ account }) => account.id);
-    const existing = await file.accounts.get(ids, { signal: options.client.signal });
+    // A scoped caller may open accounts that it may not read. The receipt then tells which of them existed.
+    const existing = (await file.accounts.get(ids, { signal: options.client.signal }).catch(ignoring('FORBIDDEN'))) ?? [];
     const batches = new Map<string | number, AccountRow[]>();
     options.totals.submitted += page.length;
     for (const [position, row] of page.entries()) {

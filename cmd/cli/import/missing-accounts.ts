@@ -31,7 +31,7 @@ export async function missingAccounts(file: RowFile): Promise<AccountRow[]> {
     if (holds(named, commodity) || (holds(subaccount, commodity) && !isTaken)) return [];
     const refuse = (reason: string) => badLineError(file, { line, reason }, 'nothing was sent: rename it in the file');
     if (id !== named && isTaken) throw refuse(`the ${commodity} of '${named}' needs the account '${id}', which the file also uses`);
-    if (assets.of(id) !== undefined) return [];
+    if (assets.of(id) !== undefined || assets.isHidden(id)) return [];
     const composed = named.normalize();
     if (composed !== named && (uses.has(composed) || assets.of(composed) !== undefined))
       throw refuse(`'${named}' looks like another account, but is not in Unicode NFC`);

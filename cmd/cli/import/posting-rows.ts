@@ -10,7 +10,7 @@ import type { GroupPass, PostingGroup } from './posting-groups.ts';
 import { orBadLine } from './row-check.ts';
 import type { RowFile } from './row-file.ts';
 import { isZero, RowReader } from './row-reader.ts';
-import { type FileTransfer, type Leg, unknownAccountWarning } from './transfer-rows.ts';
+import { type FileTransfer, type Leg, unknownAccountWarning, unreadableText } from './transfer-rows.ts';
 
 /** A row without any amount but zero has no `terms`. */
 export type Posting = ReturnType<typeof postingOf>;
@@ -118,10 +118,19 @@ function transferOf({ key, line, postings, warning }: ReadGroup, reading: Readin
   if (effectiveAt === undefined) throw new RangeError("'date' is missing");
   if (other !== undefined) throw new RangeError(`the rows of '${key}' have different dates`);
   const head = { kind: 'row', line, key, warning, effectiveAt, tags: reading.reader.tags(postings.map(({ record }) => record)) } as const;
-  const found = postings.filter(({ terms }) => terms.length > 0).map((posting) => entryOf(posting, reading) ?? posting.account);
+  const { assets } = reading.file;
+  const moving = postings.filter(({ terms }) => terms.length > 0);
+  const readable = moving.map((posting) => entryOf(posting, reading));
+  const found = moving.map((posting, at) => readable[at] ?? hiddenEntryOf(posting, readable, reading) ?? posting.account);
   const entries = found.filter((entry) => typeof entry !== 'string');
   const unknownAccount = found.find((entry) => typeof entry === 'string');
-  if (unknownAccount === undefined) return { ...head, legs: pair(entries, key, reading.file), unknownAccount };
+  if (unknownAccount === undefined) {
+    const legs = pair(entries, key, reading.file);
+    // The leader confirms the assumed asset of a hidden account only in a leg with a readable one.
+    const unconfirmed = legs.find(({ from, to }) => assets.isHidden(from) && assets.isHidden(to));
+    if (unconfirmed !== undefined) throw new RangeError(unreadableText([unconfirmed.from, unconfirmed.to]));
+    return { ...head, legs, unknownAccount };
+  }
   if (entries.length > 0) return { ...head, legs: [], unknownAccount, mismatch: unknownAccountWarning(unknownAccount) };
   const { partition } = reading.file.accounts;
   throw new RangeError(
@@ -129,7 +138,16 @@ function transferOf({ key, line, postings, warning }: ReadGroup, reading: Readin
   );
 }
 
-/** `undefined` if the account does not exist. */
+/** Assumes that an account which a scoped caller may not read has the asset of another row. */
+function hiddenEntryOf(posting: Posting, others: readonly (Entry | undefined)[], { file, reader, assetCheck }: Reading): Entry | undefined {
+  const { account, declared, terms } = posting;
+  if (!file.assets.isHidden(account)) return undefined;
+  const asset = others.find((other) => other && declared.every(({ text }) => assetCheck.denotes(text, other.asset)))?.asset;
+  if (asset === undefined) throw new RangeError(unreadableText([account]));
+  return { account, asset, units: terms.reduce((sum, term) => sum + reader.units(term, asset), 0n) };
+}
+
+/** `undefined` if the account does not exist, or is hidden. */
 function entryOf({ account: named, subaccount, declared, terms }: Posting, { file, reader, assetCheck }: Reading): Entry | undefined {
   for (const account of [named, subaccount ?? named]) {
     const asset = file.assets.of(account);

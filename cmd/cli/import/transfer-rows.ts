@@ -27,15 +27,18 @@ export async function* transfersOf(file: RowFile): AsyncGenerator<readonly (File
   const reader = new RowReader(file);
   const assetCheck = new AssetCheck();
   const transferOf = ({ record, line, key, from, to, amount }: ReturnType<typeof rowOf>): FileTransfer => {
-    const asset = assets.of(from) ?? assets.of(to);
+    const declared = reader.assets(record);
+    const isHidden = assets.isHidden(from) && assets.isHidden(to);
+    if (isHidden && (typeof amount.value !== 'bigint' || declared.length > 0))
+      throw new RangeError(`${unreadableText([from, to])} (give the amount in the column 'units', without a currency)`);
+    const asset = isHidden ? '' : (assets.of(from) ?? assets.of(to));
     // Do not send it: a declined transfer consumes its id. The likely cause is a wrong partition or unopened accounts.
     if (asset === undefined) throw new RangeError(`partition ${file.accounts.partition} has neither account '${from}' nor '${to}'`);
-    const declared = reader.assets(record);
     let unknownAccount: string | undefined;
     for (const id of [from, to]) {
       const held = assets.of(id);
-      if (held === undefined) unknownAccount = id;
-      else assetCheck.check(declared, { id, asset: held });
+      if (held !== undefined) assetCheck.check(declared, { id, asset: held });
+      else if (!assets.isHidden(id)) unknownAccount = id;
     }
     const effectiveAt = reader.date(record);
     if (effectiveAt === undefined && file.columns.get('date') !== undefined) throw new RangeError("'date' is missing");
@@ -62,6 +65,10 @@ function rowOf(record: ImportRecord, reader: RowReader) {
   return { record, line: record.line, key, from, to, amount };
 }
 
+export function unreadableText(ids: readonly string[]): string {
+  return `this caller lacks the right \`read\` on ${ids.map((id) => `'${id}'`).join(' and ')}, so the asset is unknown`;
+}
+
 export function unknownAccountWarning(id: string): string {
   // Opening the account would create a second one whose id looks the same.
   const isDecomposed = id !== id.normalize('NFC');
@@ -70,6 +77,6 @@ export function unknownAccountWarning(id: string): string {
 }
 
 function differentAssets({ from, to }: Omit<Leg, 'amount'>, assets: Assets): string | undefined {
-  const [debited, credited] = [assets.of(from), assets.of(to)];
+  const [debited, credited] = [assets.of(from) ?? assets.of(to), assets.of(to) ?? assets.of(from)];
   return debited === credited ? undefined : `'${from}' holds ${debited}, and '${to}' holds ${credited}`;
 }

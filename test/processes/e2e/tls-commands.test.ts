@@ -1,11 +1,11 @@
 // Every command that connects honours the --tls-* flags, and the health check of the image works with TLS.
 import assert from 'node:assert/strict';
 import { cp, readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { allCommands } from '../../support/command-list.ts';
-import { Cleanups, commandInProcess, commandsOf, startCluster, temporaryDirectory } from '../../support/processes.ts';
+import { Cleanups, commandInProcess, commandsOf, startCluster, temporaryDirectory, variablesFor } from '../../support/processes.ts';
 
 /** Commands that never connect to a cluster that the caller names. */
 const OFFLINE =
@@ -102,6 +102,96 @@ test('every command that connects uses the certificates of its flags', { timeout
     const { out, err } = await commandInProcess([...name.split(' '), ...args, ...flags], { url: cluster.url });
     assert.match(out + err, answer, `${name}: ${out}${err}`);
   }
+});
+
+/** Issues a scoped certificate, and returns a command line that uses it. */
+async function scopedCaller(name: string) {
+  const variables = variablesFor(cluster);
+  const certs = dirname(String(variables.LEDGERLINE_TLS_CA));
+  const issued = await commandInProcess(['certs', 'issue', name, '--role', 'scoped', '--dir', certs]);
+  assert.match(issued.out, /ledgerline-scoped/);
+  assert.match(issued.err, new RegExp(`no rights until .* ledgerline grants set ${name} --key-prefix`));
+  const env = { ...variables, LEDGERLINE_TLS_CERTIFICATE: join(certs, `${name}.crt`), LEDGERLINE_TLS_KEY: join(certs, `${name}.key`) };
+  return (line: string) => commandInProcess(line.split(' '), { env });
+}
+
+test('the commands work for a scoped certificate, and print nothing in place of what is hidden', { timeout: 120_000 }, async (context) => {
+  const directory = await temporaryDirectory(context);
+  const admin = (line: string) => commandsOf(cluster).json(...line.split(' '));
+  const run = await scopedCaller('cards');
+  const out = async (line: string): Promise<string> => {
+    const result = await run(line);
+    assert.equal(result.code, 0, `${line}: ${result.err}`);
+    assert.doesNotMatch(result.out, /undefined|secret/, line);
+    return result.out;
+  };
+  const file = async (name: string, content: string): Promise<string> => {
+    await writeFile(join(directory, name), content);
+    return join(directory, name);
+  };
+  await admin('accounts open source wallets:1 network fees --asset EUR/2 --min none');
+  await admin('transfer --key secret-1 --from source --to wallets:1 --amount 50.00 --tag secret=1 --data secret');
+  await admin('hold --key secret-2 --from wallets:1 --to source --amount 1.00');
+  await admin('transfer --key secret-3 --from source --to wallets:1 --amount 1.00');
+  await admin('reverse secret-3 --key secret-4');
+  assert.match((await run('accounts list')).err, /FORBIDDEN: .*no grant/);
+  await admin(
+    'grants set cards --key-prefix card: --debit wallets:* --debit network --credit network --credit fees --read wallets:* --manage wallets:* --manage new:*',
+  );
+
+  await context.test('writes take decimals if one account of a leg is readable', async () => {
+    const paid = await out('transfer --key card:1 --from wallets:1 --to network --amount 2.00');
+    assert.match(paid, /moved 2.00 EUR\/2 from wallets:1 to network\nACCOUNT +BALANCE\nwallets:1 +48.00 EUR\/2\n$/);
+    assert.match((await run('transfer --key card:2 --from network --to fees --amount 0.10')).err, /FORBIDDEN: the decimals.*\n.*--units/);
+    assert.match(await out('transfer --key card:2 --from network --to fees --units 10'), /moved 10 units from network to fees\n$/);
+    await out('hold --key card:3 --from wallets:1 --to network --amount 5.00');
+    assert.match(await out('capture card:3 --key card:4 --amount 4.00'), /moved 4.00/);
+    await out('hold --key card:5 --from network --to fees --units 7');
+    assert.match(await out('accounts hold card:5'), / 7 +never +open +0 +units/);
+    assert.match(await out('accounts open wallets:2 new:1 --asset EUR/2'), /opened wallets:2.*\nopened new:1/);
+  });
+
+  await context.test("reads and exports omit another caller's keys", async () => {
+    assert.match(await out('accounts show wallets:1'), /\n\(hidden\) +wallets:1 +source +1.00/);
+    assert.doesNotMatch(await out('accounts list'), /network/);
+    assert.match(await out('accounts transactions'), /\(hidden\) .* leg source -> wallets:1 50.00 EUR\/2\n/);
+    assert.match(await out('accounts transaction card:2'), /network -> fees 0.10 EUR\/2/);
+    const [line] = JSON.parse(await out('accounts statement wallets:1 -o json'));
+    assert.deepEqual([line.amount, 'key' in line], ['5000', false]);
+    assert.match(await out('accounts export'), /\noffset \d+,[^,]+,source,-50.00,-5000,EUR\/2,.*\ncard:2,[^,]+,fees,0.10,/s);
+    assert.match(await out('accounts export -o hledger'), /^[\d-]+ \(offset \d+\) ledgerline.account.transfer\n +source +-50.00 EUR$/m);
+    for (const more of ['totals', 'tree', 'statement wallets:1', 'statement wallets:1 -o csv', 'transactions -o json', 'export -o ndjson'])
+      await out(`accounts ${more}`);
+  });
+
+  await context.test('an import never guesses the decimals of hidden accounts', async () => {
+    const accounts = await file('accounts.csv', 'id,asset\nnew:1,EUR/2\nnew:2,EUR/2\n');
+    assert.match(await out(`import --accounts ${accounts}`), /1 committed, 1 duplicates/);
+    const transfers = await file('transfers.csv', 'id,from,to,amount,units\nt1,wallets:1,fees,1.00,\nt2,network,fees,,5\n');
+    assert.match(await out(`import --transfers ${transfers} --key-prefix card:`), /2 committed/);
+    const blind = await file('blind.csv', 'id,from,to,amount\nt3,network,fees,1.00\n');
+    assert.match((await run(`import --transfers ${blind} --key-prefix card:`)).err, /lacks the right `read` on 'network' and 'fees'/);
+    const rows = 'id,date,account,amount\ncard:p,2026-02-01,wallets:1,-1.00\ncard:p,2026-02-01,fees,1.00\n';
+    const mixed = await file('mixed.csv', `${rows}card:p,2026-02-01,network,-15.00\ncard:p,2026-02-01,fees,15.00\n`);
+    assert.match((await run(`import --postings ${mixed}`)).err, /lacks the right `read` on 'network' and 'fees'/);
+    assert.match(await out(`import --postings ${await file('postings.csv', rows)}`), /1 committed/);
+  });
+
+  await context.test('everything else is FORBIDDEN, apart from the status', async () => {
+    const lines = [
+      ...['accounts show network', 'accounts statement network', 'accounts transaction secret-1', 'lookup secret-1', 'resolve secret-9'],
+      ...['transfer --key card:9 --from source --to fees --units 1', 'accounts close-period --key card:9 --before 2026-01-01T00:00Z'],
+      ...['grants list', 'grants set cards --key-prefix c --debit *', 'grants revoke other', 'grants check cards --read a'],
+      ...['submit x', 'tail', 'get 1', 'state get a', 'snapshot list', 'snapshot now', 'upgrade finalize', 'members remove n1'],
+      ...[`backup save ${join(directory, 'backup')}`, `import ${await file('plain.ndjson', '{"id":"card:x"}\n')}`],
+    ];
+    for (const line of lines) {
+      const { code, out, err } = await run(line);
+      assert.deepEqual([code, /FORBIDDEN/.test(out + err)], [1, true], `${line}: ${out}${err}`);
+    }
+    assert.match(await out('status'), /leader/);
+    assert.match((await run('doctor')).out, /OK +leaders/);
+  });
 });
 
 test('the health check of the image needs no certificate, and fails when the node does not respond', async () => {
