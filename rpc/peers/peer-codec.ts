@@ -3,7 +3,7 @@
 // Payloads are not copied: they are subarrays of an incoming frame, and chunks of an outgoing one.
 
 import { ledgerline } from '#gen/peer.js';
-import { asBuffer, checkUint, varintBytes, writeVarint } from '#protocol';
+import { asBuffer, checkUint, ENTRY_TYPES, varintBytes, writeVarint } from '#protocol';
 import { MembershipError, readMembership } from '../../consensus/ports/membership.ts';
 import { isBatch } from '../../consensus/vocabulary/batch.ts';
 import {
@@ -161,19 +161,12 @@ export function wireEntryOf(entry: EntryBody): WireEntry {
 function wireEntryHead(entry: EntryBody): WireEntry {
   return {
     term: checkUint(entry.term, 'term'),
-    type: ENTRY_TYPES[entry.type],
+    type: ENTRY_TYPES.indexOf(entry.type),
     timestamp: checkUint(entry.timestamp, 'timestamp'),
     firstOffset: checkUint(entry.firstOffset, 'firstOffset'),
     count: checkUint(entry.count, 'count'),
   };
 }
-
-const ENTRY_TYPES: Readonly<Record<EntryType, number>> = {
-  'no-op': wire.EntryType.ENTRY_TYPE_NO_OP,
-  batch: wire.EntryType.ENTRY_TYPE_BATCH,
-  'snapshot-point': wire.EntryType.ENTRY_TYPE_SNAPSHOT_POINT,
-  membership: wire.EntryType.ENTRY_TYPE_MEMBERSHIP,
-};
 
 function wireKindOf(message: Exclude<Message, { readonly kind: 'append' }>): WireMessage {
   const uint = checkUint;
@@ -224,18 +217,14 @@ function quietFlagOf({ isQuiet }: { readonly isQuiet?: boolean }): { readonly is
 
 /** Decodes the messages of one frame. Payloads and digests are subarrays of `bytes`. Throws only `ProtocolError`. */
 export function decodeFrame(bytes: Uint8Array): PeerMessage[] {
-  const frame = decoded(() => wire.Frame.decode(bytes));
-  if (frame.hello) throw new ProtocolError('a Hello in a later frame');
-  return (frame.messages ?? []).map(readMessage);
-}
-
-/** Runs `decode`, and converts any error of the generated code to a `ProtocolError`. */
-export function decoded<T>(decode: () => T): T {
+  let frame: ledgerline.peer.v1.Frame.$Properties;
   try {
-    return decode();
+    frame = wire.Frame.decode(bytes);
   } catch (cause) {
     throw new ProtocolError(`not a message of this protocol: ${messageOf(cause)}`, { cause });
   }
+  if (frame.hello) throw new ProtocolError('a Hello in a later frame');
+  return (frame.messages ?? []).map(readMessage);
 }
 
 function readMessage(message: WireMessage): PeerMessage {
@@ -368,7 +357,8 @@ function readEntry(entry: WireEntry, termMin: number): EntryBody {
   const payload = entry.payload ?? new Uint8Array(0);
   const count = readInteger(entry.count, 0, 'count');
   if (payload.length > ENTRY_PAYLOAD_BYTES_MAX) throw new ProtocolError(`a payload of ${payload.length} bytes`);
-  const type = readEntryType(entry.type);
+  const type = ENTRY_TYPES[entry.type ?? 0];
+  if (type === undefined) throw new ProtocolError(`an entry of unknown type ${entry.type}; upgrade this node`);
   checkPayload(type, payload, count);
   return {
     term: readInteger(entry.term, termMin, 'term of an entry'),
@@ -401,12 +391,4 @@ function checkPayload(type: EntryType, payload: Uint8Array, count: number): void
     if (!(cause instanceof MembershipError)) throw cause;
     throw new ProtocolError(`a payload that is not a membership: ${cause.message}`, { cause });
   }
-}
-
-function readEntryType(type: number | undefined): EntryType {
-  if (type === wire.EntryType.ENTRY_TYPE_NO_OP) return 'no-op';
-  if (type === wire.EntryType.ENTRY_TYPE_BATCH) return 'batch';
-  if (type === wire.EntryType.ENTRY_TYPE_SNAPSHOT_POINT) return 'snapshot-point';
-  if (type === wire.EntryType.ENTRY_TYPE_MEMBERSHIP) return 'membership';
-  throw new ProtocolError(`an entry of unknown type ${type}; upgrade this node`);
 }

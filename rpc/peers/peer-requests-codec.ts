@@ -2,8 +2,9 @@
 // (`PeerRequests`). All incoming data is validated here, once: a request against the limits, and a response against its
 // request.
 
-import { ledgerline } from '#gen/peer.js';
-import { asBuffer, checkUint } from '#protocol';
+import type { ledgerline } from '#gen/peer.js';
+import { description, type Field, scalars } from '#protocol';
+import type { ArchiveReport, ChunkEnd } from '../../consensus/ports/archive.ts';
 import type { PeerLogEnd } from '../../consensus/ports/peer-requests.ts';
 import {
   DAMAGED_COPY_BYTES_MAX,
@@ -14,24 +15,20 @@ import {
   PEER_SNAPSHOTS_MAX,
   SNAPSHOT_FETCH_BYTES,
 } from '../../consensus/vocabulary/limits.ts';
-import type { DamagedCopy, EntryBody, LogPosition, NodeId, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
+import type { DamagedCopy, EntryBody, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import type { PeerRefusal } from '../events.ts';
-import { readArchiveReport, wireArchiveReportOf } from './archive-report-codec.ts';
-import { decoded, readEntries, readNodeId, wireEntryOf } from './peer-codec.ts';
-import { type PeerHello, readHello, readRefusal, wireHello, wireRefusal } from './peer-service.ts';
-import { ProtocolError, readDigest, readInteger } from './wire-numbers.ts';
+import { readEntries, readNodeId, wireEntryOf } from './peer-codec.ts';
+import { digest, integer, peerCodec, validated } from './peer-fields.ts';
+import { detailField, helloField, type PeerHello, refusalField } from './peer-service.ts';
+import { ProtocolError, readInteger } from './wire-numbers.ts';
 
-const wire = ledgerline.peer.v1;
-type WireReply = ledgerline.peer.v1.AskReply.$Properties;
-type WireRequest = ledgerline.peer.v1.AskRequest.$Properties;
-
-/** The details of a failure are truncated to this length. */
-const DETAIL_CHARACTERS_MAX = 1_000;
+const { checked, convert, group, message, named, nonDefault, omitted, oneof, optional, optionalOneof, repeated, required } = description;
+const { bool, bytes, string, uint32 } = scalars;
 
 /** One request of `PeerRequests`. Ranges are inclusive; lengths are bytes. */
 export type PeerRequest = { readonly partition: number } & (
   | { readonly kind: 'log-end' | 'committed-offset' }
-  | { readonly kind: 'snapshots'; readonly isThin?: true }
+  | { readonly kind: 'snapshots'; readonly isThin?: boolean }
   | { readonly kind: 'entries'; readonly from: number; readonly to: number; readonly bytesMax: number }
   | { readonly kind: 'damaged-copy'; readonly index: number }
   | { readonly kind: 'snapshot-bytes'; readonly index: number; readonly position: number; readonly length: number }
@@ -53,243 +50,151 @@ export type AskReply =
 
 // ---- Requests
 
-export function encodeAsk(hello: PeerHello, question: PeerRequest): Buffer {
-  const request: WireRequest = {
-    hello: wireHello(hello),
-    partition: checkUint(question.partition, 'partition'),
-    ...wireRequestOf(question),
-  };
-  return asBuffer(wire.AskRequest.encode(request).finish());
+/** A size in bytes. The sender lowers it to `max`, and the receiver rejects a larger one. */
+function sizeUpTo(max: number): Field<number> {
+  return convert(integer(1, { max }), { decode: (size) => size, encode: (size) => Math.min(size, max) });
 }
 
-function wireRequestOf(question: PeerRequest): WireRequest {
-  const uint = checkUint;
-  switch (question.kind) {
-    case 'log-end':
-      return { logEnd: {} };
-    case 'committed-offset':
-      return { committedOffset: {} };
-    case 'snapshots':
-      return { snapshots: question.isThin ? { thin: true } : {} };
-    case 'entries': {
-      const bytesMax = Math.min(uint(question.bytesMax, 'bytesMax'), PEER_FRAME_BYTES_MAX);
-      return { entries: { from: uint(question.from, 'from'), to: uint(question.to, 'to'), bytesMax } };
-    }
-    case 'damaged-copy':
-      return { damagedCopy: { index: uint(question.index, 'index') } };
-    case 'snapshot-bytes': {
-      const { index, position, length } = question;
-      return {
-        snapshotBytes: {
-          index: uint(index, 'index'),
-          position: uint(position, 'position'),
-          length: Math.min(uint(length, 'length'), SNAPSHOT_FETCH_BYTES),
-        },
-      };
-    }
-  }
+const entryRange = checked(message({ from: integer(1), to: integer(0), bytesMax: sizeUpTo(PEER_FRAME_BYTES_MAX) }), ({ from, to }) =>
+  to < from ? `to is ${to}, less than from` : undefined,
+);
+const byteRange = checked(message({ index: integer(1), position: integer(0), length: sizeUpTo(SNAPSHOT_FETCH_BYTES) }), (range) =>
+  Number.isSafeInteger(range.position + range.length) ? undefined : 'a chunk that ends past byte 2^53 - 1',
+);
+const questions = {
+  'log-end': named('logEnd', message({})),
+  'committed-offset': named('committedOffset', message({})),
+  snapshots: message({ isThin: named('thin', omitted(nonDefault(bool))) }),
+  entries: entryRange,
+  'damaged-copy': named('damagedCopy', message({ index: integer(1) })),
+  'snapshot-bytes': named('snapshotBytes', byteRange),
+};
+const askCodec = peerCodec(
+  'AskRequest',
+  message({
+    hello: required(optional(helloField), 'a request without a Hello'),
+    partition: integer(1, { max: PARTITIONS_MAX }),
+    question: oneof(questions, 'a request of an unknown kind'),
+  }),
+);
+
+export function encodeAsk(hello: PeerHello, question: PeerRequest): Buffer {
+  return askCodec.encode({ hello, partition: question.partition, question });
 }
 
 /** Decodes a request and its hello. The sender is not authorized yet. Throws `ProtocolError`. */
-export function decodeAsk(bytes: Uint8Array): { readonly hello: PeerHello; readonly question: PeerRequest } {
-  if (bytes.length > PEER_HELLO_BYTES_MAX) throw new ProtocolError(`a request of ${bytes.length} bytes`);
-  const request = decoded(() => wire.AskRequest.decode(bytes));
-  if (!request.hello) throw new ProtocolError('a request without a Hello');
-  const partition = readInteger(request.partition, 1, 'partition');
-  if (partition > PARTITIONS_MAX) throw new ProtocolError(`partition is ${partition}, more than ${PARTITIONS_MAX}`);
-  return { hello: readHello(request.hello), question: { partition, ...readRequest(request) } };
+export function decodeAsk(encoded: Uint8Array): { readonly hello: PeerHello; readonly question: PeerRequest } {
+  if (encoded.length > PEER_HELLO_BYTES_MAX) throw new ProtocolError(`a request of ${encoded.length} bytes`);
+  const { hello, partition, question } = askCodec.decode(encoded);
+  return { hello, question: { partition, ...question } };
 }
-
-function readRequest(request: WireRequest): DistributiveOmit<PeerRequest, 'partition'> {
-  if (request.logEnd) return { kind: 'log-end' };
-  if (request.committedOffset) return { kind: 'committed-offset' };
-  if (request.snapshots) return request.snapshots.thin ? { kind: 'snapshots', isThin: true } : { kind: 'snapshots' };
-  if (request.entries) {
-    const from = readInteger(request.entries.from, 1, 'from');
-    const to = readInteger(request.entries.to, from, 'to');
-    const bytesMax = readInteger(request.entries.bytesMax, 1, 'bytes_max');
-    if (bytesMax > PEER_FRAME_BYTES_MAX) throw new ProtocolError(`bytes_max is ${bytesMax}, more than ${PEER_FRAME_BYTES_MAX}`);
-    return { kind: 'entries', from, to, bytesMax };
-  }
-  if (request.damagedCopy) return { kind: 'damaged-copy', index: readInteger(request.damagedCopy.index, 1, 'index') };
-  if (request.snapshotBytes) {
-    const index = readInteger(request.snapshotBytes.index, 1, 'index');
-    const position = readInteger(request.snapshotBytes.position, 0, 'position');
-    const length = readInteger(request.snapshotBytes.length, 1, 'length');
-    if (length > SNAPSHOT_FETCH_BYTES) throw new ProtocolError(`length is ${length}, more than ${SNAPSHOT_FETCH_BYTES}`);
-    if (!Number.isSafeInteger(position + length)) throw new ProtocolError('a chunk that ends past byte 2^53 - 1');
-    return { kind: 'snapshot-bytes', index, position, length };
-  }
-  throw new ProtocolError('a request of an unknown kind');
-}
-
-type DistributiveOmit<T, K extends PropertyKey> = T extends unknown ? Omit<T, K> : never;
 
 // ---- Responses
 
-export function encodeAskReply(reply: AskReply): Buffer {
-  return asBuffer(wire.AskReply.encode(wireReplyOf(reply)).finish());
+const chunkEnd: Field<ChunkEnd> = message({
+  number: integer(1),
+  last: group({ index: integer(1), term: integer(0), nextOffset: integer(1), digest }),
+});
+const archiveReport: Field<ArchiveReport> = message({
+  url: string,
+  knownUrls: repeated(string),
+  firstIndex: integer(1),
+  end: optional(chunkEnd),
+  verified: convert(group({ verifiedFrom: optional(integer(0)), verifiedEnd: optional(chunkEnd) }), {
+    decode: ({ verifiedFrom, verifiedEnd: end }) => end && { from: readInteger(verifiedFrom, 1, 'verified_from'), end },
+    encode: (range) => ({ verifiedFrom: range?.from, verifiedEnd: range?.end }),
+  }),
+  isUploading: named('uploading', bool),
+  isVerifying: named('verifying', bool),
+  isFailing: named('failing', bool),
+});
+
+const logEndFields = message({
+  last: group({ index: named('lastIndex', integer(0)), term: named('lastTerm', integer(0)) }),
+  firstIndex: integer(1),
+  claim: optional(message({ index: integer(1, { what: 'claim index' }), term: integer(0, { what: 'claim term' }) })),
+  electors: repeated(validated(string, (id) => readNodeId(id, 'an elector'))),
+  leads: bool,
+  archive: omitted(optional(archiveReport)),
+});
+
+function logEndProblem({ last, firstIndex, electors }: PeerLogEnd): string | undefined {
+  if ((last.index === 0) !== (last.term === 0)) return `last: index ${last.index} with term ${last.term}`;
+  if (firstIndex > last.index + 1) return `first_index ${firstIndex} is beyond last_index ${last.index}`;
+  // Every configuration has at least one elector (voter). With an empty list, this node could resolve its claim
+  // (consensus/core/claim.ts) without a response from any other node.
+  if (electors.length === 0 || electors.length > MEMBERSHIP_NODES_MAX)
+    return `${electors.length} electors, not 1 to ${MEMBERSHIP_NODES_MAX}`;
+  return new Set(electors).size === electors.length ? undefined : 'an elector is named twice';
 }
 
-function wireReplyOf(reply: AskReply): WireReply {
-  switch (reply.kind) {
-    case 'refused':
-      return { refusal: wireRefusal(reply.refusal) };
-    case 'failed':
-      return { failure: reply.detail };
-    case 'log-end':
-      return { logEnd: wireLogEndOf(reply.logEnd) };
-    case 'entries':
-      return { entries: { entries: reply.entries.map(wireEntryOf) } };
-    case 'committed-offset':
-      return { committedOffset: reply.offset === undefined ? {} : { leads: true, offset: checkUint(reply.offset, 'offset') } };
-    case 'snapshots':
-      return { snapshots: { snapshots: reply.snapshots.map(wireSnapshotOf) } };
-    case 'damaged-copy':
-      return { damagedCopy: { ...reply.copy } };
-    case 'snapshot-bytes':
-      return { snapshotBytes: { bytes: reply.bytes } };
-  }
-}
+const entries: Field<readonly EntryBody[]> = {
+  shape: { repeated: 'Entry' },
+  encode: (bodies) => bodies.map(wireEntryOf),
+  decode: (wire = []) => readEntries(wire as ledgerline.peer.v1.Entry.$Properties[], { previousTerm: 0, term: Number.MAX_SAFE_INTEGER }),
+};
 
-function wireLogEndOf({ last, firstIndex, claim, electors, leads, archive }: PeerLogEnd): ledgerline.peer.v1.LogEndAnswer.$Properties {
-  return {
-    lastIndex: checkUint(last.index, 'last index'),
-    lastTerm: checkUint(last.term, 'last term'),
-    firstIndex: checkUint(firstIndex, 'first index'),
-    electors: [...electors],
-    leads,
-    ...(archive && { archive: wireArchiveReportOf(archive) }),
-    ...(claim === undefined ? {} : { claim: { index: checkUint(claim.index, 'claim index'), term: checkUint(claim.term, 'claim term') } }),
-  };
-}
+const committedOffset = convert(group({ leads: optional(bool), offset: optional(integer(0)) }), {
+  decode: ({ leads, offset = 0 }) => (leads ? offset : undefined),
+  encode: (offset) => ({ leads: offset === undefined ? undefined : true, offset }),
+});
 
-function wireSnapshotOf(info: SnapshotInfo): ledgerline.peer.v1.SnapshotInfo.$Properties {
-  return {
-    index: checkUint(info.index, 'index'),
-    term: checkUint(info.term, 'term'),
-    timestamp: checkUint(info.timestamp, 'timestamp'),
-    digest: info.digest,
-    nextOffset: checkUint(info.nextOffset, 'nextOffset'),
-    bytes: checkUint(info.bytes, 'bytes'),
-    stateDigest: info.stateDigest,
-    fileDigest: info.fileDigest,
-    stateKeys: checkUint(info.stateKeys, 'stateKeys'),
-    namedKeys: checkUint(info.namedKeys, 'namedKeys'),
-  };
-}
+const snapshot = message({
+  index: integer(1),
+  term: integer(1),
+  timestamp: integer(0),
+  digest,
+  nextOffset: integer(1),
+  bytes: integer(1),
+  stateDigest: digest,
+  fileDigest: digest,
+  stateKeys: integer(0),
+  namedKeys: integer(0),
+});
+const snapshots = checked(repeated(snapshot), (all) => {
+  if (all.length > PEER_SNAPSHOTS_MAX) return `${all.length} snapshots, more than ${PEER_SNAPSHOTS_MAX}`;
+  const isSorted = all.every(({ index }, at) => index < (all[at - 1]?.index ?? Number.POSITIVE_INFINITY));
+  return isSorted ? undefined : 'snapshots that are not newest first';
+});
+
+const damagedBytes = checked(bytes, ({ length }) =>
+  length > DAMAGED_COPY_BYTES_MAX ? `${length} bytes of a damaged entry, more than ${DAMAGED_COPY_BYTES_MAX}` : undefined,
+);
+const damagedCopy = convert(optional(group({ seed: uint32, bytes: damagedBytes })), {
+  decode: (copy) => (copy?.bytes.length === 0 ? undefined : copy),
+  encode: (copy) => copy,
+});
+
+const replies = optionalOneof({
+  refused: group({ refusal: refusalField }),
+  failed: group({ detail: named('failure', detailField) }),
+  'log-end': group({ logEnd: checked(logEndFields, logEndProblem) }),
+  entries: message({ entries }),
+  'committed-offset': named('committedOffset', message({ offset: committedOffset })),
+  snapshots: message({ snapshots }),
+  'damaged-copy': named('damagedCopy', message({ copy: damagedCopy })),
+  'snapshot-bytes': named('snapshotBytes', message({ bytes })),
+});
+const replyCodec = peerCodec('AskReply', replies);
+
+export const encodeAskReply: (reply: AskReply) => Buffer = replyCodec.encode;
 
 /**
- * Decodes the response to `question`. Entries and snapshot chunks are subarrays of `bytes`. Throws `ProtocolError` if
+ * Decodes the response to `question`. Entries and snapshot chunks are subarrays of `encoded`. Throws `ProtocolError` if
  * it is malformed or does not match the request.
  */
-export function decodeAskReply(bytes: Uint8Array, question: PeerRequest): AskReply {
-  const reply = decoded(() => wire.AskReply.decode(bytes));
-  if (reply.refusal) return { kind: 'refused', refusal: readRefusal(reply.refusal) };
-  if (typeof reply.failure === 'string') return { kind: 'failed', detail: reply.failure.slice(0, DETAIL_CHARACTERS_MAX) };
-  switch (question.kind) {
-    case 'log-end':
-      if (reply.logEnd) return { kind: 'log-end', logEnd: readLogEnd(reply.logEnd) };
-      break;
-    case 'entries':
-      if (reply.entries) return { kind: 'entries', entries: readResponseEntries(reply.entries, question) };
-      break;
-    case 'committed-offset':
-      if (reply.committedOffset) return { kind: 'committed-offset', offset: readCommittedOffset(reply.committedOffset) };
-      break;
-    case 'snapshots':
-      if (reply.snapshots) return { kind: 'snapshots', snapshots: readSnapshots(reply.snapshots, question.partition) };
-      break;
-    case 'damaged-copy':
-      if (reply.damagedCopy) return { kind: 'damaged-copy', copy: readDamagedCopy(reply.damagedCopy) };
-      break;
-    case 'snapshot-bytes':
-      if (reply.snapshotBytes) return { kind: 'snapshot-bytes', bytes: readChunk(reply.snapshotBytes, question.length) };
-      break;
+export function decodeAskReply(encoded: Uint8Array, question: PeerRequest): AskReply {
+  const reply = replyCodec.decode(encoded);
+  if (reply?.kind === 'refused' || reply?.kind === 'failed') return reply;
+  if (reply?.kind !== question.kind) throw new ProtocolError(`no response to a request of kind ${question.kind}`);
+  if (reply.kind === 'entries' && question.kind === 'entries') {
+    const requested = question.to - question.from + 1;
+    if (reply.entries.length > requested) throw new ProtocolError(`${reply.entries.length} entries, ${requested} were requested`);
   }
-  throw new ProtocolError(`no response to a request of kind ${question.kind}`);
-}
-
-function readLogEnd(answer: ledgerline.peer.v1.LogEndAnswer.$Properties): PeerLogEnd {
-  const last: LogPosition = { index: readInteger(answer.lastIndex, 0, 'last_index'), term: readInteger(answer.lastTerm, 0, 'last_term') };
-  if ((last.index === 0) !== (last.term === 0)) throw new ProtocolError(`last: index ${last.index} with term ${last.term}`);
-  const firstIndex = readInteger(answer.firstIndex, 1, 'first_index');
-  if (firstIndex > last.index + 1) throw new ProtocolError(`first_index ${firstIndex} is beyond last_index ${last.index}`);
-  const electors = readElectors(answer.electors ?? []);
-  const leads = answer.leads === true;
-  const archive = answer.archive ? { archive: readArchiveReport(answer.archive) } : {};
-  if (!answer.claim) return { last, firstIndex, claim: undefined, electors, leads, ...archive };
-  const claim = { index: readInteger(answer.claim.index, 1, 'claim index'), term: readInteger(answer.claim.term, 0, 'claim term') };
-  return { last, firstIndex, claim, electors, leads, ...archive };
-}
-
-/**
- * Every configuration has at least one elector (voter). With an empty list, this node could resolve its claim
- * (consensus/core/claim.ts) without a response from any other node.
- */
-function readElectors(texts: readonly string[]): NodeId[] {
-  if (texts.length === 0 || texts.length > MEMBERSHIP_NODES_MAX) {
-    throw new ProtocolError(`${texts.length} electors, not 1 to ${MEMBERSHIP_NODES_MAX}`);
+  if (reply.kind === 'snapshot-bytes' && question.kind === 'snapshot-bytes') {
+    if (reply.bytes.length > Math.min(question.length, SNAPSHOT_FETCH_BYTES))
+      throw new ProtocolError(`a chunk of ${reply.bytes.length} bytes, ${question.length} were requested`);
   }
-  const electors = texts.map((text) => readNodeId(text, 'an elector'));
-  if (new Set(electors).size !== electors.length) throw new ProtocolError('an elector is named twice');
-  return electors;
-}
-
-function readResponseEntries(
-  answer: ledgerline.peer.v1.EntriesAnswer.$Properties,
-  question: { readonly from: number; readonly to: number },
-): EntryBody[] {
-  const entries = answer.entries ?? [];
-  const requested = question.to - question.from + 1;
-  if (entries.length > requested) throw new ProtocolError(`${entries.length} entries, ${requested} were requested`);
-  return readEntries(entries, { previousTerm: 0, term: Number.MAX_SAFE_INTEGER });
-}
-
-function readCommittedOffset(answer: ledgerline.peer.v1.CommittedOffsetAnswer.$Properties): number | undefined {
-  return answer.leads === true ? readInteger(answer.offset, 0, 'offset') : undefined;
-}
-
-/** The snapshots must be sorted newest first, without duplicates. */
-function readSnapshots(answer: ledgerline.peer.v1.SnapshotsAnswer.$Properties, partition: number): SnapshotInfo[] {
-  const snapshots = answer.snapshots ?? [];
-  if (snapshots.length > PEER_SNAPSHOTS_MAX) throw new ProtocolError(`${snapshots.length} snapshots, more than ${PEER_SNAPSHOTS_MAX}`);
-  let previousIndex = Number.POSITIVE_INFINITY;
-  return snapshots.map((wireInfo) => {
-    const info = readSnapshot(wireInfo, partition);
-    if (info.index >= previousIndex) throw new ProtocolError('snapshots that are not newest first');
-    previousIndex = info.index;
-    return info;
-  });
-}
-
-function readSnapshot(info: ledgerline.peer.v1.SnapshotInfo.$Properties, partition: number): SnapshotInfo {
-  return {
-    partition,
-    index: readInteger(info.index, 1, 'index'),
-    term: readInteger(info.term, 1, 'term'),
-    timestamp: readInteger(info.timestamp, 0, 'timestamp'),
-    digest: readDigest(info.digest, 'digest'),
-    nextOffset: readInteger(info.nextOffset, 1, 'next_offset'),
-    bytes: readInteger(info.bytes, 1, 'bytes'),
-    stateDigest: readDigest(info.stateDigest, 'state_digest'),
-    fileDigest: readDigest(info.fileDigest, 'file_digest'),
-    stateKeys: readInteger(info.stateKeys, 0, 'state_keys'),
-    namedKeys: readInteger(info.namedKeys, 0, 'named_keys'),
-  };
-}
-
-function readDamagedCopy({ seed, bytes }: ledgerline.peer.v1.DamagedCopyAnswer.$Properties): DamagedCopy | undefined {
-  if (!bytes || bytes.length === 0) return undefined;
-  if (bytes.length > DAMAGED_COPY_BYTES_MAX)
-    throw new ProtocolError(`${bytes.length} bytes of a damaged entry, more than ${DAMAGED_COPY_BYTES_MAX}`);
-  return { seed: seed ?? 0, bytes };
-}
-
-function readChunk(answer: ledgerline.peer.v1.SnapshotBytesAnswer.$Properties, length: number): Uint8Array {
-  const bytes = answer.bytes ?? new Uint8Array(0);
-  if (bytes.length > Math.min(length, SNAPSHOT_FETCH_BYTES)) {
-    throw new ProtocolError(`a chunk of ${bytes.length} bytes, ${length} were requested`);
-  }
-  return bytes;
+  if (reply.kind !== 'snapshots') return reply;
+  return { ...reply, snapshots: reply.snapshots.map((info) => ({ partition: question.partition, ...info })) };
 }

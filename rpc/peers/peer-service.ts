@@ -2,22 +2,22 @@
 // All methods exchange raw bytes, so that a malformed message fails in this code, with a clear reason, and not inside
 // grpc-js.
 import type { MethodDefinition } from '@grpc/grpc-js';
-import { ledgerline } from '#gen/peer.js';
-import { asBuffer, checkUint, versionField } from '#protocol';
+import { description, type Field, scalars, versionField } from '#protocol';
 import { type LocalFormat, NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
-import type { FormingHello, FormingState } from '../../consensus/ports/forming-protocol.ts';
+import type { FormingHello } from '../../consensus/ports/forming-protocol.ts';
 import { isRun, type LogEnds } from '../../consensus/ports/log-ends.ts';
 import type { MembershipAt, Sender } from '../../consensus/ports/members-view.ts';
-import { MembershipError, membershipTextOf, parseMembership } from '../../consensus/ports/membership.ts';
+import { type Membership, MembershipError, membershipTextOf, parseMembership } from '../../consensus/ports/membership.ts';
 import { FORMING_TEXT_BYTES_MAX, MEMBERSHIP_BYTES_MAX, PARTITIONS_MAX } from '../../consensus/vocabulary/limits.ts';
 import { isAddress, isIncarnation } from '../../consensus/vocabulary/node-id.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
 import type { PeerRefusal, PeerRefusalCode } from '../events.ts';
 import { VERSION } from '../version.ts';
-import { decoded, readNodeId } from './peer-codec.ts';
-import { ProtocolError, readInteger } from './wire-numbers.ts';
+import { integer, nodeId, peerCodec, text, validated } from './peer-fields.ts';
+import { ProtocolError } from './wire-numbers.ts';
 
-const wire = ledgerline.peer.v1;
+const { checked, convert, group, message, nonDefault, omitted, oneof, optional, repeated, required } = description;
+const { enumeration, openEnumeration, string } = scalars;
 
 /** The peer protocol versions that a node supports, inclusive. Version N carries data of cluster format N. */
 export interface ProtocolRange {
@@ -127,179 +127,66 @@ export interface StreamStart {
   readonly logEnds: LogEnds;
 }
 
-/** Encodes the first frame of a stream. */
-export function encodeStreamStart({ hello, logEnds }: StreamStart): Buffer {
-  const indexes = logEnds.indexes.map((index) => checkUint(index, 'the end of a log'));
-  return asBuffer(wire.Frame.encode({ hello: wireHello(hello), logEnds: { run: logEnds.run, indexes } }).finish());
-}
+const incarnation = text(isIncarnation, '32 hexadecimal digits');
+const address = text(isAddress, 'host:port');
+const protocolRange = { protocolMin: integer(0), protocolMax: integer(0) };
 
-export function wireHello(hello: PeerHello): ledgerline.peer.v1.Hello.$Properties {
-  return { ...hello, memberSince: checkUint(hello.memberSince, 'memberSince') };
-}
+export const helloField: Field<PeerHello> = message({
+  cluster: text((id) => /^[0-9a-f]{64}$/.test(id), '64 hexadecimal digits'),
+  node: nodeId,
+  incarnation,
+  ...protocolRange,
+  to: nodeId,
+  memberSince: integer(0),
+  peerAddress: address,
+  clientAddress: address,
+  version: omitted(convert(optional(string), { decode: (reported) => versionField(reported).version, encode: (own) => own })),
+});
 
-/** Throws `ProtocolError` unless the frame contains exactly a hello and the log ends. */
-export function decodeStreamStart(bytes: Uint8Array): StreamStart {
-  const frame = decoded(() => wire.Frame.decode(bytes));
-  const { hello, logEnds } = frame;
-  if (!hello) throw new ProtocolError('the first frame has no Hello');
-  if (!logEnds) throw new ProtocolError('the first frame has no LogEnds');
-  if (frame.messages !== undefined && frame.messages.length > 0) throw new ProtocolError('messages in the first frame');
-  return { hello: readHello(hello), logEnds: readLogEnds(logEnds) };
-}
+const indexes = checked(repeated(integer(0, { what: 'the end of a log' })), ({ length }) =>
+  length < 1 || length > PARTITIONS_MAX ? `LogEnds has ${length} indexes, not 1 to ${PARTITIONS_MAX}` : undefined,
+);
+const firstFrame = message({
+  hello: required(optional(helloField), 'the first frame has no Hello'),
+  logEnds: required(optional(message({ run: text(isRun, '16 hexadecimal digits'), indexes })), 'the first frame has no LogEnds'),
+  messages: omitted(checked(nonDefault(repeated(message({}))), (messages) => messages && 'messages in the first frame')),
+});
 
-function readLogEnds({ run, indexes }: ledgerline.peer.v1.LogEnds.$Properties): LogEnds {
-  if (typeof run !== 'string' || !isRun(run)) throw new ProtocolError('run is not 16 hexadecimal digits');
-  const count = indexes?.length ?? 0;
-  if (count < 1 || count > PARTITIONS_MAX) throw new ProtocolError(`LogEnds has ${count} indexes, not 1 to ${PARTITIONS_MAX}`);
-  return { run, indexes: (indexes ?? []).map((index) => readInteger(index, 0, 'the end of a log')) };
-}
-
-/** Throws `ProtocolError`. */
-export function readHello(hello: ledgerline.peer.v1.Hello.$Properties): PeerHello {
-  const cluster = hello.cluster ?? '';
-  const incarnation = hello.incarnation ?? '';
-  if (!/^[0-9a-f]{64}$/.test(cluster)) throw new ProtocolError('cluster is not 64 hexadecimal digits');
-  if (!isIncarnation(incarnation)) throw new ProtocolError('incarnation is not 32 hexadecimal digits');
-  return {
-    cluster,
-    node: readNodeId(hello.node ?? '', 'node'),
-    incarnation,
-    protocolMin: readInteger(hello.protocolMin, 0, 'protocol_min'),
-    protocolMax: readInteger(hello.protocolMax, 0, 'protocol_max'),
-    to: readNodeId(hello.to ?? '', 'to'),
-    memberSince: readInteger(hello.memberSince, 0, 'member_since'),
-    peerAddress: readAddress(hello.peerAddress, 'peer_address'),
-    clientAddress: readAddress(hello.clientAddress, 'client_address'),
-    ...versionField(hello.version),
-  };
-}
-
-function readAddress(text: string | null | undefined, what: string): string {
-  if (typeof text !== 'string' || !isAddress(text)) throw new ProtocolError(`${what} is not host:port`);
-  return text;
-}
-
-// ---- Introductions
-
-export function encodeIntroduction(introduction: Introduction): Buffer {
-  return asBuffer(wire.Introduction.encode(wireIntroduction(introduction)).finish());
-}
-
-function wireIntroduction({ hello, protocolMin, protocolMax }: Introduction): ledgerline.peer.v1.Introduction.$Properties {
-  return {
-    node: hello.node,
-    incarnation: hello.incarnation,
-    protocolMin,
-    protocolMax,
-    configuration: hello.configuration,
-    state: WIRE_STATES[hello.state],
-    genesis: hello.genesis ?? '',
-    ...(hello.membership === undefined
-      ? {}
-      : {
-          membership: membershipTextOf(hello.membership.membership),
-          membershipIndex: checkUint(hello.membership.index, 'membershipIndex'),
-        }),
-  };
-}
-
-const WIRE_STATES: Record<FormingState, ledgerline.peer.v1.FormingState> = {
-  unformed: wire.FormingState.FORMING_STATE_UNFORMED,
-  saving: wire.FormingState.FORMING_STATE_SAVING,
-  formed: wire.FormingState.FORMING_STATE_FORMED,
-};
-
-/** Throws `ProtocolError`. The configuration and the genesis are not parsed here. */
-export function decodeIntroduction(bytes: Uint8Array): Introduction {
-  return readIntroduction(decoded(() => wire.Introduction.decode(bytes)));
-}
-
-function readIntroduction(introduction: ledgerline.peer.v1.Introduction.$Properties): Introduction {
-  const incarnation = introduction.incarnation ?? '';
-  if (!isIncarnation(incarnation)) throw new ProtocolError('incarnation is not 32 hexadecimal digits');
-  const configuration = introduction.configuration ?? '';
-  const genesis = introduction.genesis ?? '';
-  if (configuration.length > FORMING_TEXT_BYTES_MAX || genesis.length > FORMING_TEXT_BYTES_MAX) {
-    throw new ProtocolError(`a configuration or genesis of more than ${FORMING_TEXT_BYTES_MAX} bytes`);
-  }
-  const state = readState(introduction.state);
-  if ((state === 'formed') !== (genesis !== '')) throw new ProtocolError(`state ${state} ${genesis === '' ? 'without' : 'with'} a genesis`);
-  return {
-    hello: {
-      node: readNodeId(introduction.node ?? '', 'node'),
-      incarnation,
-      configuration,
-      state,
-      genesis: genesis === '' ? undefined : genesis,
-      membership: readMembershipAt(introduction, state),
-    },
-    protocolMin: readInteger(introduction.protocolMin, 0, 'protocol_min'),
-    protocolMax: readInteger(introduction.protocolMax, 0, 'protocol_max'),
-  };
-}
-
-function readMembershipAt(
-  { membership, membershipIndex }: ledgerline.peer.v1.Introduction.$Properties,
-  state: FormingState,
-): MembershipAt | undefined {
-  if (typeof membership !== 'string' || membership === '') return undefined;
-  if (state !== 'formed') throw new ProtocolError(`state ${state} with a membership`);
-  if (membership.length > MEMBERSHIP_BYTES_MAX) throw new ProtocolError(`a membership of more than ${MEMBERSHIP_BYTES_MAX} bytes`);
-  try {
-    return { index: readInteger(membershipIndex, 0, 'membership_index'), membership: parseMembership(membership) };
-  } catch (cause) {
-    if (!(cause instanceof MembershipError)) throw cause;
-    throw new ProtocolError(cause.message, { cause });
-  }
-}
-
-function readState(state: number | undefined): FormingState {
-  if (state === WIRE_STATES.unformed) return 'unformed';
-  if (state === WIRE_STATES.saving) return 'saving';
-  if (state === WIRE_STATES.formed) return 'formed';
-  throw new ProtocolError(`an unknown forming state ${state}`);
-}
-
-export function encodeIntroduceReply(reply: IntroduceReply): Buffer {
-  const message =
-    reply.kind === 'introduction' ? { introduction: wireIntroduction(reply.introduction) } : { refusal: wireRefusal(reply.refusal) };
-  return asBuffer(wire.IntroduceReply.encode(message).finish());
-}
-
-/** Throws `ProtocolError`. */
-export function decodeIntroduceReply(bytes: Uint8Array): IntroduceReply {
-  const reply = decoded(() => wire.IntroduceReply.decode(bytes));
-  if (reply.introduction) return { kind: 'introduction', introduction: readIntroduction(reply.introduction) };
-  if (reply.refusal) return { kind: 'refused', refusal: readRefusal(reply.refusal) };
-  throw new ProtocolError('neither an introduction nor a refusal');
-}
+/** The first frame of a stream contains exactly a hello and the log ends. */
+export const { encode: encodeStreamStart, decode: decodeStreamStart } = peerCodec<StreamStart>('Frame', firstFrame);
 
 // ---- Refusals
 
-const WIRE_CODES: Record<PeerRefusalCode, ledgerline.peer.v1.RefusalCode> = {
-  OTHER_CLUSTER: wire.RefusalCode.REFUSAL_CODE_OTHER_CLUSTER,
-  UNKNOWN_NODE: wire.RefusalCode.REFUSAL_CODE_UNKNOWN_NODE,
-  OTHER_INCARNATION: wire.RefusalCode.REFUSAL_CODE_OTHER_INCARNATION,
-  WRONG_NODE: wire.RefusalCode.REFUSAL_CODE_WRONG_NODE,
-  PROTOCOL: wire.RefusalCode.REFUSAL_CODE_PROTOCOL,
-  FORMING: wire.RefusalCode.REFUSAL_CODE_FORMING,
-  MALFORMED: wire.RefusalCode.REFUSAL_CODE_MALFORMED,
-  REPLACED: wire.RefusalCode.REFUSAL_CODE_REPLACED,
-  REMOVED: wire.RefusalCode.REFUSAL_CODE_REMOVED,
-  ROLLED_BACK: wire.RefusalCode.REFUSAL_CODE_ROLLED_BACK,
-};
-const CODES: ReadonlyMap<number, PeerRefusalCode> = new Map(
-  Object.entries(WIRE_CODES).map(([code, number]) => [number, code as PeerRefusalCode] as const),
-);
+/** Indexed by the value of `RefusalCode` on the wire. */
+const REFUSAL_CODES: readonly (PeerRefusalCode | undefined)[] = [
+  undefined,
+  'OTHER_CLUSTER',
+  'UNKNOWN_NODE',
+  'OTHER_INCARNATION',
+  'WRONG_NODE',
+  'PROTOCOL',
+  'FORMING',
+  'MALFORMED',
+  'REPLACED',
+  'REMOVED',
+  'ROLLED_BACK',
+];
+/** The details of a refusal or failure are truncated to this length. */
+const DETAIL_CHARACTERS_MAX = 1_000;
 
-export function wireRefusal(refusal: PeerRefusal): ledgerline.peer.v1.Refusal.$Properties {
-  return { code: WIRE_CODES[refusal.code], detail: refusal.detail };
-}
+export const detailField = validated(string, (detail) => detail.slice(0, DETAIL_CHARACTERS_MAX));
 
 /** An unknown code from a later version is mapped to `MALFORMED`. Its detail still describes the problem. */
-export function readRefusal(refusal: ledgerline.peer.v1.Refusal.$Properties): PeerRefusal {
-  return { code: CODES.get(refusal.code ?? 0) ?? 'MALFORMED', detail: (refusal.detail ?? '').slice(0, 1_000) };
-}
+export const refusalField: Field<PeerRefusal> = message({
+  code: validated(openEnumeration(REFUSAL_CODES), (code) => code ?? 'MALFORMED'),
+  detail: detailField,
+});
+
+/** Why the peer closed a stream, or `undefined` if it gave no reason. */
+export const { encode: encodeStreamEnd, decode: decodeStreamEnd } = peerCodec(
+  'StreamEnd',
+  convert(message({ refusal: optional(refusalField) }), { decode: ({ refusal }) => refusal, encode: (refusal) => ({ refusal }) }),
+);
 
 /**
  * A key for deduplicating refusals in the log. The detail of `REMOVED` is excluded, because it contains an index that
@@ -309,12 +196,45 @@ export function dedupKeyOf({ code, detail }: PeerRefusal): string {
   return code === 'REMOVED' ? code : detail;
 }
 
-export function encodeStreamEnd(refusal: PeerRefusal | undefined): Buffer {
-  return asBuffer(wire.StreamEnd.encode(refusal === undefined ? {} : { refusal: wireRefusal(refusal) }).finish());
+// ---- Introductions
+
+const membershipAt = convert(group({ membership: nonDefault(string), membershipIndex: optional(integer(0)) }), {
+  decode: ({ membership, membershipIndex: index = 0 }): MembershipAt | undefined =>
+    membership === undefined ? undefined : { index, membership: readMembership(membership) },
+  encode: (at) => ({ membership: at && membershipTextOf(at.membership), membershipIndex: at?.index }),
+});
+
+function readMembership(membership: string): Membership {
+  if (membership.length > MEMBERSHIP_BYTES_MAX) throw new ProtocolError(`a membership of more than ${MEMBERSHIP_BYTES_MAX} bytes`);
+  try {
+    return parseMembership(membership);
+  } catch (cause) {
+    if (!(cause instanceof MembershipError)) throw cause;
+    throw new ProtocolError(cause.message, { cause });
+  }
 }
 
-/** Decodes why the peer closed a stream. Returns `undefined` if it gave no reason. Throws `ProtocolError`. */
-export function decodeStreamEnd(bytes: Uint8Array): PeerRefusal | undefined {
-  const end = decoded(() => wire.StreamEnd.decode(bytes));
-  return end.refusal ? readRefusal(end.refusal) : undefined;
+/** The configuration and the genesis are not parsed here. */
+const formingHello: Field<FormingHello> = group({
+  node: nodeId,
+  incarnation,
+  configuration: string,
+  state: enumeration([undefined, 'unformed', 'saving', 'formed'], 'forming state'),
+  genesis: convert(string, { decode: (genesis) => genesis || undefined, encode: (genesis) => genesis ?? '' }),
+  membership: membershipAt,
+});
+
+function formingProblem({ configuration, state, genesis = '', membership }: FormingHello): string | undefined {
+  if (configuration.length > FORMING_TEXT_BYTES_MAX || genesis.length > FORMING_TEXT_BYTES_MAX)
+    return `a configuration or genesis of more than ${FORMING_TEXT_BYTES_MAX} bytes`;
+  if ((state === 'formed') !== (genesis !== '')) return `state ${state} ${genesis === '' ? 'without' : 'with'} a genesis`;
+  return membership !== undefined && state !== 'formed' ? `state ${state} with a membership` : undefined;
 }
+
+const introduction: Field<Introduction> = message({ hello: checked(formingHello, formingProblem), ...protocolRange });
+export const { encode: encodeIntroduction, decode: decodeIntroduction } = peerCodec('Introduction', introduction);
+
+export const { encode: encodeIntroduceReply, decode: decodeIntroduceReply } = peerCodec<IntroduceReply>(
+  'IntroduceReply',
+  oneof({ introduction: group({ introduction }), refused: group({ refusal: refusalField }) }, 'neither an introduction nor a refusal'),
+);

@@ -1,7 +1,5 @@
-// Validates integers and digests from the wire. protobufjs decodes a uint64 as a Long if that library is installed, and
+// Validates integers from the wire. protobufjs decodes a uint64 as a Long if that library is installed, and
 // otherwise as a number. It silently encodes a bigint as 0. Every integer therefore goes through these checks.
-
-import { DIGEST_BYTES } from '../../consensus/vocabulary/types.ts';
 
 /** A peer sent bytes that violate the protocol. The message names the rule. */
 export class ProtocolError extends Error {
@@ -20,10 +18,4 @@ function longToNumber(value: unknown): number {
   if (typeof value !== 'object' || value === null || !('low' in value) || !('high' in value)) return Number.NaN;
   const { low, high } = value;
   return typeof low === 'number' && typeof high === 'number' ? (high >>> 0) * 2 ** 32 + (low >>> 0) : Number.NaN;
-}
-
-/** Returns a copy, because the digest outlives the message. */
-export function readDigest(bytes: Uint8Array | null | undefined, what: string): Uint8Array {
-  if (bytes?.length !== DIGEST_BYTES) throw new ProtocolError(`${what} has ${bytes?.length ?? 0} bytes, not ${DIGEST_BYTES}`);
-  return Uint8Array.from(bytes);
 }
