@@ -1,17 +1,9 @@
-// Parses a command line, calls its handler, and maps the result or error to an exit code. Handlers are loaded on demand
-// to keep startup fast. Process-level setup is in main.ts.
+// Parses a command line, calls its handler, and maps the result or error to an exit code. The commands are listed in
+// commands.ts, and process-level setup is in main.ts.
 import yargs, { type Argv } from 'yargs';
 import { VERSION } from '../../rpc/version.ts';
 import { CommandError, describeError, EXIT, type ExitCode, usageError } from '../shared/exit.ts';
-import { addAccountCommands } from './accounts/account-commands.ts';
-import { addGrantCommands } from './accounts/grant-commands.ts';
-import { addAuditCommands } from './audit/audit-commands.ts';
-import { addBackupCommands } from './backup/backup-commands.ts';
-import { addCertsCommands } from './certs/certs-commands.ts';
-import { addChaosCommands } from './chaos/chaos-commands.ts';
-import { addClientCommands } from './client/client-commands.ts';
-import { addReceiptCommands } from './client/receipt-commands.ts';
-import { addStorageCommands } from './client/storage-commands.ts';
+import { addCommands } from './commands.ts';
 import { checkEncoding, checkSwitches, checkValues, usageHint } from './common/argument-checks.ts';
 import { type ClientFlags, outputFormat } from './common/client-settings.ts';
 import type { Context } from './common/context.ts';
@@ -20,11 +12,6 @@ import { takeLiterals, withLiterals, withoutMarks } from './common/literals.ts';
 import { completeCommands } from './common/printed-commands.ts';
 import { Renderer } from './common/render.ts';
 import { SentWrites } from './common/sent-writes.ts';
-import { addDoctorCommands } from './doctor/doctor-commands.ts';
-import { addGatewayCommands } from './gateway/gateway-commands.ts';
-import { addLogCommands } from './log/log-commands.ts';
-import { addMembersCommands } from './members/members-commands.ts';
-import { addServerCommands } from './serve/server-commands.ts';
 
 /** Commands whose `--config` is the configuration of a node, not of a client. */
 const WITH_NODE_CONFIG: readonly unknown[] = ['serve', 'restore', 'doctor', 'debug'];
@@ -107,15 +94,6 @@ export function parser(host: CommandHost): Argv {
   // The text is never shown, and rendering it without wrapping takes about half the CPU time.
   base.middleware(() => void base.wrap(null));
   return addCommands(base, host);
-}
-
-/** Declares all commands. `make pages` also generates docs/reference/cli.md from these declarations. */
-export function addCommands(base: Argv, host: CommandHost): Argv {
-  const accounts = addGrantCommands(addAccountCommands(base, host), host);
-  const client = addStorageCommands(addMembersCommands(addClientCommands(accounts, host), host), host);
-  const servers = addGatewayCommands(addServerCommands(addBackupCommands(addReceiptCommands(client, host), host), host), host);
-  const operator = addChaosCommands(servers, host);
-  return addLogCommands(addAuditCommands(addDoctorCommands(addCertsCommands(operator, host), host), host), host);
 }
 
 /** Reads a flag from the unparsed arguments, to choose the output format of a parse error. */

@@ -11,15 +11,10 @@ import { pathOf } from '../../shared/paths.ts';
 import { outputFormat } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';
 import { Renderer } from '../common/render.ts';
+import type { AuditVerifyArguments } from './audit-commands.ts';
 
 /** Maximum number of findings to print. The first ones are the most informative. */
 const FINDINGS_MAX = 100;
-
-export interface AuditVerifyArguments {
-  readonly files: readonly string[];
-  readonly log?: readonly string[] | undefined;
-  readonly output?: string | undefined;
-}
 
 export async function runAuditVerify(args: AuditVerifyArguments, context: Context): Promise<ExitCode> {
   // Read the node's log first: the audit log only grows, so it will contain every line that the node's log refers to.

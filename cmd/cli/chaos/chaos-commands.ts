@@ -1,6 +1,7 @@
-// Declares the `ledgerline chaos` commands and their flags. The handlers are loaded on demand.
-import type { Argv } from 'yargs';
-import { type CommandHost, handler, OUTPUT, SHARED, text } from '../common/flags.ts';
+// Declares the `ledgerline chaos` commands and their flags.
+
+import { type ArgumentsOf, command } from '../common/declaration.ts';
+import { OUTPUT, SHARED, text } from '../common/flags.ts';
 
 const DIRECTORY = { type: 'string', demandOption: true, describe: 'Directory of an earlier run' } as const;
 
@@ -15,7 +16,7 @@ const COMMON = {
   'tls-passphrase-file': SHARED['tls-passphrase-file'],
 } as const;
 
-const RUN = {
+const RUN_FLAGS = {
   duration: { ...text('Duration of the load, e.g. 90s or 1h'), default: '60s' },
   seed: text('Seed of the fault schedule and the workloads (default random)'),
   faults: text('Comma-separated faults, or none (default all that work without root)'),
@@ -35,40 +36,21 @@ const RUN = {
   ...COMMON,
 } as const;
 
-export function addChaosCommands(parser: Argv, { context, done }: CommandHost): Argv {
-  const commands = () => import('./chaos.ts');
-  return parser.command('chaos', 'Inject faults under load, and check that no payment was lost or doubled', (chaos) =>
-    chaos
-      .command(
-        'run',
-        'Run a chaos test and write a report; exit 0 for PASS, 1 for FAIL, 9 for INCONCLUSIVE',
-        (command) =>
-          command
-            .options(RUN)
-            .example('$0 chaos run', 'one minute, three local nodes')
-            .example('$0 chaos run --faults kill-leader,partition --workload list-append', 'selected faults')
-            .example('$0 chaos run --gateway --tls', 'payments over HTTPS')
-            .example("$0 chaos run --service 'node service.js' --load 'node load.js' --check 'node check.js'", 'your own service'),
-        handler(done, [], async (argv) => (await commands()).runCommand(argv, context)),
-      )
-      .command(
-        'check <directory>',
-        'Check an earlier run again from its files, and rewrite its report',
-        (command) => command.positional('directory', DIRECTORY).option('output', OUTPUT),
-        handler(done, [], async (argv) => (await commands()).checkCommand(argv, context)),
-      )
-      .command(
-        'replay <directory>',
-        'Repeat an earlier run with the same settings, commands and fault schedule',
-        (command) => command.positional('directory', DIRECTORY).options(COMMON),
-        handler(done, [], async (argv) => (await commands()).replayCommand(argv, context)),
-      )
-      .command(
-        'faults',
-        'List the faults, and what proves that each took effect',
-        (command) => command.option('output', OUTPUT),
-        handler(done, [], async (argv) => (await commands()).faultsCommand(argv, context)),
-      )
-      .demandCommand(1, 'name a command: run, check, replay or faults'),
-  );
-}
+export const RUN = command('run', 'Run a chaos test and write a report; exit 0 for PASS, 1 for FAIL, 9 for INCONCLUSIVE', RUN_FLAGS)
+  .example('$0 chaos run', 'one minute, three local nodes')
+  .example('$0 chaos run --faults kill-leader,partition --workload list-append', 'selected faults')
+  .example('$0 chaos run --gateway --tls', 'payments over HTTPS')
+  .example("$0 chaos run --service 'node service.js' --load 'node load.js' --check 'node check.js'", 'your own service');
+export type RunFlags = ArgumentsOf<typeof RUN>;
+
+export const CHECK = command('check <directory>', 'Check an earlier run again from its files, and rewrite its report', {
+  directory: DIRECTORY,
+  output: OUTPUT,
+});
+
+export const REPLAY = command('replay <directory>', 'Repeat an earlier run with the same settings, commands and fault schedule', {
+  directory: DIRECTORY,
+  ...COMMON,
+});
+
+export const FAULTS = command('faults', 'List the faults, and what proves that each took effect', { output: OUTPUT });

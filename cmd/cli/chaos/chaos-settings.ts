@@ -10,17 +10,12 @@ import { WORKLOAD_NAMES } from '../../chaos/workloads/workloads.ts';
 import { usageError } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { parseDuration, parseInteger } from '../common/client-settings.ts';
+import type { RunFlags } from './chaos-commands.ts';
 
 /** The checker keeps the history in memory, at about 1 KiB a call. */
 const OPERATIONS_MAX = 2_000_000;
 const RATE_MAX = 20_000;
 const INSTANCES_MAX = 16;
-
-type Optional = 'seed' | 'faults' | 'nodes' | 'partitions' | 'service' | 'instances' | 'load' | 'check' | 'url' | 'commands' | 'confirm';
-
-export type RunFlags = Readonly<Record<'duration' | 'workload' | 'rate' | 'maxUnavailable', string>> & {
-  readonly [Name in Optional]?: string | undefined;
-} & { readonly tls?: boolean | undefined; readonly gateway?: boolean | undefined };
 
 /** The settings of a run on a local cluster. `--url` is applied later, because it needs a connection. */
 export function parseRunFlags(flags: RunFlags): ChaosSettings {

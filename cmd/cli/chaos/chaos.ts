@@ -13,7 +13,8 @@ import { pathOf } from '../../shared/paths.ts';
 import { type ClientFlags, outputFormat } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';
 import { Renderer } from '../common/render.ts';
-import { createRunDirectory, parseRunFlags, type RunFlags } from './chaos-settings.ts';
+import type { RunFlags } from './chaos-commands.ts';
+import { createRunDirectory, parseRunFlags } from './chaos-settings.ts';
 import { prepareStaging } from './staging.ts';
 import { StatusLine } from './status-line.ts';
 

@@ -4,8 +4,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { ClusterMembers, ClusterStatus, NodeStatus, PartitionMembers } from '@ledgerline/client';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { BLOCKED, canBecomeLeader } from '../../shared/status/concerns.ts';
-import type { ClientFlags } from '../common/client-settings.ts';
 import { type Context, withClient } from '../common/context.ts';
+import type { CanStopArguments } from './client-commands.ts';
 
 /**
  * Under load, a follower always lags slightly. It counts as caught up if, within this time, it reaches the highest
@@ -15,10 +15,6 @@ const CATCH_UP_MS = 300;
 const POLL_MS = 50;
 
 type PartitionStatus = ClusterStatus['partitions'][number];
-
-export interface CanStopArguments extends ClientFlags {
-  readonly node: string;
-}
 
 /** A voter that the quorum would need, but that is unavailable or behind. */
 export interface MissingVoter {

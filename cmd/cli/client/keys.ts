@@ -3,19 +3,11 @@
 import type { KeyCommit } from '@ledgerline/client';
 import { keyJson } from '../../../rpc/formats/transaction-json.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
-import type { ClientFlags } from '../common/client-settings.ts';
 import { type Context, withClient } from '../common/context.ts';
 import { parsePartition } from '../common/flags.ts';
+import type { KeyArguments } from './client-commands.ts';
 import { parseKey } from './key-arguments.ts';
 import { resolveHint } from './submit.ts';
-
-export interface KeyArguments extends ClientFlags {
-  readonly key: string;
-  /** True if `key` is a generated key in hexadecimal, as a receipt prints it. */
-  readonly generated: boolean;
-  /** Default: all partitions. */
-  readonly partition?: string | undefined;
-}
 
 /** Read-only. After `not-yet`, the transaction may still commit. */
 export async function runLookup(args: KeyArguments, context: Context): Promise<ExitCode> {

@@ -12,20 +12,15 @@ import { dataText, keyText, transactionJson } from '../../../rpc/formats/transac
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { bytesAmount } from '../../shared/units.ts';
-import { type ClientFlags, outputFormat } from '../common/client-settings.ts';
+import { outputFormat } from '../common/client-settings.ts';
 import { type Context, withClient } from '../common/context.ts';
 import { Renderer } from '../common/render.ts';
 import { readStandardInput } from '../common/standard-input.ts';
 import { accountRows } from '../common/transaction-text.ts';
+import type { ReceiptSaveArguments, ReceiptVerifyArguments } from './receipt-commands.ts';
 
 /** Guards against decompression bombs. No valid receipt is this large. */
 const TEXT_BYTES_MAX = 128 * 1024 * 1024;
-
-export interface ReceiptSaveArguments extends ClientFlags {
-  readonly place: string;
-  readonly file: string;
-  readonly digest?: string | undefined;
-}
 
 export async function runReceiptSave({ place, file, digest, ...flags }: ReceiptSaveArguments, context: Context): Promise<ExitCode> {
   const path = pathOf(file);
@@ -40,12 +35,6 @@ export async function runReceiptSave({ place, file, digest, ...flags }: ReceiptS
     render.document(json, () => `${file}: ${bytesAmount(bytes.length)}, ${disclosureText(discloses)}\n${rangeText({ from, to })}`);
     return EXIT.ok;
   });
-}
-
-export interface ReceiptVerifyArguments {
-  readonly file: string;
-  readonly digest?: string | undefined;
-  readonly output?: string | undefined;
 }
 
 /** Exits with 0 only if the digest proves the transaction. */

@@ -3,20 +3,16 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { NodeSnapshots, NodeVerdicts, Snapshot } from '@ledgerline/client';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { bytesAmount } from '../../shared/units.ts';
-import type { ClientFlags } from '../common/client-settings.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
 import { parsePartition } from '../common/flags.ts';
 import { tableText } from '../common/table.ts';
+import type { SnapshotArguments, SnapshotVerifyArguments } from './storage-commands.ts';
 
 /** The number of hex digits of a digest to display. */
 const DIGEST_DIGITS = 16;
 /** The polling interval for a requested snapshot. */
 const POLL_MS = 200;
 const NOT_COMPARED_NOTE = 'no states were compared: thin snapshots are not listed, and ledgerline snapshot now writes a complete one';
-
-export interface SnapshotArguments extends ClientFlags {
-  readonly partition: string;
-}
 
 /** Takes a snapshot and waits, up to the timeout, until every reachable node has it. */
 export async function runNow(args: SnapshotArguments, context: Context): Promise<ExitCode> {
@@ -112,10 +108,6 @@ function sharedIndexes(nodes: readonly NodeSnapshots[]): number[] {
   const counts = new Map<number, number>();
   for (const { snapshots } of nodes) for (const { index } of snapshots ?? []) counts.set(index, (counts.get(index) ?? 0) + 1);
   return [...counts].filter(([, count]) => count > 1).map(([index]) => index);
-}
-
-export interface SnapshotVerifyArguments extends SnapshotArguments {
-  readonly node?: string | undefined;
 }
 
 /** Exits with 6 if a snapshot is corrupt, and prints which one. Exits with 3 if a node is unreachable. */

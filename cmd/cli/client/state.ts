@@ -2,19 +2,10 @@
 import type { ReadAt, StateEntry } from '@ledgerline/client';
 import { bytesMember, bytesText } from '../../../rpc/formats/bytes-text.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
-import { type ClientFlags, parseInteger } from '../common/client-settings.ts';
+import { parseInteger } from '../common/client-settings.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
 import { parsePartition } from '../common/flags.ts';
-
-export interface StateArguments extends ClientFlags {
-  readonly at: string;
-  readonly node?: string | undefined;
-  readonly partition: string;
-}
-
-export interface StateGetArguments extends StateArguments {
-  readonly keys: readonly string[];
-}
+import type { StateGetArguments, StateRangeArguments } from './storage-commands.ts';
 
 /** Prints the values in argument order. Exits with 1 if a key does not exist. */
 export async function runGet(args: StateGetArguments, context: Context): Promise<ExitCode> {
@@ -35,13 +26,6 @@ export async function runGet(args: StateGetArguments, context: Context): Promise
     noteOffset(client, options.partition, { first: offset, last: offset });
     return missing === 0 ? EXIT.ok : EXIT.failed;
   });
-}
-
-export interface StateRangeArguments extends StateArguments {
-  readonly from?: string | undefined;
-  readonly to?: string | undefined;
-  readonly prefix?: string | undefined;
-  readonly limit?: string | undefined;
 }
 
 /** Prints keys and values in bytewise key order. */
@@ -80,7 +64,11 @@ function noteOffset(client: ClientContext, partition: number, offsets: { readonl
   client.render.note(first === last ? exact : `-- state of partition ${partition}, read in pages after offsets ${first} to ${last} --`);
 }
 
-function parseReadOptions(args: StateArguments): { readonly partition: number; readonly at: ReadAt; readonly node: string | undefined } {
+function parseReadOptions(args: StateRangeArguments): {
+  readonly partition: number;
+  readonly at: ReadAt;
+  readonly node: string | undefined;
+} {
   return { partition: parsePartition(args.partition), at: parseAt(args.at), node: args.node };
 }
 

@@ -7,20 +7,15 @@ import { BLOCKED, lagOf, warningsOf } from '../../shared/status/concerns.ts';
 import { withoutQuorum } from '../../shared/status/lost-entries.ts';
 import { pendingFeatures } from '../../shared/status/pending-upgrade.ts';
 import { bytesAmount } from '../../shared/units.ts';
-import { type ClientFlags, parseInteger } from '../common/client-settings.ts';
+import { parseInteger } from '../common/client-settings.ts';
 import { type Context, withClient } from '../common/context.ts';
 import { tableText } from '../common/table.ts';
+import type { StatusArguments } from './client-commands.ts';
 
 /** The number of hex digits of a digest to display. */
 const DIGEST_DIGITS = 16;
 /** Nodes before 0.1.0 do not report a version. */
 const UNREPORTED_VERSION = 'before 0.1.0';
-
-export interface StatusArguments extends ClientFlags {
-  readonly check?: boolean;
-  readonly maxLag?: string | undefined;
-  readonly maxRepaired?: string | undefined;
-}
 
 /** Exits with 1 if `check` is set and something needs attention, or if a node exceeds a given maximum. */
 export async function runStatus(args: StatusArguments, context: Context): Promise<ExitCode> {

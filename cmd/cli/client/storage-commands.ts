@@ -1,71 +1,48 @@
-// Declares the `state` and `snapshot` commands and their flags. Handlers are loaded on demand.
-import type { Argv } from 'yargs';
-import { type CommandHost, handler, NODE, PARTITION, SHARED, text } from '../common/flags.ts';
+// Declares the `state` and `snapshot` commands and their flags.
+
+import { type ArgumentsOf, command } from '../common/declaration.ts';
+import { NODE, PARTITION, SHARED, text } from '../common/flags.ts';
 
 const AT = {
   ...text('Freshness of the read: linearizable, a minimum offset, or local (possibly stale)'),
   default: 'linearizable',
 } as const;
 
-export function addStorageCommands(parser: Argv, host: CommandHost): Argv {
-  return parser
-    .command('state', 'Read the key-value state that results from the log', (command) =>
-      addStateCommands(command, host).demandCommand(1, 'name a command: get or range'),
-    )
-    .command('snapshot', 'Take, list and verify snapshots', (command) =>
-      addSnapshotCommands(command, host).demandCommand(1, 'name a command: now, list or verify'),
-    );
-}
+export const STATE_GET = command('get <keys..>', 'Print the values of keys; exit 1 if one does not exist', {
+  keys: { type: 'string', array: true, demandOption: true, describe: 'The keys' },
+  ...SHARED,
+  at: AT,
+  node: NODE,
+  partition: PARTITION,
+});
+export type StateGetArguments = ArgumentsOf<typeof STATE_GET>;
 
-function addStateCommands(parser: Argv, { context, done }: CommandHost): Argv {
-  return parser
-    .command(
-      'get <keys..>',
-      'Print the values of keys; exit 1 if one does not exist',
-      (command) =>
-        command
-          .positional('keys', { type: 'string', array: true, demandOption: true, describe: 'The keys' })
-          .options(SHARED)
-          .option('at', AT)
-          .option('node', NODE)
-          .option('partition', PARTITION),
-      handler(done, ['keys'], async (argv) => (await import('./state.ts')).runGet(argv, context)),
-    )
-    .command(
-      'range',
-      'Print keys and values in order',
-      (command) =>
-        command
-          .options(SHARED)
-          .option('prefix', text('Only keys with this prefix'))
-          .option('from', text('First key'))
-          .option('to', text('End key, exclusive'))
-          .option('limit', text('Maximum number of keys'))
-          .option('at', AT)
-          .option('node', NODE)
-          .option('partition', PARTITION),
-      handler(done, [], async (argv) => (await import('./state.ts')).runRange(argv, context)),
-    );
-}
+export const STATE_RANGE = command('range', 'Print keys and values in order', {
+  ...SHARED,
+  prefix: text('Only keys with this prefix'),
+  from: text('First key'),
+  to: text('End key, exclusive'),
+  limit: text('Maximum number of keys'),
+  at: AT,
+  node: NODE,
+  partition: PARTITION,
+});
+export type StateRangeArguments = ArgumentsOf<typeof STATE_RANGE>;
 
-function addSnapshotCommands(parser: Argv, { context, done }: CommandHost): Argv {
-  return parser
-    .command(
-      'now',
-      'Take a snapshot on every node and wait for it to complete',
-      (command) => command.options(SHARED).option('partition', PARTITION),
-      handler(done, [], async (argv) => (await import('./snapshot.ts')).runNow(argv, context)),
-    )
-    .command(
-      'list',
-      'Show the snapshots of every node, and whether their states agree; exit 6 if not',
-      (command) => command.options(SHARED).option('partition', PARTITION),
-      handler(done, [], async (argv) => (await import('./snapshot.ts')).runList(argv, context)),
-    )
-    .command(
-      'verify',
-      'Have the nodes reread and verify their snapshots; exit 6 if one is corrupt',
-      (command) => command.options(SHARED).option('node', text('Only this node')).option('partition', PARTITION),
-      handler(done, [], async (argv) => (await import('./snapshot.ts')).runVerify(argv, context)),
-    );
-}
+export const SNAPSHOT_NOW = command('now', 'Take a snapshot on every node and wait for it to complete', {
+  ...SHARED,
+  partition: PARTITION,
+});
+
+export const SNAPSHOT_LIST = command('list', 'Show the snapshots of every node, and whether their states agree; exit 6 if not', {
+  ...SHARED,
+  partition: PARTITION,
+});
+export type SnapshotArguments = ArgumentsOf<typeof SNAPSHOT_LIST>;
+
+export const SNAPSHOT_VERIFY = command('verify', 'Have the nodes reread and verify their snapshots; exit 6 if one is corrupt', {
+  ...SHARED,
+  node: text('Only this node'),
+  partition: PARTITION,
+});
+export type SnapshotVerifyArguments = ArgumentsOf<typeof SNAPSHOT_VERIFY>;

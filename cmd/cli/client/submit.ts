@@ -10,29 +10,18 @@ import { isPasteable, shellLine } from '../../shared/shell.ts';
 import { type ClientFlags, parseInteger } from '../common/client-settings.ts';
 import { type Context, withClient } from '../common/context.ts';
 import { parsePartition } from '../common/flags.ts';
+import { literalsIn } from '../common/literals.ts';
 import { connectionFlags, connectionVariables } from '../common/printed-commands.ts';
 import { readStandardInput } from '../common/standard-input.ts';
+import type { SubmitArguments } from './client-commands.ts';
 import { parseLock } from './key-arguments.ts';
 
-export interface SubmitArguments extends ClientFlags {
-  readonly data?: string | undefined;
-  /** True if `data` is a `-` that means standard input. After `--`, a `-` is literal data. */
-  readonly isDataDash?: boolean;
-  /** Read the data from standard input. */
-  readonly stdin: boolean;
-  /** Alternative to `data`: a JSON list in the format of `delta-json.ts`. */
-  readonly deltas?: string | undefined;
-  readonly type: string;
-  readonly header?: string | undefined;
-  readonly lock: readonly string[];
-  readonly key?: string | undefined;
-  readonly seen?: string | undefined;
-  readonly partition: string;
-}
-
-export async function runSubmit(args: SubmitArguments, context: Context): Promise<ExitCode> {
+/** `words` are the unparsed arguments. */
+export async function runSubmit(args: SubmitArguments, context: Context, words: readonly string[] = []): Promise<ExitCode> {
   const checked = parseSubmit(args);
-  const input = { ...checked, ...(await contentOf(args, context.signal)) };
+  // After `--`, a `-` is literal data and does not mean standard input.
+  const isDataDash = args.data === '-' && !literalsIn(words).includes('-');
+  const input = { ...checked, ...(await contentOf({ ...args, isDataDash }, context.signal)) };
   return withClient(context, args, async ({ ledger, render, signal, writes }) => {
     const given = args.key === undefined ? undefined : { named: args.key, partition: input.partition };
     const receipt = await writes.send(
@@ -49,9 +38,12 @@ export async function runSubmit(args: SubmitArguments, context: Context): Promis
 }
 
 /** Returns the data from the argument or standard input, or the deltas if `--deltas -` was given. */
-async function contentOf(args: SubmitArguments, signal: AbortSignal): Promise<Pick<TransactionInput, 'data' | 'deltas'>> {
+async function contentOf(
+  args: SubmitArguments & { readonly isDataDash: boolean },
+  signal: AbortSignal,
+): Promise<Pick<TransactionInput, 'data' | 'deltas'>> {
   if (args.stdin) return { data: await readStandardInput(signal) };
-  if (args.deltas !== '-' && args.isDataDash !== true) return { data: args.data };
+  if (args.deltas !== '-' && !args.isDataDash) return { data: args.data };
   const bytes = await readStandardInput(signal);
   // The previous command in the pipeline has probably failed, and empty data would consume the idempotency key.
   if (bytes.length === 0) throw usageError('standard input is empty', 'nothing was committed; --stdin commits empty data on purpose');

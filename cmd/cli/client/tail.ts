@@ -6,11 +6,12 @@ import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { transactionJson } from '../../../rpc/formats/transaction-json.ts';
 import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
-import { type ClientFlags, parseInteger } from '../common/client-settings.ts';
+import { parseInteger } from '../common/client-settings.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
 import { parsePartition, parseTags } from '../common/flags.ts';
 import { parseTime } from '../common/parse-time.ts';
 import { transactionLine, transactionTable } from '../common/transaction-text.ts';
+import type { GetArguments, TailArguments } from './client-commands.ts';
 import { compactedBefore, noteLogStart, offsetOfLast, offsetSince, stateCommand } from './tail-start.ts';
 
 /** With `--node`, the maximum time to wait for a quorum. It is longer than an election. */
@@ -18,20 +19,6 @@ const QUORUM_MS = 3_000;
 /** On a terminal, the data of each transaction is truncated to this length, so that it cannot fill the screen. */
 const TERMINAL_CHARACTERS_MAX = 500;
 const NO_QUORUM_CODES = ['NO_QUORUM', 'UNREACHABLE', 'DEADLINE'];
-
-export interface TailArguments extends ClientFlags {
-  readonly from?: string | undefined;
-  readonly after?: string | undefined;
-  readonly since?: string | undefined;
-  readonly last?: string | undefined;
-  readonly to?: string | undefined;
-  readonly follow: boolean;
-  readonly type?: string | undefined;
-  readonly account?: readonly string[] | undefined;
-  readonly tag?: readonly string[] | undefined;
-  readonly node?: string | undefined;
-  readonly partition?: string | undefined;
-}
 
 /** The validated arguments of a tail. */
 export interface TailPlan {
@@ -124,12 +111,6 @@ async function withBegin(plan: TailPlan, client: ClientContext): Promise<TailPla
     read: (range: Pick<TailPlan, 'from' | 'to'>) => read(client, { ...plan, ...range, follow: false }),
   };
   return { ...plan, from: await offsetOfLast(client, wanted) };
-}
-
-export interface GetArguments extends ClientFlags {
-  readonly offset: string;
-  readonly node?: string | undefined;
-  readonly partition: string;
 }
 
 /** Prints one transaction. Exits with 1 if the offset is not committed yet. */

@@ -1,14 +1,9 @@
 // `ledgerline transfer-leader`: transfers the leadership of a partition and prints the resulting leader.
 
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
-import type { ClientFlags } from '../common/client-settings.ts';
 import { type Context, withClient } from '../common/context.ts';
 import { parsePartition } from '../common/flags.ts';
-
-export interface TransferLeaderArguments extends ClientFlags {
-  readonly partition: string;
-  readonly to?: string | undefined;
-}
+import type { TransferLeaderArguments } from './client-commands.ts';
 
 /** Exits with 1 if the target did not become leader. */
 export async function runTransferLeader(args: TransferLeaderArguments, context: Context): Promise<ExitCode> {

@@ -18,6 +18,7 @@ import { outputFormat, parseInteger } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';
 import { Renderer } from '../common/render.ts';
 import { withTemporaryDirectory } from '../common/temporary-directory.ts';
+import type { DemoArguments } from '../serve/server-commands.ts';
 
 /** Operations per second. */
 const RATE_PER_CLIENT = 30;
@@ -28,13 +29,6 @@ const OPERATIONS_MAX = 750_000;
 const MAX_UNAVAILABLE_MS = 60_000;
 /** The maximum number of problems to list. */
 const PROBLEMS_MAX = 10;
-
-export interface DemoArguments {
-  readonly seconds: string;
-  readonly clients: string;
-  readonly accounts: string;
-  readonly output?: string | undefined;
-}
 
 export async function runDemo(args: DemoArguments, context: Context): Promise<ExitCode> {
   const seconds = parseInteger(args.seconds, { name: '--seconds', min: 5, max: 3_600 });

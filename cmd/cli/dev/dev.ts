@@ -17,25 +17,13 @@ import type { Context } from '../common/context.ts';
 import { Renderer } from '../common/render.ts';
 import { tableText } from '../common/table.ts';
 import { withTemporaryDirectory } from '../common/temporary-directory.ts';
+import type { DevArguments } from '../serve/server-commands.ts';
 import type { DevGateway } from './dev-gateway.ts';
 
 /** Long enough for bootstrap and the first election, even on a busy machine. */
 const READY_MS = 30_000;
 /** The delay before a restart, which throttles a crash loop. */
 const RESTART_MS = 1_000;
-
-export interface DevArguments {
-  readonly nodes: string;
-  readonly data?: string | undefined;
-  readonly basePort: string;
-  readonly partitions: string;
-  readonly keep: boolean;
-  readonly restart: boolean;
-  readonly tls?: boolean;
-  /** Accept kill and start requests from the parent process, and exit when it does. */
-  readonly takeOrders: boolean;
-  readonly output?: string | undefined;
-}
 
 export async function runDev(args: DevArguments, context: Context): Promise<ExitCode> {
   const nodes = parseInteger(args.nodes, { name: '--nodes', min: 1, max: MEMBERS_MAX });

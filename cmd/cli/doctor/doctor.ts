@@ -3,7 +3,7 @@ import { parseUrl } from '@ledgerline/client/internal';
 import { readChecked } from '../../server/check-config.ts';
 import { serveError } from '../../server/serve-errors.ts';
 import { describeError, EXIT, type ExitCode } from '../../shared/exit.ts';
-import { type ClientFlags, clientSettings, outputFormat } from '../common/client-settings.ts';
+import { clientSettings, outputFormat } from '../common/client-settings.ts';
 import { type Context, withClient } from '../common/context.ts';
 import { Renderer } from '../common/render.ts';
 import { tableText } from '../common/table.ts';
@@ -13,17 +13,13 @@ import { certificateFindings, clusterCertificateFindings } from './certificates.
 import { clusterClockFindings, machineClockFindings } from './clocks.ts';
 import { clusterVersionFindings, configurationFindings, machineVersionFindings } from './configuration.ts';
 import { openFilesFindings, spaceFindings, syncFindings } from './disk.ts';
+import type { DoctorArguments } from './doctor-commands.ts';
 import { type Check, type Diagnosis, diagnosisJson, type Finding, fail } from './finding.ts';
 import { clusterLogFindings, logFileFindings, machineLogFindings } from './log.ts';
 import { lagFindings, leaderFindings, reachabilityFindings, votersFindings } from './nodes.ts';
 import { clusterProtectionFindings, portFindings, protectionFindings } from './ports.ts';
 import { clusterRetentionFindings, machineRetentionFindings } from './retention.ts';
 import { type Cluster, clusterOf, type Machine, machineOf } from './subjects.ts';
-
-export interface DoctorArguments extends ClientFlags {
-  /** A node's configuration file, not a client's. */
-  readonly config?: string | undefined;
-}
 
 /** The checks of a node's machine, in order. */
 export const MACHINE_CHECKS: readonly Check<Machine>[] = [

@@ -5,7 +5,8 @@ import { KEY_BYTES_MAX, TYPE_BYTES_MAX } from '../../../consensus/vocabulary/lim
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { parseDeltas } from '../../../rpc/formats/delta-json.ts';
 import { usageError } from '../../shared/exit.ts';
-import { type ClientFlags, parseInteger } from '../common/client-settings.ts';
+import type { ImportFlags } from '../client/client-commands.ts';
+import { parseInteger } from '../common/client-settings.ts';
 import { parsePartition } from '../common/flags.ts';
 import { type Field, fieldValues, parseField, positionsOf } from './field-path.ts';
 import { type FileFormat, type FormatOptions, IMPORT_FORMATS, parseDelimiter, parseEncoding } from './import-format.ts';
@@ -19,27 +20,8 @@ const WINDOW_MAX = 16_384;
 /** What to do with totals and balances: omit them, or commit them like payments. */
 const SUMMARY_ROWS = ['skip', 'keep'] as const;
 
-export interface ImportArguments extends ClientFlags {
-  readonly file: string;
-  /** `false` for `--no-transfers`, which confirms that records with the fields of transfers are plain records. */
-  readonly transfers?: boolean | undefined;
-  readonly format?: string | undefined;
-  readonly encoding?: string | undefined;
-  readonly delimiter?: string | undefined;
-  readonly headerLine?: string | undefined;
-  readonly records?: string | undefined;
-  readonly summaryRows?: string | undefined;
-  readonly keyField: readonly string[];
-  readonly equalRows?: string | undefined;
-  readonly lockField: readonly string[];
-  readonly deltasField?: string | undefined;
-  readonly type: string;
-  readonly header?: string | undefined;
-  readonly skipBad: boolean;
-  /** The number of transactions in flight. */
-  readonly window: string;
-  readonly partition: string;
-}
+/** With the default of `--type` applied. `--no-transfers` confirms that rows that look like transfers are records. */
+export type ImportArguments = ImportFlags & { readonly type: string };
 
 /** How a record becomes a transaction. */
 export interface ImportPlan {

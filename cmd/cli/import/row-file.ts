@@ -5,6 +5,7 @@ import { POSTING_COLUMNS } from '../../../rpc/formats/posting-export.ts';
 import { originalText } from '../../../rpc/formats/statement-csv.ts';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
 import { Assets } from '../accounts/assets.ts';
+import type { ImportFlags } from '../client/client-commands.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
 import { parsePairs } from '../common/flags.ts';
 import { maybeProgress } from '../common/progress.ts';
@@ -12,7 +13,7 @@ import { DATE_ORDERS, type DateOptions, parseTimeZone } from '../common/written-
 import { type Field, positionsOf } from './field-path.ts';
 import { checkImport, withProgress } from './import.ts';
 import type { FileFormat } from './import-format.ts';
-import { columnField, type ImportArguments, type ImportPlan, oneOf, parseFormatOptions, parseImport, parseName } from './import-plan.ts';
+import { columnField, type ImportPlan, oneOf, parseFormatOptions, parseImport, parseName } from './import-plan.ts';
 import { type ImportLine, importRecords } from './import-records.ts';
 import { type ImportSource, openImport } from './import-source.ts';
 import type { RowCounts } from './import-survey.ts';
@@ -34,20 +35,7 @@ const COLUMNS = {
 } as const;
 export type RowKind = keyof typeof COLUMNS;
 
-export interface RowArguments extends Omit<ImportArguments, 'type'> {
-  readonly kind: RowKind;
-  /** Default: the type that the SDK uses. */
-  readonly type?: string | undefined;
-  readonly column?: readonly string[] | undefined;
-  readonly tag?: readonly string[] | undefined;
-  readonly keyPrefix?: string | undefined;
-  readonly decimalSeparator?: string | undefined;
-  readonly timeZone?: string | undefined;
-  readonly dateOrder?: string | undefined;
-  readonly force?: boolean | undefined;
-  readonly openAccounts?: boolean | undefined;
-  readonly dryRun?: boolean | undefined;
-}
+export type RowArguments = ImportFlags & { readonly kind: RowKind };
 
 export interface RowFile extends Pick<ImportPlan, 'keyFields' | 'equalRows' | 'skipBad' | 'window'> {
   /** For messages. */

@@ -22,17 +22,9 @@ import { parseInteger } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';
 import { parseTime } from '../common/parse-time.ts';
 import { transactionLine } from '../common/transaction-text.ts';
+import type { DumpArguments } from './log-commands.ts';
 import { segmentJson } from './log-ls.ts';
-import { inventoryOf, type LogArguments, openDataDirectoryForReading, shortPath } from './log-open.ts';
-
-export interface DumpArguments extends LogArguments {
-  readonly from?: string | undefined;
-  readonly to?: string | undefined;
-  /** Omit entries older than this time. */
-  readonly since?: string | undefined;
-  readonly payload: boolean;
-  readonly void: boolean;
-}
+import { inventoryOf, openDataDirectoryForReading, shortPath } from './log-open.ts';
 
 interface DumpPlan {
   readonly path: string;

@@ -6,8 +6,9 @@ import type { PartitionInventory, SegmentInventory } from '../../../log/inspect/
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import type { Context } from '../common/context.ts';
 import { tableText } from '../common/table.ts';
+import type { LogArguments } from './log-commands.ts';
 import { findingText } from './log-finding.ts';
-import { inventoryOf, type LogArguments, openDataDirectoryForReading } from './log-open.ts';
+import { inventoryOf, openDataDirectoryForReading } from './log-open.ts';
 
 export async function runLogLs(args: LogArguments, context: Context): Promise<ExitCode> {
   const log = await openDataDirectoryForReading(args, context);

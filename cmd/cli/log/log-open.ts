@@ -13,14 +13,7 @@ import { outputFormat, parseInteger } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';
 import { asCommandError } from '../common/log-errors.ts';
 import { Renderer } from '../common/render.ts';
-
-export interface LogArguments {
-  readonly dir: string;
-  readonly output?: string | undefined;
-  readonly partition?: string | undefined;
-  /** Read even if a node has the directory open. */
-  readonly live: boolean;
-}
+import type { LogArguments } from './log-commands.ts';
 
 export interface OpenLog {
   readonly disk: Disk;

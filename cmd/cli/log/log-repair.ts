@@ -13,23 +13,16 @@ import { verifyDirectory } from '../../../log/inspect/verify.ts';
 import { KEY_INDEX_DIRECTORY } from '../../../log/level/directories.ts';
 import { LevelStore } from '../../../log/level/level-store.ts';
 import { CommandError, describeError, EXIT, type ExitCode } from '../../shared/exit.ts';
-import { type ClientFlags, clientSettings, DEFAULT_TIMEOUT, parseDuration } from '../common/client-settings.ts';
+import { clientSettings, DEFAULT_TIMEOUT, parseDuration } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';
 import { DirectoryOwner } from '../common/directory-owner.ts';
 import { asCommandError } from '../common/log-errors.ts';
+import type { RepairArguments } from './log-commands.ts';
 import { findingJson, findingText } from './log-finding.ts';
-import { inventoryOf, type LogArguments, type OpenLog, openDataDirectoryForReading, shortPath } from './log-open.ts';
+import { inventoryOf, type OpenLog, openDataDirectoryForReading, shortPath } from './log-open.ts';
 
 /** The number of bytes of sealed segments to verify per step. */
 const VERIFY_BYTES = 4 * 1024 * 1024;
-
-export interface RepairArguments extends LogArguments, Omit<ClientFlags, 'url'> {
-  /** The URL of one or more running nodes. */
-  readonly from: string;
-  /** Read only from this node. */
-  readonly node?: string | undefined;
-  readonly dryRun: boolean;
-}
 
 /** The result for one damaged range. `why` is set if the repair failed. */
 interface Outcome {

@@ -10,7 +10,8 @@ import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import type { Context } from '../common/context.ts';
 import { tableText } from '../common/table.ts';
-import { inventoryOf, type LogArguments, openDataDirectoryForReading } from './log-open.ts';
+import type { LogArguments } from './log-commands.ts';
+import { inventoryOf, openDataDirectoryForReading } from './log-open.ts';
 
 /** The table lists only this many of the latest terms. JSON output has all of them. */
 const TERMS_SHOWN = 20;

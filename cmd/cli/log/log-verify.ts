@@ -14,8 +14,9 @@ import type { Context } from '../common/context.ts';
 import { asCommandError } from '../common/log-errors.ts';
 import { maybeProgress } from '../common/progress.ts';
 import { withTemporaryDirectory } from '../common/temporary-directory.ts';
+import type { LogArguments } from './log-commands.ts';
 import { findingJson, findingText } from './log-finding.ts';
-import { inventoryOf, type LogArguments, type OpenLog, openDataDirectoryForReading } from './log-open.ts';
+import { inventoryOf, type OpenLog, openDataDirectoryForReading } from './log-open.ts';
 
 /** Maximum number of findings to list. Further ones are only counted. */
 const FINDINGS_MAX = 1_000;

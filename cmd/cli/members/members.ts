@@ -4,6 +4,7 @@ import type { IntendedSet, MembersChange, MembersChanged, UpgradeFinalized } fro
 import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { type ClientFlags, DEFAULT_TIMEOUT, DEFAULT_WAIT, parseDuration } from '../common/client-settings.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
+import type { AddArguments, ChangeArguments, ReplaceArguments } from './members-commands.ts';
 import { intendedText, membersJson, membersText, stragglersJson, stragglerText } from './members-text.ts';
 import { type ConvergenceResult, waitForPartitions } from './members-wait.ts';
 
@@ -14,16 +15,6 @@ export async function runList(args: ClientFlags, context: Context): Promise<Exit
     render.document(membersJson(members), () => membersText(members));
     return members.partitions.every(({ leader }) => leader !== '') ? EXIT.ok : EXIT.noQuorum;
   });
-}
-
-interface ChangeArguments extends ClientFlags {
-  readonly id: string;
-  readonly wait: boolean;
-}
-
-export interface AddArguments extends ChangeArguments {
-  readonly peer: string;
-  readonly client: string;
 }
 
 export async function runAdd(args: AddArguments, context: Context): Promise<ExitCode> {
@@ -42,10 +33,6 @@ export async function runPromote(args: ChangeArguments, context: Context): Promi
 
 export async function runRemove(args: ChangeArguments & { readonly force: boolean }, context: Context): Promise<ExitCode> {
   return runChange(args, context, { kind: 'remove', id: args.id, force: args.force });
-}
-
-export interface ReplaceArguments extends AddArguments {
-  readonly by: string;
 }
 
 export async function runReplace(args: ReplaceArguments, context: Context): Promise<ExitCode> {

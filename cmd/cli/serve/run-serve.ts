@@ -1,18 +1,13 @@
 // `ledgerline serve`: runs a node, or with `--check-config` only checks that it could start.
 
 import { readChecked, tlsWarnings } from '../../server/check-config.ts';
-import { runNode, type ServeArguments } from '../../server/serve.ts';
+import { runNode } from '../../server/serve.ts';
 import { serveError, supervisedError } from '../../server/serve-errors.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { outputFormat } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';
 import { Renderer } from '../common/render.ts';
-
-interface ServeFlags extends ServeArguments {
-  /** Only check the configuration. */
-  readonly checkConfig?: boolean | undefined;
-  readonly output?: string | undefined;
-}
+import type { ServeFlags } from './server-commands.ts';
 
 export async function runServe(flags: ServeFlags, context: Context): Promise<ExitCode> {
   try {

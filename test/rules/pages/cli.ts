@@ -1,7 +1,7 @@
 // Generates the CLI reference. The commands declare themselves to a recorder that has the methods of yargs, so the
 // page shows the same definitions as `--help`.
 import type { Argv, Options } from 'yargs';
-import { addCommands } from '../../../cmd/cli/command-line.ts';
+import { addCommands } from '../../../cmd/cli/commands.ts';
 import { type CommandHost, SHARED } from '../../../cmd/cli/common/flags.ts';
 import type { ExitCode } from '../../../cmd/shared/exit.ts';
 import { blocks, codeBlock, definition, item, link, wrapped } from './markdown.ts';

@@ -13,14 +13,10 @@ import { REDACTED, redacted } from '../../../shared/redact.ts';
 import { outputFormat } from '../../common/client-settings.ts';
 import { type Context, withClient } from '../../common/context.ts';
 import { Renderer } from '../../common/render.ts';
-import { type DoctorArguments, diagnoseCluster, diagnoseMachine } from '../doctor.ts';
+import { diagnoseCluster, diagnoseMachine } from '../doctor.ts';
+import type { BundleArguments } from '../doctor-commands.ts';
 import { clusterOf } from '../subjects.ts';
 import { PARTS, type Sources } from './parts.ts';
-
-export interface BundleArguments extends DoctorArguments {
-  /** The output file. Defaults to a timestamped name in the working directory. */
-  readonly out?: string | undefined;
-}
 
 /** A file of the bundle, or the reason why it is missing. */
 interface BundleFile {

@@ -4,8 +4,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type * as sdk from '@ledgerline/client/internal';
 import { runList, runNow, runVerify } from '../../../../../cmd/cli/client/snapshot.ts';
-import { runGet, runRange, type StateRangeArguments } from '../../../../../cmd/cli/client/state.ts';
+import { runGet, runRange } from '../../../../../cmd/cli/client/state.ts';
 import { runStatus } from '../../../../../cmd/cli/client/status.ts';
+import type { StateRangeArguments } from '../../../../../cmd/cli/client/storage-commands.ts';
 import { parseEnvelope } from '../../../../../rpc/protocol/envelope.ts';
 import { transactionOf, type World } from '../../../../support/client-world.ts';
 import { hostOf } from '../command-host.ts';
@@ -104,7 +105,7 @@ test('snapshot verify exits with 6 and the location of the corruption', async (t
 
 test('status describes problems in text, and includes all details in JSON', async (t) => {
   const { world, run } = await hostOf(t);
-  const well = await run(runStatus, {});
+  const well = await run(runStatus, { check: false });
   assert.deepEqual([well.code, well.out.includes('!')], [0, false]);
   const range = {
     from: 3,
@@ -123,11 +124,11 @@ test('status describes problems in text, and includes all details in JSON', asyn
     isFull: true,
     freeBytes: 3 * 1024 ** 2,
   };
-  const worn = await run(runStatus, {});
+  const worn = await run(runStatus, { check: false });
   assert.match(worn.out, /! n1, partition 1: log damaged, repairing 3 ranges \(first: entries 3 to 4, x\.segment at byte 4096: CRC\)\n/);
   assert.match(worn.out, /! n1, partition 1: the end of its log is unclear up to index 9, term 2/);
   assert.match(worn.out, /! n1: disk full, read-only \(3\.0 MiB free\)/);
-  const json = JSON.parse((await run(runStatus, { output: 'json' })).out) as {
+  const json = JSON.parse((await run(runStatus, { check: false, output: 'json' })).out) as {
     partitions: { nodes: { storage: Record<string, unknown> }[] }[];
     attention: string[];
   };

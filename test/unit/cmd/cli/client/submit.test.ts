@@ -56,7 +56,7 @@ test('the printed command targets the partition and cluster of the payment', asy
   assert.ok(error instanceof CommandError);
   assert.ok(error.hint.endsWith(`ledgerline resolve invoice-7 --partition 2 --url ${sent.url}`), error.hint);
   const out: string[] = [];
-  const typed = { key: 'invoice-7', generated: false, url: sent.url, output: 'json' };
+  const typed = { key: 'invoice-7', generated: false, base64: false, url: sent.url, output: 'json' };
   await runResolve({ ...typed, partition: '2' }, contextOf(sent, undefined, out));
   assert.equal(out.join(''), '{"key":"invoice-7","partition":2,"state":"committed","offset":1}\n');
   for (const run of [runResolve, runLookup]) {

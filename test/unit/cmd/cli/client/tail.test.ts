@@ -1,7 +1,8 @@
 // Where `tail` starts with `--since` and `--last`, against one fake node over real gRPC.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { runTail, type TailArguments } from '../../../../../cmd/cli/client/tail.ts';
+import type { TailArguments } from '../../../../../cmd/cli/client/client-commands.ts';
+import { runTail } from '../../../../../cmd/cli/client/tail.ts';
 import { parseEnvelope } from '../../../../../rpc/protocol/envelope.ts';
 import { transactionOf, type World, worldOf } from '../../../../support/client-world.ts';
 

@@ -177,9 +177,9 @@ test('list shows every member in each format', async (t) => {
 
 test('status shows a joint membership', async (t) => {
   const host = await hostOf(t);
-  assert.equal((await host.run(runStatus, {})).out.includes('joint'), false);
+  assert.equal((await host.run(runStatus, { check: false })).out.includes('joint'), false);
   host.world.partition.membership = { ...host.world.partition.membership, outgoing: ['n1' as NodeId, 'n2' as NodeId] };
-  assert.match((await host.run(runStatus, {})).out, /\njoint membership: from n1, n2 to n1\n/);
+  assert.match((await host.run(runStatus, { check: false })).out, /\njoint membership: from n1, n2 to n1\n/);
   const nodes = [{ id: 'n4', role: 'learner' as const, last: 1, applied: 1, digest: '', storage: undefined }];
   const common = { leader: 'n1', term: 1, committed: 1, digestIndex: 1, joint: undefined };
   assert.match(statusText({ cluster: 'c', acknowledge: 'durable', partitions: [{ partition: 1, ...common, nodes }] }), /n4 +learner/);

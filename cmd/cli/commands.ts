@@ -1,0 +1,88 @@
+// The tree of all commands, in the order of the help. Handlers are loaded on demand to keep startup fast.
+import type { Argv } from 'yargs';
+import { addAccountCommands } from './accounts/account-commands.ts';
+import { addGrantCommands } from './accounts/grant-commands.ts';
+import * as audit from './audit/audit-commands.ts';
+import { addBackupCommands } from './backup/backup-commands.ts';
+import { addCertsCommands } from './certs/certs-commands.ts';
+import * as chaos from './chaos/chaos-commands.ts';
+import * as client from './client/client-commands.ts';
+import * as receipt from './client/receipt-commands.ts';
+import * as storage from './client/storage-commands.ts';
+import { type AddCommand, group, route } from './common/declaration.ts';
+import type { CommandHost } from './common/flags.ts';
+import * as doctor from './doctor/doctor-commands.ts';
+import { addGatewayCommands } from './gateway/gateway-commands.ts';
+import * as log from './log/log-commands.ts';
+import * as members from './members/members-commands.ts';
+import * as server from './serve/server-commands.ts';
+
+const COMMANDS: readonly AddCommand[] = [
+  addAccountCommands,
+  addGrantCommands,
+  route(client.SUBMIT, async () => (await import('./client/submit.ts')).runSubmit),
+  route(client.IMPORT, async () => (await import('./import/run-import.ts')).runImportOfKind),
+  route(client.TAIL, async () => (await import('./client/tail.ts')).runTail),
+  route(client.GET, async () => (await import('./client/tail.ts')).runGet),
+  route(client.STATUS, async () => (await import('./client/status.ts')).runStatus),
+  route(client.CAN_STOP, async () => (await import('./client/can-stop.ts')).runCanStop),
+  route(client.TRANSFER_LEADER, async () => (await import('./client/transfer-leader.ts')).runTransferLeader),
+  route(client.HEALTH, async () => (await import('./client/health.ts')).runHealth),
+  route(client.LOOKUP, async () => (await import('./client/keys.ts')).runLookup),
+  route(client.RESOLVE, async () => (await import('./client/keys.ts')).runResolve),
+  group('members', 'Show and change which nodes belong to the cluster', [
+    route(members.LIST, async () => (await import('./members/members.ts')).runList),
+    route(members.ADD, async () => (await import('./members/members.ts')).runAdd),
+    route(members.UPDATE, async () => (await import('./members/members.ts')).runUpdate),
+    route(members.PROMOTE, async () => (await import('./members/members.ts')).runPromote),
+    route(members.REMOVE, async () => (await import('./members/members.ts')).runRemove),
+    route(members.REPLACE, async () => (await import('./members/members.ts')).runReplace),
+  ]),
+  group('upgrade', 'Complete the upgrade of a cluster', [
+    route(members.FINALIZE, async () => (await import('./members/members.ts')).runFinalize),
+  ]),
+  group('state', 'Read the key-value state that results from the log', [
+    route(storage.STATE_GET, async () => (await import('./client/state.ts')).runGet),
+    route(storage.STATE_RANGE, async () => (await import('./client/state.ts')).runRange),
+  ]),
+  group('snapshot', 'Take, list and verify snapshots', [
+    route(storage.SNAPSHOT_NOW, async () => (await import('./client/snapshot.ts')).runNow),
+    route(storage.SNAPSHOT_LIST, async () => (await import('./client/snapshot.ts')).runList),
+    route(storage.SNAPSHOT_VERIFY, async () => (await import('./client/snapshot.ts')).runVerify),
+  ]),
+  group('receipt <command>', 'Save and verify inclusion proofs, for an auditor without access to the cluster', [
+    route(receipt.SAVE, async () => (await import('./client/receipt.ts')).runReceiptSave),
+    route(receipt.VERIFY, async () => (await import('./client/receipt.ts')).runReceiptVerify),
+  ]),
+  addBackupCommands,
+  route(server.SERVE, async () => (await import('./serve/run-serve.ts')).runServe),
+  route(server.DEV, async () => (await import('./dev/dev.ts')).runDev),
+  route(server.DEMO, async () => (await import('./dev/demo.ts')).runDemo),
+  addGatewayCommands,
+  group('chaos', 'Inject faults under load, and check that no payment was lost or doubled', [
+    route(chaos.RUN, async () => (await import('./chaos/chaos.ts')).runCommand),
+    route(chaos.CHECK, async () => (await import('./chaos/chaos.ts')).checkCommand),
+    route(chaos.REPLAY, async () => (await import('./chaos/chaos.ts')).replayCommand),
+    route(chaos.FAULTS, async () => (await import('./chaos/chaos.ts')).faultsCommand),
+  ]),
+  addCertsCommands,
+  route(doctor.DOCTOR, async () => (await import('./doctor/doctor.ts')).runDoctor),
+  group('debug', 'Collect diagnostics for a bug report', [
+    route(doctor.BUNDLE, async () => (await import('./doctor/bundle/bundle.ts')).runBundle),
+  ]),
+  group('audit', 'Check the audit log of a node', [
+    route(audit.VERIFY, async () => (await import('./audit/audit-verify.ts')).runAuditVerify),
+  ]),
+  group('log', 'Inspect and repair the log of a stopped node, or of a copy', [
+    route(log.LS, async () => (await import('./log/log-ls.ts')).runLogLs),
+    route(log.DUMP, async () => (await import('./log/log-dump.ts')).runLogDump),
+    route(log.VERIFY, async () => (await import('./log/log-verify.ts')).runLogVerify),
+    route(log.STATS, async () => (await import('./log/log-stats.ts')).runLogStats),
+    route(log.REPAIR, async () => (await import('./log/log-repair.ts')).runLogRepair),
+  ]),
+];
+
+/** Declares all commands. `make pages` also generates docs/reference/cli.md from these declarations. */
+export function addCommands(base: Argv, host: CommandHost): Argv {
+  return COMMANDS.reduce((parser, add) => add(parser, host), base);
+}
