@@ -10,9 +10,10 @@ const FAR_EXPIRY = new Date('2200-01-01T00:00Z');
 const CLEARING = { hold: 'card:cleared', amount: 60n, excess: 'forced' } as const;
 const on = (day: string): Date => new Date(`2024-${day}T00:00Z`);
 const CLOSED_BEFORE = on('02-01');
+const GRANT = { name: 'cards', keyPrefix: 'card:', debit: ['card:*'], credit: [NETWORK], read: [CARD], manage: [], force: [] };
 const TOO_LATE = { key: 'dated:too-late', from: ALICE, to: SHOP, amount: 1n, effectiveAt: on('01-31'), tags: { order: '4' } };
 
-/** Commits tags, value dates, holds of every kind, a forced leg, a closed period and a decline, around a snapshot. */
+/** Commits tags, value dates, holds, a forced leg, grants, a closed period and a decline, around a snapshot. */
 export async function writeFormat3History(ledger: Ledgerline): Promise<void> {
   const accounts = ledger.accounts();
   await accounts.open([
@@ -33,11 +34,14 @@ export async function writeFormat3History(ledger: Ledgerline): Promise<void> {
   await accounts.capture({ key: 'card:part', hold: 'card:open', amount: 10n, keepRest: true });
   await accounts.release({ key: 'card:release', hold: 'card:cleared' });
   await accounts.capture({ key: 'card:clearing', ...CLEARING });
+  for (const name of ['cards', 'retired']) await accounts.grant({ ...GRANT, key: `grant:${name}`, name });
   await accounts.closePeriod({ key: 'dated:close', before: CLOSED_BEFORE });
   await assert.rejects(accounts.transfer(TOO_LATE), { reason: 'PERIOD_CLOSED', duplicate: false });
   const index = await ledger.snapshots().take();
   const isTaken = async () => (await ledger.snapshots().list()).every(({ snapshots }) => snapshots?.some((one) => one.index === index));
   await until('the snapshot is complete', isTaken);
+  await accounts.revoke({ key: 'revoke:retired', name: 'retired' });
+  await accounts.grant({ ...GRANT, key: 'grant:later', name: 'later' });
   await accounts.transfer({ key: 'dated:late', from: ALICE, to: SHOP, amount: 7n, effectiveAt: on('02-05'), tags: { order: '1' } });
 }
 
@@ -57,6 +61,7 @@ export async function checkFormat3History(ledger: Ledgerline): Promise<void> {
   assert.deepEqual(await amountsOf('1'), [100n, 7n]);
   await assert.rejects(accounts.transfer(TOO_LATE), { reason: 'PERIOD_CLOSED', duplicate: true, operation: 0 });
   await assert.rejects(accounts.transfer({ ...TOO_LATE, key: 'dated:still-closed' }), { reason: 'PERIOD_CLOSED', duplicate: false });
+  assert.deepEqual(await accounts.grants(), [GRANT, { ...GRANT, name: 'later' }]);
   const [open, cleared] = [await accounts.getHold('card:open'), await accounts.getHold('card:cleared')];
   assert.deepEqual([open?.amount, open?.captured, open?.expiresAt], [65n, 10n, FAR_EXPIRY.getTime()]);
   assert.deepEqual([cleared?.state, cleared?.captured], ['released', 60n]);
