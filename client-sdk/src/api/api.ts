@@ -457,8 +457,8 @@ export type ErrorCode =
    */
   | 'VERSION_SKEW'
   /**
-   * The client certificate was rejected, or its role or grant does not permit the call. For a scoped caller, the message
-   * names the missing right, and `retryable` is false. It does not show that an earlier call under the key failed.
+   * The client certificate was rejected, or its role or grant does not permit the call. For a scoped caller, the
+   * message names the missing right, and `retryable` is false. An earlier call under the key may have committed.
    * @outcome `none` or `unknown`
    */
   | 'FORBIDDEN'
