@@ -92,9 +92,7 @@ function readTests(on: On): void {
     assert.deepEqual([own.key, own.tags, own.reversedBy], ['search:1', {}, { offset: refunded }]);
     assert.deepEqual([refund.reverses, undo.reverses], [[{ key: 'search:1', offset: paid }], [{ offset: deposit.offset }]]);
     assert.deepEqual(await listOf(accounts.transactions({ after: deposit.cursor })), all.slice(2));
-    // The cursor has no digest, which a client with other rights must not take for another history.
-    assert.equal((await listOf(admin.transactions({ after: deposit.cursor, limit: 1 })))[0]?.key, 'grant/search');
-    assert.equal((await listOf(ledger.tail({ after: own.cursor, to: refunded })))[0]?.offset, refunded);
+    await assert.rejects(listOf(admin.transactions({ after: deposit.cursor })), { code: 'OTHER_HISTORY' });
     const [first, ...rest] = await listOf(accounts.statement(from));
     assert.deepEqual(await listOf(accounts.statement(from, { after: first?.cursor })), rest);
     for (const foreign of [deposit, first ?? {}]) for (const name of ['key', 'data', 'tags', 'caller']) assert.ok(!(name in foreign), name);

@@ -17,11 +17,11 @@ export function markOf(batch: TailBatch | undefined, cluster: string): HistoryMa
 }
 
 /**
- * Returns true if `batch`, which contains the offset of the mark, is the entry that was read before, and false if
- * either has no digest. Throws OTHER_HISTORY if it is a different entry.
+ * Returns true if `batch`, which contains the offset of the mark, is the entry that was read before, and false if the
+ * node sent no digest. Throws OTHER_HISTORY if it is a different entry.
  */
 export function isMarked(batch: TailBatch, mark: HistoryMark): boolean {
-  const isSame = isSameDigest(mark, batch.digest);
+  const isSame = batch.digest === undefined ? undefined : shortenedDigest(batch.digest) === mark.digest;
   if (batch.index !== mark.index || isSame === false) throw historyMismatch(mark.offset, 'it holds another entry at that offset');
   return isSame === true;
 }
@@ -46,14 +46,8 @@ export async function checkHistory(options: {
 
 /** `digest` is that of the entry at the index of the mark, if the node has it. Throws OTHER_HISTORY. */
 export function checkDigest(mark: HistoryMark, digest: Uint8Array | undefined, cluster: string): void {
-  const isSame = isSameDigest(mark, digest);
-  if (isSame ?? isOfCluster(mark, cluster)) return;
+  if (digest === undefined ? isOfCluster(mark, cluster) : shortenedDigest(digest) === mark.digest) return;
   const why =
-    isSame === undefined ? 'it belongs to another cluster, and starts after that offset' : `its entry at index ${mark.index} differs`;
+    digest === undefined ? 'it belongs to another cluster, and starts after that offset' : `its entry at index ${mark.index} differs`;
   throw historyMismatch(mark.offset, why);
-}
-
-/** `undefined` if they cannot be compared. The digest in a cursor that a scoped caller received is zero. */
-function isSameDigest(mark: HistoryMark, digest: Uint8Array | undefined): boolean | undefined {
-  return digest === undefined || /^0+$/.test(mark.digest) ? undefined : shortenedDigest(digest) === mark.digest;
 }

@@ -75,7 +75,7 @@ const UNKNOWN_FIELD = /^field \d+ is unknown|^(?:the transaction|account operati
 const FORMAT_3_KINDS = ['closePeriod', 'adjust', 'require', 'grant', 'revoke'];
 const FORMAT_3_FIELDS = ['force', 'excess', 'expiresAt'];
 const FORMAT_3_FEATURES =
-  'grants, tags, value dates, `force`, `closePeriod`, `require`, `adjust`, `excess` and holds with `upTo` or `expiresAt`';
+  'tags, value dates, grants, `force`, `closePeriod`, `require`, `adjust`, `excess` and holds with `upTo` or `expiresAt`';
 
 interface DeclineDetails extends Pick<ErrorDetails, 'key' | 'offset' | 'attempts'> {
   readonly partition: number;
