@@ -34,7 +34,7 @@ export function statementColumns(asset: string): readonly StatementColumn[] {
     { name: 'cursor', cell: ({ cursor }) => cursor },
     { name: 'effectiveAt', cell: ({ effectiveAt }) => new Date(effectiveAt).toISOString() },
     { name: 'tags', cell: ({ tags = {} }) => (Object.keys(tags).length === 0 ? '' : JSON.stringify(tags)) },
-    { name: 'reverses', cell: ({ reverses }) => reverses.map(({ key }) => keyText(key)).join(', ') },
+    { name: 'reverses', cell: ({ reverses }) => reverses.map(({ key, offset }) => keyText(key ?? `offset ${offset}`)).join(', ') },
   ];
 }
 

@@ -99,7 +99,7 @@ function generalHint({ code, reason, declined, offset }: LedgerlineError, partit
 /** Replaces the general hints that name a route or a role which a scoped caller cannot have. */
 function scopedHint({ code, declined }: LedgerlineError, partition: number): string | undefined {
   if (code === 'FORBIDDEN')
-    return `a scoped caller has only its grant in partition ${partition}, within the role of the gateway: correct the request or its \`partition\`, or ask an admin for the right that \`detail\` names (\`PUT /v1/grants/{name}\`)`;
+    return 'a scoped caller has only its grant in each partition, within the role of the gateway: correct the request, name its `partition`, or ask an admin for the right that `detail` names (`PUT /v1/grants/{name}`)';
   if (code !== 'KEY_REUSED' || declined !== undefined) return undefined;
   return `another transaction has this key: compare with \`GET /v1/account-transactions/-?key=KEY&partition=${partition}\`. If it is the same payment, it is done; if not, use another key`;
 }

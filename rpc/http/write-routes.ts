@@ -18,6 +18,7 @@ import type {
   OpenTransaction,
   TransactionInput,
 } from '@ledgerline/client';
+import { LedgerlineError } from '@ledgerline/client';
 import { z } from 'zod';
 import { DELTAS_MAX } from '#protocol';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
@@ -402,9 +403,14 @@ export const WRITE_ROUTES: readonly Route[] = [
       .optional(),
     responses: json(KeyResolution),
     hints: KEY_HINTS,
-    handle: async (ledger, { params, query, body = {}, options }) => {
+    handle: async (ledger, { params, query, body = {}, options, caller }) => {
       const { partition } = partitionOf(query, body);
-      return keyAnswerText(await resolveKey(ledger, keyOfUrl(params.key, query), { ...options, partition }), partition);
+      const answer = await resolveKey(ledger, keyOfUrl(params.key, query), { ...options, partition }).catch((error: unknown) => {
+        // The SDK's `unknown` describes the key. This request moved no money, and a 503 would be retried in vain.
+        const isRefused = caller.role === 'scoped' && LedgerlineError.is(error) && error.code === 'FORBIDDEN';
+        throw isRefused ? new LedgerlineError('FORBIDDEN', error.message) : error;
+      });
+      return keyAnswerText(answer, partition);
     },
   }),
 ];

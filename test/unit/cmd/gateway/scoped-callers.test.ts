@@ -6,18 +6,21 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { LedgerlineError } from '@ledgerline/client';
 import type { FastifyInstance, RouteOptions } from 'fastify';
+import { readXlsx } from 'hucre/xlsx';
 import { pino } from 'pino';
 import { gatewaySettings } from '../../../../cmd/cli/gateway/gateway-flags.ts';
 import { startGateway } from '../../../../cmd/gateway/gateway.ts';
 import { createToken } from '../../../../cmd/gateway/token-edits.ts';
 import { memoryLedger } from '../../../../cmd/testkit/index.ts';
 import type { CallerRole } from '../../../../rpc/http/api-context.ts';
+import { problemResponse } from '../../../../rpc/http/problem.ts';
 import { HttpClient } from '../../../support/http-client.ts';
 import { assertProblem, checkResponse, type Received, type Sent, serveApi } from '../../rpc/http/served-api.ts';
 
 const FORBIDDEN = [403, 'FORBIDDEN'] as const;
-const memory = await memoryLedger();
+const memory = await memoryLedger({ partitions: 2 });
 const directory = await mkdtemp(join(tmpdir(), 'scoped-callers-'));
 const tokensFile = join(directory, 'tokens.txt');
 const roles: Readonly<Record<string, CallerRole>> = { finance: 'admin', service: 'writer', cards: 'scoped', stranger: 'scoped' };
@@ -144,6 +147,21 @@ test('an admin sets, lists and revokes a grant, idempotently', async () => {
   await ok('finance', 'DELETE /v1/grants/unknown', { key: 'revoke-unknown', body: { tags: { ticket: '8' } } });
 });
 
+test('a grant belongs to one partition, which a call for a key must then name', async () => {
+  await ok('finance', 'PUT /v1/grants/second?partition=2', { key: 'second', body: { keyPrefix: 's:' } });
+  assert.deepEqual(
+    (await ok('finance', 'GET /v1/grants?partition=2')).grants.map(({ name }: { name: string }) => name),
+    ['second'],
+  );
+  await ok('finance', 'DELETE /v1/grants/second?partition=2', { key: 'revoke-second' });
+  assert.deepEqual(await ok('finance', 'GET /v1/grants?partition=2'), { grants: [] });
+  for (const call of ['GET /v1/totals?partition=2', 'GET /v1/keys/card:lost', 'POST /v1/keys/card:lost/resolve'])
+    assertProblem(await send('cards', call), FORBIDDEN, /no grant in this partition.*name its `partition`/);
+  for (const query of ['', '?partition=1'])
+    assertProblem(await send('cards', `POST /v1/keys/grant/resolve${query}`), FORBIDDEN, /keyPrefix/);
+  assert.equal((await ok('cards', 'POST /v1/keys/card:lost/resolve?partition=1')).kind, 'void');
+});
+
 test('an invalid change of a grant writes nothing', async () => {
   const before = await memory.ledger.committedOffset();
   for (const [body, pattern] of [
@@ -155,8 +173,8 @@ test('an invalid change of a grant writes nothing', async () => {
   ] as const)
     assertProblem(await send('finance', 'PUT /v1/grants/a', { key: 'invalid', body }), [400, 'INVALID'], pattern);
   assertProblem(await send('finance', 'DELETE /v1/grants/cards'), [400, 'INVALID'], /Idempotency-Key/);
-  assertProblem(await send('finance', 'DELETE /v1/grants/cards?partition=2', { key: 'invalid' }), [400, 'UNKNOWN_PARTITION']);
-  assertProblem(await send('finance', 'GET /v1/grants?partition=2'), [400, 'UNKNOWN_PARTITION']);
+  assertProblem(await send('finance', 'DELETE /v1/grants/cards?partition=3', { key: 'invalid' }), [400, 'UNKNOWN_PARTITION']);
+  assertProblem(await send('finance', 'GET /v1/grants?partition=3'), [400, 'UNKNOWN_PARTITION']);
   assert.equal((await send('finance', 'GET /v1/grants/cards')).headers.allow, 'PUT, DELETE');
   assert.equal(await memory.ledger.committedOffset(), before);
 });
@@ -171,7 +189,106 @@ test('a violation is a 403 that names the missing right, whatever the request qu
     const { results } = await ok('cards', 'POST /v1/transfer-batches', { body: { transfers: [{ key: 'card:refused', ...body }] } });
     assert.deepEqual([results[0].error.status, /PUT \/v1\/grants/.test(results[0].error.hint)], [403, true]);
   }
-  assert.deepEqual(await ok('cards', 'GET /v1/keys/card:refused'), { kind: 'not-yet' });
-  assertProblem(await send('cards', 'POST /v1/keys/grant/resolve'), FORBIDDEN, /keyPrefix/);
+  assert.deepEqual(await ok('cards', 'GET /v1/keys/card:refused?partition=1'), { kind: 'not-yet' });
   assertProblem(await send('cards', 'POST /v1/transactions', { key: 'card:plain', body: { type: 't', data: '' } }), FORBIDDEN);
+});
+
+test('a refusal for the role of the gateway itself is a 403', () => {
+  const message = "a posting with `force` needs a certificate with O=ledgerline-admin; the certificate of 'gateway' has the role writer";
+  const { status, outcome } = problemResponse(new LedgerlineError('FORBIDDEN', message), { isWrite: true }).document;
+  assert.deepEqual([status, outcome], [403, 'none']);
+});
+
+test('a refusal does not show whether an unreadable account exists', async () => {
+  for (const path of ['', '?asOf=1', '/holds', '/statement', '/statement?format=csv', '/statement?format=xlsx']) {
+    const [existing, missing] = [await send('cards', `GET /v1/accounts/bank${path}`), await send('cards', `GET /v1/accounts/none${path}`)];
+    assertProblem(existing, FORBIDDEN, /the right `read` on account "bank"/);
+    assert.equal(existing.text, missing.text.replace('\\"none\\"', '\\"bank\\"'));
+  }
+  assertProblem(await send('cards', 'GET /v1/accounts/wallets:none'), [404, 'NOT_FOUND']);
+});
+
+test('responses and files omit the balances of unreadable accounts, and the keys of other callers', async () => {
+  const foreign = { data: 'secret', tags: { secret: 'secret' } };
+  const deposit = { from: 'bank', to: 'wallets:ann', amount: '500' };
+  const legs = [deposit, { from: 'bank', to: 'network', amount: '7654321' }];
+  const { offset } = await ok('service', 'POST /v1/transfers', { key: 'secret-1', body: { ...deposit, ...foreign } });
+  await ok('service', 'POST /v1/reversals', { key: 'secret-2', body: { of: 'secret-1' } });
+  await ok('service', 'POST /v1/transfers', { key: 'secret-3', body: { legs, ...foreign } });
+  const operations = ['secret-4', 'secret-5'].map((id) => ({ hold: { id, ...deposit } }));
+  await ok('service', 'POST /v1/transactions', { key: 'secret-6', body: { type: 'holds', operations } });
+  const payment = { key: 'card:1', body: { from: 'wallets:ann', to: 'network', amount: '20' } };
+  for (const duplicate of [false, true]) {
+    const receipt = await ok('cards', 'POST /v1/transfers', payment);
+    assert.deepEqual([receipt.duplicate, receipt.balances], [duplicate, { 'wallets:ann': '480' }]);
+  }
+  const reused = await send('cards', 'POST /v1/transfers', { ...payment, body: { ...payment.body, amount: '21' } });
+  assertProblem(reused, [409, 'KEY_REUSED'], /GET \/v1\/account-transactions/);
+
+  const hidden = /secret|service|76543|"bank":"-/;
+  const itemsOf = async (path: string) => {
+    const items = [];
+    for (let query = 'limit=1'; query !== ''; ) {
+      const page = await ok('cards', `GET /v1/${path}?${query}`);
+      assert.doesNotMatch(JSON.stringify(page), hidden, path);
+      items.push(...page.items);
+      query = page.next === null ? '' : `cursor=${page.next}`;
+    }
+    return items;
+  };
+  const lines = await itemsOf('accounts/wallets:ann/statement');
+  assert.deepEqual(
+    lines.map(({ key, tags, reverses }) => [key, tags, reverses]),
+    [
+      [undefined, undefined, []],
+      [undefined, undefined, [{ offset }]],
+      [undefined, undefined, []],
+      ['card:1', {}, []],
+    ],
+  );
+  const transactions = await itemsOf('account-transactions');
+  assert.deepEqual(
+    transactions.flatMap(({ key }) => key ?? []),
+    ['card:1'],
+  );
+  assert.deepEqual(transactions.find((found) => found.offset === offset).reversedBy, { offset: offset + 1 });
+  assert.deepEqual(
+    (await itemsOf('accounts/wallets:ann/holds')).map(({ id }) => id),
+    [undefined, undefined],
+  );
+  assert.deepEqual(
+    (await itemsOf('accounts')).map(({ id }) => id),
+    ['wallets:ann'],
+  );
+  assert.deepEqual(
+    (await itemsOf('account-tree')).map(({ name }) => name),
+    ['wallets:'],
+  );
+  assert.equal((await ok('cards', 'GET /v1/totals')).assets['EUR/2'].balance, '480');
+  assert.deepEqual((await ok('cards', 'GET /v1/account-transactions/card:1')).balances, { 'wallets:ann': '480' });
+  assert.deepEqual((await ok('cards', 'GET /v1/account-transactions?tag=secret:secret')).items, []);
+
+  const client = new HttpClient(gateway.url, { token: tokens.get('cards') ?? '' });
+  const file = async (format: string) => (await client.get(`/v1/accounts/wallets:ann/statement?format=${format}`)).bytes;
+  const csv = String(await file('csv'))
+    .trimEnd()
+    .split('\r\n')
+    .map((row) => row.split(','));
+  for (const rows of [csv, (await readXlsx(await file('xlsx'))).sheets[0]?.rows ?? []]) {
+    assert.doesNotMatch(JSON.stringify(rows), hidden);
+    const cells = rows.slice(1).map((row) => [row[2] ?? '', row[11] ?? '']);
+    assert.deepEqual(cells, [
+      ['', ''],
+      ['', `offset ${offset}`],
+      ['', ''],
+      ['card:1', ''],
+    ]);
+  }
+});
+
+test('the status has no digest for a scoped caller, even after another caller has read it', async () => {
+  const digestFor = async (caller: string) => (await ok(caller, 'GET /v1/status')).partitions[0].nodes[0].digest;
+  assert.match(await digestFor('service'), /[1-9a-f]/);
+  assert.equal(await digestFor('stranger'), '');
+  assert.deepEqual(await ok('stranger', 'GET /v1/caller'), { name: 'stranger', role: 'scoped' });
 });
