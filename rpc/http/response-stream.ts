@@ -76,7 +76,7 @@ export class Streams {
     return undefined;
   }
 
-  /** A stream reads with the rights that its caller had at the start, and an edit of the tokens file can restrict them. */
+  /** A stream reads with the rights that its caller had at the start, which an edit of the tokens can restrict. */
   #authenticate(stream: ResponseStream, { request }: FastifyReply, before: HttpCaller): void {
     try {
       const { name, role } = this.#context.authenticate(request);

@@ -406,7 +406,7 @@ export const WRITE_ROUTES: readonly Route[] = [
     handle: async (ledger, { params, query, body = {}, options, caller }) => {
       const { partition } = partitionOf(query, body);
       const answer = await resolveKey(ledger, keyOfUrl(params.key, query), { ...options, partition }).catch((error: unknown) => {
-        // The SDK's `unknown` describes the key. This request moved no money, and a 503 would be retried in vain.
+        // The SDK's `unknown` describes the key. This request moved no money, and a 503 would invite endless retries.
         const isRefused = caller.role === 'scoped' && LedgerlineError.is(error) && error.code === 'FORBIDDEN';
         throw isRefused ? new LedgerlineError('FORBIDDEN', error.message) : error;
       });

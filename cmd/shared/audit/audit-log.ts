@@ -73,7 +73,7 @@ export class AuditLog {
     if (counted !== undefined) this.#hourTimer ??= setTimeout(() => this.#endHour(), HOUR_MS).unref();
   }
 
-  /** Starts writing. Call it once the process holds its data directory lock or its port, which guarantees a single writer. */
+  /** Starts writing. Call it once the process holds its data directory or its port, so that it is the only writer. */
   begin(): void {
     const early = this.#startupBuffer ?? [];
     this.#startupBuffer = undefined;

@@ -6,7 +6,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { LedgerlineError } from '@ledgerline/client';
+import { Ledgerline, LedgerlineError } from '@ledgerline/client';
 import type { FastifyInstance, RouteOptions } from 'fastify';
 import { readXlsx } from 'hucre/xlsx';
 import { pino } from 'pino';
@@ -14,6 +14,7 @@ import { gatewaySettings } from '../../../../cmd/cli/gateway/gateway-flags.ts';
 import { startGateway } from '../../../../cmd/gateway/gateway.ts';
 import { createToken } from '../../../../cmd/gateway/token-edits.ts';
 import { memoryLedger } from '../../../../cmd/testkit/index.ts';
+import { EXPORT_FORMATS } from '../../../../rpc/formats/posting-export.ts';
 import type { CallerRole } from '../../../../rpc/http/api-context.ts';
 import { problemResponse } from '../../../../rpc/http/problem.ts';
 import { HttpClient } from '../../../support/http-client.ts';
@@ -283,6 +284,17 @@ test('responses and files omit the balances of unreadable accounts, and the keys
       ['', ''],
       ['card:1', ''],
     ]);
+  }
+});
+
+test('an export of postings identifies a transaction of another caller by its offset', async (context) => {
+  const { offset } = await accounts.transfer({ key: 'secret-7', tags: { secret: 'a' }, from: 'bank', to: 'wallets:ann', amount: 1n });
+  const scoped = await Ledgerline.connect(memory.url, { onBehalfOf: { name: 'cards', role: 'scoped' } });
+  context.after(() => scoped.close());
+  const { value } = await scoped.accounts().transactions({ since: offset })[Symbol.asyncIterator]().next();
+  for (const { text } of Object.values(EXPORT_FORMATS)) {
+    assert.ok(text(value, '2026-01-01').includes(`offset ${offset}`));
+    assert.doesNotMatch(text(value, '2026-01-01'), /secret|undefined/);
   }
 });
 

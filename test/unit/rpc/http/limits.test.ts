@@ -26,7 +26,7 @@ async function pipeline(t: TestContext, path: string, count: number, context: Pa
     return memory.ledger;
   };
   const extend = (app: Awaited<ReturnType<typeof serveApi>>['app']): void => {
-    app.get('/large', async ({ raw }) => {
+    app.get('/large', { config: { permission: 'public' } }, async ({ raw }) => {
       served.push(raw.socket);
       return Buffer.alloc(64 * 1024 * 1024);
     });
