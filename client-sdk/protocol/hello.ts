@@ -34,7 +34,7 @@ export function commonProtocol(other: { readonly protocolMin: number; readonly p
   return highest >= Math.max(PROTOCOL_MIN, other.protocolMin) ? highest : undefined;
 }
 
-/** The metadata of a Submit call whose client can read outcomes without balances: see "Scoped callers" in client.proto. */
+/** The metadata of a Submit call whose client accepts absent balances: see "Scoped callers" in client.proto. */
 export const ACCEPTS_METADATA = { key: 'ledgerline-accepts', value: 'omissions' } as const;
 
 /** Trailer of a failed call: one of `StatusCode`. */
