@@ -137,15 +137,15 @@ export const CARD_BUGS = {
   'checked-excess-not-checked': {
     story: 'A checked excess overdraws the account.',
     file: HOLD_RULES,
-    find: 'amount - held.amount, { force })',
+    find: 'amount - held.amount, { force, grant })',
     replace: 'amount - held.amount, { force: true })',
     simulator: ['accounts'],
   },
   'excess-checks-the-held-part': {
     story: 'The held part of a capture with an excess is checked against the limits again.',
     file: HOLD_RULES,
-    find: 'amount - held.amount, { force })',
-    replace: 'amount, { force })',
+    find: 'amount - held.amount, { force, grant })',
+    replace: 'amount, { force, grant })',
     simulator: ['accounts'],
   },
   'failed-excess-posts-the-held-part': {
@@ -159,7 +159,7 @@ export const CARD_BUGS = {
   'forced-excess-checked': {
     story: 'A forced excess is declined for a limit or a freeze.',
     file: HOLD_RULES,
-    find: 'amount - held.amount, { force })',
+    find: 'amount - held.amount, { force, grant })',
     replace: 'amount - held.amount)',
     simulator: ['accounts'],
   },
@@ -222,8 +222,9 @@ export const CARD_BUGS = {
   'late-clearing-skips-closed': {
     story: 'A late clearing moves money on a closed account.',
     file: HOLD_RULES,
-    find: 'const failure = checkMovement(from, to, amount, { force: true });',
-    replace: "const failure = [checkMovement(from, to, amount, { force: true })].find((found) => found?.reason !== 'ACCOUNT_CLOSED');",
+    find: 'const failure = checkMovement(from, to, amount, { force: true, grant: context.grant });',
+    replace:
+      "const failure = [checkMovement(from, to, amount, { force: true, grant: context.grant })].find((found) => found?.reason !== 'ACCOUNT_CLOSED');",
     simulator: ['accounts'],
   },
   'late-clearing-changes-the-state': {
