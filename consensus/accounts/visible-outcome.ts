@@ -44,9 +44,8 @@ export function visibleOwnOutcome(grant: Grant, outcome: Uint8Array): Uint8Array
 export function visibleForeignOutcome(grant: Grant, outcome: Uint8Array): Uint8Array | undefined {
   const fields = fieldsIn(outcome);
   const isReadable = accountIdsIn(outcome, fields).map((id) => grant.allows('read', id));
-  const isShown = messagesIn(outcome, fields, OUTCOME.account).map(
-    (account, position) => isReadable[position] === true && account.some(({ number }) => number === CREATED),
-  );
+  if (!isReadable.includes(true)) return undefined;
+  const isShown = [...isReadable];
   const movements = new Set<OutcomeField>();
   for (const field of fields.filter(({ number }) => number === OUTCOME.leg || number === OUTCOME.hold)) {
     const [from, to] = positionsIn(fieldsIn(outcome, field), field.number);
@@ -54,8 +53,6 @@ export function visibleForeignOutcome(grant: Grant, outcome: Uint8Array): Uint8A
     movements.add(field);
     isShown[from] = isShown[to] = true;
   }
-  const isChanged = messagesIn(outcome, fields, OUTCOME.change).some((change) => grant.allows('read', textIn(outcome, change, 1)));
-  if (!isChanged && !isShown.includes(true)) return undefined;
   let shown = 0;
   const positions = isShown.map((is) => (is ? shown++ : -1));
   let account = 0;
