@@ -65,6 +65,7 @@ sim: build
 	@$(NODE) build/test/simulation/main.js --seeds $(SEEDS) --first $(SEED)
 	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 1000000))
 	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 3000000))
+	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 4000000))
 	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 5000000))
 	@$(NODE) build/test/simulation/main.js --old-copies --seeds $$(($(SEEDS) / 10 + 1)) --first $(SEED)
 

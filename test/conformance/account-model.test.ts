@@ -2,7 +2,7 @@
 // checked in log order. PROPERTY_RUNS=10 runs ten times as many histories, and PROPERTY_SEED selects others.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { inspect, isDeepStrictEqual } from 'node:util';
+import { inspect } from 'node:util';
 import { type CommittedTransaction, LedgerlineError, type SubmitReceipt } from '@ledgerline/client';
 import { type MemoryLedger, memoryLedger } from '@ledgerline/client/testing';
 import { Random } from '../../cmd/shared/random.ts';
@@ -15,7 +15,7 @@ import {
   type Outcome,
   REASONS,
 } from '../support/account-books.ts';
-import { orderKeyOf, type SdkCall, submitCall, usesTransact } from '../support/account-calls.ts';
+import { isSameRequest, orderKeyOf, type SdkCall, submitCall, usesTransact } from '../support/account-calls.ts';
 import { brokenInvariant } from '../support/account-invariants.ts';
 import { AccountModel } from '../support/account-model.ts';
 import { AccountRequests } from '../support/account-requests.ts';
@@ -200,12 +200,6 @@ class History {
 
 function isFirst(answer: Answer): boolean {
   return answer.duplicate === false && (!LedgerlineError.is(answer) || answer.code === 'DECLINED');
-}
-
-/** Two calls under one key can have the same operations by chance. */
-function isSameRequest(one: SdkCall, other: SdkCall): boolean {
-  const contentOf = ({ call, operations, tags = {}, effectiveAt }: SdkCall) => [call, operations, tags, effectiveAt];
-  return one === other || (one.call !== 'mixed' && isDeepStrictEqual(contentOf(one), contentOf(other)));
 }
 
 function assertOutcome(found: SubmitReceipt | CommittedTransaction, expected: Outcome, what: string): void {

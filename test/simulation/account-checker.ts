@@ -2,7 +2,7 @@
 // must be the model's, money must be conserved, and limits must hold. The log has no operations, so the workload
 // registers each request here under its key and content digest.
 import { inspect, isDeepStrictEqual } from 'node:util';
-import { decodeAccountOutcome } from '@ledgerline/client/internal';
+import { decodeAccountOutcome, decodeAnnotations, type WireKey } from '@ledgerline/client/internal';
 import type { LogPosition } from '../../consensus/vocabulary/types.ts';
 import {
   type Books,
@@ -18,7 +18,8 @@ import {
 import { brokenInvariant } from '../support/account-invariants.ts';
 import { AccountModel } from '../support/account-model.ts';
 import { cardCasesOf, cardNameOf, decidedOf } from '../support/card-cases.ts';
-import { detailsOf } from './account-wire.ts';
+import { Scope } from '../support/grant-model.ts';
+import { detailsOf, keyOf } from './account-wire.ts';
 import type { Coverage } from './coverage.ts';
 import type { Report } from './violation.ts';
 
@@ -38,6 +39,8 @@ export interface LoggedTransaction {
   readonly isVoid: boolean;
   /** Whether it has data, deltas or locks. */
   readonly hasContent: boolean;
+  /** Whether it has deltas or locks. */
+  readonly usesState: boolean;
   /** The encoded `AccountOutcome`. */
   readonly outcome: Uint8Array | undefined;
 }
@@ -74,6 +77,8 @@ export class AccountChecker {
   readonly #report: Report;
   readonly #coverage: Coverage;
   readonly #requests = new Map<string, RegisteredRequest>();
+  /** The text of each named key of the account workload. The log indexes only its digest. */
+  readonly #keyNames = new Map<string, string>();
   #term = 0;
   /** The offset of each record that a node must derive for its key index, in ascending order. */
   readonly #derived: number[] = [];
@@ -91,6 +96,17 @@ export class AccountChecker {
   register({ key, content }: { readonly key: string; readonly content: string }, request: Request, limit = Number.POSITIVE_INFINITY): void {
     const commitBefore = Math.max(limit, this.#requests.get(key + content)?.commitBefore ?? 0);
     this.#requests.set(key + content, { ...request, commitBefore, known: this.model.books, term: this.#term });
+  }
+
+  /** Returns the model's name for a key. */
+  registerKey(key: WireKey): string {
+    const text = keyOf(key);
+    if (key.kind === 'named') this.#keyNames.set(text, Buffer.from(key.bytes).toString());
+    return text;
+  }
+
+  scopeAt(caller: string, offset: number): Scope {
+    return new Scope(this.model, caller, { offset, nameOf: (key) => this.#keyNames.get(key) });
   }
 
   requestOf({ key, content }: { readonly key: string; readonly content: string }): RegisteredRequest | undefined {
@@ -120,7 +136,10 @@ export class AccountChecker {
     const { operations } = request;
     const before = this.model.books;
     const recorded = { outcome: found, ...detailsOf(bytes, timestamp) };
-    const version = this.#decide({ ...request, key, offset, timestamp, format }, recorded);
+    // Only scoped callers have a name in the simulator.
+    const scope = decodeAnnotations(bytes).caller || undefined;
+    if (scope !== undefined) this.#checkGrant(this.scopeAt(scope, offset), logged, operations);
+    const version = this.#decide({ ...request, key, offset, timestamp, format, scope }, recorded);
     this.model.add(version);
     if (version.isInvalid) return fail(`is a late clearing without an amount or with \`keepRest\`: ${show(operations)}`);
     if (!isDeepStrictEqual(recorded, recordedOf(version)))
@@ -132,6 +151,15 @@ export class AccountChecker {
     else for (const event of eventsOf(request, version)) this.#coverage.hit(`accounts: ${event}`);
     if (requested !== undefined) for (const event of this.#cardCases(requested, version, before)) this.#coverage.hit(`cards: ${event}`);
     return { bytes, decline, isExpiry, version };
+  }
+
+  /** A decline may be of a hold or an original whose accounts the leader could not read. */
+  #checkGrant(scope: Scope, { key, offset, usesState, isVoid }: LoggedTransaction, operations: readonly Operation[]): void {
+    const write = { key, operations, usesState };
+    const violations = isVoid ? scope.namedViolationsOf(write) : scope.violationsOf(write);
+    this.#coverage.hit(`grants: ${isVoid ? 'declined' : 'committed'}`);
+    if (violations.length > 0)
+      this.#report('grants', `offset ${offset} of ${scope.name} lacks ${show(violations)} for ${show(operations)} in ${show(scope.grant)}`);
   }
 
   #cardCases({ known, term }: RegisteredRequest, version: Version, before: Books): string[] {

@@ -30,6 +30,8 @@ export interface AccountQueriesOptions {
   readonly floor: number;
   /** The cluster format when the call arrived. */
   readonly format: 2 | 3;
+  /** The name of the caller, if it is scoped. */
+  readonly scope?: string;
   readonly report: Report;
   readonly coverage: Coverage;
 }
@@ -39,6 +41,8 @@ export class AccountQueries {
   readonly floor: number;
   /** The latest query, for the report of a violation. */
   asked: AccountQuery | AccountScanQuery | undefined;
+  /** Whether a query was refused as FORBIDDEN. */
+  isForbidden = false;
   readonly #options: AccountQueriesOptions;
 
   constructor(options: AccountQueriesOptions) {
@@ -53,14 +57,15 @@ export class AccountQueries {
 
   async query(query: AccountQuery, firstNeeded?: FirstNeeded): Promise<AccountAnswer | undefined> {
     this.asked = query;
-    const answer = await this.#options.service.readAccounts(query, { timeoutMs: READ_MS, schedule: (read) => read(), decoder: DECODER });
+    const { service, scope } = this.#options;
+    const answer = await service.readAccounts(query, { timeoutMs: READ_MS, schedule: (read) => read(), decoder: DECODER, scope });
     return answer.kind === 'refused' ? this.#check(answer, firstNeeded) : answer;
   }
 
   /** Returns all parts as one. */
   async scan(query: AccountScanQuery, firstNeeded?: FirstNeeded): Promise<ScanPart | undefined> {
     this.asked = query;
-    const scan = await this.#options.service.scanAccounts(query, READ_MS);
+    const scan = await this.#options.service.scanAccounts(query, READ_MS, this.#options.scope);
     if (scan.kind === 'refused') return this.#check(scan, firstNeeded);
     for (const parts: ScanPart[] = []; ; ) {
       const part = await scan.next();
@@ -79,8 +84,10 @@ export class AccountQueries {
 
   #check(refusal: Refusal, firstNeeded: FirstNeeded = () => Number.POSITIVE_INFINITY): undefined {
     const { code, offset = 0 } = refusal;
+    this.isForbidden ||= code === 'FORBIDDEN';
     const isWrong =
       code === 'INVALID' ||
+      (code === 'FORBIDDEN' && this.#options.scope === undefined) ||
       (code === 'NOT_FINALIZED' && this.#options.format === 3) ||
       (code === 'COMPACTED' && Math.max(1, firstNeeded()) >= offset);
     if (isWrong) this.#options.report('answer', `${show(this.asked)} is refused with ${show(refusal)}`);

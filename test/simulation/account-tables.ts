@@ -1,15 +1,21 @@
 // Compares the accounts that a node has applied with the model at the same offset.
 import { textOfBytes } from '@ledgerline/client/internal';
 import type { AccountBook } from '../../consensus/accounts/account-book.ts';
-import type { Account, Hold } from '../support/account-books.ts';
+import { type Account, type Hold, RIGHTS } from '../support/account-books.ts';
 import type { AccountModel } from '../support/account-model.ts';
 import { show } from './account-checker.ts';
 import { encodedTagsOf } from './account-wire.ts';
 
 /** Describes the first difference. Both sides list accounts and holds in creation order. */
-export function differenceOf({ table, holds, closedBefore }: AccountBook, model: AccountModel, offset: number): string | undefined {
+export function differenceOf({ table, holds, closedBefore, grants }: AccountBook, model: AccountModel, offset: number): string | undefined {
   const books = model.booksAt(offset);
   if (closedBefore !== books.closedBefore) return `a period closed before ${closedBefore}, not ${books.closedBefore}`;
+  if (grants.size !== books.grants.size) return `${grants.size} grants, not ${books.grants.size}`;
+  for (const { fields } of grants.values()) {
+    const lists = Object.fromEntries(RIGHTS.map((right) => [right, fields[right].map(textOfBytes)]));
+    const found = { name: textOfBytes(fields.name), keyPrefix: textOfBytes(fields.keyPrefix), ...lists };
+    if (!isSame(found, books.grants.get(found.name))) return `the grant ${show(found)}, not ${show(books.grants.get(found.name))}`;
+  }
   if (table.count !== books.accounts.size) return `${table.count} accounts, not ${books.accounts.size}`;
   for (const [number, expected] of [...books.accounts.values()].entries()) {
     const { id, settings, debits, credits, heldDebits, heldCredits } = table.read(number);

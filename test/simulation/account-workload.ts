@@ -1,10 +1,11 @@
 // Turns random account requests into the transactions of simulated clients, and registers them with the checker.
 import { byteStringOf, type WireAccountOperation } from '@ledgerline/client/internal';
 import type { Random } from '../../cmd/shared/random.ts';
-import { CONDITION_AMOUNTS, type Operation } from '../support/account-books.ts';
-import { AccountRequests } from '../support/account-requests.ts';
+import { CONDITION_AMOUNTS, type Operation, RIGHTS } from '../support/account-books.ts';
+import { type AccountRequest, AccountRequests } from '../support/account-requests.ts';
+import { GrantRequests } from '../support/grant-requests.ts';
 import type { AccountChecker } from './account-checker.ts';
-import { encodedTagsOf, keyOf } from './account-wire.ts';
+import { encodedTagsOf } from './account-wire.ts';
 import { type CommittedLog, textOf } from './committed-log.ts';
 import type { Plan } from './plan.ts';
 import { EPOCH_MS } from './timers.ts';
@@ -14,30 +15,34 @@ type WireKey = TransactionFields['key'];
 
 /** The shortest expire before the hold is committed, and the longest never expires. */
 const EXPIRIES_MS = [0, 1, 2, 5, 20, 100, 400, 2_000, 86_400_000];
+/** The fraction of the admin's requests that set or revoke a grant. */
+const GRANT_CHANGES_SHARE = 0.45;
 const NO_BOUNDS = { eq: undefined, gte: undefined, lte: undefined };
 
 /** What the ordinary workload contributes. */
 export interface OrdinaryParts {
   /** A transaction with data, locks or deltas. */
   readonly fields: TransactionFields;
+  /** The scoped caller that will submit it, if any. */
+  readonly caller: string | undefined;
   readonly prepare: (fields: TransactionFields) => PreparedTransaction;
 }
 
 export class AccountWorkload {
   readonly #random: Random;
   readonly #checker: AccountChecker;
-  readonly #requests: AccountRequests;
+  readonly #requests: AccountRequests | GrantRequests;
   /** Wire keys, by the key name in the request. */
   readonly #keys = new Map<string, WireKey>();
   readonly #composed: PreparedTransaction[] = [];
 
-  constructor(committed: CommittedLog, random: Random, { hasCards }: Pick<Plan, 'hasCards'>) {
+  constructor(committed: CommittedLog, random: Random, { hasCards, hasGrants }: Pick<Plan, 'hasCards' | 'hasGrants'>) {
     const checker = committed.accounts;
     const now = () => committed.timestamp || EPOCH_MS;
     this.#random = random;
     this.#checker = checker;
     const cards = hasCards && { clock: checker.clock, format: checker.format };
-    this.#requests = new AccountRequests(random.fork('requests'), {
+    this.#requests = new (hasGrants ? GrantRequests : AccountRequests)(random.fork('requests'), {
       books: () => checker.model.books,
       now,
       expiriesMs: EXPIRIES_MS,
@@ -46,14 +51,15 @@ export class AccountWorkload {
   }
 
   /** Returns a new request, or a retry of any earlier one, whose entry may have been compacted since. */
-  compose({ fields, prepare }: OrdinaryParts): PreparedTransaction {
+  compose({ fields, caller, prepare }: OrdinaryParts): PreparedTransaction {
     const random = this.#random;
     if (this.#composed.length > 0 && random.chance(0.1)) return random.pick(this.#composed);
-    const { key: name, call, operations, tags = {}, effectiveAt, commitBefore } = this.#requests.next();
+    const { key: name, call, operations, tags = {}, effectiveAt, commitBefore } = this.#next(caller);
     // The ordinary workload's key is either generated, or a named key that other transactions compete for.
     const key = random.chance(0.15) ? fields.key : namedKey(name);
     const type = `ledgerline.account.${call === 'closePeriod' ? 'close-period' : call}`;
-    const content = call === 'mixed' ? fields : { type, header: 0, locks: [], seen: undefined, data: new Uint8Array(0) };
+    const mixed = caller !== undefined && random.chance(0.8) ? { ...fields, locks: [], deltas: [] } : fields;
+    const content = call === 'mixed' ? mixed : { type, header: 0, locks: [], seen: undefined, data: new Uint8Array(0) };
     const encoded = encodedTagsOf(tags);
     const annotations = encoded === '' && effectiveAt === undefined ? undefined : { effectiveAt, tags: encoded };
     const transaction = prepare({
@@ -64,16 +70,22 @@ export class AccountWorkload {
       accountOperations: operations.map((operation) => this.#encode(operation)),
     });
     const withKeys = operations.map((operation) =>
-      operation.kind === 'reverse' ? { ...operation, of: keyOf(this.#key(operation.of)) } : operation,
+      operation.kind === 'reverse' ? { ...operation, of: this.#checker.registerKey(this.#key(operation.of)) } : operation,
     );
     this.#checker.register(
-      { key: transaction.key, content: textOf(transaction.submission.content) },
+      { key: this.#checker.registerKey(key), content: textOf(transaction.submission.content) },
       { operations: withKeys, tags, effectiveAt },
       commitBefore,
     );
     this.#keys.set(name, key);
     this.#composed.push(transaction);
     return transaction;
+  }
+
+  #next(caller: string | undefined): AccountRequest {
+    const requests = this.#requests;
+    if (requests instanceof AccountRequests) return requests.next();
+    return caller === undefined && this.#random.chance(GRANT_CHANGES_SHARE) ? requests.change() : requests.next(caller);
   }
 
   #key(name: string): WireKey {
@@ -131,6 +143,12 @@ export class AccountWorkload {
         return { kind: 'reverse', of: this.#key(operation.of), force: operation.force };
       case 'closePeriod':
         return operation;
+      case 'grant': {
+        const lists = Object.fromEntries(RIGHTS.map((right) => [right, operation[right].map(byteStringOf)]));
+        return { ...operation, ...lists, name: byteStringOf(operation.name), keyPrefix: byteStringOf(operation.keyPrefix) };
+      }
+      case 'revoke':
+        return { ...operation, name: byteStringOf(operation.name) };
       case 'expire':
         throw new Error('clients do not expire holds');
     }

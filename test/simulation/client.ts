@@ -28,7 +28,9 @@ export interface ClientOptions {
   readonly random: Random;
   readonly workload: Workload;
   /** Only in a history with accounts. */
-  readonly accountReader: AccountReader | undefined;
+  readonly accountReader: Pick<AccountReader, 'read'> | undefined;
+  /** The scoped caller for which it submits and resolves, if any. */
+  readonly caller: string | undefined;
   readonly checker: PartitionChecker;
   readonly oracle: Oracle;
   readonly report: Report;
@@ -107,15 +109,18 @@ export class Client {
   }
 
   async #submit(): Promise<void> {
-    const { random, workload, link } = this.#options;
+    const { random, workload, link, caller } = this.#options;
     let transaction = workload.compose({
+      caller,
       seen: this.#seen,
       creationOffset: Math.max(0, this.#seen - (random.chance(0.1) ? random.integer(0, 30) : 0)),
     });
     this.#remember(transaction);
     for (let attempts = 0; attempts < ATTEMPTS_MAX && !(this.#stopping && attempts > 2); attempts++) {
-      const result = await this.#attempt(transaction);
-      if (isSettled(result)) return;
+      const { fields } = transaction;
+      const result = await this.#attempt(caller === undefined || fields === undefined ? transaction : workload.prepare(fields, caller));
+      // A scoped caller often repeats a settled request, so that duplicates race with changes of its grant.
+      if (isSettled(result) && (caller === undefined || random.chance(0.7))) return;
       if (random.chance(0.1)) return;
       if (random.chance(0.3)) transaction = workload.recompose(transaction, this.#seen);
       await link.sleep(random.exponential(20));
@@ -139,7 +144,7 @@ export class Client {
   async #resolve(): Promise<void> {
     const { random, workload, link, oracle } = this.#options;
     const asked = this.#remembered.length > 0 && random.chance(0.7) ? random.pick(this.#remembered) : undefined;
-    const transaction = workload.voidOf(asked?.fields?.key ?? workload.namedKey());
+    const transaction = workload.voidOf(asked?.fields?.key ?? workload.namedKey(), this.#options.caller);
     const node = this.#leader ?? random.pick(this.#options.nodes());
     await link.call(node, ATTEMPT_MS, async (service) => {
       const attempt = oracle.arrived(transaction, node);
@@ -206,7 +211,7 @@ export class Client {
   }
 
   /** Often reads from the leader, which must not expose uncommitted effects. */
-  async #readAccounts(reader: AccountReader): Promise<void> {
+  async #readAccounts(reader: Pick<AccountReader, 'read'>): Promise<void> {
     const { random, link, nodes } = this.#options;
     const node = (random.chance(0.5) ? this.#leader : undefined) ?? random.pick(nodes());
     await link.call(node, ATTEMPT_MS, (service) => reader.read(node, service));

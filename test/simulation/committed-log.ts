@@ -156,6 +156,7 @@ export class CommittedLog {
       type: fields.type,
       isVoid,
       hasContent: fields.data.length + fields.deltas.length + fields.locks.length > 0,
+      usesState: fields.deltas.length + fields.locks.length > 0,
       outcome: row.effects === undefined ? undefined : outcomeOf(row.effects),
     });
     const committed = { offset, index, key, content, isVoid, bytes: textOf(bytes), recorded, outcome };

@@ -272,6 +272,19 @@ export const MUST_HAPPEN_TO_CARDS: readonly string[] = [
   'refused: TOO_LATE, none',
 ];
 
+/** Events that must occur at least once in the workloads with grants. */
+export const MUST_HAPPEN_TO_GRANTS: readonly string[] = [
+  ...['submit', 'duplicate', 'resolve', 'read', 'read on a follower'].flatMap((call) => [
+    `grants: ${call} allowed`,
+    `grants: ${call} refused`,
+  ]),
+  ...['submit', 'duplicate', 'read', 'read on a follower'].flatMap((call) =>
+    ['grant', 'revocation'].map((change) => `grants: ${call} races with a ${change}`),
+  ),
+  'grants: committed',
+  'grants: declined',
+];
+
 /** The states that only compaction up to thin snapshots reaches. The seeds of `make test-all` must reach them. */
 export const MUST_HAPPEN_TO_THIN_LOGS: readonly string[] = [
   'archive: a node needs the keys of a peer',

@@ -1,12 +1,20 @@
 // The simulator's command: runs many seeds in worker processes or one seed with its trace, or shrinks a failing seed
-// to a script. Exits with 1 if one fails. Seeds from 1000000 have accounts, 3000000 an archive, and 5000000 cards.
+// to a script. Exits with 1 if one fails. plan.ts has the ranges of seeds with accounts, archives, grants and cards.
 //   node build/test/simulation/main.js [--seeds 200] [--first 1] [--jobs 2] [--coverage] [--beyond | --old-copies]
 //   node build/test/simulation/main.js --seed N [--beyond | --old-copies] [--trace]
 //   node build/test/simulation/main.js --shrink N [--beyond] [--bug NAME] [--out FILE]
 import { parseArgs } from 'node:util';
-import { addCounts, MUST_HAPPEN_TO_ACCOUNTS, MUST_HAPPEN_TO_ARCHIVES, MUST_HAPPEN_TO_CARDS, missingOf, SELDOM } from './coverage.ts';
+import {
+  addCounts,
+  MUST_HAPPEN_TO_ACCOUNTS,
+  MUST_HAPPEN_TO_ARCHIVES,
+  MUST_HAPPEN_TO_CARDS,
+  MUST_HAPPEN_TO_GRANTS,
+  missingOf,
+  SELDOM,
+} from './coverage.ts';
 import { describeResult } from './describe.ts';
-import { FIRST_ACCOUNTS_SEED, FIRST_ARCHIVE_SEED, FIRST_CARDS_SEED } from './plan.ts';
+import { FIRST_ACCOUNTS_SEED, FIRST_ARCHIVE_SEED, FIRST_CARDS_SEED, FIRST_GRANTS_SEED } from './plan.ts';
 import { runSeeds } from './seeds.ts';
 import { shrinkSeed } from './shrink-command.ts';
 import type { SimulationResult } from './simulation.ts';
@@ -82,7 +90,8 @@ async function runMany(options: {
   });
   // The required events do not apply to runs beyond the fault model or with rolled-back disks.
   const withoutArchive = options.first >= FIRST_ACCOUNTS_SEED ? MUST_HAPPEN_TO_ACCOUNTS : undefined;
-  const withoutCards = options.first >= FIRST_ARCHIVE_SEED ? MUST_HAPPEN_TO_ARCHIVES : withoutArchive;
+  const withoutGrants = options.first >= FIRST_ARCHIVE_SEED ? MUST_HAPPEN_TO_ARCHIVES : withoutArchive;
+  const withoutCards = options.first >= FIRST_GRANTS_SEED ? MUST_HAPPEN_TO_GRANTS : withoutGrants;
   const wanted = options.first >= FIRST_CARDS_SEED ? MUST_HAPPEN_TO_CARDS : withoutCards;
   const missing = options.beyond || options.oldCopies ? [] : missingOf(total, wanted);
   const isEnough = options.count >= SEEDS_FOR_ALL;

@@ -12,6 +12,7 @@ import { type LoggedOutcome, show } from './account-checker.ts';
 import type { PartitionChecker } from './checkers.ts';
 import { type CommittedTransaction, keyText, printable, textOf } from './committed-log.ts';
 import type { Coverage } from './coverage.ts';
+import { GrantChecker } from './grant-checker.ts';
 import type { Report } from './violation.ts';
 import type { PreparedTransaction } from './workload.ts';
 
@@ -46,6 +47,7 @@ export class Oracle {
   readonly #report: Report;
   readonly #coverage: Coverage;
   readonly #crashes: () => number;
+  readonly #grants: GrantChecker;
   /**
    * By the bytes of the transaction. Those with account operations are also listed by key and content digest, which is
    * all that a decline retains.
@@ -67,6 +69,7 @@ export class Oracle {
     this.#report = options.report;
     this.#coverage = options.coverage;
     this.#crashes = options.crashes;
+    this.#grants = new GrantChecker(options);
   }
 
   /** Registers a new client stream. Its transactions must commit in order. */
@@ -105,6 +108,8 @@ export class Oracle {
     const { result, isVoid, status, firstOffset = 1 } = answer;
     if (attempt.answered) this.#report('answer', `${node} responds to a transaction twice`);
     attempt.answered = true;
+    const isScoped = transaction.submission.scope !== undefined;
+    if (isScoped) this.#grants.submitAnswered(attempt, answer);
     if (result.kind === 'refused') {
       if (result.outcome === 'none') attempt.state = 'settled';
       this.#checkRefusal(transaction, { node, refusal: result, status });
@@ -137,7 +142,8 @@ export class Oracle {
     else if (committed.content !== textOf(transaction.submission.content)) {
       this.#report('answer', `${node} treats a transaction as a duplicate of a different one at ${result.offset}`);
     }
-    this.#checkOutcome(node, committed, { result, firstOffset });
+    // The outcome in a response to a scoped caller has omissions, and is already checked.
+    if (!isScoped || result.accountOutcome === undefined) this.#checkOutcome(node, committed, { result, firstOffset });
   }
 
   /** A response must carry the logged outcome. Only a duplicate whose entry was compacted may lack it. */
@@ -263,6 +269,7 @@ export class Oracle {
   resolveAnswered(attempt: Attempt, answer: { result: ResolveResult; status: PartitionStatus }): void {
     const { transaction, node } = attempt;
     const { result, status } = answer;
+    if (transaction.submission.scope !== undefined) this.#grants.resolveAnswered(attempt, answer);
     if (result.kind === 'refused') {
       if (result.outcome === 'none') attempt.state = 'settled';
       this.#checkRefusal(transaction, { node, refusal: result, status });
@@ -445,6 +452,9 @@ export class Oracle {
         else this.#checkDecline(node, holder, refusal.decline);
         return;
       }
+      case 'FORBIDDEN':
+        if (submission.scope === undefined) fail('the caller is not scoped');
+        return;
       case 'STALE':
         this.#advance(node, status);
         if (offset > committed.horizon) fail(`the horizon is ${committed.horizon}`);

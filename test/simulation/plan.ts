@@ -4,6 +4,7 @@
 import type { Random } from '../../cmd/shared/random.ts';
 import type { StorageOptions } from '../../consensus/ports/storage-options.ts';
 import type { ClusterLimits } from '../../consensus/vocabulary/types.ts';
+import { SCOPED_CALLERS } from '../support/grant-requests.ts';
 import { DAMAGE_KINDS, type DamageKind } from './store-damage.ts';
 
 /** Faults that last for the whole fault phase. */
@@ -88,6 +89,8 @@ export interface Plan {
   readonly hasAccounts?: true;
   /** The account workload includes card operations, conditions and `commitBefore`. */
   readonly hasCards?: true;
+  /** The first clients are scoped callers, and the last one changes their grants. */
+  readonly hasGrants?: true;
   /** When cluster format 3 is enabled. If absent, the cluster has it from the start. */
   readonly finalizesAtMs?: number;
   /** Uses the real key index (sorted runs) on the simulated disk, instead of a model of LevelDB. */
@@ -127,13 +130,16 @@ export const FIRST_ACCOUNTS_SEED = 1_000_000;
 export const FIRST_KEY_RUNS_SEED = 2_000_000;
 /** Seeds from this one on have an archive. Only some of them have accounts or the real key index. */
 export const FIRST_ARCHIVE_SEED = 3_000_000;
-/** Seeds from this one on have accounts with card payments. Only some of them have an archive or the real key index. */
+/** Seeds from this one on have scoped callers, and otherwise resemble those with card payments. */
+export const FIRST_GRANTS_SEED = 4_000_000;
+/** Seeds from this one on have card payments and no grants. Only some of them have an archive or the real key index. */
 export const FIRST_CARDS_SEED = 5_000_000;
 
 /** The plan of a seed. Each range of seeds draws its additions from a generator of its own. */
 export function planOf(seed: number, random: Random): Plan {
   const usual = makePlan(random.fork('plan'));
   if (seed >= FIRST_CARDS_SEED) return withCards(usual, random.fork('cards'));
+  if (seed >= FIRST_GRANTS_SEED) return withGrants(usual, random.fork('grants'));
   const archive = seed >= FIRST_ARCHIVE_SEED ? random.fork('archive') : undefined;
   const hasKeyRuns = archive?.chance(0.3) ?? seed >= FIRST_KEY_RUNS_SEED;
   const hasAccounts = archive?.chance(0.15) ?? seed >= FIRST_ACCOUNTS_SEED;
@@ -152,6 +158,18 @@ function withCards(usual: Plan, random: Random): Plan {
     ...(random.chance(0.5) && { finalizesAtMs: random.integer(2000, 9000) }),
   };
   return random.chance(0.15) ? withArchive(plan, random) : plan;
+}
+
+/** Leaders are often cut off, so that clients reach a deposed one that has missed a change of their grant. */
+function withGrants(usual: Plan, random: Random): Plan {
+  const { finalizesAtMs: _, ...plan } = withCards(usual, random);
+  return {
+    ...plan,
+    faults: new Set<FaultKind>([...plan.faults, 'partition']),
+    leaderShare: Math.max(plan.leaderShare, 0.3),
+    clientsPerPartition: SCOPED_CALLERS.length + 1,
+    hasGrants: true,
+  };
 }
 
 /** The fraction of seeds with an archive whose store loses data. */

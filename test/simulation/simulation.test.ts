@@ -9,11 +9,12 @@ import {
   MESSAGE_KINDS,
   MUST_HAPPEN_TO_ACCOUNTS,
   MUST_HAPPEN_TO_CARDS,
+  MUST_HAPPEN_TO_GRANTS,
   MUST_HAPPEN_TO_THIN_LOGS,
   missingOf,
 } from './coverage.ts';
 import { describeResult } from './describe.ts';
-import { FIRST_ACCOUNTS_SEED, FIRST_ARCHIVE_SEED, FIRST_CARDS_SEED, FIRST_KEY_RUNS_SEED } from './plan.ts';
+import { FIRST_ACCOUNTS_SEED, FIRST_ARCHIVE_SEED, FIRST_CARDS_SEED, FIRST_GRANTS_SEED, FIRST_KEY_RUNS_SEED } from './plan.ts';
 import { runSeeds } from './seeds.ts';
 import type { SimulationResult } from './simulation.ts';
 
@@ -31,6 +32,8 @@ const ACCOUNTS_MISSING_MAX = 3;
 const CARD_SEEDS = runsOf(8);
 const CARD_BATCHES_MAX = 5;
 const CARDS_MISSING_MAX = 8;
+const GRANT_SEEDS = runsOf(6);
+const GRANTS_MISSING_MAX = 2;
 const KEY_RUNS_SEEDS = runsOf(4);
 /**
  * The first few seeds happen to reach all required events. A change to the node alters their histories, so further
@@ -106,6 +109,19 @@ test('random histories with card payments agree with the model, also across an u
   const missing = missingOf(counts, MUST_HAPPEN_TO_CARDS);
   context.diagnostic(`did not happen: ${missing.join('; ') || 'nothing'}`);
   assert.ok(missing.length <= CARDS_MISSING_MAX, missing.join('; '));
+});
+
+test(`in ${GRANT_SEEDS} random histories, scoped callers have the rights of the grant that is in force`, async (context) => {
+  const failed: SimulationResult[] = [];
+  const counts = new Map<string, { hits: number; runs: number }>();
+  await runSeeds({ first: FIRST_GRANTS_SEED + 2, count: GRANT_SEEDS, jobs: availableParallelism() }, (result) => {
+    addCounts(counts, result.counts);
+    if (result.violation !== undefined) failed.push(result);
+  });
+  assert.equal(failed.map(describeResult).join('\n\n'), '');
+  const missing = missingOf(counts, MUST_HAPPEN_TO_GRANTS);
+  context.diagnostic(`did not happen: ${missing.join('; ') || 'nothing'}`);
+  assert.ok(missing.length <= GRANTS_MISSING_MAX, missing.join('; '));
 });
 
 test('random histories with an archive keep every entry and key, and the logs return to their bound', async (context) => {

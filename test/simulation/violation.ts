@@ -43,6 +43,8 @@ export type ViolationKind =
   | 'second-archive'
   /** An outcome in the log, a node's accounts or a read of them differs from the model, or money is not conserved. */
   | 'accounts'
+  /** A scoped caller did or read more than its grant allows, or was refused what it allows. */
+  | 'grants'
   /** A hold expired early, or did not expire on a healthy cluster. */
   | 'expiry'
   /** A node failed with an assertion, a divergence or an unexpected error. */

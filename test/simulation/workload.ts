@@ -1,6 +1,6 @@
 // The transactions of the simulated clients. They use few keys and locks, so that retries, conflicts, voids and reused
 // keys are frequent. They are encoded by the SDK and parsed by the server's envelope parser.
-import { encodeTransaction, type WireDelta } from '@ledgerline/client/internal';
+import { byteStringOf, encodeTransaction, type WireDelta } from '@ledgerline/client/internal';
 import type { Random } from '../../cmd/shared/random.ts';
 import type { ClusterLimits, LockMode, Submission } from '../../consensus/vocabulary/types.ts';
 import { envelopeKey, parseEnvelope, voidEnvelope } from '../../rpc/protocol/envelope.ts';
@@ -55,13 +55,13 @@ export class Workload {
    * Creates a transaction for a client that has read up to `seen` and knows that `creationOffset` is committed.
    * Occasionally returns one that another client has just sent, as after a failover between service instances.
    */
-  compose(known: { seen: number; creationOffset: number }): PreparedTransaction {
+  compose(known: { seen: number; creationOffset: number; caller?: string | undefined }): PreparedTransaction {
     const random = this.#random;
     if (this.#recent.length > 0 && random.chance(0.12)) return random.pick(this.#recent);
     const fields = this.#newFields(known);
     const prepare = (complete: TransactionFields) => this.prepare(complete);
     const hasOperations = this.#accounts !== undefined && random.chance(ACCOUNTS_SHARE);
-    const composed = hasOperations ? this.#accounts.compose({ fields, prepare }) : prepare(fields);
+    const composed = hasOperations ? this.#accounts.compose({ fields, caller: known.caller, prepare }) : prepare(fields);
     this.#recent.push(composed);
     if (this.#recent.length > RECENT) this.#recent.shift();
     return composed;
@@ -102,13 +102,16 @@ export class Workload {
   }
 
   /** The void that resolves a key. */
-  voidOf(key: WireKey): PreparedTransaction {
-    const envelope = voidEnvelope(key);
+  voidOf(key: WireKey, caller?: string): PreparedTransaction {
+    const envelope = caller === undefined ? voidEnvelope(key) : { ...voidEnvelope(key), scope: byteStringOf(caller), keyBytes: key.bytes };
     return { submission: envelope, key: keyText(envelope.key.kind, envelope.key.id), bytes: textOf(envelope.bytes), fields: undefined };
   }
 
-  prepare(fields: TransactionFields): PreparedTransaction {
+  /** With a scoped `caller`, it adds what the client port adds. */
+  prepare(fields: TransactionFields, caller?: string): PreparedTransaction {
     const submission = parseEnvelope(encodeTransaction(fields), this.options.limits);
+    if (caller !== undefined) submission.scope = byteStringOf(caller);
+    if (caller !== undefined && submission.accounts !== undefined) submission.accounts.caller = { name: byteStringOf(caller), via: '' };
     const id = envelopeKey(fields.key);
     return { submission, key: keyText(id.kind, id.id), bytes: textOf(submission.bytes), fields };
   }

@@ -6,6 +6,7 @@ import type { TraceRecord } from '../../consensus/core/trace.ts';
 import { genesisMembership } from '../../consensus/ports/membership.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
 import { decodeFrame, encodeFrame } from '../../rpc/peers/peer-codec.ts';
+import { SCOPED_CALLERS } from '../support/grant-requests.ts';
 import { AccountChecker } from './account-checker.ts';
 import { AccountReader } from './account-reader.ts';
 import { AccountWorkload } from './account-workload.ts';
@@ -24,6 +25,7 @@ import { type Carry, type NetworkConditions, SimNetwork } from './network.ts';
 import { Oracle } from './oracle.ts';
 import type { Plan } from './plan.ts';
 import { Scheduler } from './scheduler.ts';
+import { ScopedReader } from './scoped-reader.ts';
 import { SnapshotChecker } from './snapshot-checker.ts';
 import { EPOCH_MS } from './timers.ts';
 import { Trace } from './trace.ts';
@@ -32,6 +34,8 @@ import { Workload } from './workload.ts';
 
 const FORMING_MS = 10_000;
 const READ_MS = 120;
+/** Short enough that reads often race with changes of a grant. */
+const SCOPED_READ_MS = 40;
 /** The polling interval of `until`. */
 const STEP_MS = 100;
 
@@ -252,20 +256,24 @@ export class World {
       });
       links.push(link);
       const { thinkMs } = plan;
+      const caller = plan.hasGrants ? SCOPED_CALLERS[position] : undefined;
+      const accountReader = () => {
+        const options = { checker, random: forked.fork('accounts'), report, coverage, hasCards: plan.hasCards === true };
+        return caller === undefined ? new AccountReader(options) : new ScopedReader(caller, options);
+      };
       return new Client({
         name,
         nodes: () => this.cluster.ids,
         link,
         random: forked,
         workload,
-        accountReader: plan.hasAccounts
-          ? new AccountReader({ checker, random: forked.fork('accounts'), report, coverage, hasCards: plan.hasCards === true })
-          : undefined,
+        accountReader: plan.hasAccounts ? accountReader() : undefined,
+        caller,
         checker,
         oracle,
         report,
         thinkMs,
-        readMs: READ_MS,
+        readMs: caller === undefined ? READ_MS : SCOPED_READ_MS,
         hasArchive: plan.archive !== undefined,
       });
     });

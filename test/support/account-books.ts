@@ -41,6 +41,10 @@ export const CONDITION_AMOUNTS = ['balance', 'available', 'heldDebits', 'heldCre
 export type ConditionAmount = (typeof CONDITION_AMOUNTS)[number];
 export type Bounds = { readonly [Bound in 'eq' | 'gte' | 'lte']?: bigint };
 
+export const RIGHTS = ['debit', 'credit', 'read', 'manage', 'force'] as const;
+export type Right = (typeof RIGHTS)[number];
+export type Grant = { readonly name: string; readonly keyPrefix: string } & { readonly [List in Right]: readonly string[] };
+
 export type Operation =
   | { readonly kind: 'open'; readonly id: string; readonly asset: string; min?: Limit; max?: Limit; metadata?: Metadata }
   | { readonly kind: 'update'; readonly id: string; min?: Limit; max?: Limit; status?: Status; metadata?: Metadata }
@@ -52,6 +56,8 @@ export type Operation =
   | { readonly kind: 'reverse'; readonly of: string; force?: boolean }
   | ({ readonly kind: 'require'; readonly account: string; status?: Status } & { [Amount in ConditionAmount]?: Bounds })
   | { readonly kind: 'closePeriod'; readonly before: number }
+  | ({ readonly kind: 'grant' } & Grant)
+  | { readonly kind: 'revoke'; readonly name: string }
   /** Only the cluster submits this operation. */
   | { readonly kind: 'expire'; readonly hold: string };
 
@@ -105,6 +111,8 @@ export interface Transaction extends Request {
   readonly timestamp: number;
   /** The cluster format in which it was logged. */
   readonly format: 2 | 3;
+  /** The name of its caller, if that is scoped. */
+  readonly scope?: string | undefined;
 }
 
 export type Reference = Pick<Transaction, 'key' | 'offset'>;
@@ -158,6 +166,8 @@ export interface Books {
   /** The ids of the holds that have had their late clearing. */
   readonly clearedLate: ReadonlySet<string>;
   readonly closedBefore: number;
+  /** By name. */
+  readonly grants: ReadonlyMap<string, Grant>;
 }
 
 export const NO_ATTEMPT: Attempt = { from: undefined, to: undefined, amount: undefined };
@@ -175,13 +185,17 @@ export function amountOf(account: Account, name: ConditionAmount): bigint {
   return name === 'available' ? availableOf(account) : account[name];
 }
 
+export function hasRight(grant: Grant, right: Right, id: string): boolean {
+  return grant[right].some((pattern) => (pattern.endsWith('*') ? id.startsWith(pattern.slice(0, -1)) : id === pattern));
+}
+
 /** Whether the request is `NOT_FINALIZED` in cluster format 2. */
 export function needsFormat3({ operations, tags = {}, effectiveAt }: Request): boolean {
   const isNew = (operation: Operation): boolean => {
     if (operation.kind === 'leg' || operation.kind === 'reverse') return operation.force === true;
     if (operation.kind === 'hold') return operation.upTo === true || operation.expiresAt !== undefined;
     if (operation.kind === 'capture') return operation.excess !== undefined;
-    return operation.kind === 'adjust' || operation.kind === 'require' || operation.kind === 'closePeriod';
+    return ['adjust', 'require', 'closePeriod', 'grant', 'revoke'].includes(operation.kind);
   };
   return effectiveAt !== undefined || Object.keys(tags).length > 0 || operations.some(isNew);
 }

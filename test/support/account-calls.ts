@@ -1,5 +1,6 @@
 // Submits a request of account-requests.ts through the public SDK, in any of the ways that the SDK offers for it.
 import assert from 'node:assert/strict';
+import { isDeepStrictEqual } from 'node:util';
 import { type AccountOperations, type Ledgerline, LedgerlineError, type SubmitReceipt } from '@ledgerline/client';
 import type { Operation, OperationOf } from './account-books.ts';
 import type { AccountRequest } from './account-requests.ts';
@@ -9,14 +10,22 @@ export interface SdkCall extends AccountRequest {
   readonly serial: number;
   /** Chooses between equivalent forms: `transact` or `begin`, `transfer` or `transferMany`, one leg or `legs`. */
   readonly form: number;
+  /** A `mixed` call then uses `begin`, writes no state, and has its serial in its type. */
+  readonly isStateless?: boolean;
 }
 
 export function orderKeyOf({ serial }: SdkCall): string {
   return `order:${serial}`;
 }
 
-export function usesTransact({ call, form }: SdkCall): boolean {
-  return call === 'mixed' && form % 2 === 1;
+export function usesTransact({ call, form, isStateless }: SdkCall): boolean {
+  return call === 'mixed' && form % 2 === 1 && isStateless !== true;
+}
+
+/** Two calls under one key can have the same operations by chance. */
+export function isSameRequest(one: SdkCall, other: SdkCall): boolean {
+  const contentOf = ({ call, operations, tags = {}, effectiveAt }: SdkCall) => [call, operations, tags, effectiveAt];
+  return one === other || (one.call !== 'mixed' && isDeepStrictEqual(contentOf(one), contentOf(other)));
 }
 
 export async function submitCall(ledger: Ledgerline, call: SdkCall): Promise<SubmitReceipt | LedgerlineError> {
@@ -58,6 +67,10 @@ async function alone(ledger: Ledgerline, call: SdkCall): Promise<SubmitReceipt> 
       return accounts.reverse({ key, ...common, ...annotationsOf(call), ...inputOf(first) });
     case 'closePeriod':
       return accounts.closePeriod({ key, ...common, before: new Date(first.before) });
+    case 'grant':
+      return accounts.grant({ key, ...inputOf(first) });
+    case 'revoke':
+      return accounts.revoke({ key, ...inputOf(first) });
     default:
       return assert.fail(`no call submits ${first?.kind}`);
   }
@@ -67,7 +80,8 @@ async function withOrder(ledger: Ledgerline, call: SdkCall): Promise<SubmitRecei
   const { key, operations, serial } = call;
   const commitBefore = dateOf(call.commitBefore);
   if (!usesTransact(call)) {
-    const transaction = ledger.begin({ type: 'order.v1', key, commitBefore, ...annotationsOf(call) }).put(orderKeyOf(call), `${serial}`);
+    const transaction = ledger.begin({ type: `order.v${call.isStateless ? serial : 1}`, key, commitBefore, ...annotationsOf(call) });
+    if (!call.isStateless) transaction.put(orderKeyOf(call), `${serial}`);
     for (const operation of operations) add(transaction, operation);
     return transaction.commit();
   }

@@ -1,6 +1,7 @@
 // A naive model of accounts, written from the public API without the code of consensus/accounts. It copies its Maps
 // for every transaction and keeps each version, so "all or nothing" and past balances need no logic of their own.
-// Idempotency is left to the caller, which applies each key at most once. account-reports.ts has the model's reads.
+// Idempotency is left to the caller, which applies each key at most once. account-reports.ts has the model's reads,
+// and grant-model.ts the rights of scoped callers.
 import { type Books, type Hold, isDue, type Transaction, type Version } from './account-books.ts';
 import { Draft } from './account-rules.ts';
 
@@ -10,6 +11,7 @@ const NO_BOOKS: Books = {
   reversed: new Set(),
   clearedLate: new Set(),
   closedBefore: Number.NEGATIVE_INFINITY,
+  grants: new Map(),
 };
 
 export class AccountModel {
@@ -26,6 +28,11 @@ export class AccountModel {
   /** The books right after this offset. */
   booksAt(offset: number): Books {
     return this.versions.findLast((version) => version.offset <= offset)?.books ?? NO_BOOKS;
+  }
+
+  /** The transaction with this key, unless it was declined. */
+  committedWith(key: string): Version | undefined {
+    return this.#committed.get(key);
   }
 
   /** The transaction that placed a hold. */

@@ -19,7 +19,7 @@ import { AccountLabels } from './account-labels.ts';
 import { CardOperations } from './card-operations.ts';
 
 /** `mixed` needs `transact` or `begin()`, and so has no `upTo`. The others are one call of `ledger.accounts()`. */
-export type Call = BasicCall | 'adjust';
+export type Call = BasicCall | 'adjust' | 'grant' | 'revoke';
 type BasicCall = 'open' | 'update' | 'transfer' | 'hold' | 'capture' | 'release' | 'reverse' | 'closePeriod' | 'mixed';
 
 export interface AccountRequest extends Request {
@@ -35,6 +35,8 @@ export interface AccountRequestsOptions {
   readonly now: () => number;
   /** Holds expire after one of these times, or never. */
   readonly expiriesMs: readonly number[];
+  /** The beginning of its keys and hold ids. Default: none. */
+  readonly prefix?: string;
   /** Adds the operations of card-operations.ts, and `commitBefore`. */
   readonly cards?: { readonly clock: () => number; readonly format: () => 2 | 3 } | undefined;
 }
@@ -78,6 +80,7 @@ const FIRST_ACCOUNTS: readonly Operation[] = [
 export class AccountRequests {
   readonly #random: Random;
   readonly #options: AccountRequestsOptions;
+  readonly #prefix: string;
   readonly #labels: AccountLabels;
   readonly #cards: CardOperations | undefined;
   /** The operations of the next requests. */
@@ -90,6 +93,7 @@ export class AccountRequests {
   constructor(random: Random, options: AccountRequestsOptions) {
     this.#random = random;
     this.#options = options;
+    this.#prefix = options.prefix ?? '';
     this.#labels = new AccountLabels(random.fork('labels'), options);
     const choices = { newHold: () => this.#hold(), holdId: () => this.#holdId(), accountId: () => this.#idOf(this.#account()) };
     this.#cards = options.cards && new CardOperations(random.fork('cards'), { ...options, ...options.cards, ...choices });
@@ -99,7 +103,7 @@ export class AccountRequests {
   next(): AccountRequest {
     const random = this.#random;
     const { cards } = this.#options;
-    const key = this.#keys.length > 0 && random.chance(0.04) ? this.#oneOf(this.#keys) : `key-${this.#keys.length}`;
+    const key = this.#keys.length > 0 && random.chance(0.04) ? this.#oneOf(this.#keys) : `${this.#prefix}key-${this.#keys.length}`;
     // A few requests come too early for the cluster's format.
     const isOld = cards?.format() === 2 && random.chance(0.95);
     let content = this.#content({ isOld });
@@ -223,7 +227,7 @@ export class AccountRequests {
 
   #hold(): OperationOf<'hold'> {
     const random = this.#random;
-    const id = this.#holds.length > 0 && random.chance(0.08) ? this.#oneOf(this.#holds) : `hold-é${this.#holds.length}`;
+    const id = this.#holds.length > 0 && random.chance(0.08) ? this.#oneOf(this.#holds) : `${this.#prefix}hold-é${this.#holds.length}`;
     this.#holds.push(id);
     return { kind: 'hold', id, ...this.#leg(), ...(random.chance(0.6) && { expiresInMs: random.pick(this.#options.expiriesMs) }) };
   }
@@ -238,7 +242,10 @@ export class AccountRequests {
   #reverse(): Extract<Operation, { kind: 'reverse' }> {
     const random = this.#random;
     if (this.#payments.length === 0 || random.chance(0.15))
-      return { kind: 'reverse', of: random.pick(['key-unused', this.#oneOf(this.#keys)]) };
+      return {
+        kind: 'reverse',
+        of: random.pick([`${this.#prefix}key-unused`, ...(this.#keys.length > 0 ? [this.#oneOf(this.#keys)] : [])]),
+      };
     const of = this.#oneOf(this.#payments);
     this.#payments.push(of);
     return { kind: 'reverse', of };
@@ -250,7 +257,7 @@ export class AccountRequests {
     const open = known.filter(({ state }) => state === 'open');
     if (open.length > 0 && random.chance(0.65)) return this.#oneOf(open).id;
     if (known.length > 0 && random.chance(0.6)) return this.#oneOf(known).id;
-    return this.#holds.length > 0 ? this.#oneOf(this.#holds) : 'hold-unused';
+    return this.#holds.length > 0 ? this.#oneOf(this.#holds) : `${this.#prefix}hold-unused`;
   }
 
   /** The first accounts are hot, so that concurrent requests depend on each other. */

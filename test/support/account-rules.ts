@@ -11,7 +11,9 @@ import {
   COUNTER_MAX,
   type Decline,
   type Details,
+  type Grant,
   type Hold,
+  hasRight,
   isDue,
   isIncompleteClearing,
   type Leg,
@@ -54,6 +56,7 @@ export class Draft {
   readonly reversed: Set<string>;
   readonly clearedLate: Set<string>;
   closedBefore: number;
+  grants: ReadonlyMap<string, Grant>;
   readonly #before: Books;
   readonly #history: History;
   readonly #transaction: Transaction;
@@ -80,6 +83,7 @@ export class Draft {
     this.reversed = new Set(books.reversed);
     this.clearedLate = new Set(books.clearedLate);
     this.closedBefore = books.closedBefore;
+    this.grants = books.grants;
     this.#before = books;
     this.#history = history;
     this.#transaction = transaction;
@@ -88,7 +92,7 @@ export class Draft {
   }
 
   decide(): Version {
-    const { key, offset, timestamp, format, operations, effectiveAt = timestamp } = this.#transaction;
+    const { key, offset, timestamp, format, scope, operations, effectiveAt = timestamp } = this.#transaction;
     const firstPosting = operations.findIndex(({ kind }) => kind === 'leg' || kind === 'capture' || kind === 'reverse');
     const isClosed = firstPosting >= 0 && effectiveAt < this.closedBefore;
     let declined: Decline | undefined;
@@ -99,7 +103,7 @@ export class Draft {
       declined = { reason: 'PERIOD_CLOSED', leg: firstPosting, account: undefined };
       failed = firstPosting;
     } else while (declined === undefined && ++failed < operations.length) declined = this.#try(operations[failed] as Operation);
-    const transaction = { key, offset, timestamp, format, operations, effectiveAt, tags: this.#tags };
+    const transaction = { key, offset, timestamp, format, scope, operations, effectiveAt, tags: this.#tags };
     const common = {
       ...transaction,
       consulted: this.#consulted,
@@ -111,10 +115,10 @@ export class Draft {
       const details = format === 3 && { attempt: this.#attempts.at(isClosed ? 0 : -1) ?? NO_ATTEMPT, failedOperation: failed };
       return { ...common, ...details, outcome: { declined }, legs: [], captures: [], books: this.#before };
     }
-    const { accounts, holds, reversed, clearedLate, closedBefore } = this;
+    const { accounts, holds, reversed, clearedLate, closedBefore, grants } = this;
     const balances = Object.fromEntries([...this.#touched].map((id) => [id, balanceOf(this.#account(id))]));
     const outcome = { legs: this.#legs, balances, holds: this.#changedHolds, created: this.#created };
-    const books = { accounts, holds, reversed, clearedLate, closedBefore };
+    const books = { accounts, holds, reversed, clearedLate, closedBefore, grants };
     const details = format === 3 && { changed: this.#changed, reverses: this.#reverses, forcedLegs: this.#forcedLegs };
     return { ...common, ...details, outcome, legs: this.#legs, captures: this.#captures, books };
   }
@@ -145,8 +149,19 @@ export class Draft {
     else if (operation.kind === 'capture') this.#capture(operation);
     else if (operation.kind === 'release') this.#end(this.#openHold(operation), 'released');
     else if (operation.kind === 'closePeriod') this.closedBefore = Math.max(this.closedBefore, operation.before);
+    else if (operation.kind === 'grant' || operation.kind === 'revoke') this.#changeGrant(operation);
     else this.#expire(operation.hold);
     this.#position++;
+  }
+
+  #changeGrant(operation: OperationOf<'grant' | 'revoke'>): void {
+    const grants = new Map(this.grants);
+    if (operation.kind === 'revoke') grants.delete(operation.name);
+    else {
+      const { kind: _, ...grant } = operation;
+      grants.set(grant.name, grant);
+    }
+    this.grants = grants;
   }
 
   #open({ id, asset, min = 0n, max = null, metadata = {} }: OperationOf<'open'>): void {
@@ -188,10 +203,17 @@ export class Draft {
     }
     if (from.debits + from.heldDebits + amount > COUNTER_MAX) this.#decline('OVERFLOW', from.id);
     if (to.credits + to.heldCredits + amount > COUNTER_MAX) this.#decline('OVERFLOW', to.id);
-    if (amount === 0n || leg.force === true) return amount;
-    if (mayDebit !== undefined && amount > mayDebit) this.#decline('INSUFFICIENT_FUNDS', from.id);
+    if (amount === 0n || (leg.force === true && this.#mayExceedMax(to.id))) return amount;
+    if (mayDebit !== undefined && amount > mayDebit && leg.force !== true) this.#decline('INSUFFICIENT_FUNDS', from.id);
     if (mayCredit !== undefined && amount > mayCredit) this.#decline('LIMIT_EXCEEDED', to.id);
     return amount;
+  }
+
+  #mayExceedMax(id: string): boolean {
+    const { scope } = this.#transaction;
+    if (scope === undefined) return true;
+    const grant = this.grants.get(scope);
+    return grant !== undefined && hasRight(grant, 'force', id);
   }
 
   #checkNotClosed({ from, to }: Leg): void {
