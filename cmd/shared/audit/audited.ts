@@ -62,7 +62,10 @@ function auditedAction({ act, ...fields }: Fields): Audited {
     if (LOGGED_OUTCOMES.includes(fields.outcome)) return { record, isBulk: true };
     // A service may reopen its accounts at every startup. That must not crowd out the records of forbidden attempts.
     if (fields.outcome === 'unchanged') return { record, counted: { group: 'acts', cause: causeOf([act, fields.outcome], fields) } };
-    return { record, counted: { group: 'accounts', cause: causeOf([act, fields.account, fields.outcome], fields) } };
+    // The patterns of a grant that was not set would add up to 8 KiB to each line.
+    const cause = causeOf([act, fields.account ?? fields.grant, fields.outcome], fields);
+    const { rights: _, ...others }: AuditRecord = record;
+    return { record: others, counted: { group: 'accounts', cause } };
   }
   const cause = causeOf([act, fields.change, fields.member, fields.outcome], fields);
   return { record, counted: { group: 'acts', cause } };

@@ -131,6 +131,31 @@ test('every account of a large transaction has a line, displaces no other line, 
   ]);
 });
 
+test('a grant is recorded with its patterns, and a forbidden one without them', async (t) => {
+  const path = join(await temporaryDirectory({ after: (run) => t.after(run) }), 'audit.log');
+  const audit = new AuditLog({ path, node: 'n1', log: () => undefined });
+  audit.begin();
+  const rights = { debit: ['wallets:*'] };
+  const set = { who: 'shop', remote: '10.0.0.8:1000', act: 'set-grant', rights };
+  audit.handleEvent('client-acted', { ...set, grant: 'a', outcome: 'done' });
+  for (const grant of ['b', 'c']) audit.handleEvent('client-acted', { ...set, grant, outcome: 'forbidden' });
+  await audit.close();
+  const bytes = await readFile(path);
+  assert.deepEqual(verifyAudit([{ name: path, bytes }]).findings, []);
+  const records = bytes
+    .toString()
+    .split('\n', 3)
+    .map((line) => JSON.parse(line) as Record<string, unknown>);
+  assert.deepEqual(
+    records.map((record) => [record.grant, record.rights]),
+    [
+      ['a', rights],
+      ['b', undefined],
+      ['c', undefined],
+    ],
+  );
+});
+
 test('the reads of a proxy with too many callers are counted under its own name, and displace no other client', async (t) => {
   const path = join(await temporaryDirectory({ after: (run) => t.after(run) }), 'audit.log');
   const audit = new AuditLog({ path, node: 'n1', log: () => undefined });
