@@ -2,8 +2,11 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { AccountView } from './accounts/account-view.tsx';
 import { AccountsView } from './accounts/accounts-view.tsx';
+import { GrantsView } from './accounts/grants-view.tsx';
 import { HoldView } from './accounts/hold-view.tsx';
+import { type Caller, CallerContext, useIsScoped } from './api/caller.ts';
 import { storeToken, UNAUTHENTICATED_EVENT } from './api/session.ts';
+import { useJson } from './api/use-resource.ts';
 import { ClusterView } from './cluster/cluster-view.tsx';
 import { type ClusterState, useCluster } from './cluster/use-cluster.ts';
 import { Header } from './header.tsx';
@@ -42,6 +45,7 @@ function focusSearchOnSlash(event: KeyboardEvent): void {
 function Frame(props: Pick<Parameters<typeof Header>[0], 'theme' | 'onSignOut'>) {
   const route = useRoute();
   const cluster = useCluster();
+  const { value: caller, problem } = useJson<Caller>('v1/caller');
   const main = useRef<HTMLElement>(null);
   // Filters and paging change only the query. They keep the focus and the scroll position.
   const page = JSON.stringify([route.view, route.id, route.query.get('q') ?? '']);
@@ -53,19 +57,21 @@ function Frame(props: Pick<Parameters<typeof Header>[0], 'theme' | 'onSignOut'>)
     scrollTo(0, 0);
   }, [page]);
   return (
-    <>
+    <CallerContext.Provider value={caller}>
       <button type="button" class="skip" onClick={() => main.current?.focus()}>
         Skip to content
       </button>
-      <Header route={route} cluster={cluster} {...props} />
+      <Header route={route} cluster={cluster} caller={caller} {...props} />
       <main ref={main} tabIndex={-1}>
-        {route.view === 'cluster' ? (
+        {caller === undefined ? (
+          <ProblemNotice problem={problem} />
+        ) : route.view === 'cluster' && caller.role !== 'scoped' ? (
           <ClusterView cluster={cluster} route={route} />
         ) : (
           <View key={`${page} ${route.partition}`} route={route} status={cluster} />
         )}
       </main>
-    </>
+    </CallerContext.Provider>
   );
 }
 
@@ -74,6 +80,12 @@ function View({ route, status }: { readonly route: Route; readonly status: Clust
   const partitions = status.sample?.status.partitions;
   const committed = partitions?.find((one) => one.partition === partition)?.committed;
   const text = query.get('q') ?? '';
+  const isScoped = useIsScoped();
+  if (isScoped && (view === 'log' || view === 'cluster'))
+    return (
+      <NoView title="Not available" text={`The role scoped may not read the ${view === 'log' ? 'whole log' : "cluster's activity"}`} />
+    );
+  if (view === 'grants') return <GrantsView partition={partition} />;
   if (view === 'accounts') return id === '' ? <AccountsView route={route} /> : <AccountView route={route} />;
   if (view === 'holds' && id !== '') return <HoldView route={route} />;
   if (view === 'transactions' && id !== '') return <TransactionView route={route} committed={committed} />;
@@ -89,15 +101,19 @@ function View({ route, status }: { readonly route: Route; readonly status: Clust
     return (
       <>
         {committed === undefined && <ProblemNotice problem={status.problem ?? (partitions && noQuorum)} />}
-        {view === 'log' ? <LogView route={route} committed={committed} /> : <HomeView partition={partition} committed={committed} />}
+        {view === 'log' ? <LogView route={route} committed={committed} /> : <HomeView route={route} committed={committed} />}
       </>
     );
   }
+  return <NoView title="Page not found" text="This address names no view or partition" />;
+}
+
+function NoView({ title, text }: { readonly title: string; readonly text: string }) {
   return (
     <>
-      <PageHeading title="Page not found" />
+      <PageHeading title={title} />
       <div class="card">
-        <Empty title="This address names no view or partition">
+        <Empty title={text}>
           Check the link, or <a href="#/">go to the search</a>.
         </Empty>
       </div>

@@ -1,31 +1,30 @@
 // The header of every view: navigation, search, health, partition, caller and theme.
+import type { Caller } from './api/caller.ts';
 import { storedToken } from './api/session.ts';
-import { useJson } from './api/use-resource.ts';
 import { type ClusterState, HEALTH_TONES } from './cluster/use-cluster.ts';
 import { SearchBox } from './search/search-box.tsx';
 import type { useTheme } from './theme.ts';
 import { linkTo, navigate, type Route } from './ui/route.ts';
 import { Text } from './ui/text.tsx';
 
-const SECTIONS = [
-  ['', 'Search'],
-  ['accounts', 'Accounts'],
-  ['log', 'Log'],
-  ['cluster', 'Cluster'],
-] as const;
+const SCOPED_SECTIONS = { '': 'Search', accounts: 'Accounts' };
+const SECTIONS = { ...SCOPED_SECTIONS, log: 'Log', cluster: 'Cluster' };
+const ADMIN_SECTIONS = { ...SECTIONS, grants: 'Grants' };
 const SUN = 'M11 8a3 3 0 1 1-6 0 3 3 0 0 1 6 0M8 1v1m0 12v1M1 8h1m12 0h1M3 3l.8.8m8.4 8.4.8.8M3 13l.8-.8m8.4-8.4L13 3';
 const MOON = 'M13.5 9.5a5.7 5.7 0 1 1-7-7 5.5 5.5 0 0 0 7 7';
 
 interface Props {
   readonly route: Route;
   readonly cluster: ClusterState;
+  readonly caller: Caller | undefined;
   readonly theme: ReturnType<typeof useTheme>;
   readonly onSignOut: () => void;
 }
 
-export function Header({ route: { view, query, partition }, cluster, theme, onSignOut }: Props) {
-  const caller = useJson<{ readonly name: string; readonly role: string }>('v1/caller').value;
-  const section = view === 'transactions' ? 'log' : view;
+export function Header({ route: { view, query, partition }, cluster, caller, theme, onSignOut }: Props) {
+  const isScoped = caller?.role === 'scoped';
+  const sections = caller === undefined || isScoped ? SCOPED_SECTIONS : caller.role === 'admin' ? ADMIN_SECTIONS : SECTIONS;
+  const section = view !== 'transactions' ? view : isScoped ? '' : 'log';
   const text = view === '' ? (query.get('q') ?? '') : '';
   const partitions = cluster.sample?.status.partitions ?? [];
   const themeLabel = `Switch to the ${theme.isDark ? 'light' : 'dark'} theme`;
@@ -38,7 +37,7 @@ export function Header({ route: { view, query, partition }, cluster, theme, onSi
         Ledgerline
       </a>
       <nav aria-label="Main">
-        {SECTIONS.map(([name, label]) => (
+        {Object.entries(sections).map(([name, label]) => (
           <a href={linkTo(name, { partition })} aria-current={name === section ? 'page' : undefined}>
             {label}
           </a>
@@ -46,7 +45,7 @@ export function Header({ route: { view, query, partition }, cluster, theme, onSi
       </nav>
       {(view !== '' || text !== '') && <SearchBox text={text} />}
       <div class="actions">
-        <a class={`health ${HEALTH_TONES[cluster.health.level]}`} href={linkTo('cluster')} aria-live="polite">
+        <a class={`health ${HEALTH_TONES[cluster.health.level]}`} {...(isScoped ? {} : { href: linkTo('cluster') })} aria-live="polite">
           {cluster.health.summary}
         </a>
         {partitions.length > 1 && (

@@ -1,4 +1,5 @@
 // The page of one account: its balances, limits, metadata, history, open holds and statement.
+import { useIsScoped } from '../api/caller.ts';
 import { type Account, accountPath, type Hold, type List } from '../api/ledger.ts';
 import { useJson, useResource } from '../api/use-resource.ts';
 import { Card, Empty, Fact, Loaded, PageHeading, Table } from '../ui/page.tsx';
@@ -15,16 +16,19 @@ const SAMPLED_REFRESH_MS = 60_000;
 
 export function AccountView({ route }: { readonly route: Route }) {
   const { id, partition } = route;
+  const isScoped = useIsScoped();
   const account = useJson<Account>(accountPath(id, '', { partition }), REFRESH_MS);
   return (
     <>
       <PageHeading title={id} above={<a href={linkTo('accounts', { partition })}>Accounts</a>}>
         {account.value !== undefined && <StatusBadge status={account.value.status} />}
-        <div class="actions">
-          <a class="button" href={linkTo('log', { account: id, partition })}>
-            Follow in the log
-          </a>
-        </div>
+        {!isScoped && (
+          <div class="actions">
+            <a class="button" href={linkTo('log', { account: id, partition })}>
+              Follow in the log
+            </a>
+          </div>
+        )}
       </PageHeading>
       <Loaded resource={account}>
         {(value) => (
@@ -125,7 +129,7 @@ function Holds({ route, asset }: { readonly route: Route; readonly asset: string
           {({ items }) => (
             <Table label="Open holds" columns={['Hold', 'From', 'To', 'Expires (UTC)', '>Reserved']}>
               {items.map((hold) => (
-                <tr key={hold.id}>
+                <tr key={hold.cursor}>
                   <td class="name">
                     <HoldLink id={hold.id} partition={partition} />
                   </td>

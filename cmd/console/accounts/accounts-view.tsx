@@ -2,9 +2,10 @@
 // loaded one page at a time.
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { getJson, withQuery } from '../api/http.ts';
+import { useIsScoped } from '../api/caller.ts';
+import { withQuery } from '../api/http.ts';
 import type { List, Totals, TreeItem } from '../api/ledger.ts';
-import { type Resource, useResource } from '../api/use-resource.ts';
+import { type Resource, useScan } from '../api/use-resource.ts';
 import { firstPayment } from '../ui/examples.ts';
 import { type FilterField, FilterForm } from '../ui/filter-form.tsx';
 import { countText, timeOfDate } from '../ui/format.ts';
@@ -14,8 +15,6 @@ import { Text } from '../ui/text.tsx';
 import { Amount } from '../ui/values.tsx';
 
 const PAGE_ROWS = 50;
-/** Totals scan accounts. The pause before a refresh is a multiple of the last request's duration, to bound the load. */
-const REFRESH = { minMs: 3000, durations: 100 };
 const FIELDS: readonly FilterField[] = [
   { name: 'date', label: 'Value date', isDate: true },
   { name: 'prefix', label: 'Prefix' },
@@ -80,24 +79,13 @@ function TreeCard({ place }: { readonly place: Place }) {
   );
 }
 
-function useScan<T>(path: string, shouldRefresh: (value: T) => boolean): Resource<T> {
-  const { value, problem } = useResource(
-    path,
-    async (signal) => {
-      const startMs = performance.now();
-      return { body: await getJson<T>(path, signal), durationMs: performance.now() - startMs };
-    },
-    ({ body, durationMs }) => (shouldRefresh(body) ? Math.max(REFRESH.minMs, REFRESH.durations * durationMs) : undefined),
-  );
-  return { value: value?.body, problem };
-}
-
 function treePath({ partition, prefix, sheet }: Place, cursor?: string): string {
   const past = sheet && { asOf: sheet.asOf, effectiveBefore: timeOfDate(sheet.date, 'end') };
   return withQuery('v1/account-tree', { partition, prefix, ...past, cursor, limit: PAGE_ROWS });
 }
 
 function NoAccounts({ partition, prefix }: Place) {
+  if (useIsScoped()) return <Empty title="No readable accounts">Only the accounts that your grant lets you read appear here.</Empty>;
   if (prefix !== '') return <Empty title="No account has this prefix">Prefixes are case-sensitive. Shorten it, or clear the filter.</Empty>;
   return (
     <Empty title="No accounts yet" command={firstPayment(partition)}>
@@ -107,13 +95,16 @@ function NoAccounts({ partition, prefix }: Place) {
 }
 
 function TotalsCard({ totals, prefix }: { readonly totals: Resource<Totals>; readonly prefix: string }) {
+  const isScoped = useIsScoped();
   const assets = Object.entries(totals.value?.assets ?? {});
   if (totals.value !== undefined && assets.length === 0) return null;
-  const title = prefix === '' ? 'Trial balance' : 'Totals of the prefix';
+  // Only the totals of all accounts must balance.
+  const isTrial = prefix === '' && !isScoped;
+  const title = isTrial ? 'Trial balance' : isScoped ? 'Totals of readable accounts' : 'Totals of the prefix';
   const isBalanced = assets.every(([, { balance }]) => BigInt(balance) === 0n);
   const summary = totals.value !== undefined && (
     <>
-      {prefix === '' && <Badge tone={isBalanced ? 'good' : 'bad'}>{isBalanced ? 'Balanced' : 'Not balanced'}</Badge>}
+      {isTrial && <Badge tone={isBalanced ? 'good' : 'bad'}>{isBalanced ? 'Balanced' : 'Not balanced'}</Badge>}
       <span class="actions muted">At offset {totals.value.offset}</span>
     </>
   );

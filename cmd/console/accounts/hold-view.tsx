@@ -38,7 +38,7 @@ export function HoldView({ route }: { readonly route: Route }) {
 }
 
 export function HoldFigures({ hold: { from, to, state, amount, captured, expiresAt }, partition }: Props) {
-  const asset = useAssets(partition, [[from]])(from);
+  const asset = useAssets(partition, [[from, to]])(from);
   return (
     <div class="card">
       <dl class="figures">

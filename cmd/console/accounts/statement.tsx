@@ -115,7 +115,7 @@ function Line({
         )}
       </td>
       <td class="name">
-        <KeyText value={line.key} /> <Tags tags={line.tags ?? {}} partition={partition} />
+        <KeyText value={line.key} /> <Tags tags={line.tags} partition={partition} />
         {original !== undefined && (
           <p class="footnote">
             Reverses <TransactionLink to={original} partition={partition} />

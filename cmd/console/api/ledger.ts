@@ -12,16 +12,18 @@ export type HoldDetails = Json<sdk.AccountHoldDetails>;
 export type Totals = Json<sdk.AccountTotals>;
 export type StatementLine = Json<Omit<sdk.AccountStatementLine, 'key' | 'reverses'>> & Keys;
 export type AccountTransaction = Json<Omit<sdk.AccountTransaction, 'key' | 'data' | 'reverses' | 'reversedBy'>> &
+  Bytes<'data'> &
   Keys & { readonly reversedBy?: TransactionRef };
 export type AccountChange = AccountTransaction['changed'][number];
 
 export interface TransactionRef {
-  readonly key: Key;
+  readonly key?: Key;
   readonly offset: number;
 }
 
 interface Keys {
-  readonly key: Key;
+  /** Absent if it belongs to another caller than the scoped user. */
+  readonly key?: Key;
   readonly reverses?: readonly TransactionRef[];
 }
 
@@ -30,12 +32,14 @@ export type Bytes<Name extends string> = { readonly [Field in Name | `${Name}Bas
 
 export type Delta = Bytes<'put' | 'value' | 'delete' | 'record'>;
 
-export type Transaction = Json<Omit<sdk.CommittedTransaction, 'key' | 'data' | 'locks' | 'deltas' | 'reverses'>> &
+export type Transaction = Json<Omit<sdk.CommittedTransaction, 'key' | 'data' | 'locks' | 'deltas' | 'reverses' | 'index' | 'term'>> &
   Bytes<'data'> &
   Keys & {
     readonly declined?: { readonly exactReason?: sdk.AccountDeclineReason };
     readonly locks: readonly (Bytes<'name'> & { readonly mode: string })[];
     readonly deltas?: readonly Delta[];
+    /** Present if the transaction comes from a search. */
+    readonly assets?: AccountTransaction['assets'];
   };
 
 export interface TreeItem {

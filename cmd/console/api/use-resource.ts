@@ -4,6 +4,8 @@ import { getJson, isTransient, type ProblemDocument, problemOf } from './http.ts
 
 /** The delay before a retry doubles between these bounds. */
 const RETRY_MS = { min: 500, max: 5000 };
+/** The pause before the refresh of a scan is a multiple of the last request's duration, to bound the load. */
+const SCAN_REFRESH = { minMs: 3000, durations: 100 };
 
 /** Both fields are absent during the first load. After a failed refresh, `value` is the last known one. */
 export interface Resource<T> {
@@ -57,4 +59,17 @@ export function useResource<T>(
 
 export function useJson<T>(path: string, refreshMs?: number): Resource<T> {
   return useResource(path, (signal) => getJson<T>(path, signal), refreshMs);
+}
+
+/** For a read whose cost grows with the partition, such as totals. */
+export function useScan<T>(path: string, shouldRefresh: (value: T) => boolean, load = getJson<T>): Resource<T> {
+  const { value, problem } = useResource(
+    path,
+    async (signal) => {
+      const startMs = performance.now();
+      return { body: await load(path, signal), durationMs: performance.now() - startMs };
+    },
+    ({ body, durationMs }) => (shouldRefresh(body) ? Math.max(SCAN_REFRESH.minMs, SCAN_REFRESH.durations * durationMs) : undefined),
+  );
+  return { value: value?.body, problem };
 }

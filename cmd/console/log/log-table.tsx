@@ -3,7 +3,7 @@ import type { ComponentChildren } from 'preact';
 import type { ProblemDocument } from '../api/http.ts';
 import type { Transaction } from '../api/ledger.ts';
 import { type AssetOf, useAssets } from '../api/use-assets.ts';
-import { DeclineText, type Outcome, verdictOf } from '../transactions/verdict.tsx';
+import { DeclineText, GRANT_CHANGES, type Outcome, verdictOf } from '../transactions/verdict.tsx';
 import { firstPayment } from '../ui/examples.ts';
 import { counted, timeText } from '../ui/format.ts';
 import { Badge, Empty, Loaded, Table } from '../ui/page.tsx';
@@ -12,7 +12,7 @@ import { AccountLink, Amount, ForcedBadge, KeyText, OffsetLink, Time, TypeText }
 
 const PREVIEW_CHARACTERS = 60;
 
-export type LogRow = Outcome & Pick<Transaction, 'timestamp' | 'key' | 'type' | 'balances' | 'deltas' | 'data'>;
+export type LogRow = Outcome & Pick<Transaction, 'timestamp' | 'key' | 'type' | 'balances' | 'deltas' | 'data' | 'assets'>;
 
 interface Props {
   readonly log: { readonly rows: readonly LogRow[] | undefined; readonly problem?: ProblemDocument | undefined };
@@ -21,7 +21,11 @@ interface Props {
 }
 
 export function LogTable({ log, partition, empty }: Props) {
-  const assetOf = useAssets(partition, (log.rows ?? []).map(assetGroup));
+  const assetOf = useAssets(
+    partition,
+    (log.rows ?? []).map(assetGroup),
+    log.rows?.map(({ assets }) => assets),
+  );
   const noRows = empty ?? (
     <Empty title="No transactions yet" command={firstPayment(partition)}>
       Open two accounts and make a payment. It will appear here immediately.
@@ -107,6 +111,7 @@ function Summary({ transaction }: { readonly transaction: LogRow }) {
   if (created.length > 1) return <>{counted(created.length, 'account')}</>;
   const id = created[0] ?? Object.keys(balances)[0];
   if (id !== undefined) return <AccountLink id={id} partition={partition} />;
+  if (GRANT_CHANGES.has(transaction.type) && data === '') return <>{GRANT_CHANGES.get(transaction.type)}</>;
   if (deltas.length > 0) return <>{counted(deltas.length, 'state change')}</>;
   return <Text value={data.length > PREVIEW_CHARACTERS ? `${data.slice(0, PREVIEW_CHARACTERS)}…` : data} />;
 }

@@ -1,10 +1,12 @@
 // The results of a search. A text that matches several kinds of things shows all of them.
 import { HoldFigures } from '../accounts/hold-view.tsx';
+import { useIsScoped } from '../api/caller.ts';
 import { isTransient } from '../api/http.ts';
 import { useResource } from '../api/use-resource.ts';
 import { LogTable } from '../log/log-table.tsx';
+import { asLogged } from '../transactions/read-transaction.ts';
 import { TransactionCard } from '../transactions/transaction-card.tsx';
-import { Explanation, outcomeDetails, Verdict, verdictOf } from '../transactions/verdict.tsx';
+import { Explanation, Verdict, verdictOf } from '../transactions/verdict.tsx';
 import { Card, PageHeading, ProblemNotice, Table } from '../ui/page.tsx';
 import { Pager } from '../ui/pager.tsx';
 import { linkTo, type Route } from '../ui/route.ts';
@@ -24,17 +26,19 @@ import {
 /** The search repeats at this interval until the key has an outcome. */
 const REPEAT_MS = 2000;
 
-export function SearchView({ text, partitions, route }: Omit<Search, 'signal'> & { readonly route: Route }) {
+export function SearchView({ text, partitions, route }: Pick<Search, 'text' | 'partitions'> & { readonly route: Route }) {
   const key = `${partitions} ${text}`;
+  const isScoped = useIsScoped();
+  const search = { text, partitions, isScoped };
   const transactions = useResource(
     key,
-    (signal) => findTransactions({ text, partitions, signal }),
-    (found) => (hasKey(found) ? retryMs(found) : REPEAT_MS),
+    (signal) => findTransactions({ ...search, signal }),
+    (found) => (hasKey(found) ? retryMs(found) : repeatMs(found)),
   ).value;
   // This scans all accounts, so the verdict does not wait for it, and only a failure repeats it.
-  const accounts = useResource(key, (signal) => findAccounts({ text, partitions, signal }), retryMs).value;
-  const tagged = useResource(`${key} ${route.query}`, (signal) => findTagged({ text, partitions, signal }, route.query), REPEAT_MS).value;
-  const holds = useResource(key, (signal) => findHolds({ text, partitions, signal }), REPEAT_MS).value;
+  const accounts = useResource(key, (signal) => findAccounts({ ...search, signal }), retryMs).value;
+  const tagged = useResource(`${key} ${route.query}`, (signal) => findTagged({ ...search, signal }, route.query), repeatMs).value;
+  const holds = useResource(key, (signal) => findHolds({ ...search, signal }), repeatMs).value;
   const where = (partition: number): string => (partitions.length > 1 ? ` in partition ${partition}` : '');
   const count = [transactions, holds, tagged, accounts].reduce((sum, found) => sum + (found?.matches.length ?? 0), 0);
   const isComplete = holds !== undefined && tagged !== undefined && accounts !== undefined;
@@ -50,7 +54,9 @@ export function SearchView({ text, partitions, route }: Omit<Search, 'signal'> &
       <ProblemNotice problem={problem} />
       {isNotFound && <NotFound />}
       {/* A match of another kind must not be mistaken for the outcome of a key with the same text. */}
-      {isKeyAbsent && (count > 0 || problem !== undefined) && <p class="match">No transaction has this idempotency key so far.</p>}
+      {isKeyAbsent && (count > 0 || problem !== undefined) && (
+        <p class="match">No transaction {isScoped && 'that your grant covers '}has this idempotency key so far.</p>
+      )}
       {transactions?.matches.map((match) => (
         <div key={`${match.by} ${match.outcome.partition} ${match.outcome.offset}`}>
           {(transactions.matches.length > 1 || match.by === 'offset' || partitions.length > 1) && (
@@ -88,6 +94,10 @@ function hasKey({ matches }: Findings<TransactionMatch>): boolean {
   return matches.some(({ by }) => by === 'key');
 }
 
+function repeatMs({ isForbidden }: Findings<unknown>): number | undefined {
+  return isForbidden ? undefined : REPEAT_MS;
+}
+
 function retryMs({ problem }: Findings<unknown>): number | undefined {
   return problem !== undefined && isTransient(problem) ? REPEAT_MS : undefined;
 }
@@ -109,6 +119,7 @@ function NotFound() {
     <section class="card">
       <Verdict tone="unsure" title="Not found">
         No idempotency key, tag, hold, account or offset matches. Keys, tags and hold ids must match exactly, including case.
+        {useIsScoped() && ' Only what your grant covers was searched: a payment of another caller is not found by its key.'}
       </Verdict>
       <p class="card-body muted">
         <strong>This is not final:</strong> a payment that is still in flight can commit later, and will then appear here. Do not pay again
@@ -121,7 +132,7 @@ function NotFound() {
 
 function Tagged({ title, matches, route }: { readonly title: string; readonly matches: TagMatches; readonly route: Route }) {
   const { items, next, partition, parameter } = matches;
-  const rows = items.map((item) => ({ ...item, partition, isVoid: item.status !== 'committed', ...outcomeDetails(item) }));
+  const rows = items.map((item) => asLogged(item, partition));
   return (
     <Card title={title}>
       <LogTable log={{ rows }} partition={partition} />

@@ -35,18 +35,21 @@ export interface Findings<Match> {
   readonly matches: readonly Match[];
   /** Set if a lookup failed. The absence of a match then proves nothing. */
   readonly problem: ProblemDocument | undefined;
+  /** The grant of a scoped user covers none of the lookups, so repeating them would only fill the audit log. */
+  readonly isForbidden: boolean;
 }
 
 export interface Search {
   readonly text: string;
   readonly partitions: readonly number[];
+  readonly isScoped: boolean;
   readonly signal: AbortSignal;
 }
 
-export async function findTransactions({ text, partitions, signal }: Search): Promise<Findings<TransactionMatch>> {
+export async function findTransactions({ text, partitions, isScoped, signal }: Search): Promise<Findings<TransactionMatch>> {
   let unreadable: ProblemDocument | undefined;
   const read = async (partition: number, offset: number): Promise<Transaction | undefined> => {
-    const found = await readTransaction(partition, offset, signal).catch((error) => ({
+    const found = await readTransaction(offset, { partition, isScoped, signal }).catch((error) => ({
       transaction: undefined,
       problem: problemOf(error),
     }));
@@ -66,34 +69,40 @@ export async function findTransactions({ text, partitions, signal }: Search): Pr
   const trimmed = text.trim();
   const keys: Parameters[] = variantsOf(text, KEY_BYTES_MAX).map((key) => ({ key }));
   if (/^[0-9a-f]{32}$/.test(trimmed)) keys.push({ generated: trimmed });
-  const { matches, problem } = await collect([
+  const { matches, problem, isForbidden } = await collect(isScoped, [
     ...partitions.flatMap((partition) => keys.map((key) => byKey(partition, key))),
     ...(/^[1-9]\d{0,14}$/.test(trimmed) ? partitions.map((partition) => byOffset(partition, Number(trimmed))) : []),
   ]);
   // The gateway also looks up a key without its outer spaces, so two variants can find one transaction.
   const distinct = new Map(matches.map((match) => [`${match.by} ${match.outcome.partition} ${match.outcome.offset}`, match]));
-  return { matches: [...distinct.values()], problem: problem ?? unreadable };
+  return { matches: [...distinct.values()], problem: problem ?? unreadable, isForbidden };
 }
 
 /** An account whose id is the text itself comes first. */
-export function findAccounts({ text, partitions, signal }: Search): Promise<Findings<AccountMatches>> {
+export function findAccounts({ text, partitions, isScoped, signal }: Search): Promise<Findings<AccountMatches>> {
   const byPrefix = async (partition: number, prefix: string): Promise<AccountMatches | undefined> => {
     const list = await getJson<List<Account>>(withQuery('v1/accounts', { prefix, partition, limit: ACCOUNTS_MAX }), signal);
     return list.items.length === 0 ? undefined : { ...list, partition, prefix };
   };
-  return collect(partitions.flatMap((partition) => variantsOf(text, ID_BYTES_MAX).map((prefix) => byPrefix(partition, prefix))));
+  return collect(
+    isScoped,
+    partitions.flatMap((partition) => variantsOf(text, ID_BYTES_MAX).map((prefix) => byPrefix(partition, prefix))),
+  );
 }
 
-export function findHolds({ text, partitions, signal }: Search): Promise<Findings<HoldDetails & { readonly partition: number }>> {
+export function findHolds({ text, partitions, isScoped, signal }: Search): Promise<Findings<HoldDetails & { readonly partition: number }>> {
   const byId = async (partition: number, id: string) => {
     const hold = await getJson<HoldDetails>(holdPath(id, partition), signal).catch(ignoring('NOT_FOUND', 'NOT_FINALIZED'));
     return hold && { ...hold, partition };
   };
-  return collect(partitions.flatMap((partition) => variantsOf(text, ID_BYTES_MAX).map((id) => byId(partition, id))));
+  return collect(
+    isScoped,
+    partitions.flatMap((partition) => variantsOf(text, ID_BYTES_MAX).map((id) => byId(partition, id))),
+  );
 }
 
 /** Finds the transactions with the tag `NAME:VALUE` or `NAME=VALUE`, including declines, newest first. */
-export function findTagged({ text, partitions, signal }: Search, query: URLSearchParams): Promise<Findings<TagMatches>> {
+export function findTagged({ text, partitions, isScoped, signal }: Search, query: URLSearchParams): Promise<Findings<TagMatches>> {
   const [, name = '', value = ''] = /^\s*([^:=]+)[:=](.+)$/s.exec(text) ?? [];
   const values = variantsOf(name, TAG_BYTES_MAX.name).includes(name) ? variantsOf(value, TAG_BYTES_MAX.value) : [];
   const byTag = async (partition: number, tag: string, at: number): Promise<TagMatches | undefined> => {
@@ -111,7 +120,10 @@ export function findTagged({ text, partitions, signal }: Search, query: URLSearc
     );
     return list === undefined || list.items.length === 0 ? undefined : { ...list, partition, parameter };
   };
-  return collect(partitions.flatMap((partition) => values.map((one, at) => byTag(partition, `${name}:${one}`, at))));
+  return collect(
+    isScoped,
+    partitions.flatMap((partition) => values.map((one, at) => byTag(partition, `${name}:${one}`, at))),
+  );
 }
 
 /** Pasted text often has surrounding spaces, but they can also be part of a name. */
@@ -119,9 +131,11 @@ function variantsOf(text: string, bytesMax: number): string[] {
   return [...new Set([text, text.trim()])].filter((one) => one !== '' && new TextEncoder().encode(one).length <= bytesMax);
 }
 
-async function collect<Match>(lookups: readonly Promise<Match | undefined>[]): Promise<Findings<Match>> {
+/** A scoped user does not know which keys and partitions its grant covers, so FORBIDDEN is not a failure for it. */
+async function collect<Match>(isScoped: boolean, lookups: readonly Promise<Match | undefined>[]): Promise<Findings<Match>> {
   const results = await Promise.allSettled(lookups);
-  const failure = results.find((result) => result.status === 'rejected');
+  const problems = results.flatMap((result) => (result.status === 'rejected' ? [problemOf(result.reason)] : []));
+  const failures = problems.filter(({ code }) => !isScoped || code !== 'FORBIDDEN');
   const matches = results.flatMap((result) => (result.status === 'fulfilled' && result.value !== undefined ? [result.value] : []));
-  return { matches, problem: failure && problemOf(failure.reason) };
+  return { matches, problem: failures[0], isForbidden: problems.length - failures.length === Math.max(1, results.length) };
 }

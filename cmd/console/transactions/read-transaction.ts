@@ -1,7 +1,7 @@
 // Reads a transaction from the log, and adds what only other reads return: a later reversal, the leg that a decline
 // attempted, and the present state of its holds.
-import { getJson, ignoring, type ProblemDocument, problemOf, withQuery } from '../api/http.ts';
-import { type AccountTransaction, type HoldDetails, holdPath, keyParameter, type Transaction } from '../api/ledger.ts';
+import { ApiError, getJson, ignoring, type ProblemDocument, problemOf, withQuery } from '../api/http.ts';
+import { type AccountTransaction, type HoldDetails, holdPath, type Key, keyParameter, type List, type Transaction } from '../api/ledger.ts';
 import { type Outcome, outcomeDetails } from './verdict.tsx';
 
 /** Each hold takes a request. The others are only linked. */
@@ -13,14 +13,37 @@ export interface ReadTransaction {
   readonly problem?: ProblemDocument;
 }
 
-export async function readTransaction(partition: number, offset: number | string, signal: AbortSignal): Promise<ReadTransaction> {
-  const transaction = await getJson<Transaction>(withQuery(`v1/transactions/${encodeURIComponent(offset)}`, { partition }), signal);
+interface ReadOptions {
+  readonly partition: number;
+  readonly isScoped: boolean;
+  readonly signal: AbortSignal;
+}
+
+/** Converts a result of a search to the form in which the log has it. */
+export function asLogged(found: AccountTransaction, partition: number): Transaction & Outcome {
+  return { ...found, ...outcomeDetails(found), partition, isVoid: found.status !== 'committed', header: 0, seen: undefined, locks: [] };
+}
+
+/** A scoped user cannot read the log, but can search a range of one offset. */
+async function readVisible(offset: number | string, { partition, signal }: ReadOptions): Promise<Transaction & Outcome> {
+  const search = { partition, since: offset, until: Number(offset) + 1, declined: true };
+  const [found] = (await getJson<List<AccountTransaction>>(withQuery('v1/account-transactions', search), signal)).items;
+  if (found !== undefined) return asLogged(found, partition);
+  throw new ApiError({ status: 404, code: 'NOT_FOUND', detail: `your grant covers no transaction at offset ${offset}` });
+}
+
+export async function readTransaction(offset: number | string, options: ReadOptions): Promise<ReadTransaction> {
+  const { partition, isScoped, signal } = options;
+  const transaction = isScoped
+    ? await readVisible(offset, options)
+    : await getJson<Transaction>(withQuery(`v1/transactions/${encodeURIComponent(offset)}`, { partition }), signal);
   const { key, legs = [], holds = [], declined } = transaction;
   if (legs.length + holds.length === 0 && declined === undefined) return { transaction };
   try {
-    const path = withQuery('v1/account-transactions/-', { ...keyParameter(key), partition });
-    const found = await getJson<AccountTransaction>(path, signal).catch(ignoring('NOT_FINALIZED', 'KEY_EXPIRED'));
-    const ids = [...new Set(holds.map(({ id }) => id))].slice(0, READ_HOLDS_MAX);
+    const readByKey = (known: Key) =>
+      getJson<AccountTransaction>(withQuery('v1/account-transactions/-', { ...keyParameter(known), partition }), signal);
+    const found = isScoped || key === undefined ? undefined : await readByKey(key).catch(ignoring('NOT_FINALIZED', 'KEY_EXPIRED'));
+    const ids = [...new Set(holds.flatMap(({ id }) => id ?? []))].slice(0, READ_HOLDS_MAX);
     const readHold = (id: string) => getJson<HoldDetails>(holdPath(id, partition), signal).catch(ignoring('NOT_FINALIZED', 'COMPACTED'));
     const presentHolds = (await Promise.all(ids.map(readHold))).filter((hold) => hold !== undefined);
     // The gateway also looks up a key without its outer spaces, which can belong to another transaction.

@@ -8,7 +8,7 @@ import { DownloadButton } from '../ui/download.tsx';
 import { countText } from '../ui/format.ts';
 import { Fact, Part } from '../ui/page.tsx';
 import { Text, TextBlock } from '../ui/text.tsx';
-import { AccountLink, Amount, ForcedBadge, HoldBadge, HoldLink, OffsetLink, Tags, Time, TransactionLink } from '../ui/values.tsx';
+import { AccountLink, Amount, ForcedBadge, Hidden, HoldBadge, HoldLink, OffsetLink, Tags, Time, TransactionLink } from '../ui/values.tsx';
 import { AccountChanges } from './account-changes.tsx';
 import { Explanation, type Outcome, Verdict, verdictOf } from './verdict.tsx';
 
@@ -29,11 +29,15 @@ export function TransactionCard({ transaction }: Props) {
   const { partition, offset, place, legs = [], holds = [], balances = {}, locks, deltas = [], attempted } = transaction;
   const [rowsMax, setRowsMax] = useState(ROWS_STEP);
   const ids = Object.keys(balances);
-  const assetOf = useAssets(partition, [
-    ...[...legs.slice(0, rowsMax), ...holds.slice(0, rowsMax)].map(({ from, to }) => [from, to]),
-    ...ids.slice(0, rowsMax).map((id) => [id]),
-    attempted === undefined ? [] : [attempted.from],
-  ]);
+  const assetOf = useAssets(
+    partition,
+    [
+      ...[...legs.slice(0, rowsMax), ...holds.slice(0, rowsMax)].map(({ from, to }) => [from, to]),
+      ...ids.slice(0, rowsMax).map((id) => [id]),
+      attempted === undefined ? [] : [attempted.from],
+    ],
+    [transaction.assets],
+  );
   const hidden = [legs, holds, ids, locks, deltas].reduce((sum, { length }) => sum + Math.max(0, length - rowsMax), 0);
   const receipt = place !== undefined && (
     <DownloadButton
@@ -177,8 +181,8 @@ function Details({ transaction }: Props) {
   } = transaction;
   return (
     <dl class="facts">
-      <Fact name={typeof key === 'string' ? 'Idempotency key' : 'generated' in key ? 'Generated key' : 'Key (base64)'}>
-        <Text value={keyText(key)} />
+      <Fact name={typeof key !== 'object' ? 'Idempotency key' : 'generated' in key ? 'Generated key' : 'Key (base64)'}>
+        {key === undefined ? <Hidden /> : <Text value={keyText(key)} />}
       </Fact>
       <Fact name="Time">
         <Time at={timestamp} /> UTC

@@ -1,4 +1,5 @@
 // The page of the transaction at one offset.
+import { useIsScoped } from '../api/caller.ts';
 import { isTransient } from '../api/http.ts';
 import { retryDelayMs, useResource } from '../api/use-resource.ts';
 import { Loaded, PageHeading } from '../ui/page.tsx';
@@ -13,9 +14,10 @@ export function TransactionView({
   readonly route: Route;
   readonly committed: number | undefined;
 }) {
+  const isScoped = useIsScoped();
   const { value, problem } = useResource(
     `${partition} ${id}`,
-    (signal) => readTransaction(partition, id, signal),
+    (signal) => readTransaction(id, { partition, isScoped, signal }),
     (read) => (read.problem && isTransient(read.problem) ? retryDelayMs(2) : undefined),
   );
   const offset = Number(id);
@@ -26,10 +28,10 @@ export function TransactionView({
   );
   return (
     <>
-      <PageHeading title={`Transaction ${id}`} above={<a href={linkTo('log', { partition })}>Log</a>}>
+      <PageHeading title={`Transaction ${id}`} above={isScoped ? undefined : <a href={linkTo('log', { partition })}>Log</a>}>
         <div class="actions">
-          {offset > 1 && neighbour(offset - 1, 'Previous')}
-          {offset < (committed ?? 0) && neighbour(offset + 1, 'Next')}
+          {!isScoped && offset > 1 && neighbour(offset - 1, 'Previous')}
+          {!isScoped && offset < (committed ?? 0) && neighbour(offset + 1, 'Next')}
         </div>
       </PageHeading>
       <Loaded resource={{ value, problem: problem ?? value?.problem }}>

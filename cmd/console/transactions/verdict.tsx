@@ -29,6 +29,12 @@ const REASONS: Readonly<Record<AccountDeclineReason, string>> = {
   ALREADY_REVERSED: 'The transfer was already reversed',
 };
 
+/** By default type. The outcome of these transactions does not name the grant. */
+export const GRANT_CHANGES: ReadonlyMap<string | undefined, string> = new Map([
+  ['ledgerline.account.grant', 'Set a grant'],
+  ['ledgerline.account.revoke', 'Revoked a grant'],
+]);
+
 const ICONS: Readonly<Record<Tone, string>> = {
   good: 'm3.5 8.5 3 3 6-7',
   bad: 'm4 4 8 8m0-8-8 8',
@@ -132,6 +138,7 @@ export function Explanation({ outcome, assetOf }: { readonly outcome: Outcome; r
         The books are closed for value dates before <Time at={closedBefore} /> UTC.
       </>
     );
+  if (GRANT_CHANGES.has(outcome.type)) return <>{GRANT_CHANGES.get(outcome.type)}. The audit log has its name and rights.</>;
   if (legs.length > 1) return <>{legs.length} legs were posted atomically.</>;
   const movement = legs[0] ?? holds[0];
   if (movement === undefined && created.length > 0) return <>Opened {counted(created.length, 'account')}.</>;

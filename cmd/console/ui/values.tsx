@@ -31,7 +31,13 @@ export function AccountLink({ id, partition }: { readonly id: string; readonly p
   );
 }
 
-export function HoldLink({ id, partition }: { readonly id: string; readonly partition: number }) {
+/** Stands for a key or an id of another caller, which a scoped user may not see. */
+export function Hidden() {
+  return <span class="muted">Hidden</span>;
+}
+
+export function HoldLink({ id, partition }: { readonly id: string | undefined; readonly partition: number }) {
+  if (id === undefined) return <Hidden />;
   return (
     <a href={linkTo('holds', { id, partition })}>
       <Text value={id} />
@@ -43,7 +49,8 @@ export function OffsetLink({ offset, partition }: { readonly offset: number; rea
   return <a href={linkTo('transactions', { id: offset, partition })}>{offset}</a>;
 }
 
-export function KeyText({ value }: { readonly value: Key }) {
+export function KeyText({ value }: { readonly value: Key | undefined }) {
+  if (value === undefined) return <Hidden />;
   if (typeof value === 'string') return <Text value={value} />;
   return <span class="muted text">{'generated' in value ? 'generated' : `base64 ${value.base64}`}</span>;
 }
@@ -57,7 +64,13 @@ export function TransactionLink({ to: { key, offset }, partition }: { readonly t
 }
 
 /** Each tag links to the search for it. */
-export function Tags({ tags, partition }: { readonly tags: Readonly<Record<string, string>>; readonly partition: number }) {
+export function Tags({
+  tags = {},
+  partition,
+}: {
+  readonly tags: Readonly<Record<string, string>> | undefined;
+  readonly partition: number;
+}) {
   return (
     <span>
       {Object.entries(tags).map(([name, value]) => (

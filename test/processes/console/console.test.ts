@@ -530,6 +530,68 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     await button('Switch to the dark theme').waitFor();
   });
 
+  test('an admin sees the grants, and a scoped user only what its grant covers', async (t) => {
+    const accounts = ledger.accounts({ partition: 3 });
+    await accounts.open(['treasury', 'wallets:ann', 'network'].map((id) => ({ id, asset: 'SEK/2', min: null })));
+    const rights = { debit: ['wallets:*', 'network'], credit: ['network', 'treasury'], read: ['wallets:*'] };
+    const granted = await accounts.grant({ key: 'grant-cards', name: 'cards', keyPrefix: 'card:', ...rights });
+    const foreign = { from: 'treasury', to: 'wallets:ann', tags: { secret: '1' }, data: 'secret' };
+    const topUp = await accounts.transfer({ key: 'secret-1', ...foreign, amount: 5000n });
+    await accounts.hold({ key: 'secret-2', ...foreign, amount: 100n });
+    await accounts.transfer({ key: 'card:1', from: 'wallets:ann', to: 'network', amount: 1200n, tags: { order: 'C-1' } });
+    await accounts.hold({ key: 'card:2', from: 'network', to: 'treasury', amount: 70n });
+    await open('grants?partition=3');
+    await shows(page.getByRole('navigation').getByRole('link'), ['Search', 'Accounts', 'Log', 'Cluster', 'Grants']);
+    await shows(rowsOf('Grants'), ['cards card: wallets:* network network treasury wallets:* None None']);
+    assert.deepEqual(await accessibilityViolations(page), []);
+    await page.setViewportSize({ width: 360, height: 700 });
+    await assertFitsScreen('grants');
+    await page.setViewportSize({ width: 1200, height: 900 });
+    await open(`transactions/${granted.offset}?partition=3`);
+    await page.getByText('Set a grant.').waitFor();
+
+    const tokens = join(await temporaryDirectory(t), 'tokens.txt');
+    const token = (await commandInProcess(['gateway', 'token', 'create', 'cards', '--role', 'scoped', '--tokens', tokens])).out.trim();
+    const gateway = await startGateway(t, url, { args: ['--tokens', tokens, '--timeout', '60s'] });
+    origins.push(gateway.http);
+    // A search also tries keys and partitions that the grant does not cover, and a hold may have no readable account.
+    expectedFailures.push(/status of 401/, /status of 403.*\/v1\/(keys|holds|accounts|account-transactions)\b/);
+    await open('?partition=3', gateway.http);
+    await page.getByLabel('Token').fill(token);
+    await page.keyboard.press('Enter');
+    await shows(page.getByRole('navigation').getByRole('link'), ['Search', 'Accounts']);
+    await shows(rowsOf('Transactions').locator('td:nth-child(3)'), ['card:2', 'card:1', 'Hidden', 'Hidden', 'Hidden']);
+    for (const [fragment, table, rows] of [
+      ['?partition=3', 'Transactions', /network → treasury 0.70 SEK/],
+      ['?q=card:1', 'Balances after this transaction', /^wallets:ann 38.00 SEK$/],
+      ['?q=order:C-1', 'Transactions', /card:1 transfer Went through/],
+      [`transactions/${topUp.offset}?partition=3`, 'Balances after this transaction', /^wallets:ann 50.00 SEK$/],
+      [`transactions/${topUp.offset + 1}?partition=3`, 'Holds after this transaction', /^Hidden treasury wallets:ann open 1.00 SEK$/],
+      ['accounts?partition=3', 'Totals of readable accounts', /^SEK\/2 12.00 SEK 50.00 SEK 38.00 SEK$/],
+      ['accounts/wallets:ann?partition=3', 'Statement', /card:1 .* Hidden transfer treasury \+50.00 SEK/],
+      ['holds/card:2?partition=3', 'History', /Placed 0.70 SEK$/],
+    ] as const) {
+      await page.goto(`${gateway.http}/#/${fragment}`);
+      await until(`${fragment} shows ${rows}`, async () =>
+        rows.test((await rowsOf(table).allInnerTexts()).join(' ').replace(/\s+/g, ' ').trim()),
+      );
+      await shows(page.locator('.loading'), []);
+      assert.doesNotMatch(String(await page.locator('main').textContent()), /undefined|secret|FORBIDDEN|Not balanced/, fragment);
+    }
+    assert.deepEqual(await accessibilityViolations(page), []);
+    for (const [fragment, text] of [
+      ['?q=secret-1', 'Only what your grant covers was searched'],
+      [`transactions/${granted.offset}?partition=3`, 'Your grant covers no transaction'],
+      ['accounts/treasury?partition=3', 'lacks the right `read`'],
+      ['log', 'may not read the whole log'],
+      ['cluster', "may not read the cluster's activity"],
+      ['', 'no grant in this partition'],
+    ] as const) {
+      await page.goto(`${gateway.http}/#/${fragment}`);
+      await page.getByText(text).waitFor();
+    }
+  });
+
   test('a gateway with tokens asks for one, and the console recovers after the gateway restarts', async (t) => {
     const tokens = join(await temporaryDirectory(t), 'tokens.txt');
     const token = (await commandInProcess(['gateway', 'token', 'create', 'support', '--role', 'reader', '--tokens', tokens])).out.trim();
