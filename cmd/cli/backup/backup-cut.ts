@@ -48,7 +48,10 @@ export async function cutBackup(
   return { source: { ...source, manifest: { ...manifest, partitions } }, ends };
 }
 
-/** `source` and `ends` are those of `cutBackup(whole)`. A time can resolve differently later, so the plan names offsets. */
+/**
+ * `source` and `ends` are those of `cutBackup(whole)`. A time can resolve differently on the next node, so the plan
+ * names offsets.
+ */
 export function backupPlan(source: BackupSource, ends: readonly CutEnd[] = [], whole = source): RestorePlan {
   const { manifest } = source;
   const omitted = whole.manifest.partitions.flatMap((original, at) => {

@@ -61,7 +61,7 @@ export async function openAccounts(rows: readonly AccountRow[], file: RowFile, o
   for (let at = 0; at < rows.length; at += ACCOUNTS_PER_OPEN) {
     const page = rows.slice(at, at + ACCOUNTS_PER_OPEN);
     const ids = page.map(({ account }) => account.id);
-    // A scoped caller may open accounts that it may not read. The receipt then tells which of them existed.
+    // A scoped caller may open accounts that it may not read. The receipt then reports which of them existed.
     const existing = (await file.accounts.get(ids, { signal: options.client.signal }).catch(ignoring('FORBIDDEN'))) ?? [];
     const batches = new Map<string | number, AccountRow[]>();
     options.totals.submitted += page.length;

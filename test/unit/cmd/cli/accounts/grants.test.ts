@@ -1,10 +1,17 @@
 // `ledgerline grants` against an in-memory node.
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { openBank } from './bank.ts';
 
 const SET = 'grants set cards --key-prefix card: --debit wallets:* --debit alice --credit shop';
 const CARDS = { name: 'cards', keyPrefix: 'card:', debit: ['wallets:*', 'alice'], credit: ['shop'], read: [], manage: [], force: [] };
+
+test('the example of docs/commands.md runs', async (context) => {
+  const { out } = await openBank(context);
+  const example = /## Grants\n\n```sh\n(.*?)\n```/s.exec(await readFile('docs/commands.md', 'utf8'))?.[1] ?? assert.fail();
+  for (const line of example.split('\n')) await out(line.replace('ledgerline ', '').replaceAll("'", ''));
+});
 
 test('set and revoke print the grant that they replace, and list prints those of one partition', async (context) => {
   const { run, out, json } = await openBank(context);
