@@ -12,7 +12,7 @@ import { hasCode, LogError, unknownVersion } from '../format/errors.ts';
 import type { ArchiveSource } from '../identity/archive-source-file.ts';
 import { clusterIdOf, GENESIS_FILE, readGenesis } from '../identity/genesis-file.ts';
 import { IDENTITY_FILE, type Identity, loadIdentity } from '../identity/identity-file.ts';
-import { overlayDisk } from '../inspect/overlay-disk.ts';
+import { overlayDisk } from '../memory/memory-disk.ts';
 import { recordedLink } from './archive-link.ts';
 import { findBackup } from './generations.ts';
 import type { BackupManifest } from './manifest.ts';
