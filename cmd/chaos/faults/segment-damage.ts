@@ -40,16 +40,12 @@ export async function entriesVerifiedAtStartup(dataDirectory: string, to: number
 
 /** Flips one bit of each of these bytes. */
 export async function flip(path: string, positions: readonly number[]): Promise<void> {
-  const file = await open(path, 'r+');
-  try {
-    for (const position of positions) {
-      const byte = Buffer.alloc(1);
-      const { bytesRead } = await file.read(byte, 0, 1, position);
-      assert(bytesRead === 1, `${path} has a byte ${position}`);
-      await file.write(Buffer.of((byte[0] ?? 0) ^ 8), 0, 1, position);
-    }
-    await file.sync();
-  } finally {
-    await file.close();
+  await using file = await open(path, 'r+');
+  for (const position of positions) {
+    const byte = Buffer.alloc(1);
+    const { bytesRead } = await file.read(byte, 0, 1, position);
+    assert(bytesRead === 1, `${path} has a byte ${position}`);
+    await file.write(Buffer.of((byte[0] ?? 0) ^ 8), 0, 1, position);
   }
+  await file.sync();
 }

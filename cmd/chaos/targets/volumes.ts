@@ -140,16 +140,12 @@ export async function unmount(path: string): Promise<void> {
 
 /** Writes a new file until the disk is full. */
 export async function fill(path: string): Promise<void> {
-  const file = await open(path, 'wx');
-  try {
-    for (let size = MiB; size >= 4096; size /= 2) {
-      try {
-        for (;;) await file.write(Buffer.alloc(size, 1));
-      } catch (error) {
-        if (!hasCode(error, 'ENOSPC')) throw error;
-      }
+  await using file = await open(path, 'wx');
+  for (let size = MiB; size >= 4096; size /= 2) {
+    try {
+      for (;;) await file.write(Buffer.alloc(size, 1));
+    } catch (error) {
+      if (!hasCode(error, 'ENOSPC')) throw error;
     }
-  } finally {
-    await file.close();
   }
 }

@@ -8,9 +8,7 @@ import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { type AuditVerdict, type LoggedEnd, verifyAudit } from '../../shared/audit/verify-chain.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
-import { outputFormat } from '../common/client-settings.ts';
-import type { Context } from '../common/context.ts';
-import { Renderer } from '../common/render.ts';
+import { type Context, rendererOf } from '../common/context.ts';
 import type { AuditVerifyArguments } from './audit-commands.ts';
 
 /** Maximum number of findings to print. The first ones are the most informative. */
@@ -24,9 +22,7 @@ export async function runAuditVerify(args: AuditVerifyArguments, context: Contex
   const verdict = verifyAudit(parts, args.log === undefined ? undefined : loggedEnds);
   const { findings, first, last, lines, notes } = verdict;
   const bounds = { first: first?.number, last: last?.number, digest: last?.digest };
-  new Renderer(outputFormat(args.output, context.env), context.streams).document({ lines, ...bounds, findings, notes }, () =>
-    textOf(verdict),
-  );
+  rendererOf(args, context).document({ lines, ...bounds, findings, notes }, () => textOf(verdict));
   return findings.length === 0 ? EXIT.ok : EXIT.damage;
 }
 

@@ -15,11 +15,9 @@ import { STATE_DIRECTORY } from '../../../log/level/directories.ts';
 import { readStateProgress } from '../../../log/level/state-progress.ts';
 import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
-import { outputFormat } from '../common/client-settings.ts';
-import type { Context } from '../common/context.ts';
+import { type Context, rendererOf } from '../common/context.ts';
 import { asCommandError } from '../common/log-errors.ts';
 import { maybeProgress } from '../common/progress.ts';
-import { Renderer } from '../common/render.ts';
 import { withTemporaryDirectory } from '../common/temporary-directory.ts';
 import { checkFree } from '../log/log-open.ts';
 import { locationToSave } from './archive-access.ts';
@@ -33,7 +31,7 @@ export async function runBackupSaveFromData(
   args: BackupSaveArguments & { readonly fromData: readonly string[] },
   context: Context,
 ): Promise<ExitCode> {
-  const saveContext = { ...context, render: new Renderer(outputFormat(args.output, context.env), context.streams) };
+  const saveContext = { ...context, render: rendererOf(args, context) };
   if (args.url !== undefined || args.snapshot) {
     const flag = args.snapshot ? '--snapshot' : '--url';
     throw usageError(`${flag} is for a running cluster, and --from-data for stopped nodes`, 'give only one of them');

@@ -7,9 +7,7 @@ import { type BackupSource, checkBackupFile, readBackupEntries } from '../../../
 import { LogError } from '../../../log/format/errors.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { bytesAmount } from '../../shared/units.ts';
-import { outputFormat } from '../common/client-settings.ts';
-import type { Context } from '../common/context.ts';
-import { Renderer } from '../common/render.ts';
+import { type Context, rendererOf } from '../common/context.ts';
 import { type ArchiveFlags, accessOf, locationToRead, withArchive } from './archive-access.ts';
 import { archivePlan, archiveTargetsOf } from './archive-plan.ts';
 import { backupPlan } from './backup-cut.ts';
@@ -45,7 +43,7 @@ interface SourceCheck {
 }
 
 export async function runBackupVerify(args: BackupVerifyArguments, context: Context): Promise<ExitCode> {
-  const output = { context, render: new Renderer(outputFormat(args.output, context.env), context.streams), parent: args.scratch };
+  const output = { context, render: rendererOf(args, context), parent: args.scratch };
   const location = locationToRead(args);
   if (location.kind === 'backup') return conclude(await checkBackup(await openBackup(location.directory), output), output);
   return withArchive(accessOf(location.url, args), context, async (archive) => conclude(await checkArchive(archive, output), output));

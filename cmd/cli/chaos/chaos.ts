@@ -10,9 +10,9 @@ import { localControls } from '../../chaos/targets/local-target.ts';
 import { CommandError, describeError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { parentGone } from '../../shared/parent-gone.ts';
 import { pathOf } from '../../shared/paths.ts';
-import { type ClientFlags, outputFormat } from '../common/client-settings.ts';
-import type { Context } from '../common/context.ts';
-import { Renderer } from '../common/render.ts';
+import type { ClientFlags } from '../common/client-settings.ts';
+import { type Context, rendererOf } from '../common/context.ts';
+import type { Renderer } from '../common/render.ts';
 import type { RunFlags } from './chaos-commands.ts';
 import { createRunDirectory, parseRunFlags } from './chaos-settings.ts';
 import { prepareStaging } from './staging.ts';
@@ -94,10 +94,6 @@ function print(result: RunResult, directory: string, render: Renderer): ExitCode
   const document = { ...result, seed, directory, report: runFiles(directory).report, command };
   render.jsonDocument(JSON.stringify(document), () => resultText(document));
   return EXIT_OF_VERDICT[result.verdict];
-}
-
-function rendererOf({ output }: ClientFlags, context: Context): Renderer {
-  return new Renderer(outputFormat(output, context.env), context.streams);
 }
 
 async function withErrorsAsInconclusive(command: () => Promise<ExitCode>): Promise<ExitCode> {

@@ -12,9 +12,7 @@ import { dataText, keyText, transactionJson } from '../../../rpc/formats/transac
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { bytesAmount } from '../../shared/units.ts';
-import { outputFormat } from '../common/client-settings.ts';
-import { type Context, withClient } from '../common/context.ts';
-import { Renderer } from '../common/render.ts';
+import { type Context, rendererOf, withClient } from '../common/context.ts';
 import { readStandardInput } from '../common/standard-input.ts';
 import { accountRows } from '../common/transaction-text.ts';
 import type { ReceiptSaveArguments, ReceiptVerifyArguments } from './receipt-commands.ts';
@@ -39,7 +37,7 @@ export async function runReceiptSave({ place, file, digest, ...flags }: ReceiptS
 
 /** Exits with 0 only if the digest proves the transaction. */
 export async function runReceiptVerify({ file, digest, output }: ReceiptVerifyArguments, context: Context): Promise<ExitCode> {
-  const render = new Renderer(outputFormat(output, context.env), context.streams);
+  const render = rendererOf({ output }, context);
   const trusted = digest === undefined ? undefined : parseTrustedDigest(digest);
   const limit = { what: 'receipt', bytesMax: TEXT_BYTES_MAX, hint: 'check the standard input' };
   const bytes = file === '-' ? Buffer.from(await readStandardInput(context.signal, limit)) : await readFile(pathOf(file));

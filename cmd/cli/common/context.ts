@@ -1,6 +1,6 @@
 // The context of every command: its output streams, its abort signal, and its connection to the cluster.
 import type { Ledgerline } from '@ledgerline/client';
-import { type ClientFlags, type ClientSettings, clientSettings } from './client-settings.ts';
+import { type ClientFlags, type ClientSettings, clientSettings, outputFormat } from './client-settings.ts';
 import { Renderer, type Streams } from './render.ts';
 import { SentWrites } from './sent-writes.ts';
 
@@ -31,20 +31,21 @@ export interface ClientContext extends Context {
   readonly writes: SentWrites;
 }
 
+/** The renderer of a command that reads no client settings. */
+export function rendererOf({ output }: Pick<ClientFlags, 'output'>, { env, streams }: Context): Renderer {
+  return new Renderer(outputFormat(output, env), streams);
+}
+
 /** Reads the settings, connects, runs `body`, and always closes the connection. */
 export async function withClient<T>(context: Context, flags: ClientFlags, body: (client: ClientContext) => Promise<T>): Promise<T> {
   const settings = await clientSettings(flags, context.env);
   const render = new Renderer(settings.output, context.streams);
   const { Ledgerline } = await import('@ledgerline/client');
-  const ledger = await Ledgerline.connect(settings.url, {
+  await using ledger = await Ledgerline.connect(settings.url, {
     signal: context.signal,
     deadlineMs: settings.timeoutMs,
     defaultDeadlineMs: settings.timeoutMs,
     tls: settings.tls,
   });
-  try {
-    return await body({ ...context, settings, render, ledger, writes: context.writes ?? new SentWrites() });
-  } finally {
-    await ledger.close();
-  }
+  return await body({ ...context, settings, render, ledger, writes: context.writes ?? new SentWrites() });
 }

@@ -14,9 +14,9 @@ import { type RunEvent, replicasSchema } from '../../chaos/record/run-record.ts'
 import { type RunObserver, runChaos } from '../../chaos/run.ts';
 import { BANK_ASSET, OPENING_CENTS } from '../../chaos/workloads/bank.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
-import { outputFormat, parseInteger } from '../common/client-settings.ts';
-import type { Context } from '../common/context.ts';
-import { Renderer } from '../common/render.ts';
+import { parseInteger } from '../common/client-settings.ts';
+import { type Context, rendererOf } from '../common/context.ts';
+import type { Renderer } from '../common/render.ts';
 import { withTemporaryDirectory } from '../common/temporary-directory.ts';
 import type { DemoArguments } from '../serve/server-commands.ts';
 
@@ -34,7 +34,7 @@ export async function runDemo(args: DemoArguments, context: Context): Promise<Ex
   const seconds = parseInteger(args.seconds, { name: '--seconds', min: 5, max: 3_600 });
   const clients = parseInteger(args.clients, { name: '--clients', min: 1, max: 64 });
   const accounts = parseInteger(args.accounts, { name: '--accounts', min: 2, max: 10_000 });
-  const render = new Renderer(outputFormat(args.output, context.env), context.streams);
+  const render = rendererOf(args, context);
   const observer = new DemoObserver(render, accounts);
   return withTemporaryDirectory(join(tmpdir(), 'ledgerline-demo-'), async (directory) => {
     const result = await runChaos({

@@ -3,6 +3,7 @@
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterStatus } from '@ledgerline/client';
 import { MEMBERS_MAX, PARTITIONS_MAX } from '../../../consensus/vocabulary/limits.ts';
 import { CommandError, describeError, EXIT, type ExitCode } from '../../shared/exit.ts';
@@ -11,10 +12,10 @@ import { pathOf } from '../../shared/paths.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { checkPortsFree, DevCluster, type DevClusterOptions, type NodeExit } from '../../testkit/dev-cluster.ts';
 import { handleParentRequests, reportNodeExit } from '../../testkit/dev-ipc.ts';
-import { outputFormat, parseInteger } from '../common/client-settings.ts';
+import { parseInteger } from '../common/client-settings.ts';
 import { waitForLeaders } from '../common/cluster-ready.ts';
-import type { Context } from '../common/context.ts';
-import { Renderer } from '../common/render.ts';
+import { type Context, rendererOf } from '../common/context.ts';
+import type { Renderer } from '../common/render.ts';
 import { tableText } from '../common/table.ts';
 import { withTemporaryDirectory } from '../common/temporary-directory.ts';
 import type { DevArguments } from '../serve/server-commands.ts';
@@ -29,7 +30,7 @@ export async function runDev(args: DevArguments, context: Context): Promise<Exit
   const nodes = parseInteger(args.nodes, { name: '--nodes', min: 1, max: MEMBERS_MAX });
   const partitions = parseInteger(args.partitions, { name: '--partitions', min: 1, max: PARTITIONS_MAX });
   const basePort = parseInteger(args.basePort, { name: '--base-port', min: 0, max: 65_000 });
-  const render = new Renderer(outputFormat(args.output, context.env), context.streams);
+  const render = rendererOf(args, context);
   if (basePort !== 0) await checkPortsFree(basePort, nodes);
   const isTemporary = args.data === undefined && !args.keep;
   const { restart, takeOrders } = args;
@@ -53,15 +54,21 @@ interface DevContext {
 
 /** Runs the nodes until the signal is aborted, then stops them. */
 async function runCluster(options: DevClusterOptions, { render, signal, restart, takeOrders, isTemporary }: DevContext): Promise<void> {
-  const exits = new ExitMonitor(render, restart);
+  let isStopping = false;
+  const handleExit = ({ id, code, signal: killedBy }: NodeExit): void => {
+    const how = killedBy === null ? `with exit status ${code}` : `by ${killedBy}`;
+    // Exit status 0 means that the node was removed from the cluster or was shut down on purpose.
+    const shouldRestart = restart && code !== 0;
+    render.note(`node ${id} exited ${how} (its log: ${cluster.logFile(id)}); ${shouldRestart ? 'restarting it' : 'it stays down'}`);
+    if (shouldRestart) setTimeout(() => isStopping || cluster.startNode(id), RESTART_MS).unref();
+  };
   const cluster = await DevCluster.start({
     ...options,
     onUnexpectedExit: (exit) => {
-      exits.report(exit);
+      if (!isStopping) handleExit(exit);
       if (takeOrders) void reportNodeExit(cluster, exit);
     },
   });
-  exits.cluster = cluster;
   let gateway: DevGateway | undefined;
   try {
     // Loaded while the nodes start.
@@ -76,7 +83,7 @@ async function runCluster(options: DevClusterOptions, { render, signal, restart,
   } catch (error) {
     if (!signal.aborted) throw error;
   } finally {
-    exits.stop();
+    isStopping = true;
     await gateway?.close();
     await cluster.stop();
   }
@@ -85,12 +92,8 @@ async function runCluster(options: DevClusterOptions, { render, signal, restart,
 async function ready(cluster: DevCluster, signal: AbortSignal): Promise<ClusterStatus> {
   const { Ledgerline } = await import('@ledgerline/client');
   try {
-    const ledger = await Ledgerline.connect(cluster.url, { signal, deadlineMs: READY_MS, ...cluster.connectTls });
-    try {
-      return await waitForLeaders(ledger, { signal, deadlineMs: READY_MS });
-    } finally {
-      await ledger.close();
-    }
+    await using ledger = await Ledgerline.connect(cluster.url, { signal, deadlineMs: READY_MS, ...cluster.connectTls });
+    return await waitForLeaders(ledger, { signal, deadlineMs: READY_MS });
   } catch (cause) {
     signal.throwIfAborted();
     const dead = cluster.nodes().find((node) => !cluster.isRunning(node.id));
@@ -101,40 +104,6 @@ async function ready(cluster: DevCluster, signal: AbortSignal): Promise<ClusterS
       hint: `read the nodes' logs, e.g. ${cluster.logFile('n1')}`,
       cause,
     });
-  }
-}
-
-/** Reports unexpected node exits, and restarts the nodes if `--restart` was given. */
-class ExitMonitor {
-  cluster: DevCluster | undefined;
-  readonly #render: Renderer;
-  readonly #restart: boolean;
-  readonly #timers = new Set<NodeJS.Timeout>();
-  #stopped = false;
-
-  constructor(render: Renderer, restart: boolean) {
-    this.#render = render;
-    this.#restart = restart;
-  }
-
-  report({ id, code, signal }: NodeExit): void {
-    if (this.#stopped) return;
-    const how = signal === null ? `with exit status ${code}` : `by ${signal}`;
-    const log = this.cluster === undefined ? '' : ` (its log: ${this.cluster.logFile(id)})`;
-    // Exit status 0 means that the node was removed from the cluster or was shut down on purpose.
-    const shouldRestart = this.#restart && code !== 0;
-    this.#render.note(`node ${id} exited ${how}${log}; ${shouldRestart ? 'restarting it' : 'it stays down'}`);
-    if (!shouldRestart) return;
-    const timer = setTimeout(() => {
-      this.#timers.delete(timer);
-      if (!this.#stopped) this.cluster?.startNode(id);
-    }, RESTART_MS);
-    this.#timers.add(timer);
-  }
-
-  stop(): void {
-    this.#stopped = true;
-    for (const timer of this.#timers) clearTimeout(timer);
   }
 }
 
@@ -172,18 +141,7 @@ function tlsVariables({ connectTls: { tls } }: DevCluster): string[] {
   return [`LEDGERLINE_TLS_CA=${tls.ca}`, `LEDGERLINE_TLS_CERTIFICATE=${tls.certificate}`, `LEDGERLINE_TLS_KEY=${tls.key}`];
 }
 
-function untilAborted(signal: AbortSignal): Promise<void> {
-  if (signal.aborted) return Promise.resolve();
-  // Keeps the event loop alive even if every node has exited.
-  const alive = setInterval(() => {}, 60_000);
-  return new Promise((resume) => {
-    signal.addEventListener(
-      'abort',
-      () => {
-        clearInterval(alive);
-        resume();
-      },
-      { once: true },
-    );
-  });
+/** The timer keeps the event loop alive even if every node has exited. */
+async function untilAborted(signal: AbortSignal): Promise<void> {
+  while (!signal.aborted) await sleep(60_000, undefined, { signal }).catch(() => undefined);
 }

@@ -3,9 +3,8 @@ import { parseUrl } from '@ledgerline/client/internal';
 import { readChecked } from '../../server/check-config.ts';
 import { serveError } from '../../server/serve-errors.ts';
 import { describeError, EXIT, type ExitCode } from '../../shared/exit.ts';
-import { clientSettings, outputFormat } from '../common/client-settings.ts';
-import { type Context, withClient } from '../common/context.ts';
-import { Renderer } from '../common/render.ts';
+import { clientSettings } from '../common/client-settings.ts';
+import { type Context, rendererOf, withClient } from '../common/context.ts';
 import { tableText } from '../common/table.ts';
 import { clusterArchiveFindings } from './archive.ts';
 import { machineArchiveFindings } from './archive-store.ts';
@@ -63,7 +62,7 @@ export async function runDoctor(args: DoctorArguments, context: Context): Promis
     parseUrl((await clientSettings(flags, context.env)).url);
     checks.push(...(await diagnoseCluster(() => withClient(context, flags, clusterOf), context)));
   }
-  new Renderer(outputFormat(output, context.env), context.streams).document({ checks: checks.map(diagnosisJson) }, () =>
+  rendererOf({ output }, context).document({ checks: checks.map(diagnosisJson) }, () =>
     tableText({
       columns: ['result', 'check', 'found'],
       rows: checks.flatMap((one) => {

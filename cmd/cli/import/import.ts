@@ -3,10 +3,8 @@
 // file is checked before anything is sent.
 
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
-import { outputFormat } from '../common/client-settings.ts';
-import { type Context, withClient } from '../common/context.ts';
+import { type Context, rendererOf, withClient } from '../common/context.ts';
 import { maybeProgress, type Progress } from '../common/progress.ts';
-import { Renderer } from '../common/render.ts';
 import { detectFormat, type FileFormat, type FormatOptions, formatDescription } from './import-format.ts';
 import { type ImportArguments, type ImportPlan, parseFormatOptions, parseImport, planFor } from './import-plan.ts';
 import { importRecords } from './import-records.ts';
@@ -43,7 +41,7 @@ export async function checkImport(
   source: ImportSource,
   { plan, options, hasUniqueKeys, output, context }: CheckOptions,
 ): Promise<PreparedImport> {
-  const render = new Renderer(outputFormat(output, context.env), context.streams);
+  const render = rendererOf({ output }, context);
   const progress = await maybeProgress({ ...context, render }, { label: 'check', total: source.bytes, unit: 'bytes' });
   let prepared: PreparedImport;
   try {

@@ -9,10 +9,10 @@ import { liveDisk } from '../../../log/inspect/live-disk.ts';
 import { readOnlyDisk } from '../../../log/inspect/read-only-disk.ts';
 import { CommandError, EXIT, usageError } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
-import { outputFormat, parseInteger } from '../common/client-settings.ts';
-import type { Context } from '../common/context.ts';
+import { parseInteger } from '../common/client-settings.ts';
+import { type Context, rendererOf } from '../common/context.ts';
 import { asCommandError } from '../common/log-errors.ts';
-import { Renderer } from '../common/render.ts';
+import type { Renderer } from '../common/render.ts';
 import type { LogArguments } from './log-commands.ts';
 
 export interface OpenLog {
@@ -29,7 +29,7 @@ const HINT_IN_USE = 'stop the node, or name a copy of the directory; --live read
 /** Unless `live` is set, throws with `hint` if a node has the directory open or if that cannot be determined. */
 export async function openDataDirectoryForReading(args: LogArguments, context: Context, hint = HINT_IN_USE): Promise<OpenLog> {
   const path = pathOf(args.dir);
-  const render = new Renderer(outputFormat(args.output, context.env), context.streams);
+  const render = rendererOf(args, context);
   const partition =
     args.partition === undefined ? undefined : parseInteger(args.partition, { name: '--partition', min: 1, max: PARTITIONS_MAX });
   if (!args.live) await checkFree(path, hint);

@@ -12,7 +12,7 @@ import type { Inventory } from '../../../log/inspect/inventory.ts';
 import { verifyDirectory } from '../../../log/inspect/verify.ts';
 import { KEY_INDEX_DIRECTORY } from '../../../log/level/directories.ts';
 import { LevelStore } from '../../../log/level/level-store.ts';
-import { CommandError, describeError, EXIT, type ExitCode } from '../../shared/exit.ts';
+import { CommandError, describeError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { clientSettings, DEFAULT_TIMEOUT, parseDuration } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';
 import { DirectoryOwner } from '../common/directory-owner.ts';
@@ -79,11 +79,7 @@ function checkSource({ path, identity, genesis }: Inventory, { ledger, node }: S
     });
   }
   if (node === identity.nodeId) {
-    throw new CommandError(`${path} is the data directory of ${node} itself`, {
-      exit: EXIT.usage,
-      code: 'USAGE',
-      hint: 'name another node',
-    });
+    throw usageError(`${path} is the data directory of ${node} itself`, 'name another node');
   }
 }
 

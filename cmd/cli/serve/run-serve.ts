@@ -4,9 +4,7 @@ import { readChecked, tlsWarnings } from '../../server/check-config.ts';
 import { runNode } from '../../server/serve.ts';
 import { serveError, supervisedError } from '../../server/serve-errors.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
-import { outputFormat } from '../common/client-settings.ts';
-import type { Context } from '../common/context.ts';
-import { Renderer } from '../common/render.ts';
+import { type Context, rendererOf } from '../common/context.ts';
 import type { ServeFlags } from './server-commands.ts';
 
 export async function runServe(flags: ServeFlags, context: Context): Promise<ExitCode> {
@@ -26,7 +24,7 @@ async function checkConfig({ config: file, output }: ServeFlags, context: Contex
     await checkArchive(config.archive, archiveSource);
   }
   const warnings = await tlsWarnings(config);
-  const render = new Renderer(outputFormat(output, context.env), context.streams);
+  const render = rendererOf({ output }, context);
   const { id, data } = config.node;
   // With `cluster.places`, a new node gets its id only at startup, so print the pod's name.
   const node = isNew ? (config.pod?.name ?? id) : id;

@@ -10,9 +10,7 @@ import { loadConfig, type ServerConfig } from '../../../server/server-config.ts'
 import { CommandError, describeError, EXIT, type ExitCode } from '../../../shared/exit.ts';
 import { pathOf } from '../../../shared/paths.ts';
 import { REDACTED, redacted } from '../../../shared/redact.ts';
-import { outputFormat } from '../../common/client-settings.ts';
-import { type Context, withClient } from '../../common/context.ts';
-import { Renderer } from '../../common/render.ts';
+import { type Context, rendererOf, withClient } from '../../common/context.ts';
 import { diagnoseCluster, diagnoseMachine } from '../doctor.ts';
 import type { BundleArguments } from '../doctor-commands.ts';
 import { clusterOf } from '../subjects.ts';
@@ -42,7 +40,7 @@ export async function runBundle(args: BundleArguments, context: Context): Promis
   const file = pathOf(args.out ?? `${name}.tar.gz`);
   const contents = parts.map(({ name: part, about, missing }) => `${part}: ${missing === undefined ? about : `missing: ${missing}`}`);
   await write(file, name, [{ name: 'CONTENTS.txt', about: '', text: `${contents.join('\n')}\n` }, ...parts]);
-  const render = new Renderer(outputFormat(args.output, context.env), context.streams);
+  const render = rendererOf(args, context);
   const json = parts.map(({ name: part, about, missing }) => ({ name: part, about, missing: missing ?? null }));
   render.document({ file, parts: json }, () => [file, ...contents.map((line) => `  ${line}`)].join('\n'));
   render.note('The bundle has names and addresses, but should have no transactions, keys or passwords. Review it before you share it.');

@@ -118,15 +118,11 @@ async function metrics({ metrics: { listen } }: ServerConfig): Promise<string> {
 
 async function endOfLog({ log }: ServerConfig): Promise<string> {
   if (log.file === undefined) throw new Error('the node writes to standard output: add what docs/operating/logs.md shows');
-  const file = await open(log.file);
-  try {
-    const { size } = await file.stat();
-    const from = Math.max(0, size - LOG_BYTES_MAX);
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(size - from), { position: from });
-    const text = buffer.toString('utf8', 0, bytesRead);
-    // Drop the partial first line.
-    return from === 0 ? text : text.slice(text.indexOf('\n') + 1);
-  } finally {
-    await file.close();
-  }
+  await using file = await open(log.file);
+  const { size } = await file.stat();
+  const from = Math.max(0, size - LOG_BYTES_MAX);
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(size - from), { position: from });
+  const text = buffer.toString('utf8', 0, bytesRead);
+  // Drop the partial first line.
+  return from === 0 ? text : text.slice(text.indexOf('\n') + 1);
 }
