@@ -34,9 +34,12 @@ export class Faults {
     }
   }
 
-  /** `writer` must not reject. */
-  addConcurrentWriter(writer: () => Promise<void>): void {
-    this.#concurrentWriters.push(writer);
+  /** Settles as `writer` does, once it has run. */
+  addConcurrentWriter(writer: () => Promise<unknown>): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const run = async (): Promise<void> => void (await writer());
+      this.#concurrentWriters.push(() => run().then(resolve, reject));
+    });
   }
 
   /** Returns a proxy of the node that injects the faults. */

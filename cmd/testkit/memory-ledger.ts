@@ -5,97 +5,48 @@ import type * as api from '@ledgerline/client/testing';
 import { PARTITIONS_MAX } from '../../consensus/vocabulary/limits.ts';
 import { Delays } from './delays.ts';
 import { Faults } from './faults.ts';
-import { type MemoryNode, openMemoryNode } from './memory-node.ts';
+import { openMemoryNode } from './memory-node.ts';
 import { checkInteger } from './options.ts';
 
 /** A longer delay would make the node appear dead. */
 const DELAY_MS_MAX = 1_000;
 const SEED_MAX = 2 ** 32 - 1;
 
-export const memoryLedger: typeof api.memoryLedger = async <Types extends PayloadTypes>(options: api.MemoryLedgerOptions<Types> = {}) => {
+export const memoryLedger: typeof api.memoryLedger = async <Types extends PayloadTypes>(
+  options: api.MemoryLedgerOptions<Types> = {},
+): Promise<api.MemoryLedger<Types>> => {
   const partitions = checkInteger(options.partitions ?? 1, { what: 'partitions', min: 1, max: PARTITIONS_MAX });
   const seed = checkInteger(options.seed ?? 1, { what: 'seed', min: 0, max: SEED_MAX });
   const faults = new Faults(new Delays({ seed, ...checkDelay(options.delayMs ?? [0, 0]) }));
   const clock = new TestClock(options.startTime);
   const node = await openMemoryNode({ partitions, seed, wrap: (real) => faults.wrap(real), wallClock: () => clock.now() });
   const url = `ledgerline://${node.address}`;
-  try {
-    const ledger = await Ledgerline.connect(url, { name: 'testing', types: options.types });
-    return new RunningMemoryLedger({ url, node, faults, clock, ledger });
-  } catch (error) {
+  const ledger = await Ledgerline.connect(url, { name: 'testing', types: options.types }).catch(async (error: unknown) => {
     await node.close();
     throw error;
-  }
+  });
+  const advance = async (ms: number): Promise<void> => {
+    clock.advance(ms, { clusterTime: node.clusterTime() });
+    await node.expireDueHolds();
+  };
+  const close = async (): Promise<void> => {
+    faults.close();
+    await ledger.close();
+    await node.close();
+  };
+  return {
+    url,
+    ledger,
+    clock: { now: () => clock.now(), advance },
+    dropNextResponse: () => faults.dropNextResponse(),
+    dropResponses: (during) => faults.dropResponses(during),
+    loseNextAnswer: () => faults.dropNextResponse(),
+    loseAnswers: (during) => faults.dropResponses(during),
+    beforeNextCommit: (writer) => faults.addConcurrentWriter(() => writer(ledger)),
+    close,
+    [Symbol.asyncDispose]: close,
+  };
 };
-
-interface Parts<Types extends PayloadTypes> {
-  readonly url: string;
-  readonly node: MemoryNode;
-  readonly faults: Faults;
-  readonly clock: TestClock;
-  readonly ledger: Ledgerline<Types>;
-}
-
-class RunningMemoryLedger<Types extends PayloadTypes> implements api.MemoryLedger<Types> {
-  readonly url: string;
-  readonly ledger: Ledgerline<Types>;
-  readonly clock: api.MemoryLedgerClock;
-  readonly #node: MemoryNode;
-  readonly #faults: Faults;
-
-  constructor({ url, node, faults, clock, ledger }: Parts<Types>) {
-    this.url = url;
-    this.ledger = ledger;
-    this.clock = {
-      now: () => clock.now(),
-      advance: async (ms) => {
-        clock.advance(ms, { clusterTime: node.clusterTime() });
-        await node.expireDueHolds();
-      },
-    };
-    this.#node = node;
-    this.#faults = faults;
-  }
-
-  dropNextResponse(): void {
-    this.#faults.dropNextResponse();
-  }
-
-  dropResponses<T>(during: () => Promise<T>): Promise<T> {
-    return this.#faults.dropResponses(during);
-  }
-
-  loseNextAnswer(): void {
-    this.dropNextResponse();
-  }
-
-  loseAnswers<T>(during: () => Promise<T>): Promise<T> {
-    return this.dropResponses(during);
-  }
-
-  beforeNextCommit(writer: (ledger: Ledgerline<Types>) => Promise<unknown>): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.#faults.addConcurrentWriter(async () => {
-        try {
-          await writer(this.ledger);
-          resolve();
-        } catch (error) {
-          reject(error);
-        }
-      });
-    });
-  }
-
-  async close(): Promise<void> {
-    this.#faults.close();
-    await this.ledger.close();
-    await this.#node.close();
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.close();
-  }
-}
 
 function checkDelay(delayMs: readonly [number, number]): { readonly minMs: number; readonly maxMs: number } {
   const [minMs, maxMs] = Array.isArray(delayMs) ? delayMs : [Number.NaN, Number.NaN];
