@@ -16,7 +16,7 @@ import { LineWriter, type RunFiles, runFiles } from './record/run-files.ts';
 import type { RecordEvent, Run, RunEvent } from './record/run-record.ts';
 import { writeReport } from './report/report.ts';
 import { Gateways } from './service/gateways.ts';
-import { createApplication } from './service/user-application.ts';
+import { UserApplication } from './service/user-application.ts';
 import { startLocalTarget } from './targets/local-target.ts';
 import type { Target } from './targets/target.ts';
 import { collectReplicas, resolveUnknown } from './workloads/evidence.ts';
@@ -129,17 +129,8 @@ class ChaosRun {
   }
 
   #startLocal(record: RecordEvent): Promise<Target> {
-    const { nodes, partitions, isTls, program } = this.#options;
-    const withVolumes = needsVolumes(this.#options);
-    return startLocalTarget({
-      directory: this.#files.cluster,
-      nodes,
-      partitions,
-      isTls,
-      withVolumes,
-      record,
-      ...(program === undefined ? {} : { program }),
-    });
+    const options = this.#options;
+    return startLocalTarget({ ...options, directory: this.#files.cluster, withVolumes: needsVolumes(options), record });
   }
 
   /** Every stage runs even if an earlier one failed, so that the cluster is healed and the evidence is kept. */
@@ -154,7 +145,7 @@ class ChaosRun {
       this.#recordEvent(event);
       if (event.kind === 'error') failed.abort();
     };
-    const application = createApplication({ settings: run.application, target, files, prefix, record, signal: this.#signal });
+    const application = new UserApplication({ settings: run.application, target, files, prefix, record, signal: this.#signal });
     const gateways = run.hasGateway === true ? new Gateways({ run, target, files, record, program: this.#options.program }) : undefined;
     let workloads: { stop(): Promise<void> } | undefined;
     try {

@@ -12,7 +12,7 @@ import { SERVICE_FAULTS } from '../../cmd/chaos/faults/service-faults.ts';
 import { runFiles } from '../../cmd/chaos/record/run-files.ts';
 import type { RunEvent } from '../../cmd/chaos/record/run-record.ts';
 import { LIMITS, type Limits } from '../../cmd/chaos/service/limits.ts';
-import { createApplication } from '../../cmd/chaos/service/user-application.ts';
+import { UserApplication } from '../../cmd/chaos/service/user-application.ts';
 import { Random } from '../../cmd/shared/random.ts';
 import { shellLine } from '../../cmd/shared/shell.ts';
 import { commandOf, serveFunctions } from '../../cmd/testkit/chaos-functions.ts';
@@ -53,7 +53,7 @@ async function prepare(context: TestContext, { limits, environment, signal = new
   writeFileSync(join(directory, 'server.cjs'), SERVER);
   writeFileSync(join(directory, 'client.cjs'), CLIENT);
   const events: RunEvent[] = [];
-  const application = createApplication({
+  const application = new UserApplication({
     settings: { directory, instances: 1, ...commands },
     target: { clientEnvironment: { LEDGERLINE_URL: 'ledgerline://127.0.0.1:1', ...environment } },
     files: runFiles(directory),

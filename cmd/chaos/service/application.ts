@@ -1,4 +1,4 @@
-// The interfaces through which a chaos run controls the user's service, load generator and invariant check.
+// The interface through which faults control the instances of a service.
 
 export interface Interception {
   /** A request is on its way to an instance, or the instance has begun to respond. */
@@ -28,18 +28,4 @@ export interface ServiceInstances {
   /** Returns whether the operating system reports that the instance is now suspended. */
   pause(name: string): Promise<boolean>;
   resume(name: string): Promise<void>;
-}
-
-/** A run calls the methods in this order. Problems are recorded as events. */
-export interface Application {
-  /** Absent without a service command. */
-  readonly instances: ServiceInstances | undefined;
-  /** Starts the service, and then the load generator. Throws if the service does not start. */
-  start(): Promise<void>;
-  /** Restarts or resumes every instance, asks the load generator to finish, and waits until it has. */
-  stopLoad(): Promise<void>;
-  /** Runs the user's check, while the service and the cluster are healthy. Skips it if a command has failed. */
-  check(): Promise<void>;
-  /** Stops all processes, which also ends a pending call of the other methods. Idempotent. */
-  close(): Promise<void>;
 }

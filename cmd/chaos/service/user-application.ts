@@ -9,7 +9,6 @@ import { now } from '../record/calls.ts';
 import type { RunFiles } from '../record/run-files.ts';
 import type { RecordEvent, Run } from '../record/run-record.ts';
 import type { Target } from '../targets/target.ts';
-import type { Application } from './application.ts';
 import { LIMITS, type Limits } from './limits.ts';
 import { Service } from './service.ts';
 import { describeExit, type Exit, isNotRunnable, ShellProcess, settlesWithin } from './shell-process.ts';
@@ -30,11 +29,9 @@ export interface ApplicationOptions {
   readonly limits?: Limits;
 }
 
-export function createApplication(options: ApplicationOptions): Application {
-  return new UserApplication(options);
-}
-
-class UserApplication implements Application {
+/** A run calls the methods in this order. Problems are recorded as events. */
+export class UserApplication {
+  /** Absent without a service command. */
   readonly instances: Service | undefined;
   readonly #options: ApplicationOptions;
   readonly #limits: Limits;
@@ -64,6 +61,7 @@ class UserApplication implements Application {
     });
   }
 
+  /** Starts the service, and then the load generator. Throws if the service does not start. */
   async start(): Promise<void> {
     const { settings, files, signal } = this.#options;
     if (settings === undefined) return;
@@ -78,6 +76,7 @@ class UserApplication implements Application {
     this.#reachabilityTimer = setInterval(() => void this.#checkReachable(), this.#limits.firstListenMs);
   }
 
+  /** Restarts or resumes every instance, asks the load generator to finish, and waits until it has. */
   async stopLoad(): Promise<void> {
     await this.instances?.heal();
     this.#isLoadStopping = true;
@@ -92,11 +91,13 @@ class UserApplication implements Application {
     this.instances?.recordCrashes();
   }
 
+  /** Runs the user's check, while the service and the cluster are healthy. Skips it if a command has failed. */
   async check(): Promise<void> {
     const command = this.#options.settings?.check;
     if (command !== undefined && this.#isCheckable && !this.#isClosed) await this.#runCheck(command);
   }
 
+  /** Stops all processes, which also ends a pending call of the other methods. Idempotent. */
   async close(): Promise<void> {
     this.#isClosed = true;
     clearInterval(this.#reachabilityTimer);
