@@ -9,6 +9,7 @@ import { LIMITS_ROLES } from '../../rpc/clients/account-guard.ts';
 import { DEFAULT_CLIENT_LIMITS } from '../../rpc/limits/client-usage.ts';
 import { bytesAmount, parseBytes, parseMilliseconds } from '../shared/units.ts';
 import { ARCHIVE_CACHE_BYTES, SNAPSHOT_INTERVAL_BYTES_MIN } from './archive/archive-config.ts';
+import { count, inUnits } from './config-values.ts';
 import { placesSchema } from './pod-identity.ts';
 import { raftSchema } from './raft-schema.ts';
 
@@ -48,24 +49,12 @@ const localAddress = z.preprocess((value) => (/^\d+$/.test(String(value)) ? `127
 
 const path = (kind: string) => z.string(`expected the path of ${kind}`).min(1, `expected the path of ${kind}`).meta({ title: 'path' });
 
-function count(min: number, max: number): z.ZodNumber {
-  const expected = `expected a whole number from ${min} to ${max}`;
-  return z.number(expected).int(expected).min(min, expected).max(max, expected);
-}
-
-function inUnits(expected: string, parseValue: (value: string | number) => number | undefined, range: { readonly min: number }) {
-  return z.union([z.string(), z.number()], expected).transform((value, context) => {
-    const parsed = parseValue(value);
-    if (parsed !== undefined && parsed >= range.min) return parsed;
-    context.addIssue({ code: 'custom', message: expected });
-    return z.NEVER;
-  });
-}
+const oneOf = <const T extends readonly string[]>(values: T) => z.enum(values, `expected one of ${values.join(', ')}`);
 
 const sizeText = (bytes: number): string => `\`${bytesAmount(bytes).replace(/(\.0)? /, '')}\``;
 
 const byteSize = (min: number, example: string) =>
-  inUnits(`expected a size with its unit, e.g. ${example}`, (value) => parseBytes(value), { min }).meta({
+  inUnits(`expected a size with its unit, e.g. ${example}`, parseBytes, min).meta({
     title: min === 0 ? 'size' : `size, at least ${sizeText(min)}`,
   });
 
@@ -138,14 +127,11 @@ const cluster = z.strictObject({
     .optional()
     .meta({ description: 'The number of totally ordered logs, each with its own leader.', default: 1 }),
   limits: clusterLimits.prefault({}).describe('The limits of transactions and of deduplication.'),
-  acknowledge: z
-    .enum(ACKNOWLEDGE, `expected one of ${ACKNOWLEDGE.join(', ')}`)
-    .optional()
-    .meta({
-      description:
-        'When a transaction is acknowledged. `durable`: once a majority has fsynced it. `received`: once a majority has it in memory. That is faster on slow disks, but [a crash can lose acknowledged transactions](../acknowledge-received.md).',
-      default: 'durable',
-    }),
+  acknowledge: oneOf(ACKNOWLEDGE).optional().meta({
+    description:
+      'When a transaction is acknowledged. `durable`: once a majority has fsynced it. `received`: once a majority has it in memory. That is faster on slow disks, but [a crash can lose acknowledged transactions](../acknowledge-received.md).',
+    default: 'durable',
+  }),
 });
 
 const retention = z.union(
@@ -153,7 +139,7 @@ const retention = z.union(
     z.enum(['everything', 'snapshot']).transform((keep) => ({ keep })),
     z.strictObject({ bytes: byteSize(0, '10GiB') }).transform(({ bytes }) => ({ keep: 'bytes' as const, bytes })),
     z
-      .strictObject({ age: inUnits('expected a time with its unit, e.g. 30d for 30 days', parseMilliseconds, { min: 0 }) })
+      .strictObject({ age: inUnits('expected a time with its unit, e.g. 30d for 30 days', parseMilliseconds) })
       .transform(({ age }) => ({ keep: 'age' as const, ms: age })),
   ],
   'expected everything, snapshot, { bytes: 10GiB } or { age: 30d }',
@@ -181,7 +167,7 @@ const storage = z.strictObject({
       defaultText: sizeText(DEFAULT_STORAGE_OPTIONS.spaceReserveBytes),
     }),
   // A scrub rate may be small, so any plain number is accepted as bytes.
-  scrubRate: inUnits('expected a size, e.g. 1MiB', (value) => parseBytes(value, { plainMin: 0 }), { min: 0 })
+  scrubRate: inUnits('expected a size, e.g. 1MiB', (value) => parseBytes(value, { plainMin: 0 }))
     .default(DEFAULT_STORAGE_OPTIONS.scrubBytesPerSecond)
     .meta({
       title: 'size',
@@ -198,24 +184,20 @@ const KMS_KEY = 'expected the id, alias or ARN of a KMS key';
 const STORE_ENDPOINT = 'expected an HTTP or HTTPS URL without credentials, e.g. https://s3.example.com';
 const STORE_CREDENTIALS = ['static', 'instance', 'container', 'web-identity'] as const;
 
+const archiveUrl = z.string(ARCHIVE_URL).regex(/^(?:s3|file):\/\//, ARCHIVE_URL);
+const storeUrl = (expected: string) => z.string(expected).refine((url) => isHttpUrl(url) && !url.includes('@'), expected);
+
 const archive = z.strictObject({
-  url: z
-    .string(ARCHIVE_URL)
-    .regex(/^(?:s3|file):\/\//, ARCHIVE_URL)
-    .meta({
-      title: 'URL',
-      description:
-        '`s3://bucket/prefix`, or `file:///path` for a directory that all nodes share. The directory is created if it is missing, and must be outside the data directory.',
-    }),
-  endpoint: z
-    .string(STORE_ENDPOINT)
-    .refine((url) => isHttpUrl(url) && !url.includes('@'), STORE_ENDPOINT)
-    .optional()
-    .meta({
-      title: 'URL',
-      description: 'The endpoint of an S3-compatible store.',
-      defaultText: '`AWS_ENDPOINT_URL_S3`, `AWS_ENDPOINT_URL`, or the AWS endpoint of the region',
-    }),
+  url: archiveUrl.meta({
+    title: 'URL',
+    description:
+      '`s3://bucket/prefix`, or `file:///path` for a directory that all nodes share. The directory is created if it is missing, and must be outside the data directory.',
+  }),
+  endpoint: storeUrl(STORE_ENDPOINT).optional().meta({
+    title: 'URL',
+    description: 'The endpoint of an S3-compatible store.',
+    defaultText: '`AWS_ENDPOINT_URL_S3`, `AWS_ENDPOINT_URL`, or the AWS endpoint of the region',
+  }),
   region: z.string('expected a region, e.g. eu-west-1').min(1, 'expected a region, e.g. eu-west-1').optional().meta({
     description: 'The region of the bucket.',
     defaultText: "`AWS_REGION`, `AWS_DEFAULT_REGION`, the profile's region, or `us-east-1`",
@@ -225,30 +207,20 @@ const archive = z.strictObject({
     description: 'Puts the bucket in the path of a request instead of the host name.',
     defaultText: '`true` with a custom endpoint',
   }),
-  credentials: z
-    .enum(STORE_CREDENTIALS, `expected one of ${STORE_CREDENTIALS.join(', ')}`)
-    .optional()
-    .meta({
-      description:
-        'The source of the credentials. `static` uses the `AWS_*` variables or the shared credentials file. The others contact the instance metadata service, the container credentials endpoint, or STS.',
-      default: 'static',
-    }),
-  proxy: z
-    .string(STORE_PROXY)
-    .refine((url) => isHttpUrl(url) && !url.includes('@'), STORE_PROXY)
-    .optional()
-    .meta({
-      title: 'URL',
-      description: 'The HTTP proxy through which the node reaches the store and STS.',
-      defaultText: 'with `NODE_USE_ENV_PROXY=1`, `HTTPS_PROXY` or `HTTP_PROXY` unless `NO_PROXY` exempts the host; otherwise none',
-    }),
-  serverSideEncryption: z
-    .enum(SERVER_SIDE_ENCRYPTIONS, `expected one of ${SERVER_SIDE_ENCRYPTIONS.join(', ')}`)
-    .optional()
-    .meta({
-      description: 'The server-side encryption that every upload requests, in the header `x-amz-server-side-encryption`.',
-      defaultText: "`aws:kms` with `archive.kmsKeyId`, and otherwise the bucket's default",
-    }),
+  credentials: oneOf(STORE_CREDENTIALS).optional().meta({
+    description:
+      'The source of the credentials. `static` uses the `AWS_*` variables or the shared credentials file. The others contact the instance metadata service, the container credentials endpoint, or STS.',
+    default: 'static',
+  }),
+  proxy: storeUrl(STORE_PROXY).optional().meta({
+    title: 'URL',
+    description: 'The HTTP proxy through which the node reaches the store and STS.',
+    defaultText: 'with `NODE_USE_ENV_PROXY=1`, `HTTPS_PROXY` or `HTTP_PROXY` unless `NO_PROXY` exempts the host; otherwise none',
+  }),
+  serverSideEncryption: oneOf(SERVER_SIDE_ENCRYPTIONS).optional().meta({
+    description: 'The server-side encryption that every upload requests, in the header `x-amz-server-side-encryption`.',
+    defaultText: "`aws:kms` with `archive.kmsKeyId`, and otherwise the bucket's default",
+  }),
   kmsKeyId: z
     .string(KMS_KEY)
     .regex(/^[!-~]+$/, KMS_KEY)
@@ -265,8 +237,6 @@ const archive = z.strictObject({
     .default(ARCHIVE_CACHE_BYTES)
     .meta({ description: 'The memory for caching archived entries, for all partitions.', defaultText: sizeText(ARCHIVE_CACHE_BYTES) }),
 });
-
-const archiveUrl = z.string(ARCHIVE_URL).regex(/^(?:s3|file):\/\//, ARCHIVE_URL);
 
 const earlierArchive = archive
   .pick({ endpoint: true, region: true, pathStyle: true, credentials: true, proxy: true, keyFile: true })
@@ -314,10 +284,7 @@ const tls = z.strictObject({
 });
 
 const log = z.strictObject({
-  level: z
-    .enum(LOG_LEVELS, `expected one of ${LOG_LEVELS.join(', ')}`)
-    .default('info')
-    .describe('The lowest level to log. `info` logs one line of JSON for each state change.'),
+  level: oneOf(LOG_LEVELS).default('info').describe('The lowest level to log. `info` logs one line of JSON for each state change.'),
   file: path('a file').optional().meta({ description: 'The log file.', defaultText: 'standard output' }),
 });
 
@@ -361,8 +328,7 @@ const tracing = z.strictObject({
 });
 
 const accounts = z.strictObject({
-  limitsRole: z
-    .enum(LIMITS_ROLES, `expected one of ${LIMITS_ROLES.join(', ')}`)
+  limitsRole: oneOf(LIMITS_ROLES)
     .default('admin')
     .describe(
       'The minimum [role](../operating/tls.md) to open an account that can go below zero, to change a limit or a status, or to force a posting.',

@@ -96,13 +96,8 @@ function nextStepOf({ why, silent }: Outage): string {
   return `start ${names}, or repair the network between them and this node`;
 }
 
-/** Logs an event of the RPC layer. */
-export function logRpcEvent(log: Log, event: RpcEvent): void {
-  log(event.kind, fieldsOf(event));
-}
-
-/** Logs a bootstrap event. */
-export function logFormingEvent(log: Log, event: FormingEvent): void {
+/** Logs an event of the RPC layer, or of bootstrap. */
+export function logEvent(log: Log, event: RpcEvent | FormingEvent): void {
   log(event.kind, fieldsOf(event));
 }
 

@@ -6,6 +6,7 @@ import * as z from 'zod';
 import { MEMBERS_MAX } from '../../consensus/vocabulary/limits.ts';
 import { isAddress, isNodeId } from '../../consensus/vocabulary/node-id.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
+import { count } from './config-values.ts';
 
 /** The placeholder for the pod's ordinal in an address pattern. */
 const NUMBER = '{n}';
@@ -22,12 +23,7 @@ const pattern = z
   );
 
 export const placesSchema = z.strictObject({
-  first: z
-    .number(`expected a whole number from 1 to ${MEMBERS_MAX}`)
-    .int(`expected a whole number from 1 to ${MEMBERS_MAX}`)
-    .min(1, `expected a whole number from 1 to ${MEMBERS_MAX}`)
-    .max(MEMBERS_MAX, `expected a whole number from 1 to ${MEMBERS_MAX}`)
-    .describe('The number of pods that bootstrap the cluster. Later pods join automatically.'),
+  first: count(1, MEMBERS_MAX).describe('The number of pods that bootstrap the cluster. Later pods join automatically.'),
   peer: pattern.describe(`The address that other nodes dial, with \`${NUMBER}\` for the ordinal of the pod.`),
   client: pattern.describe(`The address that clients dial, with \`${NUMBER}\` for the ordinal of the pod.`),
 });

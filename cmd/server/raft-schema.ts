@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { ELECTION_TICKS, HEARTBEAT_TICKS, PEER_DEAD_PINGS, PEER_PING_MS, TICK_MS } from '../../consensus/vocabulary/limits.ts';
 import { ELECTION_HEARTBEATS_MIN, type RaftTiming } from '../../consensus/vocabulary/raft-timing.ts';
 import { parseMilliseconds } from '../shared/units.ts';
+import { inUnits } from './config-values.ts';
 
 /** A longer timeout has no effect: by then a follower has closed its stream to a silent leader, and campaigns. */
 const ELECTION_MS_MAX = PEER_DEAD_PINGS * PEER_PING_MS;
@@ -14,14 +15,11 @@ function ticks({ defaultTicks, maxMs, description }: { defaultTicks: number; max
   const minMs = defaultTicks * TICK_MS;
   const range = `${minMs}ms to ${maxMs / 1000}s`;
   const expected = `expected a duration with its unit, from ${range} in steps of ${TICK_MS}ms`;
-  return z
-    .union([z.string(), z.number()], expected)
-    .transform((value, context) => {
-      const ms = parseMilliseconds(value);
-      if (ms !== undefined && ms >= minMs && ms <= maxMs && ms % TICK_MS === 0) return ms / TICK_MS;
-      context.addIssue({ code: 'custom', message: expected });
-      return z.NEVER;
-    })
+  const parseTicks = (value: string | number): number | undefined => {
+    const ms = parseMilliseconds(value);
+    return ms !== undefined && ms <= maxMs && ms % TICK_MS === 0 ? ms / TICK_MS : undefined;
+  };
+  return inUnits(expected, parseTicks, defaultTicks)
     .default(defaultTicks)
     .meta({ title: `duration, ${range} in steps of ${TICK_MS}ms`, description, defaultText: `\`${minMs}ms\`` });
 }

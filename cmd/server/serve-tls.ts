@@ -9,7 +9,6 @@ import { CLIENT_ROLES } from '../../rpc/clients/client-roles.ts';
 import type { LogRpc } from '../../rpc/events.ts';
 import { accessBy } from '../../rpc/tls/access.ts';
 import type { IsRevoked } from '../../rpc/tls/chain.ts';
-import type { ClientCertificate } from '../../rpc/tls/client-certificates.ts';
 import { Connections } from '../../rpc/tls/connections.ts';
 import { peerCredentials } from '../../rpc/tls/node-name.ts';
 import { ownFault } from '../../rpc/tls/own-handshake.ts';
@@ -17,25 +16,15 @@ import { tlsServerCredentials } from '../../rpc/tls/server-credentials.ts';
 import { crlSigners } from '../shared/revoked-list.ts';
 import { certificateChecker, certificateExpiry, dailyWarnings, isDueForRenewal } from './certificate-watch.ts';
 import type { Log } from './log-lines.ts';
+import type { TlsMetricSource } from './metrics/tls-metrics.ts';
 import { checkOwnTls, openRevoked, wrongOwner } from './own-certificate.ts';
 import type { ServerConfig } from './server-config.ts';
 
-export interface NodeTls {
+export interface NodeTls extends Required<TlsMetricSource> {
   readonly clientPort: ServerCredentials;
   readonly peerPort: ServerCredentials;
   /** The credentials for dialing peers. */
   readonly dial: ChannelCredentials;
-  /** True if both ports require a certificate or are unreachable from other machines. */
-  readonly isProtected: boolean;
-  /** The earliest expiry in this node's chain, as Unix time in milliseconds. `undefined` without TLS. */
-  readonly certificateExpiry: () => number | undefined;
-  /** A certificate of this node's chain is due for renewal. */
-  readonly expiresSoon: () => boolean;
-  readonly clientCertificates: () => readonly ClientCertificate[];
-  /** The number of connections that were refused because of their certificate. */
-  readonly certificateRefusals: () => number;
-  /** The CRL file, or a CRL in it, cannot be used. */
-  readonly hasCrlFault: () => boolean;
   readonly close: () => void;
 }
 

@@ -14,6 +14,7 @@ import type { NodeKeyIndex } from '../../log/keys/node-key-index.ts';
 import { STATE_DIRECTORY } from '../../log/level/directories.ts';
 import { openLevelStateStore } from '../../log/level/level-state-store.ts';
 import { ClientServer } from '../../rpc/clients/client-server.ts';
+import type { RpcEvent } from '../../rpc/events.ts';
 import { escapedText } from '../../rpc/formats/printable.ts';
 import { FormingDriver, FormingError } from '../../rpc/peers/forming-driver.ts';
 import { PeerServer } from '../../rpc/peers/peer-server.ts';
@@ -32,7 +33,7 @@ import type { Log } from './log-lines.ts';
 import type { NodeMetrics } from './metrics/node-metrics.ts';
 import { newIncarnation, reassignTo, wipeIfReassigned } from './next-identity.ts';
 import { NodeFormat } from './node-format.ts';
-import { logFormingEvent, logNodeEvent, logRpcEvent, openLog } from './node-logger.ts';
+import { logEvent, logNodeEvent, openLog } from './node-logger.ts';
 import { NodeTimers } from './node-timers.ts';
 import { PartitionFiles } from './partition-files.ts';
 import { newNodeIdFor, otherPods, type PodIdentity } from './pod-identity.ts';
@@ -162,7 +163,7 @@ function openTrace(path: string | undefined, log: Log, opened: Closer[]): NodeOp
 async function serve(config: ServerConfig, context: ServeContext): Promise<void> {
   const { log, signal, opened, audit, metrics } = context;
   log('starting', { version: VERSION, data: config.node.data, listen: config.listen, config: config.file });
-  const tls = await openTls(config, log, (event) => logRpcEvent(log, event));
+  const tls = await openTls(config, log, (event) => logEvent(log, event));
   opened.push(tls.close);
   metrics?.protect(tls);
   // /livez must respond while the storage opens. If listening fails, it is retried and reported later: if the
@@ -187,7 +188,7 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
     credentials: tls.dial,
     saveJoined: (joined) => directory.saveJoined(joined),
     saveGenesis: (text) => directory.saveGenesis(text),
-    log: (event) => logFormingEvent(log, event),
+    log: (event) => logEvent(log, event),
     format,
   });
   opened.push(() => formingDriver.close());
@@ -311,8 +312,8 @@ async function listen(
 ): Promise<Servers> {
   const { log, opened, metrics, tracing, tls } = context;
   const common = {
-    log: (event: Parameters<typeof logRpcEvent>[1]) => {
-      logRpcEvent(log, event);
+    log: (event: RpcEvent) => {
+      logEvent(log, event);
       metrics?.handleRpcEvent(event);
     },
     // Once the cluster is bootstrapped, the only thing left to wait for is log recovery.
@@ -398,7 +399,7 @@ async function startNode(
     directory,
     format,
     credentials: tls.dial,
-    log: (event) => logRpcEvent(log, event),
+    log: (event) => logEvent(log, event),
     unreachable: (other) => node?.unreachable(other),
     onRolledBack: (by, detail) => exitNow(rolledBack(`${by} reports: ${detail}`)),
     onRemoved: (by, detail) => {

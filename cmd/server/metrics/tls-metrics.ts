@@ -6,11 +6,14 @@ import { metricFactory } from './metric-tables.ts';
 export interface TlsMetricSource {
   /** True if the ports require a certificate or are unreachable from other machines. */
   readonly isProtected: boolean;
-  /** Unix time in milliseconds, or `undefined` without TLS. */
+  /** The earliest expiry in this node's chain, as Unix time in milliseconds. `undefined` without TLS. */
   readonly certificateExpiry: () => number | undefined;
+  /** A certificate of this node's chain is due for renewal. */
   readonly expiresSoon: () => boolean;
   readonly clientCertificates?: () => readonly ClientCertificate[];
+  /** The number of connections that were refused because of their certificate. */
   readonly certificateRefusals?: () => number;
+  /** The CRL file, or a CRL in it, cannot be used. */
   readonly hasCrlFault?: () => boolean;
 }
 
