@@ -101,35 +101,31 @@ async function saveFrom(
 async function survey(directories: readonly SalvagedDirectory[], saveContext: SaveContext): Promise<Survey> {
   const { render, signal } = saveContext;
   const total = (await Promise.all(directories.map(bytesIn))).reduce((sum, bytes) => sum + bytes, 0);
-  const progress = await maybeProgress(saveContext, { label: 'reading', total, unit: 'bytes' });
+  using progress = await maybeProgress(saveContext, { label: 'reading', total, unit: 'bytes' });
   let done = 0;
-  try {
-    return await withTemporaryDirectory(join(tmpdir(), 'ledgerline-state-'), (scratch) =>
-      surveyDirectories(directories, {
-        onRead(bytes) {
-          signal.throwIfAborted();
-          done += bytes;
-          progress.update(Math.min(done, total));
-        },
-        signal,
-        onCompleting({ partition, path, index }) {
-          render.note(`partition ${partition}: completing the thin snapshot of entry ${index} in ${path} with the key index`);
-        },
-        async applied(directory) {
-          if (directory.origin.kind === 'backup') return new Map();
-          try {
-            return await readStateProgress(join(directory.path, STATE_DIRECTORY), join(scratch, String(directories.indexOf(directory))));
-          } catch (error) {
-            if (!(error instanceof LogError)) throw error;
-            render.note(`${directory.path}: its state cannot be read, so fewer transactions may be proven committed: ${error.what}`);
-            return new Map();
-          }
-        },
-      }),
-    );
-  } finally {
-    progress.stop();
-  }
+  return await withTemporaryDirectory(join(tmpdir(), 'ledgerline-state-'), (scratch) =>
+    surveyDirectories(directories, {
+      onRead(bytes) {
+        signal.throwIfAborted();
+        done += bytes;
+        progress.update(Math.min(done, total));
+      },
+      signal,
+      onCompleting({ partition, path, index }) {
+        render.note(`partition ${partition}: completing the thin snapshot of entry ${index} in ${path} with the key index`);
+      },
+      async applied(directory) {
+        if (directory.origin.kind === 'backup') return new Map();
+        try {
+          return await readStateProgress(join(directory.path, STATE_DIRECTORY), join(scratch, String(directories.indexOf(directory))));
+        } catch (error) {
+          if (!(error instanceof LogError)) throw error;
+          render.note(`${directory.path}: its state cannot be read, so fewer transactions may be proven committed: ${error.what}`);
+          return new Map();
+        }
+      },
+    }),
+  );
 }
 
 async function bytesIn({ dataPath }: SalvagedDirectory): Promise<number> {

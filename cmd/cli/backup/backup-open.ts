@@ -36,18 +36,14 @@ export async function withProgress<T>(
   bar: { readonly label: string; readonly total: number; readonly unit: string; readonly done?: () => number },
   work: (onProgress: (bytes: number) => void) => Promise<T>,
 ): Promise<T> {
-  const progress = await maybeProgress({ ...context, render }, bar);
+  using progress = await maybeProgress({ ...context, render }, bar);
   let bytes = 0;
-  try {
-    return await work((added) => {
-      context.signal.throwIfAborted();
-      bytes += added;
-      if (bar.done === undefined) progress.update(bytes);
-      else progress.update(bar.done(), bytesAmount(bytes));
-    });
-  } finally {
-    progress.stop();
-  }
+  return await work((added) => {
+    context.signal.throwIfAborted();
+    bytes += added;
+    if (bar.done === undefined) progress.update(bytes);
+    else progress.update(bar.done(), bytesAmount(bytes));
+  });
 }
 
 /** Opens a backup, or one generation of it. Locks nothing. Throws if the manifest is missing or damaged. */

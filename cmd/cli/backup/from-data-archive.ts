@@ -125,26 +125,22 @@ async function withStagingDirectory<T>(backup: string, body: (path: string) => P
 
 async function download(archive: Archive, path: string, context: SaveContext): Promise<StagedArchive> {
   const { render, signal } = context;
-  const progress = await maybeProgress(context, { label: 'downloading', total: archive.identity.partitions, unit: 'partitions' });
+  using progress = await maybeProgress(context, { label: 'downloading', total: archive.identity.partitions, unit: 'partitions' });
   const notes = new Set<string>();
   let done = 0;
-  try {
-    return await stageArchive(archive, {
-      disk: nodeDisk(),
-      path,
-      onProgress(partition, bytes) {
-        signal.throwIfAborted();
-        done += bytes;
-        progress.update(partition - 1, bytesAmount(done));
-      },
-      onNote(text) {
-        if (!notes.has(text)) render.note(text);
-        notes.add(text);
-      },
-    });
-  } finally {
-    progress.stop();
-  }
+  return await stageArchive(archive, {
+    disk: nodeDisk(),
+    path,
+    onProgress(partition, bytes) {
+      signal.throwIfAborted();
+      done += bytes;
+      progress.update(partition - 1, bytesAmount(done));
+    },
+    onNote(text) {
+      if (!notes.has(text)) render.note(text);
+      notes.add(text);
+    },
+  });
 }
 
 /** Throws if the history lacks entries that the archive proves to be committed, because they may be recoverable. */

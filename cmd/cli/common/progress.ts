@@ -2,13 +2,14 @@
 import { escapedLine } from '../../../rpc/formats/printable.ts';
 import type { ClientContext } from './context.ts';
 
-export interface Progress {
+/** Disposing of it stops it. */
+export interface Progress extends Disposable {
   /** `note` is printed after the bar. */
   update(value: number, note?: string): void;
   stop(): void;
 }
 
-const NONE: Progress = { update: () => {}, stop: () => {} };
+const NONE: Progress = { update: () => {}, stop: () => {}, [Symbol.dispose]: () => {} };
 
 /** Returns a bar up to `total`, or a no-op if stderr is not a terminal or the output is machine-readable. */
 export async function maybeProgress(
@@ -28,5 +29,6 @@ export async function maybeProgress(
   return {
     update: (value, note) => bar.update(value, { note: note === undefined ? '' : ` | ${escapedLine(note)}` }),
     stop: () => bar.stop(),
+    [Symbol.dispose]: () => bar.stop(),
   };
 }

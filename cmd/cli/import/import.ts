@@ -43,12 +43,7 @@ export async function checkImport(
 ): Promise<PreparedImport> {
   const render = rendererOf({ output }, context);
   const progress = await maybeProgress({ ...context, render }, { label: 'check', total: source.bytes, unit: 'bytes' });
-  let prepared: PreparedImport;
-  try {
-    prepared = await prepareImport(withProgress(source, progress), plan, { ...options, hasUniqueKeys });
-  } finally {
-    progress.stop();
-  }
+  const prepared = await prepareImport(withProgress(source, progress), plan, { ...options, hasUniqueKeys }).finally(progress.stop);
   render.note(`read as ${formatDescription(prepared.fileFormat)}`);
   return prepared;
 }

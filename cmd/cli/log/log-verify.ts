@@ -51,7 +51,7 @@ async function verify(log: OpenLog, context: Context): Promise<VerifyResult | un
     .flatMap(({ segments, snapshots }) => [...segments.filter(({ state }) => state === 'live'), ...snapshots])
     .reduce((sum, { bytes }) => sum + bytes, 0);
   const states = await statesOf(log);
-  const bar = await maybeProgress({ ...context, render }, { label: 'verifying', total, unit: 'bytes' });
+  using bar = await maybeProgress({ ...context, render }, { label: 'verifying', total, unit: 'bytes' });
   let done = 0;
   const progress = (bytes: number): void => {
     done += bytes;
@@ -61,21 +61,17 @@ async function verify(log: OpenLog, context: Context): Promise<VerifyResult | un
   let damaged = 0;
   let more = 0;
   const run = verifyDirectory(disk, path, { partition, progress, states });
-  try {
-    for (;;) {
-      const next = await asCommandError(() => run.next());
-      if (next.done === true) return { findings, partitions: next.value, damaged, more };
-      if (context.signal.aborted) return undefined;
-      if (isDamage(next.value)) damaged++;
-      if (findings.length >= FINDINGS_MAX) {
-        more++;
-        continue;
-      }
-      findings.push(next.value);
-      if (render.format === 'ndjson') render.document({ kind: 'finding', ...findingJson(next.value) }, () => '');
+  for (;;) {
+    const next = await asCommandError(() => run.next());
+    if (next.done === true) return { findings, partitions: next.value, damaged, more };
+    if (context.signal.aborted) return undefined;
+    if (isDamage(next.value)) damaged++;
+    if (findings.length >= FINDINGS_MAX) {
+      more++;
+      continue;
     }
-  } finally {
-    bar.stop();
+    findings.push(next.value);
+    if (render.format === 'ndjson') render.document({ kind: 'finding', ...findingJson(next.value) }, () => '');
   }
 }
 

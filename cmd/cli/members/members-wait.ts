@@ -23,25 +23,21 @@ export interface ConvergenceResult {
 
 /** Polls at least once, until the partitions converge or the deadline passes. Tolerates a temporary outage. */
 export async function waitForPartitions(client: ClientContext, awaited: ConvergenceTarget): Promise<ConvergenceResult> {
-  const progress = await maybeProgress(client, { label: 'converging', total: client.ledger.partitions, unit: 'partitions' });
+  using progress = await maybeProgress(client, { label: 'converging', total: client.ledger.partitions, unit: 'partitions' });
   let wasSeen = false;
   let members: ClusterMembers | undefined;
-  try {
-    for (;;) {
-      const found = await poll(client);
-      members = found ?? members;
-      if (found !== undefined) {
-        progress.update(found.partitions.length - found.stragglers.length, slowestText(found));
-        // Once the new set has been seen, a different one is a later change by another operator. Wait for the
-        // partitions to converge on that one.
-        wasSeen ||= isSameSet(found.intended, awaited.intended);
-        if (wasSeen && hasConverged(found, awaited)) return { isConverged: true, members };
-      }
-      if (performance.now() >= awaited.end) return { isConverged: false, members };
-      await delay(POLL_MS, undefined, { signal: client.signal });
+  for (;;) {
+    const found = await poll(client);
+    members = found ?? members;
+    if (found !== undefined) {
+      progress.update(found.partitions.length - found.stragglers.length, slowestText(found));
+      // Once the new set has been seen, a different one is a later change by another operator. Wait for the
+      // partitions to converge on that one.
+      wasSeen ||= isSameSet(found.intended, awaited.intended);
+      if (wasSeen && hasConverged(found, awaited)) return { isConverged: true, members };
     }
-  } finally {
-    progress.stop();
+    if (performance.now() >= awaited.end) return { isConverged: false, members };
+    await delay(POLL_MS, undefined, { signal: client.signal });
   }
 }
 
