@@ -104,15 +104,10 @@ export async function* readSegmentEntries(
   segment: { readonly path: string; readonly partition: number; readonly limit: number },
 ): AsyncGenerator<Entry, number, undefined> {
   const { path, partition, limit } = segment;
-  const file = await openBackupFile(disk, path);
-  try {
-    const header = decodeSegmentHeader(await file.read(0, SEGMENT_HEADER_BYTES), path);
-    if (header.partition !== partition)
-      throw backupDamaged(`it is a segment of partition ${header.partition}`, { file: path, position: 0 });
-    return yield* entriesBelow(file, { header, path, limit });
-  } finally {
-    await file.close();
-  }
+  await using file = await openBackupFile(disk, path);
+  const header = decodeSegmentHeader(await file.read(0, SEGMENT_HEADER_BYTES), path);
+  if (header.partition !== partition) throw backupDamaged(`it is a segment of partition ${header.partition}`, { file: path, position: 0 });
+  return yield* entriesBelow(file, { header, path, limit });
 }
 
 async function* entriesBelow(
@@ -147,16 +142,12 @@ async function* entriesBelow(
 /** The hexadecimal SHA-256 of the first `bytes` bytes of a file, or `undefined` if the file is shorter. */
 export async function digestOfFile(disk: Disk, path: string, bytes: number): Promise<string | undefined> {
   const hash = createHash('sha256');
-  const file = await openBackupFile(disk, path);
-  try {
-    for (let position = 0; position < bytes; ) {
-      const chunk = await file.read(position, Math.min(SEGMENT_READ_BYTES, bytes - position));
-      if (chunk.length === 0) return undefined;
-      hash.update(chunk);
-      position += chunk.length;
-    }
-  } finally {
-    await file.close();
+  await using file = await openBackupFile(disk, path);
+  for (let position = 0; position < bytes; ) {
+    const chunk = await file.read(position, Math.min(SEGMENT_READ_BYTES, bytes - position));
+    if (chunk.length === 0) return undefined;
+    hash.update(chunk);
+    position += chunk.length;
   }
   return hash.digest('hex');
 }
@@ -187,31 +178,23 @@ export async function backupSnapshot(
 }
 
 async function snapshotInfoOf(disk: Disk, path: string): Promise<SnapshotInfo> {
-  const file = await openBackupFile(disk, path);
-  try {
-    return await readSnapshotInfo({ file, path });
-  } finally {
-    await file.close();
-  }
+  await using file = await openBackupFile(disk, path);
+  return await readSnapshotInfo({ file, path });
 }
 
 /** Yields the bytes of a file in chunks, starting at `from`. */
 export async function* fileBytes(disk: Disk, path: string, from: number): AsyncGenerator<Uint8Array, void, undefined> {
-  const file = await openBackupFile(disk, path);
-  try {
-    for (let position = from; ; ) {
-      const chunk = await file.read(position, SEGMENT_READ_BYTES);
-      if (chunk.length === 0) return;
-      position += chunk.length;
-      yield chunk;
-    }
-  } finally {
-    await file.close();
+  await using file = await openBackupFile(disk, path);
+  for (let position = from; ; ) {
+    const chunk = await file.read(position, SEGMENT_READ_BYTES);
+    if (chunk.length === 0) return;
+    position += chunk.length;
+    yield chunk;
   }
 }
 
-/** Opens a file, and reports it as corrupt if it is missing or unreadable. The caller closes it. */
-async function openBackupFile(disk: Disk, path: string): Promise<DiskFile> {
+/** Opens a file, and reports it as corrupt if it is missing or unreadable. The caller disposes of it. */
+async function openBackupFile(disk: Disk, path: string): Promise<DiskFile & AsyncDisposable> {
   const file = await mapReadErrors(path, () => disk.open(path, { create: false }));
   return {
     size: () => file.size(),
@@ -219,6 +202,7 @@ async function openBackupFile(disk: Disk, path: string): Promise<DiskFile> {
     write: (position, parts) => file.write(position, parts),
     sync: () => file.sync(),
     close: () => file.close(),
+    [Symbol.asyncDispose]: () => file.close(),
   };
 }
 

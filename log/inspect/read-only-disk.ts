@@ -1,6 +1,6 @@
 // A read-only `Disk` for the offline tools. Files are opened read-only, and every modifying call fails with EROFS.
 
-import { type FileHandle, open, readdir } from 'node:fs/promises';
+import { open, readdir } from 'node:fs/promises';
 import type { Disk, DiskFile } from '../../consensus/ports/disk.ts';
 import { readFully } from '../disk/node-disk.ts';
 
@@ -10,40 +10,21 @@ export class ReadOnlyError extends Error {
   readonly code = 'EROFS';
 }
 
-class ReadOnlyFile implements DiskFile {
-  readonly #handle: FileHandle;
-  readonly #path: string;
-
-  constructor(handle: FileHandle, path: string) {
-    this.#handle = handle;
-    this.#path = path;
-  }
-
-  async size(): Promise<number> {
-    return (await this.#handle.stat()).size;
-  }
-
-  read(position: number, length: number): Promise<Uint8Array> {
-    return readFully(this.#handle, { position, length });
-  }
-
-  write(): Promise<void> {
-    return refuse(this.#path);
-  }
-
-  sync(): Promise<void> {
-    return refuse(this.#path);
-  }
-
-  close(): Promise<void> {
-    return this.#handle.close();
-  }
+async function openReadOnly(path: string): Promise<DiskFile> {
+  const handle = await open(path, 'r');
+  return {
+    size: async () => (await handle.stat()).size,
+    read: (position, length) => readFully(handle, { position, length }),
+    write: () => refuse(path),
+    sync: () => refuse(path),
+    close: () => handle.close(),
+  };
 }
 
 /** The local file system, read-only. */
 export function readOnlyDisk(): Disk {
   return {
-    open: async (path, { create }) => (create ? refuse(path) : new ReadOnlyFile(await open(path, 'r'), path)),
+    open: (path, { create }) => (create ? refuse(path) : openReadOnly(path)),
     list: (directory) => readdir(directory),
     makeDirectory: refuse,
     rename: refuse,

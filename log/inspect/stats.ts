@@ -7,13 +7,29 @@ import type { SegmentInventory } from './partition-inventory.ts';
 import type { SegmentRecord, WalkedFrame } from './segment-walk.ts';
 import { isSupersededEntry } from './walk-directory.ts';
 
-/** A histogram whose bucket bounds are powers of two. */
-export interface Distribution {
-  readonly count: number;
-  readonly sum: number;
-  readonly min: number;
-  readonly max: number;
-  readonly buckets: readonly { readonly upTo: number; readonly count: number }[];
+/** A histogram whose bucket bounds are powers of two. Its public fields are printed as JSON. */
+export class Distribution {
+  count = 0;
+  sum = 0;
+  min = 0;
+  max = 0;
+  /** The buckets that are not empty, in ascending order. */
+  readonly buckets: { readonly upTo: number; count: number }[] = [];
+
+  add(value: number): void {
+    this.min = this.count === 0 ? value : Math.min(this.min, value);
+    this.max = Math.max(this.max, value);
+    this.count++;
+    this.sum += value;
+    const upTo = value <= 1 ? 1 : 2 ** Math.ceil(Math.log2(value));
+    const bucket = this.buckets.find((other) => other.upTo === upTo);
+    if (bucket !== undefined) {
+      bucket.count++;
+      return;
+    }
+    this.buckets.push({ upTo, count: 1 });
+    this.buckets.sort((left, right) => left.upTo - right.upTo);
+  }
 }
 
 export interface SegmentStats {
@@ -47,21 +63,9 @@ export class PartitionStats {
   transactionBytes = 0;
   /** Headers, marks and padding around the payloads. */
   framingBytes = 0;
-  readonly #transactionsPerBatch = new DistributionBuilder();
-  readonly #bytesPerBatch = new DistributionBuilder();
-  readonly #entriesPerWrite = new DistributionBuilder();
-
-  get transactionsPerBatch(): Distribution {
-    return this.#transactionsPerBatch.build();
-  }
-
-  get bytesPerBatch(): Distribution {
-    return this.#bytesPerBatch.build();
-  }
-
-  get entriesPerWrite(): Distribution {
-    return this.#entriesPerWrite.build();
-  }
+  readonly transactionsPerBatch = new Distribution();
+  readonly bytesPerBatch = new Distribution();
+  readonly entriesPerWrite = new Distribution();
 
   beginSegment(segment: SegmentInventory): void {
     const none = { firstIndex: 0, lastIndex: 0, firstTimestamp: 0, lastTimestamp: 0 };
@@ -75,7 +79,7 @@ export class PartitionStats {
     if (record.kind === 'write' && !isSupersededEntry(segment, record.header.firstIndex)) {
       this.writes++;
       this.framingBytes += WRITE_HEADER_BYTES + END_MARK_BYTES;
-      this.#entriesPerWrite.add(record.header.frames);
+      this.entriesPerWrite.add(record.header.frames);
     }
     if (record.kind === 'frame' && !isSupersededEntry(segment, record.header.index)) this.#addFrame(current, record);
   }
@@ -94,8 +98,8 @@ export class PartitionStats {
     this.payloadBytes += payload.length;
     this.framingBytes += FRAME_HEADER_BYTES + (Math.ceil(payload.length / 8) * 8 - payload.length);
     if (type === 'batch') {
-      this.#transactionsPerBatch.add(count);
-      this.#bytesPerBatch.add(payload.length);
+      this.transactionsPerBatch.add(count);
+      this.bytesPerBatch.add(payload.length);
       if (frame.payloadChecksumHolds && isBatch(payload, count)) this.transactionBytes += batchTransactions(payload).length;
     }
     const run = this.terms.at(-1);
@@ -111,28 +115,5 @@ export class PartitionStats {
     segment.lastTimestamp = timestamp;
     segment.payloadBytes += payload.length;
     if (!frame.payloadChecksumHolds) segment.corruptions++;
-  }
-}
-
-class DistributionBuilder {
-  readonly #buckets: number[] = [];
-  #count = 0;
-  #sum = 0;
-  #min = Number.POSITIVE_INFINITY;
-  #max = 0;
-
-  add(value: number): void {
-    const bucket = value <= 1 ? 0 : Math.ceil(Math.log2(value));
-    this.#buckets[bucket] = (this.#buckets[bucket] ?? 0) + 1;
-    this.#count++;
-    this.#sum += value;
-    this.#min = Math.min(this.#min, value);
-    this.#max = Math.max(this.#max, value);
-  }
-
-  build(): Distribution {
-    const buckets: { upTo: number; count: number }[] = [];
-    for (const [exponent, count] of this.#buckets.entries()) if (count !== undefined) buckets.push({ upTo: 2 ** exponent, count });
-    return { count: this.#count, sum: this.#sum, min: this.#count === 0 ? 0 : this.#min, max: this.#max, buckets };
   }
 }
