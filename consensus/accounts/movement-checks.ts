@@ -5,7 +5,7 @@ import type { DraftAccount } from './draft.ts';
 import type { Grant } from './grant.ts';
 import { declined } from './rule-context.ts';
 
-/** The checks of a leg or a new hold, in the documented order. With a `grant`, `force` may leave the `max` in effect. */
+/** The checks of a leg or a new hold, in the documented order. With a `grant`, `force` may not skip the `max`. */
 export function checkMovement(
   from: DraftAccount,
   to: DraftAccount,

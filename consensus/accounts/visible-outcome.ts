@@ -19,7 +19,7 @@ export interface SentKey {
   readonly bytes: Uint8Array;
 }
 
-/** A generated key has no prefix. It belongs to the caller that sent it, or to the owner of the hold that it expires. */
+/** A generated key has no prefix. It belongs to its sender, or to the owner of the hold that it expires. */
 export function isOwnTransaction(
   grant: Grant,
   { key, type }: { readonly key: SentKey; readonly type?: string },
@@ -64,7 +64,7 @@ export function visibleForeignOutcome(grant: Grant, outcome: Uint8Array): Uint8A
   return writer.take();
 }
 
-/** Writes what every caller may see of a field. In a foreign outcome, `positions` has the new position of each account. */
+/** Writes what every caller may see of a field. In a foreign outcome, `positions` renumbers the accounts. */
 function writeVisible(grant: Grant, outcome: Uint8Array, field: OutcomeField, positions?: readonly number[]): void {
   const { number } = field;
   if (number === OUTCOME.effectiveAt) writer.copy(outcome, field.at, field.end);

@@ -56,3 +56,6 @@ type Decision =
    * valid. The caller must look it up and call `admit` again. No state has changed.
    */
   | { readonly kind: 'lookup-needed' };
+
+/** The result of checking the accounts behind a request against a grant. */
+export type CheckedEffects = { readonly decision?: AdmissionDecision; readonly postingsRead?: number };

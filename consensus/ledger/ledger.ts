@@ -2,7 +2,7 @@
 // on every node. Applying never rejects. The tables depend only on the log, never on pending transactions.
 //
 // Order of checks: grant, limits, key, `commitBefore`, `seen`, locks, account operations. The key comes early so that a
-// retry is recognized as a duplicate before it can fail on its time limit, or on its first attempt's locks and balances.
+// retry is recognized as a duplicate before it fails on its time limit, or on its first attempt's locks and balances.
 
 import { AccountBook, AccountCounters, type EffectsSink } from '../accounts/account-book.ts';
 import { Draft } from '../accounts/draft.ts';
@@ -23,7 +23,7 @@ import { type BatchRow, fitsRow } from '../vocabulary/batch.ts';
 import type { IdBounds } from '../vocabulary/key-rows.ts';
 import type { ClusterLimits, Key, LookupResult, NamedKeyRecord, Refusal, Submission } from '../vocabulary/types.ts';
 import type { AccountLookup, RequiredLookups } from './account-lookup.ts';
-import type { AdmissionDecision, NamedKeyLookup } from './admission.ts';
+import type { AdmissionDecision, CheckedEffects, NamedKeyLookup } from './admission.ts';
 import { IdTable } from './id-table.ts';
 import { LedgerLookups, type LookupSources } from './ledger-lookups.ts';
 import { type KeysToIndex, NamedKeys } from './named-keys.ts';
@@ -40,6 +40,7 @@ import {
   LATE,
   LOOKUP_NEEDED,
   notLeaderRefusal,
+  refusalByLimits,
   refused,
   TOO_MANY_GRANTS,
   TOO_MANY_TAGS,
@@ -258,7 +259,7 @@ export class Ledger {
       const violation = grant && checkRequest(grant, submission);
       if (grant === undefined || violation !== undefined) return this.#refuseOnceApplied(this.lastOffset, forbidden(scope, violation));
     }
-    const refusal = this.#refusalByLimits(submission);
+    const refusal = refusalByLimits(submission, this.#limits);
     if (refusal !== undefined) return answered(refusal);
     const isIndexApplied = (lookup?.record?.offset ?? 0) <= this.#appliedOffset;
     assert(isIndexApplied, 'the key index of a leader is not ahead of its applied offset');
@@ -292,11 +293,7 @@ export class Ledger {
   }
 
   /** Without a decision, the grant allows the operations. */
-  #checkEffects(
-    grant: Grant,
-    { operations }: AccountRequest,
-    context: RuleContext,
-  ): { decision?: AdmissionDecision; postingsRead?: number } {
+  #checkEffects(grant: Grant, { operations }: AccountRequest, context: RuleContext): CheckedEffects {
     const draft = new Draft(this.#pendingAccounts, context.draft.offset);
     const failure = checkEffects(grant, operations, { ...context, draft });
     const { postingsRead } = draft;
@@ -426,14 +423,6 @@ export class Ledger {
       if (isOwn && !row.isVoid) this.#pendingAccounts.applied(offset);
     }
     this.#appliedOffset = offset;
-  }
-
-  #refusalByLimits(submission: Submission): Refusal | undefined {
-    if (submission.bytes.length > this.#limits.transactionBytesMax) return refused({ code: 'TOO_LARGE' });
-    if (submission.locks.length > this.#limits.locksMax) return refused({ code: 'TOO_MANY_LOCKS' });
-    if (submission.seen !== undefined) return undefined;
-    for (const lock of submission.locks) if (lock.mode === 'read') return refused({ code: 'READ_LOCK_WITHOUT_SEEN' });
-    return undefined;
   }
 
   /**

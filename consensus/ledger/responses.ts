@@ -2,7 +2,7 @@
 import { GRANTS_MAX } from '../accounts/grant.ts';
 import type { Undecided } from '../accounts/rule-context.ts';
 import { LOGGED_TAGS_MAX } from '../accounts/tags.ts';
-import type { Refusal, Submission } from '../vocabulary/types.ts';
+import type { ClusterLimits, Refusal, Submission } from '../vocabulary/types.ts';
 import type { AdmissionDecision } from './admission.ts';
 import type { KeyHolder } from './overlay.ts';
 
@@ -91,4 +91,12 @@ export function answered(result: Refusal): AdmissionDecision {
 
 export function waits(reply: Omit<Extract<AdmissionDecision, { kind: 'waits' }>, 'kind'>): AdmissionDecision {
   return { kind: 'waits', ...reply };
+}
+
+export function refusalByLimits(submission: Submission, limits: ClusterLimits): Refusal | undefined {
+  if (submission.bytes.length > limits.transactionBytesMax) return refused({ code: 'TOO_LARGE' });
+  if (submission.locks.length > limits.locksMax) return refused({ code: 'TOO_MANY_LOCKS' });
+  if (submission.seen !== undefined) return undefined;
+  for (const lock of submission.locks) if (lock.mode === 'read') return refused({ code: 'READ_LOCK_WITHOUT_SEEN' });
+  return undefined;
 }

@@ -41,7 +41,7 @@ export async function resolve(node: NodeService, request: Buffer, rights: CallRi
   return client.encodeResolveResponse({ hello: serverHello, answer: rights.audited(answer) });
 }
 
-/** Refuses the key of another caller. The owner of a generated key is recorded in its transaction, which is returned. */
+/** Refuses the key of another caller. The transaction of a generated key records its owner, and is returned. */
 function checkKey(service: PartitionService, key: client.WireKey, scope: string): Promise<AccountAnswer | Refusal> {
   const query = { kind: key.kind === 'named' ? 'keyAccess' : 'transaction', key: envelopeReference(key) } as const;
   return service.readAccounts(query, { timeoutMs: client.STATE_WAIT_MS_MAX, schedule: (read) => read(), decoder: DECODER, scope });

@@ -10,7 +10,7 @@ export interface ClientIdentity extends CallerFields {
   readonly remote: string;
 }
 
-/** The auth context of a call. access.ts adds `certified`, and proxied-calls.ts `onBehalfOf` when the metadata arrives. */
+/** The auth context of a call. access.ts adds `certified`. proxied-calls.ts adds `onBehalfOf` from the metadata. */
 export interface CallerContext {
   readonly certified?: Certified | undefined;
   readonly onBehalfOf?: OnBehalfOf;

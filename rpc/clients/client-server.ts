@@ -220,8 +220,7 @@ export class ClientServer {
         calls.readState(node, request, schedule, this.#upgrade.format()),
       ),
       readAccounts: this.#unaryRead('readAccounts', readAccounts),
-      scanAccounts: (call: ServerWritableStream<Buffer, Buffer>) =>
-        this.#readStream((node, request) => openAccountScan(node, request, this.#rightsOf(call, 'scanAccounts')), 'scanAccounts')(call),
+      scanAccounts: this.#readStream(openAccountScan, 'scanAccounts'),
       takeSnapshot: this.#unary('takeSnapshot', calls.takeSnapshot),
       transferLeadership: this.#unary('transferLeadership', calls.transferLeadership),
       changeMembers: this.#unary('changeMembers', (node, request, call) => calls.changeMembers(node, request, call.getDeadline())),
@@ -270,9 +269,11 @@ export class ClientServer {
     );
   }
 
-  #readStream(open: OpenReadSource, name: string) {
-    return (call: ServerWritableStream<Buffer, Buffer>): void =>
+  #readStream(openSource: (...parts: [...Parameters<OpenReadSource>, CallRights]) => ReturnType<OpenReadSource>, name: string) {
+    return (call: ServerWritableStream<Buffer, Buffer>): void => {
+      const open: OpenReadSource = (...parts) => openSource(...parts, this.#rightsOf(call, name));
       this.#openStream((options) => new ReadHandler(call, { ...options, open }), call, name);
+    };
   }
 
   #openStream<T extends Stream>(create: (options: StreamOptions) => T, call: { getPeer(): string }, name: string): void {

@@ -119,8 +119,8 @@ export const hasShortFunctions: Rule = ({ path, text }) => {
       line,
     );
     if (start === null || /^ *(if|for|while|switch|catch|return|await|yield)\b/.test(line)) continue;
-    // A method of an object literal ends with a comma.
-    const closings = ['}', '},'].map((text) => `${start[1] ?? ''}${text}`);
+    // A method of an object literal ends with a comma, and a callback with its call.
+    const closings = ['}', '},', '});'].map((text) => `${start[1] ?? ''}${text}`);
     const end = lines.findIndex((other, index) => index > at && closings.includes(other));
     if (end - at + 1 > FUNCTION_LINES_MAX)
       found.push(`line ${at + 1}: a function of ${end - at + 1} lines, more than ${FUNCTION_LINES_MAX}`);
