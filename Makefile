@@ -164,8 +164,8 @@ bench-peers: build
 	@$(NODE) build/test/bench/peers/main.js $(if $(SHORT),--short) $(if $(JSON),--json '$(JSON)')
 
 # Runs the same payments on Ledgerline and replicated PostgreSQL: docs/performance.md. SHORT=1 is a smoke test.
-# ONLY is a list of rows or their prefixes: pairs, merchant, treasury, checkout, many, transact, http. For example,
-# ONLY=pairs-64,transact.
+# ONLY is a list of rows or their prefixes: pairs, merchant, treasury, checkout, many, transact, http, scoped. For
+# example, ONLY=pairs-64,transact. The rows `scoped` compare a scoped caller with a writer, and need no PostgreSQL.
 bench-transfers: build
 	@$(NODE) build/test/bench/transfers/main.js $(if $(SHORT),--short) $(if $(ONLY),--only '$(ONLY)') $(if $(JSON),--json '$(JSON)')
 

@@ -31,18 +31,23 @@ export function transferOf(key: string, legs: readonly Leg[]) {
 }
 
 export async function withAccounts(ledger: Ledgerline, pids: readonly number[]): Promise<PaymentSystem> {
+  await openAccounts(ledger.accounts());
+  return accountPayments(ledger, pids);
+}
+
+/** Pays between accounts that are already open. `keyPrefix` precedes every idempotency key. */
+export function accountPayments(ledger: Ledgerline, pids: readonly number[], keyPrefix = ''): PaymentSystem {
   const accounts = ledger.accounts();
-  await openAccounts(accounts);
   return {
     name: 'Ledgerline',
     description: 'three nodes and one client with default settings; a majority syncs before each acknowledgement',
     pids,
-    pay: (key, legs) => accounts.transfer(transferOf(key, legs)).then(answerOfReceipt, answerOfError),
+    pay: (key, legs) => accounts.transfer(transferOf(keyPrefix + key, legs)).then(answerOfReceipt, answerOfError),
     async payMany(payments) {
-      const results = await accounts.transferMany(payments.map(({ key, legs }) => transferOf(key, legs)));
+      const results = await accounts.transferMany(payments.map(({ key, legs }) => transferOf(keyPrefix + key, legs)));
       return results.map((result) => (result.ok ? answerOfReceipt(result.receipt) : answerOfError(result.error)));
     },
-    hasPaid: (key) => isCommitted(ledger, key),
+    hasPaid: (key) => isCommitted(ledger, keyPrefix + key),
     balances: () => balancesOf(accounts),
   };
 }

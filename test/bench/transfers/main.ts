@@ -1,5 +1,6 @@
-// `make bench-transfers`: runs the same payments on Ledgerline and replicated PostgreSQL, in alternating rounds. A
-// wrong balance or a failed call makes it exit with 1. A missed speed goal does not, because machines differ.
+// `make bench-transfers`: runs the same payments on Ledgerline and replicated PostgreSQL, in alternating rounds, and
+// then compares a scoped caller with a writer. A wrong balance or a failed call makes it exit with 1. A missed speed
+// goal does not, because machines differ.
 import { parseArgs } from 'node:util';
 import { Ledgerline } from '@ledgerline/client';
 import { has } from '../../support/prerequisites.ts';
@@ -13,6 +14,7 @@ import { withGateway } from './http.ts';
 import { withAccounts, withTransact } from './ledgerline.ts';
 import { startPostgres } from './postgres.ts';
 import { type Row, selectRows } from './rows.ts';
+import { compareScoped } from './scoped.ts';
 
 const { values } = parseArgs({
   options: { short: { type: 'boolean', default: false }, only: { type: 'string' }, json: { type: 'string' } },
@@ -102,8 +104,7 @@ function costsTable(comparisons: readonly Comparison[]): string {
   return markdownTable([['Ledgerline / PostgreSQL', 'in flight', 'p99 of a call, ms', 'server CPU, µs', 'client CPU, µs'], ...rows]);
 }
 
-function findingsOf(cells: readonly Cell[]): Findings {
-  const findings = new Findings();
+function addFindings(findings: Findings, cells: readonly Cell[]): void {
   for (const cell of cells) {
     const what = `${cell.driver.system.name}: ${cell.load.workload}, ${inFlightText(cell.load)} in flight`;
     findings.add(what, cell.median('perSecond'), 'transfers/s');
@@ -112,16 +113,12 @@ function findingsOf(cells: readonly Cell[]): Findings {
     findings.add(`${what}: client CPU`, cell.median('clientMicroseconds'), 'µs');
     findings.add(`${what}: failed`, cell.failed, 'calls');
   }
-  return findings;
 }
 
-const rows = selectRows(values.only);
-if (!has('PostgreSQL')) throw new Error('this benchmark needs PostgreSQL');
-// The servers exit with this process.
-for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
-const cleanups = new Cleanups();
-try {
-  console.log(`${machineText()}; medians of ${ROUNDS} rounds of ${TIMING.seconds} s`);
+/** Prints the comparison, adds it to `findings`, and returns the number of failed calls. */
+async function comparePostgres(cleanups: Cleanups, rows: readonly Row[], findings: Findings): Promise<number> {
+  if (!has('PostgreSQL')) throw new Error('this benchmark needs PostgreSQL, except with ONLY=scoped');
+  console.log(`Medians of ${ROUNDS} rounds of ${TIMING.seconds} s`);
   const drivers = await startSystems(cleanups);
   const shared = new Map<string, Cell>();
   const comparisons = rows.map((row) => {
@@ -133,9 +130,27 @@ try {
   const cells = [...new Set(comparisons.flatMap(({ own, postgres }) => [own, postgres]))];
   await measure(cells);
   console.log(`\n${ratesTable(comparisons)}\n\n${costsTable(comparisons)}\n`);
-  console.log(`Every balance matched the acknowledged payments after every round. The run took ${whole(process.uptime())} s.`);
-  if (values.json !== undefined) await findingsOf(cells).write(values.json);
-  if (cells.some(({ failed }) => failed > 0)) process.exitCode = 1;
+  addFindings(findings, cells);
+  return cells.reduce((sum, { failed }) => sum + failed, 0);
+}
+
+const selected = selectRows(values.only);
+const rows = selected.filter((row) => row.api !== 'scoped');
+const scopedLoads = selected.filter(({ api }) => api === 'scoped').map(({ load }) => load);
+// The servers exit with this process.
+for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
+const cleanups = new Cleanups();
+try {
+  console.log(machineText());
+  const findings = new Findings();
+  let failed = rows.length === 0 ? 0 : await comparePostgres(cleanups, rows, findings);
+  // Idle servers would take CPU time from the next comparison.
+  await cleanups.run();
+  if (scopedLoads.length > 0) failed += await compareScoped(cleanups, scopedLoads, { isShort: values.short, findings });
+  console.log(`Every balance matched the acknowledged payments after every round, and ${failed} calls failed.`);
+  console.log(`The run took ${whole(process.uptime())} s.`);
+  if (values.json !== undefined) await findings.write(values.json);
+  if (failed > 0) process.exitCode = 1;
 } finally {
   await cleanups.run();
 }

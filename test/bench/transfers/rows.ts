@@ -15,6 +15,13 @@ export interface Row {
   readonly goal: number;
 }
 
+/** A load that a scoped caller and a writer both run. It is not compared with PostgreSQL. */
+export interface ScopedRow {
+  readonly name: string;
+  readonly api: 'scoped';
+  readonly load: Load;
+}
+
 const CALLS: Record<Row['api'], string> = { accounts: 'transfer', transact: 'transact', http: 'POST /v1/transfers' };
 
 function row(api: Row['api'], name: string, load: { readonly workload: Workload; readonly inFlight: number }, goal: number): Row {
@@ -22,7 +29,7 @@ function row(api: Row['api'], name: string, load: { readonly workload: Workload;
   return { name: `${name}-${load.inFlight}`, title, api, load, postgres: load, goal };
 }
 
-const ROWS: readonly Row[] = [
+const ROWS: readonly (Row | ScopedRow)[] = [
   row('accounts', 'pairs', { workload: 'random pairs', inFlight: 1 }, 1),
   row('accounts', 'pairs', { workload: 'random pairs', inFlight: 64 }, 7),
   row('accounts', 'pairs', { workload: 'random pairs', inFlight: 1024 }, 15),
@@ -44,10 +51,12 @@ const ROWS: readonly Row[] = [
   row('transact', 'transact-pairs', { workload: 'random pairs', inFlight: 1024 }, 3),
   row('transact', 'transact-merchant', { workload: 'one merchant', inFlight: 1024 }, 1),
   row('http', 'http', { workload: 'random pairs', inFlight: HTTP_CONNECTIONS }, 2),
+  { name: 'scoped-64', api: 'scoped', load: { workload: 'random pairs', inFlight: 64 } },
+  { name: 'scoped-1024', api: 'scoped', load: { workload: 'random pairs', inFlight: 1024 } },
 ];
 
 /** `only` is a comma-separated list of names, or of their parts before a hyphen. Without it, all rows are selected. */
-export function selectRows(only: string | undefined): readonly Row[] {
+export function selectRows(only: string | undefined): readonly (Row | ScopedRow)[] {
   if (only === undefined) return ROWS;
   const selected = only.split(',').flatMap((prefix) => {
     const found = ROWS.filter(({ name }) => `${name}-`.startsWith(`${prefix}-`));
