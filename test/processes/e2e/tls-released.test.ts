@@ -1,5 +1,6 @@
 // TLS across versions: a node of the release 3da0ee5 and a current one form a cluster and serve clients of both
-// versions, with certificates and a CRL that both versions of `ledgerline certs` have written.
+// versions, with certificates and a CRL that both versions of `ledgerline certs` have written. Version 0.2.0
+// does not know scoped callers, and must fail closed.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { appendFile } from 'node:fs/promises';
@@ -7,11 +8,14 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { Ledgerline } from '@ledgerline/client';
+import { issue } from '../../../cmd/shared/authority.ts';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { tlsFilesOf } from '../../../cmd/testkit/dev-tls.ts';
+import { listOf } from '../../support/account-history.ts';
 import { startGateway } from '../../support/gateway.ts';
 import { HttpClient } from '../../support/http-client.ts';
 import { needs } from '../../support/prerequisites.ts';
-import { Cleanups, commandInProcess, READY_MS, temporaryDirectory } from '../../support/processes.ts';
+import { Cleanups, commandInProcess, MAIN, READY_MS, startCluster, temporaryDirectory } from '../../support/processes.ts';
 import { releasedVersion } from '../../support/released.ts';
 
 test('released and current nodes and clients accept each other’s certificates and CRLs', {
@@ -59,4 +63,43 @@ test('released and current nodes and clients accept each other’s certificates 
     args: ['--tls-ca', ca, '--tls-certificate', certificate, '--tls-key', key, ...https],
   });
   assert.equal((await new HttpClient(http, filesOf('operator')).get('/v1/status')).status, 200);
+});
+
+test('version 0.2.0 refuses a scoped caller as a node, and is refused as its client', { skip: needs('the release history') }, async (t) => {
+  const released = await releasedVersion('568f56a');
+  const cleanups = new Cleanups();
+  t.after(() => cleanups.run());
+  const start = async (program: string) => {
+    const directory = await temporaryDirectory(cleanups);
+    const cluster = await startCluster(cleanups, { directory, nodes: 1, isTls: true, program: () => program });
+    await issue(join(directory, 'certs'), { name: 'cards', role: 'scoped', days: 1 }, { isNew: true });
+    const admin = await Ledgerline.connect(cluster.url, { ...cluster.connectTls, deadlineMs: READY_MS });
+    cleanups.after(() => admin.close());
+    await admin.accounts().open([
+      { id: 'bank', asset: 'EUR/2', min: null },
+      { id: 'alice', asset: 'EUR/2' },
+    ]);
+    return { cluster, admin, scoped: { tls: tlsFilesOf('cards', directory), deadlineMs: READY_MS } };
+  };
+  const deposit = { key: 'card:1', from: 'bank', to: 'alice', amount: 5n };
+  const [old, current] = await Promise.all([start(released.main), start(MAIN)]);
+
+  await assert.rejects(Ledgerline.connect(old.cluster.url, old.scoped), { code: 'FORBIDDEN', message: /has no role/ });
+  const proxy = { ...old.cluster.connectTls, deadlineMs: READY_MS, onBehalfOf: { name: 'cards', role: 'scoped' } } as const;
+  await assert.rejects(Ledgerline.connect(old.cluster.url, proxy), { code: /^(FORBIDDEN|VERSION_SKEW)$/ });
+
+  // Its client would report 0 for the hidden balance of `bank`.
+  const accounts = current.admin.accounts();
+  await accounts.grant({ key: 'grant', name: 'cards', keyPrefix: 'card:', debit: ['bank'], credit: ['alice'], read: ['alice'] });
+  await accounts.transfer({ ...deposit, key: 'other:1' });
+  await using client = await released.Ledgerline.connect(current.cluster.url, current.scoped);
+  const refusal = { code: 'FORBIDDEN', outcome: 'none', message: /needs a client library of version 0\.3\.0/ };
+  await assert.rejects(client.accounts().transfer(deposit), refusal);
+  assert.equal(await accounts.transaction(deposit.key), undefined);
+  assert.equal((await client.accounts().get('alice'))?.balance, 5n);
+  await assert.rejects(client.accounts().get('bank'), { code: 'FORBIDDEN' });
+  assert.deepEqual(
+    (await listOf(client.accounts().list())).map(({ id, balance }) => [id, balance]),
+    [['alice', 5n]],
+  );
 });
