@@ -9,7 +9,7 @@ export interface DeployedGateway {
   readonly url: string;
   /** The name for which its certificate must be valid. */
   readonly host: string;
-  /** A token with at least the role `writer`. */
+  /** A token of a writer, or of a scoped caller with the grant `shop` of deploy/README.md. */
   readonly token: string;
   /** The files of an admin certificate. */
   readonly operator: TlsOptions;
@@ -22,7 +22,7 @@ export async function checkPayment({ url, host, token, operator }: DeployedGatew
     const dispatcher = new Agent({ connect: { ca, servername: host, ...(options.hasCertificate ? { cert, key } : {}) } });
     const headers = {
       ...(options.body === undefined ? {} : { 'content-type': 'application/json' }),
-      ...(path === '/v1/transfers' ? { 'idempotency-key': `paid-through-${host}` } : {}),
+      ...(path === '/v1/transfers' ? { 'idempotency-key': `shop:paid-through-${host}` } : {}),
       ...(options.token === undefined ? {} : { authorization: `Bearer ${options.token}` }),
     };
     const request = options.body === undefined ? {} : { method: 'POST', body: JSON.stringify(options.body) };
@@ -43,7 +43,7 @@ export async function checkPayment({ url, host, token, operator }: DeployedGatew
     }).catch((cause: unknown) => assert.fail(new Error(`${request[0]}: ${text}`, { cause })));
     return text;
   };
-  const [from, to] = [`${host}:bank`, `${host}:shop`];
+  const [from, to] = [`wallets:${host}`, `shop:${host}`];
   const body = { from, to, amount: '1200' };
   await succeed('/readyz');
   assert.match(await succeed('/'), /<html/);

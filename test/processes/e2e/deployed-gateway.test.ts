@@ -10,7 +10,16 @@ import { tlsFilesOf } from '../../../cmd/testkit/dev-tls.ts';
 import { checkPayment } from '../../support/deployed-gateway.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
 import { commandsIn } from '../../support/page.ts';
-import { Cleanups, commandInProcess, exitOf, firstLine, startCluster, startCommand, temporaryDirectory } from '../../support/processes.ts';
+import {
+  Cleanups,
+  commandInProcess,
+  exitOf,
+  firstLine,
+  startCluster,
+  startCommand,
+  temporaryDirectory,
+  variablesFor,
+} from '../../support/processes.ts';
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -21,6 +30,8 @@ let directory: string;
 before(async () => {
   directory = await temporaryDirectory(cleanups);
   cluster = await startCluster(cleanups, { directory, nodes: 1, isTls: true });
+  const shell = await OperatorShell.open(cleanups, { url: cluster.url, env: variablesFor(cluster) });
+  for (const command of commandsUnder('HTTP gateway')) await shell.run(command);
 });
 after(() => cleanups.run());
 

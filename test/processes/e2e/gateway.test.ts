@@ -72,8 +72,8 @@ before(async () => {
 test('the commands of the page call the gateway with a token, and revoke it', { skip: needs('curl') }, async () => {
   const curl = page.next('curl');
   const values = { $TOKEN: shopToken, 7400: new URL(gateway.http).port };
-  assert.deepEqual(JSON.parse((await shell.run(curl, { values })).out), { name: 'shop', role: 'writer' });
-  assert.match((await shell.run(page.next('ledgerline gateway token list'))).out, /shop +writer/);
+  assert.deepEqual(JSON.parse((await shell.run(curl, { values })).out), { name: 'shop', role: 'scoped' });
+  assert.match((await shell.run(page.next('ledgerline gateway token list'))).out, /shop +scoped/);
   await shell.run(page.next('ledgerline gateway token revoke'));
   await until('the token is rejected', async () => (await shell.run(curl, { values })).out.includes('UNAUTHENTICATED'));
   page.end();

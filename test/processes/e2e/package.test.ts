@@ -251,6 +251,12 @@ async function installByPage(): Promise<void> {
   await shell.repeat(`${environment}; ${page.next('ledgerline status --check')}`);
   await shell.run(`${environment}; ${page.next('ledgerline submit hello')}`);
   assert.match((await shell.run(`${environment}; ${page.next('ledgerline tail')}`)).out, /hello/);
+  for (const command of ['certs issue payments', 'grants set', 'accounts open', 'accounts open', 'transfer'])
+    await shell.run(`${environment}; ${page.next(`ledgerline ${command}`)}`);
+  const asService = `${environment}; ${page.next('export LEDGERLINE_TLS_CERTIFICATE=')}`;
+  await shell.run(`${asService}; ${page.next('ledgerline transfer')}`);
+  const refused = await shell.run(`${asService}; ${page.next('ledgerline transfer')}`, { exit: 1 });
+  assert.match(refused.err, /FORBIDDEN.*lacks the right `debit` on account "bank"/);
   page.end();
   await units.run();
 }

@@ -70,6 +70,7 @@ async function restartWith(id: string, tls: Readonly<Record<string, string>>, fl
 
 test('the documented commands create a CA and certificates', async () => {
   await shell.run(page.next('ledgerline certs init'));
+  await shell.run(page.next('ledgerline certs issue cards'));
   await shell.run(page.next('ledgerline certs issue payments'));
   assert.match((await shell.run(page.next('ledgerline certs show'))).out, /n1 +ledgerline-node +89/);
   const again = await shell.run('ledgerline certs issue n1 --role node', { exit: 1 });
