@@ -8,7 +8,7 @@ import { listOf } from '../../support/account-history.ts';
 /** Its accounts begin with `NAME:`, and its keys and hold ids with `NAME/`. */
 export interface Tenant {
   readonly name: string;
-  /** The balance of `NAME:alice`, and the amount of the hold `NAME/hold`. No request of the other tenant contains it. */
+  /** The balance of `NAME:alice`, and the amount of the hold `NAME/hold`. No request contains it. */
   readonly amount: bigint;
   /** Occurs in its metadata, tags and data, and in one key and one asset. */
   readonly secret: string;
