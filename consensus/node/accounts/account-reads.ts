@@ -90,11 +90,11 @@ export class AccountReads {
     if (query.kind === 'keyAccess') return NO_TRANSACTIONS;
     if (query.kind === 'grants') return this.#unavailability() ?? { kind: 'grants', grants: this.#replica.ledger.accounts.sortedGrants() };
     if (query.kind === 'get') {
-      const get = () => this.#unavailability() ?? this.#get(query.ids);
-      return query.ids.length === 1 ? get() : this.#pacer.run(get);
+      if (query.ids.length === 1) return this.#unavailability() ?? this.#get(query.ids);
+      return this.#pacer.run(() => this.#interruption(grant) ?? this.#get(query.ids));
     }
     try {
-      return await schedule(async (release) => this.#unavailability() ?? this.#readHistory(query, { decoder, grant }, release));
+      return await schedule(async (release) => this.#interruption(grant) ?? this.#readHistory(query, { decoder, grant }, release));
     } catch (error) {
       return this.#refusalOf(error, query.kind);
     }
@@ -114,8 +114,14 @@ export class AccountReads {
     return this.#scans.open(steps, () => {
       // Restoring a snapshot replaces the `AccountBook`.
       if (ledger.accounts !== book) return this.#unavailability() ?? RESTORING;
-      return this.#unavailability() ?? (scope === undefined || book.grants.get(scope) === grant ? undefined : GRANT_CHANGED);
+      return this.#interruption(grant);
     });
+  }
+
+  /** Checked after every wait. A client can delay its reads, and they must not see what follows its revocation. */
+  #interruption(grant: Grant | undefined): Refusal | undefined {
+    const isCurrent = grant === undefined || this.#replica.ledger.accounts.grants.get(grant.fields.name) === grant;
+    return this.#unavailability() ?? (isCurrent ? undefined : GRANT_CHANGED);
   }
 
   /** Returns the grant of a scoped caller if it allows the query, and `undefined` for any other caller. */
