@@ -32,8 +32,8 @@ export class LedgerLookups implements RuleLookups {
     this.#wanted = wanted;
   }
 
-  /** Lists every lookup that the operation may require. */
-  probe(operation: AccountOperation): void {
+  /** Lists every lookup that the operation may require. The check of a grant also reads the end of a hold. */
+  probe(operation: AccountOperation, { isScoped }: { readonly isScoped: boolean }): void {
     if (operation.kind === 'reverse') {
       const offset = this.offsetOf(operation.of);
       if (typeof offset !== 'number') return;
@@ -44,6 +44,7 @@ export class LedgerLookups implements RuleLookups {
       const hold = this.#sources.pending().hold(digest) ?? this.endedHold(digest);
       if (operation.kind === 'hold' || typeof hold !== 'object' || !('state' in hold)) return;
       this.#probePostings(hold.placedAt);
+      if (isScoped) this.#probePostings(hold.endedAt);
       if (operation.kind !== 'capture' || hold.state === 'captured') return;
       this.isCleared(digest);
       if (operation.excess === 'forced') this.#probePostings(hold.endedAt);

@@ -238,11 +238,11 @@ export class Ledger {
   }
 
   /** Adds the lookups that are still needed to `wanted`. As with `needsLookup`, they must start synchronously. */
-  listRequiredLookups({ operations }: AccountRequest, lookup: AccountLookup, wanted: RequiredLookups): void {
+  listRequiredLookups({ operations }: AccountRequest, lookup: AccountLookup, wanted: RequiredLookups, { isScoped = false } = {}): void {
     const lookups = new LedgerLookups(this.#lookupSources, lookup, wanted);
     for (const offset of lookup.missed) lookups.postingsAt(offset);
     lookup.missed.clear();
-    for (const operation of operations) lookups.probe(operation);
+    for (const operation of operations) lookups.probe(operation, { isScoped });
   }
 
   /**

@@ -2,6 +2,7 @@
 // key index, then admits and proposes everything that is ready in one synchronous step, preserving the order of each
 // stream. Refusals happen before anything is appended.
 
+import { checkRequest } from '../../accounts/grant-checks.ts';
 import { visibleOwnOutcome } from '../../accounts/visible-outcome.ts';
 import { AccountLookup, needsAccountLookup, type RequiredLookups } from '../../ledger/account-lookup.ts';
 import type { AdmissionDecision, NamedKeyLookup } from '../../ledger/ledger.ts';
@@ -357,8 +358,9 @@ export class Admission {
         const submission = submissions[at] as Submission;
         if (!ledger.needsLookup(submission)) continue;
         const { id } = submission.key;
-        if (keyIndex.mayContain(partition, id)) wanted.push({ message, at, id });
-        else message.lookups[at] = absent;
+        if (!keyIndex.mayContain(partition, id)) message.lookups[at] = absent;
+        // The delay of a read would reveal that another caller's key is used.
+        else if (!this.#isForbidden(submission)) wanted.push({ message, at, id });
       }
       const accountReads = this.#runAccountLookups(message);
       message.isLookingUp = accountReads !== undefined || wanted.length > wantedBefore;
@@ -379,6 +381,13 @@ export class Admission {
     }, fatal);
   }
 
+  /** Whether the ledger would now refuse the submission for what it names, which needs no lookup. */
+  #isForbidden(submission: Submission): boolean {
+    if (submission.scope === undefined) return false;
+    const grant = this.#parts.ledger.pendingGrant(submission.scope);
+    return grant === undefined || checkRequest(grant, submission) !== undefined;
+  }
+
   /** Starts the reads that the account operations of the message need. Returns `undefined` if they need none. */
   #runAccountLookups(message: WaitingMessage): Promise<void> | undefined {
     const { ledger, history } = this.#parts;
@@ -387,11 +396,13 @@ export class Admission {
     message.nextAtLastLookup = message.next;
     let wanted: RequiredLookups | undefined;
     for (let at = message.next; at < message.submissions.length; at++) {
-      const accounts = message.submissions[at]?.accounts;
+      const submission = message.submissions[at] as Submission;
+      const { accounts, scope } = submission;
       if (accounts === undefined || accounts.packed !== undefined || !accounts.operations.some(needsAccountLookup)) continue;
+      if (this.#isForbidden(submission)) continue;
       wanted ??= { ids: new Map(), offsets: new Set() };
       message.accountLookup ??= new AccountLookup();
-      ledger.listRequiredLookups(accounts, message.accountLookup, wanted);
+      ledger.listRequiredLookups(accounts, message.accountLookup, wanted, { isScoped: scope !== undefined });
     }
     const into = message.accountLookup;
     if (into === undefined || wanted === undefined || wanted.ids.size + wanted.offsets.size === 0) return undefined;
