@@ -37,7 +37,8 @@ export async function resolve(node: NodeService, request: Buffer, rights: CallRi
   // A scoped caller cannot void a generated key. Its own committed transaction needs no void.
   const access = scope !== undefined && key.kind === 'generated' ? await checkKey(service, key, scope) : undefined;
   const isExempt = scope === undefined || (access?.kind === 'transactions' && access.transactions.length > 0);
-  const answer = await service.resolve(isExempt ? voidEnvelope(key) : { ...voidEnvelope(key), scope, keyBytes: key.bytes });
+  const submission = isExempt ? voidEnvelope(key) : { ...voidEnvelope(key), scope, keyBytes: key.bytes };
+  const answer = access?.kind === 'refused' ? access : await service.resolve(submission);
   return client.encodeResolveResponse({ hello: serverHello, answer: rights.audited(answer) });
 }
 

@@ -1,7 +1,7 @@
 // Three real nodes in memory and virtual time, with SDK clients that reach chosen nodes, and a journal of transfers.
 import type { TestContext } from 'node:test';
 import { ServerCredentials } from '@grpc/grpc-js';
-import { type AccountStatementOptions, type Accounts, Ledgerline } from '@ledgerline/client';
+import { type AccountStatementOptions, type Accounts, Ledgerline, type OnBehalfOf } from '@ledgerline/client';
 import { Random } from '../../cmd/shared/random.ts';
 import type { NodeService, PartitionService } from '../../consensus/ports/service.ts';
 import type { StorageOptions } from '../../consensus/ports/storage-options.ts';
@@ -42,7 +42,7 @@ export async function worldOf(t: TestContext, storage: Partial<StorageOptions> =
     return work;
   };
   /** A client that can reach only these nodes. */
-  const connectLedger = async (hosts: readonly Host[], override: Override = () => ({})): Promise<Ledgerline> => {
+  const connectLedger = async (hosts: readonly Host[], override: Override = () => ({}), onBehalfOf?: OnBehalfOf): Promise<Ledgerline> => {
     const addresses: string[] = [];
     for (const host of hosts) {
       const server = await ClientServer.listen({
@@ -57,7 +57,8 @@ export async function worldOf(t: TestContext, storage: Partial<StorageOptions> =
       closing.push(server);
       addresses.push(`127.0.0.1:${server.port}`);
     }
-    const ledger = await run(Ledgerline.connect(`ledgerline://${addresses.join(',')}`, { onlyGivenAddresses: true, deadlineMs: 60_000 }));
+    const options = { onlyGivenAddresses: true, deadlineMs: 60_000, ...(onBehalfOf && { onBehalfOf }) };
+    const ledger = await run(Ledgerline.connect(`ledgerline://${addresses.join(',')}`, options));
     closing.push(ledger);
     return ledger;
   };
