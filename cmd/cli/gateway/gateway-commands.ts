@@ -62,7 +62,7 @@ function addTokenCommands(parser: Argv, { context, done }: CommandHost): Argv {
             describe: 'The role of the caller; a scoped one has only the rights of its grant',
           })
           .options({ tokens: TOKENS, output: OUTPUT })
-          .example('$0 gateway token create shop --role writer --tokens tokens.txt', 'for a payment service'),
+          .example('$0 gateway token create shop --role scoped --tokens tokens.txt', 'for a payment service'),
       handler(done, [], async (argv) => (await import('./tokens.ts')).runCreate(argv, context)),
     )
     .command(
