@@ -85,7 +85,7 @@ const RPC_LINES: Lines<RpcEvent['kind']> = {
   'peer-refused': ['warn', 'refused a peer'],
   'peer-accepted': ['info', 'peer accepted'],
   'peer-queue-full': ['warn', 'the send queue for a peer is full: dropping messages'],
-  'client-refused': ['warn', 'closed the stream of a client: see `detail`'],
+  'client-refused': ['warn', 'refused a request of a client: see `detail`'],
   'client-slowed': ['info', 'throttling a client that reached the rate limit in `by`'],
   'client-acted': ['info', 'the client in `who` changed the cluster or an account, resolved a key or copied data'],
   'certificate-ended': ['info', 'closed a connection whose certificate is no longer valid'],

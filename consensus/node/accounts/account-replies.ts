@@ -22,6 +22,11 @@ const ARCHIVE_WAIT_MS = 1_500;
 /** The maximum number of concurrent archive reads for duplicates. */
 const ARCHIVE_READS_MAX = 8;
 
+/** The stream of a request. Once it is closed, nothing limits its queued reads, so they are skipped. */
+export interface ReplyStream {
+  readonly closed: boolean;
+}
+
 export class AccountReplies {
   readonly #history: AccountHistory;
   readonly #context: Pick<PartitionContext, 'timers' | 'fatal'>;
@@ -36,24 +41,24 @@ export class AccountReplies {
   }
 
   /** Wraps the reply to a submission that was not appended. `hasOperations` is true if it has account operations. */
-  completing(reply: SubmitReply, hasOperations: boolean): SubmitReply {
+  completing(reply: SubmitReply, hasOperations: boolean, stream: ReplyStream): SubmitReply {
     return (position, result, isVoid) => {
-      const completed = this.#complete(result, hasOperations);
+      const completed = this.#complete(result, hasOperations, stream);
       if (completed === undefined) reply(position, result, isVoid);
       else completed.then((answer) => reply(position, answer, false)).catch(this.#context.fatal);
     };
   }
 
-  #complete(result: SubmitResult, hasOperations: boolean): Promise<SubmitResult> | undefined {
+  #complete(result: SubmitResult, hasOperations: boolean, stream: ReplyStream): Promise<SubmitResult> | undefined {
     if (result.kind === 'refused') return result.code === 'VOID' ? this.#withDecline(result, hasOperations) : undefined;
     if (result.kind !== 'committed' || !hasOperations) return undefined;
-    return this.#history.isArchived(result.offset) ? this.#queueArchived(result) : this.#queueLocal(result);
+    return this.#history.isArchived(result.offset) ? this.#queueArchived(result, stream) : this.#queueLocal(result, stream);
   }
 
-  #queueLocal(result: Committed): Promise<SubmitResult> {
+  #queueLocal(result: Committed, stream: ReplyStream): Promise<SubmitResult> {
     let startNext = (): void => undefined;
     // If the entry is compacted during the read, it takes two archive requests. The next duplicate does not wait.
-    const completed = this.#reading.then(() => this.#withOutcome(result, { ms: ARCHIVE_WAIT_MS / 2, onWait: startNext }));
+    const completed = this.#reading.then(() => this.#withOutcome(result, { ms: ARCHIVE_WAIT_MS / 2, onWait: startNext }, stream));
     this.#reading = new Promise<void>((resolve) => {
       startNext = resolve;
     });
@@ -62,16 +67,17 @@ export class AccountReplies {
   }
 
   /** The time in the queue counts toward the wait, so that the waits of many duplicates do not add up. */
-  #queueArchived(result: Committed): Promise<SubmitResult> {
+  #queueArchived(result: Committed, stream: ReplyStream): Promise<SubmitResult> {
     const { timers } = this.#context;
     const wait = sharedWait(timers, ARCHIVE_WAIT_MS);
     const previous = defined(this.#archiveQueues.shift(), 'a queue');
-    const completed = previous.then(() => (wait.ms > 0 ? this.#withOutcome(result, wait) : result));
+    const completed = previous.then(() => (wait.ms > 0 ? this.#withOutcome(result, wait, stream) : result));
     this.#archiveQueues.push(completed);
     return completed;
   }
 
-  async #withOutcome(result: Committed, wait: ArchiveWait): Promise<SubmitResult> {
+  async #withOutcome(result: Committed, wait: ArchiveWait, stream: ReplyStream): Promise<SubmitResult> {
+    if (stream.closed) return TRY_AGAIN;
     const logged = await this.#history.transactionAt(result.offset, wait).catch((error: unknown) => {
       // The transaction is committed. An error could lead the client to pay again under a new key.
       if (error instanceof ArchiveUnavailableError) return 'compacted' as const;

@@ -300,7 +300,7 @@ export class Admission {
         batches.add(submission);
         continue;
       }
-      this.#handleDecision(admission, submission, to, batches);
+      this.#handleDecision(admission, { submission, stream }, to, batches);
       if (admission.kind === 'answered' && admission.result.kind === 'refused' && admission.result.blockedBy !== undefined)
         this.#refuseRequest(stream, message, admission.result);
     }
@@ -308,7 +308,7 @@ export class Admission {
 
   #handleDecision(
     admission: Exclude<AdmissionDecision, { kind: 'admitted' | 'lookup-needed' }>,
-    submission: Submission,
+    { submission, stream }: { readonly submission: Submission; readonly stream: Stream },
     to: ReplyTo,
     batches: BatchBuilder,
   ): void {
@@ -322,7 +322,11 @@ export class Admission {
       replies.addLate(core.tip.index + 1, to);
       batches.hasLate = true;
     } else {
-      const reply = this.#accountReplies.completing(this.#scopedReplies.confirming(to.reply, submission), to.hasOperations === true);
+      const reply = this.#accountReplies.completing(
+        this.#scopedReplies.confirming(to.reply, submission),
+        to.hasOperations === true,
+        stream,
+      );
       const { result, isVoid } = admission;
       if (admission.kind === 'answered') reply(to.position, this.#withEntry(result), isVoid);
       else replies.addDependent(admission.offset, { to: { ...to, reply }, result, isVoid, ifLost: admission.ifLost });

@@ -212,7 +212,7 @@ test('malformed traffic on either port is disconnected and logged, and the node 
   }
   for (const path of ['Introduce', 'Control', 'Bulk']) await sendGrpc(node.peer, `/ledgerline.peer.v1.Peer/${path}`);
   await until('the refusal is in the log', async () =>
-    (await readFile(cluster.logFile(node.id), 'utf8')).includes('closed the stream of a client'),
+    (await readFile(cluster.logFile(node.id), 'utf8')).includes('refused a request of a client'),
   );
   for (const { pid } of nodes) assert.ok(isAlive(pid));
   await stillServes();

@@ -82,3 +82,23 @@ test('resolve of the generated key of an own `open` is retried if its owner cann
   const { key, offset } = await run(ledger.accounts().open({ id: 'new', asset: 'EUR/2' }));
   assert.deepEqual(await run(ledger.resolve(key)), { kind: 'committed', offset });
 });
+
+test('the duplicates of a client that has disconnected are not read from the log', async (t) => {
+  const { leader, cluster, run, connectLedger } = await grantedWorld(t);
+  const payments = Array.from({ length: 50 }, (_, at) => ({ key: `card:${at}`, from: 'a', to: 'b', amount: 1n }));
+  const ledger = await connectLedger([leader], undefined, CARDS);
+  const payAll = () => Promise.allSettled(payments.map((payment) => ledger.accounts().transfer(payment)));
+  await run(payAll());
+  let resume = (): void => undefined;
+  const resumed = new Promise<void>((resolve) => {
+    resume = resolve;
+  });
+  const { mock } = t.mock.method(AccountHistory.prototype, 'transactionAt', () => resumed.then(() => 'compacted'));
+  const retries = payAll();
+  while (mock.callCount() === 0) await cluster.time.pass(1);
+  await run(ledger.close().then(() => retries));
+  await cluster.time.pass(100);
+  resume();
+  await cluster.time.pass(100);
+  assert.equal(mock.callCount(), 1);
+});
