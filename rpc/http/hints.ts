@@ -106,8 +106,13 @@ function scopedHint({ code, declined }: LedgerlineError, partition: number): str
 
 /** These codes describe the key itself. Any other refusal describes only one attempt. */
 const KEY_CODES: readonly ErrorCode[] = ['DECLINED', 'VOID', 'KEY_REUSED', 'KEY_EXPIRED'];
-const EARLIER_ATTEMPT =
-  'An earlier attempt with this Idempotency-Key may still commit: keep the key, or call `POST /v1/keys/-/resolve?key=KEY` before you give up or use another';
+
+/** A scoped caller cannot resolve a key beyond its grant, and without `partition` it needs a grant in all of them. */
+function earlierAttemptHint(partition: number, isScoped: boolean | undefined): string {
+  const resolve = `\`POST /v1/keys/-/resolve?key=KEY${isScoped ? `&partition=${partition}` : ''}\``;
+  const otherwise = isScoped ? '. If that is forbidden, have a writer call it' : '';
+  return `An earlier attempt with this Idempotency-Key may have committed, or may still commit: keep the key, or call ${resolve} before you give up or use another${otherwise}`;
+}
 
 export function httpHint(error: LedgerlineError, { isWrite, partition = 1, hints, isScoped }: FailedRequest): string {
   if (error.outcome === 'unknown') return `a write under this key is in doubt: ${RETRY_READ}`;
@@ -115,5 +120,5 @@ export function httpHint(error: LedgerlineError, { isWrite, partition = 1, hints
   const where = error.key?.partition ?? partition;
   const general = (isScoped ? scopedHint(error, where) : undefined) ?? generalHint(error, where);
   const hint = (typeof own === 'function' ? own(error) : own) ?? general ?? error.hint;
-  return isWrite && !KEY_CODES.includes(error.code) ? `${hint}. ${EARLIER_ATTEMPT}` : hint;
+  return isWrite && !KEY_CODES.includes(error.code) ? `${hint}. ${earlierAttemptHint(where, isScoped)}` : hint;
 }

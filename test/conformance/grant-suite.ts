@@ -60,8 +60,9 @@ function writeTests(on: On): void {
     const { accounts, from, to } = world;
     const payment = { key: 'reused:1', type: 'pay.v1', data: 'x', from, to, amount: 1n };
     const { offset } = await accounts.transfer(payment);
+    const reused = { code: 'KEY_REUSED', outcome: 'none', offset, hint: /`accounts.transaction\(key\)`/ };
     for (const change of [{ amount: 2n }, { data: 'y' }, { type: 'pay.v2', amount: 2n }])
-      await assert.rejects(accounts.transfer({ ...payment, ...change }), { code: 'KEY_REUSED', outcome: 'none', offset });
+      await assert.rejects(accounts.transfer({ ...payment, ...change }), reused);
     const again = await accounts.transfer({ ...payment, type: 'pay.v2' });
     assert.deepEqual([again.offset, again.duplicate, again.balances], [offset, true, { [from]: 99n }]);
   });

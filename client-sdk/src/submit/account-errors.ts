@@ -145,8 +145,11 @@ export function maybeAccountRefusal(
       });
     }
     case 'TOO_LARGE':
-    case 'INVALID':
-      return new LedgerlineError(code, detail ?? `refused: ${code}`, details);
+    case 'INVALID': {
+      const isFull = /at most \d+ grants/.test(detail ?? '');
+      const hint = isFull ? 'find unused grants with `ledgerline grants list`, revoke one, then retry with the same key' : undefined;
+      return new LedgerlineError(code, detail ?? `refused: ${code}`, { ...details, hint });
+    }
     default:
       return undefined;
   }

@@ -317,7 +317,7 @@ export class SubmitCall implements Timed, Abortable {
       key: this.key,
       lock: refusal.lock && Buffer.from(refusal.lock),
       offset: refusal.offset,
-      hint: refusalHint(refusal, this.partition),
+      hint: refusalHint(refusal, this),
     });
   }
 
@@ -388,10 +388,11 @@ function refusalText(refusal: WireRefusal): string {
  * A retry is often rebuilt with a later timestamp, or with a balance that the first attempt has changed. A hint that
  * simply recommended another key would make the caller pay twice.
  */
-function refusalHint({ code, offset }: WireRefusal, partition: number): string | undefined {
+function refusalHint({ code, offset }: WireRefusal, { partition, usesAccounts }: SubmitCall): string | undefined {
   if (code !== 'KEY_REUSED') return undefined;
   const call = partition === 1 ? `get(${offset})` : `get(${offset}, { partition: ${partition} })`;
-  return `another transaction has this key: compare with \`${call}\`. If it is the same payment, it is done; if not, use another key`;
+  const scoped = usesAccounts ? ', or as a scoped caller with `accounts.transaction(key)`' : '';
+  return `another transaction has this key: compare with \`${call}\`${scoped}. If it is the same payment, it is done; if not, use another key`;
 }
 
 function printable(name: Uint8Array | undefined): string {

@@ -89,7 +89,12 @@ function warningsAbout(grant: AccountGrant, grants: readonly AccountGrant[]): st
     (other) => other.name !== name && (other.keyPrefix.startsWith(keyPrefix) || keyPrefix.startsWith(other.keyPrefix)),
   );
   const literal = new Set(RIGHTS.flatMap((right) => grant[right]).filter((pattern) => pattern.slice(0, -1).includes('*')));
+  const replaced = grants.filter((other) => other.name === name && !other.keyPrefix.startsWith(keyPrefix));
   return [
+    ...replaced.map(
+      (other) =>
+        `'${name}' loses its keys and holds that begin with '${other.keyPrefix}' but not '${keyPrefix}': a retry under a new key pays twice, so resolve its unfinished payments as a writer`,
+    ),
     ...overlapping.map(
       (other) =>
         `the key prefix '${keyPrefix}' overlaps '${other.keyPrefix}' of '${other.name}', so both callers can use, read and void the keys that match both`,

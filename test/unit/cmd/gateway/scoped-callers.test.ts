@@ -194,6 +194,20 @@ test('a violation is a 403 that names the missing right, whatever the request qu
   assertProblem(await send('cards', 'POST /v1/transactions', { key: 'card:plain', body: { type: 't', data: '' } }), FORBIDDEN);
 });
 
+test('the 403 for the retry of a committed payment warns of it, and its hint resolves the key', async () => {
+  const second = memory.ledger.accounts({ partition: 2 });
+  await second.open(['wallets:bob', 'network'].map((id) => ({ id, asset: 'EUR/2', min: null })));
+  await second.grant({ key: 'retry:grant', name: 'stranger', ...CARDS });
+  const payment = { key: 'card:paid', body: { from: 'wallets:bob', to: 'network', amount: '1', partition: 2 } };
+  const { offset } = await ok('stranger', 'POST /v1/transfers', payment);
+  await second.revoke({ key: 'retry:revoke', name: 'stranger' });
+  const refused = await send('stranger', 'POST /v1/transfers', payment);
+  assertProblem(refused, FORBIDDEN, /may have committed.*have a writer call it/);
+  const resolve = /`(POST \S+)`/.exec(refused.json.hint)?.[1]?.replace('KEY', payment.key) ?? assert.fail();
+  assertProblem(await send('stranger', resolve), FORBIDDEN);
+  assert.deepEqual(await ok('service', resolve), { kind: 'committed', offset, partition: 2 });
+});
+
 test('a refusal for the role of the gateway itself is a 403', () => {
   const message = "a posting with `force` needs a certificate with O=ledgerline-admin; the certificate of 'gateway' has the role writer";
   const { status, outcome } = problemResponse(new LedgerlineError('FORBIDDEN', message), { isWrite: true }).document;

@@ -32,16 +32,35 @@ test('set and revoke print the grant that they replace, and list prints those of
 test('an overlapping key prefix, an inner asterisk and an unknown name are warnings', async (context) => {
   const { run, out } = await openBank(context);
   await out(SET);
-  for (const prefix of ['card', 'card:', 'card:v2:'])
+  for (const prefix of ['card:v2:', 'card:', 'card'])
     assert.match(
       (await run(`grants set other --key-prefix ${prefix}`)).err,
       /^warning: the key prefix '\S+' overlaps 'card:' of 'cards'.*\n$/,
     );
-  assert.equal((await run('grants set other --key-prefix cards:')).err, '');
-  assert.match((await run('grants set other --key-prefix o: --read a:*:eur --read b:*')).err, /^warning: in 'a:\*:eur', only .*\n$/);
+  await out('grants revoke other');
+  assert.equal((await run('grants set second --key-prefix cards:')).err, '');
+  assert.match((await run('grants set third --key-prefix o: --read a:*:eur --read b:*')).err, /^warning: in 'a:\*:eur', only .*\n$/);
   const { code, err } = await run('grants revoke card --partition 2');
   assert.equal(code, 0);
   assert.match(err, /partition 2 has no grant 'card', so nothing was revoked: see `ledgerline grants list --partition 2`/);
+});
+
+test('a key prefix that excludes earlier keys of the caller is a warning', async (context) => {
+  const { run, out } = await openBank(context);
+  await out(SET);
+  for (const prefix of ['card:', 'card']) assert.equal((await run(`grants set cards --key-prefix ${prefix}`)).err, '');
+  for (const prefix of ['card:v2:', 'pay:'])
+    assert.match(
+      (await run(`grants set cards --key-prefix ${prefix}`)).err,
+      /^warning: 'cards' loses its keys and holds .* pays twice.*\n$/,
+    );
+});
+
+test('the hint for a reused key names a command that a scoped caller may run', async (context) => {
+  const { run, out } = await openBank(context);
+  await out('transfer --from bank --to shop --units 1 --key card:1');
+  const { err } = await run('transfer --from bank --to shop --units 2 --key card:1');
+  assert.match(err, /as a scoped caller `ledgerline accounts transaction KEY --partition 1/);
 });
 
 test('a retry is a duplicate, and warns if the grant has changed since', async (context) => {
@@ -89,4 +108,10 @@ test('an incomplete command or an oversized grant is a usage error, and writes n
   for (const line of ['grants check cards', 'grants set cards', 'grants revoke', `${SET} --force`, `${SET} --read a b`, `${SET} ${many}`])
     assert.equal((await run(line)).code, 2, line);
   assert.equal(await offset(), before);
+});
+
+test('the error for one grant too many advises revoking another', async (context) => {
+  const { run, accounts } = await openBank(context);
+  await Promise.all(Array.from({ length: 1_000 }, (_, at) => accounts.grant({ key: `grant-${at}`, name: `${at}`, keyPrefix: `${at}:` })));
+  assert.match((await run(SET)).err, /TOO_LARGE: .* at most 1000 grants.*\n.*next step: find unused grants/);
 });
