@@ -4,6 +4,8 @@ import type { AuditRecord } from './audit-line.ts';
 
 /** Maximum number of distinct causes per hour. Further causes share a single counter. */
 const CAUSES_MAX = 20;
+/** Beyond that, this many scoped callers get a counter each, so that one tenant cannot crowd out the others. */
+const SCOPED_CALLERS_MAX = 100;
 
 interface Repeats {
   readonly since: string;
@@ -17,17 +19,19 @@ export class Tally {
 
   /** Returns the line to write now, if any. Records with the same `cause` count as repeats. */
   take(record: AuditRecord, cause: string): AuditRecord | undefined {
-    const known = this.#counted.get(cause);
+    const isByCaller = record.role === 'scoped' && this.#counted.size >= CAUSES_MAX && !this.#counted.has(cause);
+    const key = isByCaller ? JSON.stringify([record.who, record.onBehalfOf]) : cause;
+    const known = this.#counted.get(key);
     if (known !== undefined) {
       known.last = record;
       known.repeated++;
       return undefined;
     }
-    if (this.#counted.size >= CAUSES_MAX) {
+    if (this.#counted.size >= CAUSES_MAX + (isByCaller ? SCOPED_CALLERS_MAX : 0)) {
       this.#others++;
       return undefined;
     }
-    this.#counted.set(cause, { since: new Date().toISOString(), last: record, repeated: 0 });
+    this.#counted.set(key, { since: new Date().toISOString(), last: record, repeated: 0 });
     return record;
   }
 

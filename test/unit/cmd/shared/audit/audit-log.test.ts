@@ -173,3 +173,21 @@ test('the reads of a proxy with too many callers are counted under its own name,
   const named = Array.from({ length: 300 }, (_, caller) => ['gateway', `c${caller}`, 1]);
   assert.deepEqual(totals, [...named, ['gateway', undefined, 700], ['reports', undefined, 1]]);
 });
+
+test('a scoped caller with many kinds of refusals does not displace those of another', async (t) => {
+  const path = join(await temporaryDirectory({ after: (run) => t.after(run) }), 'audit.log');
+  const audit = new AuditLog({ path, node: 'n1', log: () => undefined });
+  audit.begin();
+  const refuse = (who: string, host: number) =>
+    audit.handleEvent('client-refused', { ...REFUSED, who, role: 'scoped', remote: `10.0.1.${host}:1` });
+  for (let host = 1; host <= 500; host++) refuse('noisy', host);
+  for (let host = 1; host <= 3; host++) refuse('quiet', host);
+  await audit.close();
+  const lines = (await readFile(path, 'utf8')).trimEnd().split('\n');
+  const quiet = lines.map((line) => JSON.parse(line) as Record<string, unknown>).filter(({ who }) => who === 'quiet');
+  assert.deepEqual(
+    quiet.map(({ repeated }) => repeated),
+    [undefined, 2],
+  );
+  assert.ok(lines.length < 30, `${lines.length} lines`);
+});
