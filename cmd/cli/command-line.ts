@@ -7,7 +7,7 @@ import { addCommands } from './commands.ts';
 import { checkEncoding, checkSwitches, checkValues, usageHint } from './common/argument-checks.ts';
 import { type ClientFlags, outputFormat } from './common/client-settings.ts';
 import type { Context } from './common/context.ts';
-import type { CommandHost } from './common/flags.ts';
+import type { CommandHost } from './common/declaration.ts';
 import { takeLiterals, withLiterals, withoutMarks } from './common/literals.ts';
 import { completeCommands } from './common/printed-commands.ts';
 import { Renderer } from './common/render.ts';

@@ -1,25 +1,64 @@
 // The tree of all commands, in the order of the help. Handlers are loaded on demand to keep startup fast.
 import type { Argv } from 'yargs';
-import { addAccountCommands } from './accounts/account-commands.ts';
-import { addGrantCommands } from './accounts/grant-commands.ts';
+import * as accounts from './accounts/account-commands.ts';
+import * as grants from './accounts/grant-commands.ts';
 import * as audit from './audit/audit-commands.ts';
-import { addBackupCommands } from './backup/backup-commands.ts';
-import { addCertsCommands } from './certs/certs-commands.ts';
+import * as backup from './backup/backup-commands.ts';
+import * as certs from './certs/certs-commands.ts';
 import * as chaos from './chaos/chaos-commands.ts';
 import * as client from './client/client-commands.ts';
 import * as receipt from './client/receipt-commands.ts';
 import * as storage from './client/storage-commands.ts';
-import { type AddCommand, group, route } from './common/declaration.ts';
-import type { CommandHost } from './common/flags.ts';
+import { type AddCommand, type CommandHost, group, route } from './common/declaration.ts';
 import * as doctor from './doctor/doctor-commands.ts';
-import { addGatewayCommands } from './gateway/gateway-commands.ts';
+import * as gateway from './gateway/gateway-commands.ts';
 import * as log from './log/log-commands.ts';
 import * as members from './members/members-commands.ts';
 import * as server from './serve/server-commands.ts';
 
+const TOKEN_COMMANDS = group(
+  'token',
+  'Manage the bearer tokens of a gateway',
+  [
+    route(gateway.CREATE_TOKEN, async () => (await import('./gateway/tokens.ts')).runCreate),
+    route(gateway.LIST_TOKENS, async () => (await import('./gateway/tokens.ts')).runList),
+    route(gateway.REVOKE_TOKEN, async () => (await import('./gateway/tokens.ts')).runRevoke),
+  ],
+  'name a command',
+);
+
 const COMMANDS: readonly AddCommand[] = [
-  addAccountCommands,
-  addGrantCommands,
+  group(
+    'accounts',
+    'Open, change and read accounts',
+    [
+      route(accounts.OPEN, async () => (await import('./accounts/changes.ts')).runOpen),
+      route(accounts.UPDATE, async () => (await import('./accounts/changes.ts')).runUpdate),
+      route(accounts.CLOSE_PERIOD, async () => (await import('./accounts/changes.ts')).runClosePeriod),
+      route(accounts.SHOW, async () => (await import('./accounts/reads.ts')).runShow),
+      route(accounts.SHOW_HOLD, async () => (await import('./accounts/reads.ts')).runShowHold),
+      route(accounts.LIST, async () => (await import('./accounts/reads.ts')).runList),
+      route(accounts.TOTALS, async () => (await import('./accounts/reads.ts')).runTotals),
+      route(accounts.TREE, async () => (await import('./accounts/reads.ts')).runTree),
+      route(accounts.STATEMENT, async () => (await import('./accounts/statement.ts')).runStatement),
+      route(accounts.TRANSACTION, async () => (await import('./accounts/transactions.ts')).runTransaction),
+      route(accounts.TRANSACTIONS, async () => (await import('./accounts/transactions.ts')).runTransactions),
+      route(accounts.EXPORT, async () => (await import('./accounts/export.ts')).runExport),
+    ],
+    'name a command: open, update, close-period, show, list, totals, tree, hold, statement, transaction, transactions or export',
+  ),
+  route(accounts.TRANSFER, async () => (await import('./accounts/transfers.ts')).runTransfer),
+  route(accounts.REVERSE, async () => (await import('./accounts/transfers.ts')).runReverse),
+  route(accounts.HOLD, async () => (await import('./accounts/holds.ts')).runHold),
+  route(accounts.ADJUST, async () => (await import('./accounts/holds.ts')).runAdjust),
+  route(accounts.CAPTURE, async () => (await import('./accounts/holds.ts')).runCapture),
+  route(accounts.RELEASE, async () => (await import('./accounts/holds.ts')).runRelease),
+  group('grants', 'Manage the rights of callers with the role scoped', [
+    route(grants.SET, async () => (await import('./accounts/grants.ts')).runSet),
+    route(grants.LIST, async () => (await import('./accounts/grants.ts')).runList),
+    route(grants.REVOKE, async () => (await import('./accounts/grants.ts')).runRevoke),
+    route(grants.CHECK, async () => (await import('./accounts/grant-check.ts')).runCheck),
+  ]),
   route(client.SUBMIT, async () => (await import('./client/submit.ts')).runSubmit),
   route(client.IMPORT, async () => (await import('./import/run-import.ts')).runImportOfKind),
   route(client.TAIL, async () => (await import('./client/tail.ts')).runTail),
@@ -54,18 +93,40 @@ const COMMANDS: readonly AddCommand[] = [
     route(receipt.SAVE, async () => (await import('./client/receipt.ts')).runReceiptSave),
     route(receipt.VERIFY, async () => (await import('./client/receipt.ts')).runReceiptVerify),
   ]),
-  addBackupCommands,
+  group('backup <command>', 'Save and verify backups', [
+    route(
+      backup.SAVE,
+      async () =>
+        async ({ fromData, ...args }, context) =>
+          fromData === undefined
+            ? (await import('./backup/backup-save.ts')).runBackupSave(args, context)
+            : (await import('./backup/backup-from-data.ts')).runBackupSaveFromData({ ...args, fromData }, context),
+    ),
+    route(backup.VERIFY, async () => (await import('./backup/backup-verify.ts')).runBackupVerify),
+  ]),
+  route(backup.RESTORE, async () => (await import('./backup/restore.ts')).runRestore),
   route(server.SERVE, async () => (await import('./serve/run-serve.ts')).runServe),
   route(server.DEV, async () => (await import('./dev/dev.ts')).runDev),
   route(server.DEMO, async () => (await import('./dev/demo.ts')).runDemo),
-  addGatewayCommands,
+  route(gateway.GATEWAY, async () => (await import('./gateway/run-gateway.ts')).runGateway, TOKEN_COMMANDS),
   group('chaos', 'Inject faults under load, and check that no payment was lost or doubled', [
     route(chaos.RUN, async () => (await import('./chaos/chaos.ts')).runCommand),
     route(chaos.CHECK, async () => (await import('./chaos/chaos.ts')).checkCommand),
     route(chaos.REPLAY, async () => (await import('./chaos/chaos.ts')).replayCommand),
     route(chaos.FAULTS, async () => (await import('./chaos/chaos.ts')).faultsCommand),
   ]),
-  addCertsCommands,
+  group(
+    'certs',
+    'Manage the certificates of a cluster with TLS',
+    [
+      route(certs.INIT, async () => (await import('./certs/certs.ts')).runInit),
+      route(certs.ISSUE, async () => (await import('./certs/certs.ts')).runIssue),
+      route(certs.RENEW, async () => (await import('./certs/certs.ts')).runIssue),
+      route(certs.REVOKE, async () => (await import('./certs/certs.ts')).runRevoke),
+      route(certs.SHOW, async () => (await import('./certs/certs.ts')).runShow),
+    ],
+    'name a command',
+  ),
   route(doctor.DOCTOR, async () => (await import('./doctor/doctor.ts')).runDoctor),
   group('debug', 'Collect diagnostics for a bug report', [
     route(doctor.BUNDLE, async () => (await import('./doctor/bundle/bundle.ts')).runBundle),

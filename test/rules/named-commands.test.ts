@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parser } from '../../cmd/cli/command-line.ts';
-import type { CommandHost } from '../../cmd/cli/common/flags.ts';
+import type { CommandHost } from '../../cmd/cli/common/declaration.ts';
 import { withLiterals } from '../../cmd/cli/common/literals.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { type Mention, mentionsIn, VALUE } from './command-mentions.ts';

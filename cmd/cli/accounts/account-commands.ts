@@ -1,7 +1,7 @@
 // The flags of `accounts`, and of the commands for transfers and holds. Every value is declared as a string, so that
-// the parser never converts an amount, an id or a key to a number. Handlers are loaded on demand.
-import type { Argv } from 'yargs';
-import { type CommandHost, handler, KEY, KEY_FORMS, PARTITION, SHARED, TAG_FILTER, text, texts, toggle } from '../common/flags.ts';
+// the parser never converts an amount, an id or a key to a number.
+import { command, type ValuesOf } from '../common/declaration.ts';
+import { KEY, KEY_FORMS, PARTITION, SHARED, TAG_FILTER, text, texts, toggle } from '../common/flags.ts';
 
 export const CONNECTION = { ...SHARED, partition: PARTITION } as const;
 const ANY_WRITE = {
@@ -18,7 +18,6 @@ const WRITE = {
   ...KEYED_WRITE,
   require: texts("Decline unless an account meets these conditions first, e.g. 'alice:status=open,available>=5.00'; repeatable"),
 } as const;
-const WRITE_LISTS = ['tag', 'require'];
 const EFFECTIVE_AT = { 'effective-at': text('Value date, e.g. 2026-01-30 or 2026-01-30T00:00Z (default: the time of the commit)') };
 const FORCE = { force: toggle('Ignore limits and the status frozen, for money that has already moved elsewhere') };
 const PAST = {
@@ -42,255 +41,166 @@ const HOLD_ID = { type: 'string', describe: 'Hold id' } as const;
 const POSITIONAL_ALIAS = 'Alternative to the positional argument';
 const PREFIX = text('Only accounts whose id begins with this text');
 
-export function addAccountCommands(parser: Argv, host: CommandHost): Argv {
-  const withAccounts = parser.command('accounts', 'Open, change and read accounts', (command) =>
-    addExportCommand(addHistoryCommands(addReadCommands(addChangeCommands(command, host), host), host), host).demandCommand(
-      1,
-      'name a command: open, update, close-period, show, list, totals, tree, hold, statement, transaction, transactions or export',
-    ),
-  );
-  return addHoldCommands(addTransferCommands(withAccounts, host), host);
-}
+export type AccountFlags = ValuesOf<typeof CONNECTION>;
+export type AnyWriteFlags = ValuesOf<typeof ANY_WRITE>;
+export type WriteFlags = AccountFlags & ValuesOf<typeof WRITE & typeof EFFECTIVE_AT>;
+export type RangeFlags = ValuesOf<typeof RANGE>;
 
-function addChangeCommands(parser: Argv, host: CommandHost): Argv {
-  return parser
-    .command(
-      'open [accounts..]',
-      'Open accounts; an account that has, or was opened with, the same asset and limits is left as it is',
-      (command) =>
-        command
-          .positional('accounts', IDS)
-          .options({
-            id: texts(POSITIONAL_ALIAS),
-            asset: { ...text('Asset, with its number of decimals after a slash, e.g. EUR/2'), demandOption: true },
-            min: text('Lowest available balance, e.g. -100.00, or none (default: 0)'),
-            max: text('Highest balance, e.g. 5000.00, or none (default: none)'),
-            metadata: text('A JSON object of at most 1 KiB'),
-            ...ANY_WRITE,
-          })
-          .options(CONNECTION)
-          .example('$0 accounts open alice bob --asset EUR/2', ''),
-      handler(host.done, ['accounts', 'id', 'tag'], async (argv) => (await import('./changes.ts')).runOpen(argv, host)),
-    )
-    .command(
-      'update [account]',
-      'Change the limits, status or metadata of an account',
-      (command) =>
-        command
-          .positional('account', ID)
-          .options({
-            id: text(POSITIONAL_ALIAS),
-            min: text('Lowest available balance, e.g. -100.00, or none'),
-            max: text('Highest balance, e.g. 5000.00, or none'),
-            status: text('New status: open, frozen or closed'),
-            metadata: text('A JSON object of at most 1 KiB, which replaces the current one'),
-          })
-          .options(WRITE)
-          .options(CONNECTION)
-          .example('$0 accounts update alice --key freeze-1 --status frozen', ''),
-      handler(host.done, WRITE_LISTS, async (argv) => (await import('./changes.ts')).runUpdate(argv, host)),
-    )
-    .command(
-      'close-period',
-      'Decline all further postings with an earlier value date; this cannot be undone',
-      (command) =>
-        command
-          .option('before', { ...text('End of the period, exclusive, e.g. 2026-02-01T00:00Z'), demandOption: true })
-          .options(KEYED_WRITE)
-          .options(CONNECTION),
-      handler(host.done, ['tag'], async (argv) => (await import('./changes.ts')).runClosePeriod(argv, host)),
-    );
-}
+export const OPEN = command(
+  'open [accounts..]',
+  'Open accounts; an account that has, or was opened with, the same asset and limits is left as it is',
+  {
+    accounts: IDS,
+    id: texts(POSITIONAL_ALIAS),
+    asset: { ...text('Asset, with its number of decimals after a slash, e.g. EUR/2'), demandOption: true },
+    min: text('Lowest available balance, e.g. -100.00, or none (default: 0)'),
+    max: text('Highest balance, e.g. 5000.00, or none (default: none)'),
+    metadata: text('A JSON object of at most 1 KiB'),
+    ...ANY_WRITE,
+    ...CONNECTION,
+  },
+).example('$0 accounts open alice bob --asset EUR/2', '');
 
-function addReadCommands(parser: Argv, { context, done }: CommandHost): Argv {
-  return parser
-    .command(
-      'show [accounts..]',
-      'Print accounts and their open holds; exit 1 if one does not exist',
-      (command) => command.positional('accounts', IDS).option('id', texts(POSITIONAL_ALIAS)).options(PAST).options(CONNECTION),
-      handler(done, ['accounts', 'id'], async (argv) => (await import('./reads.ts')).runShow(argv, context)),
-    )
-    .command(
-      'hold <hold-id>',
-      'Print the present state of a hold, even if it has ended; exit 1 if it does not exist',
-      (command) => command.positional('hold-id', { ...HOLD_ID, demandOption: true }).options(CONNECTION),
-      handler(done, [], async (argv) => (await import('./reads.ts')).runShowHold(argv, context)),
-    )
-    .command(
-      'list',
-      'Print all accounts, ordered by id',
-      (command) => command.option('prefix', PREFIX).options(PAST).options(CONNECTION),
-      handler(done, [], async (argv) => (await import('./reads.ts')).runList(argv, context)),
-    )
-    .command(
-      'totals',
-      'Print debits, credits and balance by asset; without --prefix this is the trial balance',
-      (command) => command.option('prefix', PREFIX).options(PAST).options(CONNECTION),
-      handler(done, [], async (argv) => (await import('./reads.ts')).runTotals(argv, context)),
-    )
-    .command(
-      'tree',
-      'Print the totals of the accounts and groups one level below --prefix; a colon or a slash ends a group',
-      (command) => command.options({ prefix: PREFIX, after: text('Continue after this name'), ...PAST, ...CONNECTION }),
-      handler(done, [], async (argv) => (await import('./reads.ts')).runTree(argv, context)),
-    );
-}
+export const UPDATE = command('update [account]', 'Change the limits, status or metadata of an account', {
+  account: ID,
+  id: text(POSITIONAL_ALIAS),
+  min: text('Lowest available balance, e.g. -100.00, or none'),
+  max: text('Highest balance, e.g. 5000.00, or none'),
+  status: text('New status: open, frozen or closed'),
+  metadata: text('A JSON object of at most 1 KiB, which replaces the current one'),
+  ...WRITE,
+  ...CONNECTION,
+}).example('$0 accounts update alice --key freeze-1 --status frozen', '');
 
-function addHistoryCommands(parser: Argv, { context, done }: CommandHost): Argv {
-  return parser
-    .command(
-      'statement [account]',
-      'Print the posted legs of an account with its running balance',
-      (command) =>
-        command
-          .positional('account', ID)
-          .options({ id: text(POSITIONAL_ALIAS), ...RANGE })
-          .option('by', text('effective-at orders by value date, to which --since and --until then refer (default: log order)'))
-          .options({
-            ...CONNECTION,
-            output: { ...SHARED.output, describe: 'Output format: table, json, ndjson, csv or xlsx (default table)' },
-          }),
-      handler(done, [], async (argv) => (await import('./statement.ts')).runStatement(argv, context)),
-    )
-    .command(
-      'transaction <key>',
-      'Print the transaction with this key; exit 0 if it is committed, 8 if declined, 5 if void, and 7 if the key is unused',
-      (command) => command.positional('key', KEY).options(KEY_FORMS).options(CONNECTION),
-      handler(done, [], async (argv) => (await import('./transactions.ts')).runTransaction(argv, context)),
-    )
-    .command(
-      'transactions',
-      'Print account transactions in log order, or search them by tag or hold',
-      (command) =>
-        command.options({
-          tag: TAG_FILTER,
-          hold: text('Only transactions that placed or changed this hold'),
-          declined: toggle('Include declines'),
-          ...RANGE,
-          ...CONNECTION,
-        }),
-      handler(done, ['tag'], async (argv) => (await import('./transactions.ts')).runTransactions(argv, context)),
-    );
-}
+export const CLOSE_PERIOD = command('close-period', 'Decline all further postings with an earlier value date; this cannot be undone', {
+  before: { ...text('End of the period, exclusive, e.g. 2026-02-01T00:00Z'), demandOption: true },
+  ...KEYED_WRITE,
+  ...CONNECTION,
+});
 
-function addExportCommand(parser: Argv, { context, done }: CommandHost): Argv {
-  return parser.command(
-    'export',
-    'Print every posting with its value date, key, tags and asset',
-    (command) =>
-      command.options({
-        since: text('First value date, inclusive, e.g. 2026-01-01'),
-        until: text('Last value date, exclusive'),
-        tag: TAG_FILTER,
-        'time-zone': text('Time zone of --since, --until and the days of a journal, e.g. Europe/Berlin (default: UTC)'),
-        ...CONNECTION,
-        output: { ...SHARED.output, describe: 'Output format', choices: ['csv', 'ndjson', 'hledger'], default: 'csv' } as const,
-      }),
-    handler(done, ['tag'], async (argv) => (await import('./export.ts')).runExport(argv, context)),
-  );
-}
+export const SHOW = command('show [accounts..]', 'Print accounts and their open holds; exit 1 if one does not exist', {
+  accounts: IDS,
+  id: texts(POSITIONAL_ALIAS),
+  ...PAST,
+  ...CONNECTION,
+});
 
-function addTransferCommands(parser: Argv, host: CommandHost): Argv {
-  return parser
-    .command(
-      'transfer',
-      'Move money between accounts; exit 8 if it is declined',
-      (command) =>
-        command
-          .options({
-            from: texts(`${FROM}; for several legs, repeat --from, --to and the amount`),
-            to: texts(TO),
-            amount: texts(AMOUNT),
-            units: texts(UNITS),
-            'up-to': toggle('Move as much of the amount as the limits allow, possibly zero'),
-            legs: text('Instead of the flags above: a JSON list of objects with from, to, amount or units, and optionally upTo or force'),
-          })
-          .options({ ...EFFECTIVE_AT, ...FORCE, ...WRITE })
-          .options(CONNECTION)
-          .example('$0 transfer --key invoice-1 --from alice --to shop --amount 12.00', ''),
-      handler(host.done, ['from', 'to', 'amount', 'units', ...WRITE_LISTS], async (argv) =>
-        (await import('./transfers.ts')).runTransfer(argv, host),
-      ),
-    )
-    .command(
-      'reverse [original]',
-      'Reverse the legs of a transfer or capture, at most once',
-      (command) =>
-        command
-          .positional('original', { type: 'string', describe: 'Idempotency key of the transaction to reverse' })
-          .option('of', text(POSITIONAL_ALIAS))
-          .options({ ...EFFECTIVE_AT, ...FORCE, ...WRITE })
-          .options(CONNECTION)
-          .example('$0 reverse --key refund-1 --of invoice-1', ''),
-      handler(host.done, WRITE_LISTS, async (argv) => (await import('./transfers.ts')).runReverse(argv, host)),
-    );
-}
+export const SHOW_HOLD = command('hold <hold-id>', 'Print the present state of a hold, even if it has ended; exit 1 if it does not exist', {
+  'hold-id': { ...HOLD_ID, demandOption: true },
+  ...CONNECTION,
+});
 
-function addHoldCommands(parser: Argv, host: CommandHost): Argv {
-  return parser
-    .command(
-      'hold [hold-id]',
-      'Reserve money until it is captured, is released or expires',
-      (command) =>
-        command
-          .positional('hold-id', { ...HOLD_ID, describe: 'Hold id (default: the key)' })
-          .options({
-            id: text(POSITIONAL_ALIAS),
-            from: { ...text(FROM), demandOption: true },
-            to: { ...text(TO), demandOption: true },
-            amount: text(AMOUNT),
-            units: text(UNITS),
-            'up-to': toggle('Reserve as much of the amount as the limits allow'),
-            'at-least': text('With --up-to: decline below this decimal amount (default: the smallest unit)'),
-            'expires-in': text('Time until the hold expires, e.g. 30s, 15m, 12h or 7d (default: never)'),
-            'expires-at': text('Instead of --expires-in: the time of the expiry, e.g. 2026-12-30T00:00Z'),
-          })
-          .options(WRITE)
-          .options(CONNECTION)
-          .example('$0 hold --key auth-7 --from alice --to shop --amount 20.00 --expires-in 7d', ''),
-      handler(host.done, WRITE_LISTS, async (argv) => (await import('./holds.ts')).runHold(argv, host)),
-    )
-    .command(
-      'adjust [hold-id]',
-      'Increase or reduce an open hold, or change its expiry',
-      (command) =>
-        command
-          .positional('hold-id', HOLD_ID)
-          .options({
-            hold: text(POSITIONAL_ALIAS),
-            by: text('Decimal difference, e.g. 5.00, or -5.00 to reduce the hold'),
-            units: text('Instead of --by: the difference in the smallest unit, e.g. -500'),
-            'expires-at': text('New time of the expiry, e.g. 2026-12-30T00:00Z (default: unchanged)'),
-          })
-          .options({ ...WRITE, ...CONNECTION })
-          .example('$0 adjust --key more-7 --hold auth-7 --by 5.00', ''),
-      handler(host.done, WRITE_LISTS, async (argv) => (await import('./holds.ts')).runAdjust(argv, host)),
-    )
-    .command(
-      'capture [hold-id]',
-      'Post all or part of a hold, and release the rest',
-      (command) =>
-        command
-          .positional('hold-id', HOLD_ID)
-          .options({
-            hold: text(POSITIONAL_ALIAS),
-            amount: text(`${AMOUNT} (default: all that is left)`),
-            units: text(UNITS),
-            'keep-rest': toggle('Keep the rest on hold'),
-            excess: {
-              ...text('Allow more than is held: checked like a transfer, or forced, even after an expiry or a release'),
-              choices: ['checked', 'forced'],
-            } as const,
-          })
-          .options({ ...EFFECTIVE_AT, ...WRITE })
-          .options(CONNECTION)
-          .example('$0 capture --key capture-7 --hold auth-7 --amount 15.00', ''),
-      handler(host.done, WRITE_LISTS, async (argv) => (await import('./holds.ts')).runCapture(argv, host)),
-    )
-    .command(
-      'release [hold-id]',
-      'Release the remaining amount of a hold',
-      (command) => command.positional('hold-id', HOLD_ID).option('hold', text(POSITIONAL_ALIAS)).options(WRITE).options(CONNECTION),
-      handler(host.done, WRITE_LISTS, async (argv) => (await import('./holds.ts')).runRelease(argv, host)),
-    );
-}
+export const LIST = command('list', 'Print all accounts, ordered by id', { prefix: PREFIX, ...PAST, ...CONNECTION });
+
+export const TOTALS = command('totals', 'Print debits, credits and balance by asset; without --prefix this is the trial balance', {
+  prefix: PREFIX,
+  ...PAST,
+  ...CONNECTION,
+});
+
+export const TREE = command(
+  'tree',
+  'Print the totals of the accounts and groups one level below --prefix; a colon or a slash ends a group',
+  { prefix: PREFIX, after: text('Continue after this name'), ...PAST, ...CONNECTION },
+);
+
+export const STATEMENT = command('statement [account]', 'Print the posted legs of an account with its running balance', {
+  account: ID,
+  id: text(POSITIONAL_ALIAS),
+  ...RANGE,
+  by: text('effective-at orders by value date, to which --since and --until then refer (default: log order)'),
+  ...CONNECTION,
+  output: { ...SHARED.output, describe: 'Output format: table, json, ndjson, csv or xlsx (default table)' },
+});
+
+export const TRANSACTION = command(
+  'transaction <key>',
+  'Print the transaction with this key; exit 0 if it is committed, 8 if declined, 5 if void, and 7 if the key is unused',
+  { key: KEY, ...KEY_FORMS, ...CONNECTION },
+);
+
+export const TRANSACTIONS = command('transactions', 'Print account transactions in log order, or search them by tag or hold', {
+  tag: TAG_FILTER,
+  hold: text('Only transactions that placed or changed this hold'),
+  declined: toggle('Include declines'),
+  ...RANGE,
+  ...CONNECTION,
+});
+
+export const EXPORT = command('export', 'Print every posting with its value date, key, tags and asset', {
+  since: text('First value date, inclusive, e.g. 2026-01-01'),
+  until: text('Last value date, exclusive'),
+  tag: TAG_FILTER,
+  'time-zone': text('Time zone of --since, --until and the days of a journal, e.g. Europe/Berlin (default: UTC)'),
+  ...CONNECTION,
+  output: { ...SHARED.output, describe: 'Output format', choices: ['csv', 'ndjson', 'hledger'], default: 'csv' },
+});
+
+export const TRANSFER = command('transfer', 'Move money between accounts; exit 8 if it is declined', {
+  from: texts(`${FROM}; for several legs, repeat --from, --to and the amount`),
+  to: texts(TO),
+  amount: texts(AMOUNT),
+  units: texts(UNITS),
+  'up-to': toggle('Move as much of the amount as the limits allow, possibly zero'),
+  legs: text('Instead of the flags above: a JSON list of objects with from, to, amount or units, and optionally upTo or force'),
+  ...EFFECTIVE_AT,
+  ...FORCE,
+  ...WRITE,
+  ...CONNECTION,
+}).example('$0 transfer --key invoice-1 --from alice --to shop --amount 12.00', '');
+
+export const REVERSE = command('reverse [original]', 'Reverse the legs of a transfer or capture, at most once', {
+  original: { type: 'string', describe: 'Idempotency key of the transaction to reverse' },
+  of: text(POSITIONAL_ALIAS),
+  ...EFFECTIVE_AT,
+  ...FORCE,
+  ...WRITE,
+  ...CONNECTION,
+}).example('$0 reverse --key refund-1 --of invoice-1', '');
+
+export const HOLD = command('hold [hold-id]', 'Reserve money until it is captured, is released or expires', {
+  'hold-id': { ...HOLD_ID, describe: 'Hold id (default: the key)' },
+  id: text(POSITIONAL_ALIAS),
+  from: { ...text(FROM), demandOption: true },
+  to: { ...text(TO), demandOption: true },
+  amount: text(AMOUNT),
+  units: text(UNITS),
+  'up-to': toggle('Reserve as much of the amount as the limits allow'),
+  'at-least': text('With --up-to: decline below this decimal amount (default: the smallest unit)'),
+  'expires-in': text('Time until the hold expires, e.g. 30s, 15m, 12h or 7d (default: never)'),
+  'expires-at': text('Instead of --expires-in: the time of the expiry, e.g. 2026-12-30T00:00Z'),
+  ...WRITE,
+  ...CONNECTION,
+}).example('$0 hold --key auth-7 --from alice --to shop --amount 20.00 --expires-in 7d', '');
+
+export const ADJUST = command('adjust [hold-id]', 'Increase or reduce an open hold, or change its expiry', {
+  'hold-id': HOLD_ID,
+  hold: text(POSITIONAL_ALIAS),
+  by: text('Decimal difference, e.g. 5.00, or -5.00 to reduce the hold'),
+  units: text('Instead of --by: the difference in the smallest unit, e.g. -500'),
+  'expires-at': text('New time of the expiry, e.g. 2026-12-30T00:00Z (default: unchanged)'),
+  ...WRITE,
+  ...CONNECTION,
+}).example('$0 adjust --key more-7 --hold auth-7 --by 5.00', '');
+
+export const CAPTURE = command('capture [hold-id]', 'Post all or part of a hold, and release the rest', {
+  'hold-id': HOLD_ID,
+  hold: text(POSITIONAL_ALIAS),
+  amount: text(`${AMOUNT} (default: all that is left)`),
+  units: text(UNITS),
+  'keep-rest': toggle('Keep the rest on hold'),
+  excess: {
+    ...text('Allow more than is held: checked like a transfer, or forced, even after an expiry or a release'),
+    choices: ['checked', 'forced'],
+  },
+  ...EFFECTIVE_AT,
+  ...WRITE,
+  ...CONNECTION,
+}).example('$0 capture --key capture-7 --hold auth-7 --amount 15.00', '');
+
+export const RELEASE = command('release [hold-id]', 'Release the remaining amount of a hold', {
+  'hold-id': HOLD_ID,
+  hold: text(POSITIONAL_ALIAS),
+  ...WRITE,
+  ...CONNECTION,
+});

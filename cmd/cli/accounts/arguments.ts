@@ -3,17 +3,14 @@ import type { AccountStatus } from '@ledgerline/client';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { AmountError, decimalText, parseDecimal, parseUnits, paymentUnitsOf, unitsOf } from '../../../rpc/formats/amounts.ts';
 import { usageError } from '../../shared/exit.ts';
-import { type ClientFlags, parseInteger } from '../common/client-settings.ts';
+import { parseInteger } from '../common/client-settings.ts';
 import { parseTime, type TimeOptions } from '../common/parse-time.ts';
+import type { RangeFlags } from './account-commands.ts';
 
 const STATUSES: readonly AccountStatus[] = ['open', 'frozen', 'closed'];
 const USE_UNITS = 'nothing was sent: give the amount in the smallest unit with --units';
 
-export interface AccountFlags extends ClientFlags {
-  readonly partition: string;
-}
-
-export interface AmountFlags {
+interface AmountFlags {
   readonly amount?: string | undefined;
   readonly units?: string | undefined;
 }
@@ -35,7 +32,7 @@ export function either(positional: string | undefined, flagged: string | undefin
   return value;
 }
 
-export interface IdsFlags {
+interface IdsFlags {
   readonly accounts?: readonly string[] | undefined;
   readonly id?: readonly string[] | undefined;
 }
@@ -160,14 +157,6 @@ export function parseFixedTime(text: string | undefined, name: string): Date | u
     `${name} '${text}' has no date, so a retry could mean another time`,
     `write a date and a time; at present it means ${date.toISOString()}`,
   );
-}
-
-export interface RangeFlags {
-  readonly since?: string | undefined;
-  readonly until?: string | undefined;
-  readonly after?: string | undefined;
-  readonly limit?: string | undefined;
-  readonly newestFirst: boolean;
 }
 
 export function parseRange({ since, until, after, limit, newestFirst }: RangeFlags, { isUtc = false } = {}) {

@@ -2,39 +2,16 @@
 import { hasKnownDecimals } from '../../../rpc/formats/amounts.ts';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
-import type { CommandHost } from '../common/flags.ts';
-import {
-  accountIds,
-  either,
-  type IdsFlags,
-  parseFixedTime,
-  parseLimit,
-  parseMetadata,
-  parseStatus,
-  type TypedAmount,
-} from './arguments.ts';
-import { type AnyWriteFlags, parseAnyWrite, receiptJson, runWrite, type WriteFlags, withAccounts } from './write.ts';
+import type { CommandContext } from '../common/context.ts';
+import type { ArgumentsOf } from '../common/declaration.ts';
+import type { CLOSE_PERIOD, OPEN, UPDATE } from './account-commands.ts';
+import { accountIds, either, parseFixedTime, parseLimit, parseMetadata, parseStatus, type TypedAmount } from './arguments.ts';
+import { parseAnyWrite, receiptJson, runWrite, withAccounts } from './write.ts';
 
 const STRAY = 'has control characters, or white space at an end';
 
-interface SettingFlags {
-  readonly min?: string | undefined;
-  readonly max?: string | undefined;
-  readonly metadata?: string | undefined;
-}
-
-export interface OpenArguments extends AnyWriteFlags, IdsFlags, SettingFlags {
-  readonly asset: string;
-}
-
-export interface UpdateArguments extends WriteFlags, SettingFlags {
-  readonly account?: string | undefined;
-  readonly id?: string | undefined;
-  readonly status?: string | undefined;
-}
-
 /** Opens all of the accounts in one transaction. */
-export async function runOpen(args: OpenArguments, host: CommandHost): Promise<ExitCode> {
+export async function runOpen(args: ArgumentsOf<typeof OPEN>, context: CommandContext): Promise<ExitCode> {
   const ids = accountIds(args);
   const { asset } = args;
   if (hasStrayCharacters(asset))
@@ -44,7 +21,7 @@ export async function runOpen(args: OpenArguments, host: CommandHost): Promise<E
   const metadata = parseMetadata(args.metadata);
   const common = parseAnyWrite(args);
   const opened = ids.map((id) => ({ id, asset, min, max, metadata }));
-  return withAccounts(args, host, async ({ accounts, render, signal, send }) => {
+  return withAccounts(args, context, async ({ accounts, render, signal, send }) => {
     for (const id of ids.filter(hasStrayCharacters)) render.note(`warning: the id '${id}' ${STRAY}`);
     if (!hasKnownDecimals(asset))
       render.note(`warning: the suffix of '${asset}' is not a number of decimals, as in EUR/2: amounts must be given with --units`);
@@ -55,7 +32,7 @@ export async function runOpen(args: OpenArguments, host: CommandHost): Promise<E
   });
 }
 
-export async function runUpdate(args: UpdateArguments, host: CommandHost): Promise<ExitCode> {
+export async function runUpdate(args: ArgumentsOf<typeof UPDATE>, context: CommandContext): Promise<ExitCode> {
   const id = either(args.account, args.id, { flag: '--id', what: 'the account id' });
   const min = parseLimit(args.min, { flag: '--min' });
   const max = parseLimit(args.max, { flag: '--max' });
@@ -63,15 +40,15 @@ export async function runUpdate(args: UpdateArguments, host: CommandHost): Promi
   const status = parseStatus(args.status, '--status');
   if ([min, max, metadata, status].every((value) => value === undefined))
     throw usageError('no change was given', 'give at least one of --min, --max, --status and --metadata');
-  return runWrite(args, host, async ({ assets }) => {
+  return runWrite(args, context, async ({ assets }) => {
     const asset = typeof min === 'function' || typeof max === 'function' ? await assets.find([id]) : '';
     return ['update', { id, min: limitIn(asset, min), max: limitIn(asset, max), status, metadata }];
   });
 }
 
-export async function runClosePeriod(args: WriteFlags & { readonly before: string }, host: CommandHost): Promise<ExitCode> {
+export async function runClosePeriod(args: ArgumentsOf<typeof CLOSE_PERIOD>, context: CommandContext): Promise<ExitCode> {
   const before = parseFixedTime(args.before, '--before');
-  return runWrite(args, host, async () => ['closePeriod', { before }], [`closed before ${before.toISOString()}`]);
+  return runWrite(args, context, async () => ['closePeriod', { before }], [`closed before ${before.toISOString()}`]);
 }
 
 function hasStrayCharacters(text: string): boolean {

@@ -4,22 +4,15 @@ import { EXPORT_FORMATS } from '../../../rpc/formats/posting-export.ts';
 import { escapedText } from '../../../rpc/formats/printable.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { type Context, withClient } from '../common/context.ts';
+import type { ArgumentsOf } from '../common/declaration.ts';
 import { parsePartition, parseTags } from '../common/flags.ts';
 import { FUTURE_DATE_MS_MAX, parseDate, parseTimeZone, type TimeZone } from '../common/written-dates.ts';
-import type { AccountFlags } from './arguments.ts';
+import type { EXPORT } from './account-commands.ts';
 
 /** Output is written in chunks of this size, each after the previous one has been consumed. */
 const CHUNK_CHARACTERS = 65_536;
 
-export interface ExportArguments extends AccountFlags {
-  readonly output: keyof typeof EXPORT_FORMATS;
-  readonly since?: string | undefined;
-  readonly until?: string | undefined;
-  readonly tag?: readonly string[] | undefined;
-  readonly timeZone?: string | undefined;
-}
-
-export async function runExport(args: ExportArguments, context: Context): Promise<ExitCode> {
+export async function runExport(args: ArgumentsOf<typeof EXPORT>, context: Context): Promise<ExitCode> {
   const partition = parsePartition(args.partition);
   const format = EXPORT_FORMATS[args.output];
   const timeZone = parseTimeZone(args.timeZone);

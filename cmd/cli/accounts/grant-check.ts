@@ -6,15 +6,11 @@ import { escapedLine } from '../../../rpc/formats/printable.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { type Context, withClient } from '../common/context.ts';
+import type { ArgumentsOf } from '../common/declaration.ts';
 import { parsePartition } from '../common/flags.ts';
 import { connectionFlags } from '../common/printed-commands.ts';
-import type { AccountFlags } from './arguments.ts';
-import { grantFlags, type RightFlags } from './grants.ts';
-
-interface CheckArguments extends AccountFlags, RightFlags {
-  readonly name: string;
-  readonly key?: readonly string[] | undefined;
-}
+import type { CHECK } from './grant-commands.ts';
+import { grantFlags } from './grants.ts';
 
 interface Check {
   readonly right: Right | 'key';
@@ -23,7 +19,7 @@ interface Check {
   readonly matched: string | null;
 }
 
-export function runCheck(args: CheckArguments, context: Context): Promise<ExitCode> {
+export function runCheck(args: ArgumentsOf<typeof CHECK>, context: Context): Promise<ExitCode> {
   const { name } = args;
   const partition = parsePartition(args.partition);
   const asked = ([...RIGHTS, 'key'] as const).flatMap((right) => (args[right] ?? []).map((id) => ({ right, id })));
@@ -56,7 +52,7 @@ function reasonOf({ right, matched }: Check, grant: AccountGrant): string {
 }
 
 /** `grants set` replaces a grant, so the command repeats its rights. Another key prefix would disown its keys. */
-function commandToAdd(checks: readonly Check[], grant: AccountGrant | undefined, args: CheckArguments): string | null {
+function commandToAdd(checks: readonly Check[], grant: AccountGrant | undefined, args: ArgumentsOf<typeof CHECK>): string | null {
   const missing = checks.filter(({ right, matched }) => matched === null && (right !== 'key' || grant === undefined));
   if (missing.length === 0) return null;
   const { name, partition } = args;

@@ -1,23 +1,18 @@
 // `ledgerline grants set`, `list` and `revoke`.
 import { randomUUID } from 'node:crypto';
 import type { AccountGrant, SubmitReceipt } from '@ledgerline/client';
-import { RIGHTS, type Right } from '../../../consensus/vocabulary/accounts.ts';
+import { RIGHTS } from '../../../consensus/vocabulary/accounts.ts';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { receiptText } from '../client/submit.ts';
-import { type Context, withClient } from '../common/context.ts';
-import { type CommandHost, parsePartition } from '../common/flags.ts';
-import type { AccountFlags } from './arguments.ts';
+import { type CommandContext, type Context, withClient } from '../common/context.ts';
+import type { ArgumentsOf } from '../common/declaration.ts';
+import { parsePartition } from '../common/flags.ts';
+import type { AccountFlags } from './account-commands.ts';
+import type { REVOKE, SET } from './grant-commands.ts';
 import { type Column, printListing } from './listing.ts';
-import { parseAnyWrite, receiptJson, type WriteContext, type WriteFlags, withAccounts } from './write.ts';
-
-export type RightFlags = { readonly [Name in Right]?: readonly string[] | undefined };
-
-interface ChangeArguments extends Omit<WriteFlags, 'key'> {
-  readonly name: string;
-  readonly key?: string | undefined;
-}
+import { parseAnyWrite, receiptJson, type WriteContext, withAccounts } from './write.ts';
 
 const COLUMNS: readonly Column<AccountGrant>[] = [
   { name: 'name', cell: ({ name }) => name },
@@ -33,23 +28,24 @@ export function runList(args: AccountFlags, context: Context): Promise<ExitCode>
   });
 }
 
-export function runSet(args: ChangeArguments & RightFlags & { readonly keyPrefix: string }, host: CommandHost): Promise<ExitCode> {
+export function runSet(args: ArgumentsOf<typeof SET>, context: CommandContext): Promise<ExitCode> {
   const { name, keyPrefix, debit = [], credit = [], read = [], manage = [], force = [] } = args;
-  return change(args, host, { name, keyPrefix, debit, credit, read, manage, force });
+  return change(args, context, { name, keyPrefix, debit, credit, read, manage, force });
 }
 
-export function runRevoke(args: ChangeArguments, host: CommandHost): Promise<ExitCode> {
-  return change(args, host, undefined);
+export function runRevoke(args: ArgumentsOf<typeof REVOKE>, context: CommandContext): Promise<ExitCode> {
+  return change(args, context, undefined);
 }
 
 /** Sets `grant`, or revokes the grant without one. The previous grant is read first, because a receipt lacks it. */
-function change(args: ChangeArguments, host: CommandHost, grant: AccountGrant | undefined): Promise<ExitCode> {
+function change(args: ArgumentsOf<typeof REVOKE>, context: CommandContext, grant: AccountGrant | undefined): Promise<ExitCode> {
   const { name, type, data, key = `grants-${randomUUID()}` } = args;
   const common = { key, type, data, ...parseAnyWrite(args) };
   // The command that retries an unknown outcome must have the same key.
-  const end = host.args.includes('--') ? host.args.indexOf('--') : host.args.length;
-  const keyed = args.key === undefined ? [...host.args.slice(0, end), '--key', key, ...host.args.slice(end)] : host.args;
-  return withAccounts(args, { ...host, args: keyed }, async (client) => {
+  const { words } = context;
+  const end = words.includes('--') ? words.indexOf('--') : words.length;
+  const keyed = args.key === undefined ? [...words.slice(0, end), '--key', key, ...words.slice(end)] : words;
+  return withAccounts(args, { ...context, words: keyed }, async (client) => {
     const { accounts, render, signal, send } = client;
     const grants = await accounts.grants({ signal });
     const receipt = await send(() =>

@@ -2,52 +2,17 @@
 import { decimalsOf, hasKnownDecimals } from '../../../rpc/formats/amounts.ts';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
 import { parseMilliseconds } from '../../shared/units.ts';
-import type { CommandHost } from '../common/flags.ts';
-import {
-  type AmountFlags,
-  either,
-  inUnits,
-  maybeAmount,
-  maybeEither,
-  parseFixedTime,
-  parseSigned,
-  requiredAmount,
-  type TypedAmount,
-} from './arguments.ts';
+import type { CommandContext } from '../common/context.ts';
+import type { ArgumentsOf } from '../common/declaration.ts';
+import type { ADJUST, CAPTURE, HOLD, RELEASE } from './account-commands.ts';
+import { either, inUnits, maybeAmount, maybeEither, parseFixedTime, parseSigned, requiredAmount, type TypedAmount } from './arguments.ts';
 import { ignoring } from './assets.ts';
-import { runWrite, type WriteContext, type WriteFlags } from './write.ts';
+import { runWrite, type WriteContext } from './write.ts';
 
 /** Without `getHold`, `capture --amount` searches at most this many accounts for a hold. */
 const SEARCHED_ACCOUNTS_MAX = 10_000;
 
-export interface HoldArguments extends WriteFlags, AmountFlags {
-  readonly holdId?: string | undefined;
-  readonly id?: string | undefined;
-  readonly from: string;
-  readonly to: string;
-  readonly upTo: boolean;
-  readonly atLeast?: string | undefined;
-  readonly expiresIn?: string | undefined;
-  readonly expiresAt?: string | undefined;
-}
-
-export interface ReleaseArguments extends WriteFlags {
-  readonly holdId?: string | undefined;
-  readonly hold?: string | undefined;
-}
-
-export interface CaptureArguments extends ReleaseArguments, AmountFlags {
-  readonly keepRest: boolean;
-  readonly excess?: 'checked' | 'forced' | undefined;
-}
-
-export interface AdjustArguments extends ReleaseArguments {
-  readonly by?: string | undefined;
-  readonly units?: string | undefined;
-  readonly expiresAt?: string | undefined;
-}
-
-export async function runHold(args: HoldArguments, host: CommandHost): Promise<ExitCode> {
+export async function runHold(args: ArgumentsOf<typeof HOLD>, context: CommandContext): Promise<ExitCode> {
   const { from, to, upTo } = args;
   const id = maybeEither(args.holdId, args.id, { flag: '--id' }) ?? args.key;
   const typed = requiredAmount(args);
@@ -57,7 +22,7 @@ export async function runHold(args: HoldArguments, host: CommandHost): Promise<E
   if (expiresAt !== undefined && expiresInMs !== undefined)
     throw usageError('--expires-in and --expires-at are mutually exclusive', 'give one of them');
   if (least !== undefined && !upTo) throw usageError('--at-least needs --up-to', 'add --up-to, or omit --at-least');
-  return runWrite(args, host, async ({ assets }) => {
+  return runWrite(args, context, async ({ assets }) => {
     const findAsset = () => assets.find([from, to]);
     const amount = await inUnits(typed, findAsset);
     const atLeast = least && (await inUnits(least, findAsset));
@@ -65,35 +30,35 @@ export async function runHold(args: HoldArguments, host: CommandHost): Promise<E
   });
 }
 
-export async function runAdjust(args: AdjustArguments, host: CommandHost): Promise<ExitCode> {
+export async function runAdjust(args: ArgumentsOf<typeof ADJUST>, context: CommandContext): Promise<ExitCode> {
   const hold = holdIdOf(args);
   const typed = parseDifference(args);
   const expiresAt = parseFixedTime(args.expiresAt, '--expires-at');
-  return runWrite(args, host, async (client) => {
+  return runWrite(args, context, async (client) => {
     const by = await inUnits(typed, () => assetOfHold(client, { hold, key: args.key }));
     return ['adjust', { hold, by, expiresAt }];
   });
 }
 
-export async function runCapture(args: CaptureArguments, host: CommandHost): Promise<ExitCode> {
+export async function runCapture(args: ArgumentsOf<typeof CAPTURE>, context: CommandContext): Promise<ExitCode> {
   const hold = holdIdOf(args);
   const typed = maybeAmount(args);
-  return runWrite(args, host, async (client) => {
+  return runWrite(args, context, async (client) => {
     const amount = typed === undefined ? undefined : await inUnits(typed, () => assetOfHold(client, { hold, key: args.key }));
     return ['capture', { hold, amount, keepRest: args.keepRest, excess: args.excess }];
   });
 }
 
-export async function runRelease(args: ReleaseArguments, host: CommandHost): Promise<ExitCode> {
+export async function runRelease(args: ArgumentsOf<typeof RELEASE>, context: CommandContext): Promise<ExitCode> {
   const hold = holdIdOf(args);
-  return runWrite(args, host, async () => ['release', { hold }]);
+  return runWrite(args, context, async () => ['release', { hold }]);
 }
 
-function holdIdOf({ holdId, hold }: ReleaseArguments): string {
+function holdIdOf({ holdId, hold }: ArgumentsOf<typeof RELEASE>): string {
   return either(holdId, hold, { flag: '--hold', what: 'the hold id' });
 }
 
-function parseDifference({ by, units, expiresAt }: AdjustArguments): TypedAmount {
+function parseDifference({ by, units, expiresAt }: ArgumentsOf<typeof ADJUST>): TypedAmount {
   if (by !== undefined && units !== undefined) throw usageError('--by and --units are mutually exclusive', 'give one of them');
   if ((by ?? units ?? expiresAt) === undefined) throw usageError('no change was given', 'give --by 5.00, --units 500 or --expires-at');
   if (units === undefined) return parseSigned(by ?? '0', { flag: '--by', noun: 'difference' });

@@ -5,33 +5,24 @@ import { jsonText } from '../../../rpc/formats/transaction-json.ts';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
+import type { ArgumentsOf } from '../common/declaration.ts';
 import { parsePartition } from '../common/flags.ts';
 import { parseTime } from '../common/parse-time.ts';
 import { HIDDEN } from '../common/transaction-text.ts';
-import { type AccountFlags, accountIds, type IdsFlags, parsePosition } from './arguments.ts';
+import type { LIST, SHOW, SHOW_HOLD, TREE } from './account-commands.ts';
+import { accountIds, parsePosition } from './arguments.ts';
 import { Assets } from './assets.ts';
 import { type Column, type Listing, printListing, tableOf, timeText } from './listing.ts';
 
 /** The largest page that the SDK allows. */
 const TREE_CHILDREN_MAX = 1_000;
 
-interface PastFlags extends AccountFlags {
-  readonly asOf?: string | undefined;
-  readonly effectiveBefore?: string | undefined;
-}
-
-export interface ShowArguments extends PastFlags, IdsFlags {}
-
-export interface PrefixArguments extends PastFlags {
-  readonly prefix?: string | undefined;
-}
-
 interface Past {
   readonly asOf: number | Date | undefined;
   readonly effectiveBefore: Date | undefined;
 }
 
-function parsePast({ asOf, effectiveBefore }: PastFlags): Past | undefined {
+function parsePast({ asOf, effectiveBefore }: ArgumentsOf<typeof LIST>): Past | undefined {
   if (asOf === undefined && effectiveBefore === undefined) return undefined;
   const options = { name: '--effective-before', now: Date.now(), mayBeFuture: true, isUtc: true };
   return {
@@ -98,7 +89,7 @@ const TOTALS_COLUMNS: readonly Column<AccountAssetTotals & { readonly asset: str
 ];
 
 /** Prints the accounts that exist, and then fails if one does not. */
-export async function runShow(args: ShowArguments, context: Context): Promise<ExitCode> {
+export async function runShow(args: ArgumentsOf<typeof SHOW>, context: Context): Promise<ExitCode> {
   const ids = accountIds(args);
   const past = parsePast(args);
   const partition = parsePartition(args.partition);
@@ -146,7 +137,7 @@ function pastBalances(past: Past): Listing<AccountBalance> {
   return { columns: [...BALANCE_COLUMNS, ...pastColumns(past)], json: (row) => ({ ...row, ...instantsOf(past) }) };
 }
 
-export async function runShowHold(args: AccountFlags & { readonly holdId: string }, context: Context): Promise<ExitCode> {
+export async function runShowHold(args: ArgumentsOf<typeof SHOW_HOLD>, context: Context): Promise<ExitCode> {
   const partition = parsePartition(args.partition);
   return withClient(context, args, async ({ ledger, render, signal }) => {
     const accounts = ledger.accounts({ partition });
@@ -178,7 +169,7 @@ export async function runShowHold(args: AccountFlags & { readonly holdId: string
   });
 }
 
-export async function runList(args: PrefixArguments, context: Context): Promise<ExitCode> {
+export async function runList(args: ArgumentsOf<typeof LIST>, context: Context): Promise<ExitCode> {
   const past = parsePast(args);
   const partition = parsePartition(args.partition);
   return withClient(context, args, async ({ ledger, render, signal }) => {
@@ -190,7 +181,7 @@ export async function runList(args: PrefixArguments, context: Context): Promise<
   });
 }
 
-export async function runTotals(args: PrefixArguments, context: Context): Promise<ExitCode> {
+export async function runTotals(args: ArgumentsOf<typeof LIST>, context: Context): Promise<ExitCode> {
   const past = parsePast(args);
   const partition = parsePartition(args.partition);
   return withClient(context, args, async ({ ledger, render, signal }) => {
@@ -202,7 +193,7 @@ export async function runTotals(args: PrefixArguments, context: Context): Promis
 }
 
 /** Prints one page, so that all totals are from one offset. */
-export async function runTree(args: PrefixArguments & { readonly after?: string | undefined }, context: Context): Promise<ExitCode> {
+export async function runTree(args: ArgumentsOf<typeof TREE>, context: Context): Promise<ExitCode> {
   const past = parsePast(args);
   const partition = parsePartition(args.partition);
   return withClient(context, args, async ({ ledger, render, signal }) => {

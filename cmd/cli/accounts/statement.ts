@@ -5,18 +5,14 @@ import { statementXlsx } from '../../../rpc/formats/statement-xlsx.ts';
 import { statementLineFields } from '../../../rpc/formats/transaction-json.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { type Context, withClient } from '../common/context.ts';
+import type { ArgumentsOf } from '../common/declaration.ts';
 import { parsePartition } from '../common/flags.ts';
-import { type AccountFlags, either, parseRange, type RangeFlags } from './arguments.ts';
+import type { STATEMENT } from './account-commands.ts';
+import { either, parseRange } from './arguments.ts';
 import { printListing } from './listing.ts';
 import { unknownAccounts } from './reads.ts';
 
-export interface StatementArguments extends AccountFlags, RangeFlags {
-  readonly account?: string | undefined;
-  readonly id?: string | undefined;
-  readonly by?: string | undefined;
-}
-
-export async function runStatement(args: StatementArguments, context: Context): Promise<ExitCode> {
+export async function runStatement(args: ArgumentsOf<typeof STATEMENT>, context: Context): Promise<ExitCode> {
   const id = either(args.account, args.id, { flag: '--id', what: 'the account id' });
   const partition = parsePartition(args.partition);
   if (args.by !== undefined && args.by !== 'effective-at' && args.by !== 'effectiveAt')

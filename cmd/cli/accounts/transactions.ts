@@ -4,23 +4,13 @@ import { accountTransactionFields, dataText, jsonText, keyText } from '../../../
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { parseKey } from '../client/key-arguments.ts';
 import { type Context, withClient } from '../common/context.ts';
+import type { ArgumentsOf } from '../common/declaration.ts';
 import { parsePartition, parseTags } from '../common/flags.ts';
 import { tableText } from '../common/table.ts';
 import { accountRows, annotationRows, HIDDEN, summaryText } from '../common/transaction-text.ts';
-import { type AccountFlags, parseRange, type RangeFlags } from './arguments.ts';
+import type { TRANSACTION, TRANSACTIONS } from './account-commands.ts';
+import { parseRange } from './arguments.ts';
 import { type Column, printListing, timeText } from './listing.ts';
-
-export interface TransactionArguments extends AccountFlags {
-  readonly key: string;
-  readonly generated: boolean;
-  readonly base64: boolean;
-}
-
-export interface SearchArguments extends AccountFlags, RangeFlags {
-  readonly tag?: readonly string[] | undefined;
-  readonly hold?: string | undefined;
-  readonly declined: boolean;
-}
 
 /** The status with which the write itself, or its retry, exits. */
 const EXIT_OF_STATUS = { committed: EXIT.ok, declined: EXIT.declined, void: EXIT.conflict } as const;
@@ -34,7 +24,7 @@ const COLUMNS: readonly Column<AccountTransaction>[] = [
   { name: 'cursor', cell: ({ cursor }) => cursor },
 ];
 
-export async function runTransaction(args: TransactionArguments, context: Context): Promise<ExitCode> {
+export async function runTransaction(args: ArgumentsOf<typeof TRANSACTION>, context: Context): Promise<ExitCode> {
   const key = parseKey(args.key, args);
   const partition = parsePartition(args.partition);
   return withClient(context, args, async ({ ledger, render, signal }) => {
@@ -54,7 +44,7 @@ export async function runTransaction(args: TransactionArguments, context: Contex
   });
 }
 
-export async function runTransactions(args: SearchArguments, context: Context): Promise<ExitCode> {
+export async function runTransactions(args: ArgumentsOf<typeof TRANSACTIONS>, context: Context): Promise<ExitCode> {
   const search = { ...parseRange(args), tags: parseTags(args.tag), hold: args.hold, declined: args.declined };
   const partition = parsePartition(args.partition);
   return withClient(context, args, async ({ ledger, render, signal }) => {

@@ -3,44 +3,30 @@ import type { AccountLegInput } from '@ledgerline/client';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { parseWithNumbersAsText } from '../../../rpc/formats/amounts.ts';
 import { type CommandError, type ExitCode, usageError } from '../../shared/exit.ts';
-import type { CommandHost } from '../common/flags.ts';
+import type { CommandContext } from '../common/context.ts';
+import type { ArgumentsOf } from '../common/declaration.ts';
+import type { REVERSE, TRANSFER } from './account-commands.ts';
 import { either, inUnits, requiredAmount, type TypedAmount } from './arguments.ts';
-import { runWrite, type WriteFlags } from './write.ts';
-
-export interface TransferArguments extends WriteFlags {
-  readonly from?: readonly string[] | undefined;
-  readonly to?: readonly string[] | undefined;
-  readonly amount?: readonly string[] | undefined;
-  readonly units?: readonly string[] | undefined;
-  readonly upTo: boolean;
-  readonly force: boolean;
-  readonly legs?: string | undefined;
-}
-
-export interface ReverseArguments extends WriteFlags {
-  readonly original?: string | undefined;
-  readonly of?: string | undefined;
-  readonly force: boolean;
-}
+import { runWrite } from './write.ts';
 
 type TypedLeg = Omit<AccountLegInput, 'amount'> & { readonly amount: TypedAmount };
 
-export async function runTransfer(args: TransferArguments, host: CommandHost): Promise<ExitCode> {
+export async function runTransfer(args: ArgumentsOf<typeof TRANSFER>, context: CommandContext): Promise<ExitCode> {
   const typed = args.legs === undefined ? legsOfFlags(args) : legsOfJson(args.legs, args);
-  return runWrite(args, host, async ({ assets }) => {
+  return runWrite(args, context, async ({ assets }) => {
     const legs: AccountLegInput[] = [];
     for (const leg of typed) legs.push({ ...leg, amount: await inUnits(leg.amount, () => assets.find([leg.from, leg.to])) });
     return ['transfer', { legs, force: args.force }];
   });
 }
 
-export async function runReverse(args: ReverseArguments, host: CommandHost): Promise<ExitCode> {
+export async function runReverse(args: ArgumentsOf<typeof REVERSE>, context: CommandContext): Promise<ExitCode> {
   const of = either(args.original, args.of, { flag: '--of', what: 'the key of the transaction to reverse' });
-  return runWrite(args, host, async () => ['reverse', { of, force: args.force }]);
+  return runWrite(args, context, async () => ['reverse', { of, force: args.force }]);
 }
 
 /** The nth `--from`, `--to` and amount form the nth leg. */
-function legsOfFlags({ from = [], to = [], amount = [], units = [], upTo }: TransferArguments): TypedLeg[] {
+function legsOfFlags({ from = [], to = [], amount = [], units = [], upTo }: ArgumentsOf<typeof TRANSFER>): TypedLeg[] {
   if (from.length === 0 || to.length === 0)
     throw usageError(`${from.length === 0 ? '--from' : '--to'} is missing`, 'e.g. --from alice --to shop --amount 12.00');
   const amounts = Math.max(amount.length, units.length, 1);
@@ -54,7 +40,7 @@ function legsOfFlags({ from = [], to = [], amount = [], units = [], upTo }: Tran
   return from.map((id, at) => ({ from: id, to: to[at] ?? '', amount: requiredAmount({ amount: amount[at], units: units[at] }), upTo }));
 }
 
-function legsOfJson(json: string, { from, to, amount, units, upTo }: TransferArguments): TypedLeg[] {
+function legsOfJson(json: string, { from, to, amount, units, upTo }: ArgumentsOf<typeof TRANSFER>): TypedLeg[] {
   if (upTo || [from, to, amount, units].some((flag) => flag !== undefined))
     throw usageError('--legs excludes --from, --to, --amount, --units and --up-to', 'put every leg into the list');
   try {

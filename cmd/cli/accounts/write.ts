@@ -5,27 +5,15 @@ import { escapedLine } from '../../../rpc/formats/printable.ts';
 import { jsonText, keyJson } from '../../../rpc/formats/transaction-json.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { receiptText } from '../client/submit.ts';
-import { type ClientContext, withClient } from '../common/context.ts';
-import { type CommandHost, parsePartition, parseTags } from '../common/flags.ts';
+import { type ClientContext, type CommandContext, withClient } from '../common/context.ts';
+import { parsePartition, parseTags } from '../common/flags.ts';
 import { repeatedCommand } from '../common/printed-commands.ts';
 import { moneyText } from '../common/transaction-text.ts';
-import { type AccountFlags, parseFixedTime } from './arguments.ts';
+import type { AccountFlags, AnyWriteFlags, WriteFlags } from './account-commands.ts';
+import { parseFixedTime } from './arguments.ts';
 import { Assets } from './assets.ts';
 import { parseConditions } from './conditions.ts';
 import { tableOf, timeText } from './listing.ts';
-
-export interface AnyWriteFlags extends AccountFlags {
-  readonly tag?: readonly string[] | undefined;
-  readonly commitBefore?: string | undefined;
-}
-
-export interface WriteFlags extends AnyWriteFlags {
-  readonly key: string;
-  readonly type?: string | undefined;
-  readonly data?: string | undefined;
-  readonly require?: readonly string[] | undefined;
-  readonly effectiveAt?: string | undefined;
-}
 
 export interface WriteContext extends ClientContext {
   readonly accounts: Accounts;
@@ -42,14 +30,14 @@ export function parseAnyWrite({ tag, commitBefore }: AnyWriteFlags) {
 /** Connects and runs `body`. */
 export async function withAccounts(
   flags: AccountFlags,
-  host: CommandHost,
+  context: CommandContext,
   body: (client: WriteContext) => Promise<void>,
 ): Promise<ExitCode> {
   const partition = parsePartition(flags.partition);
-  await withClient(host.context, flags, async (client) => {
+  await withClient(context, flags, async (client) => {
     const accounts = client.ledger.accounts({ partition });
     const retry = (): string =>
-      `it may have committed, or may still commit; a retry applies it at most once: ${repeatedCommand(host.args, flags, client.env)}`;
+      `it may have committed, or may still commit; a retry applies it at most once: ${repeatedCommand(context.words, flags, client.env)}`;
     await body({ ...client, accounts, assets: new Assets(accounts, client.signal), send: (write) => client.writes.send(retry, write) });
   });
   return EXIT.ok;
@@ -64,7 +52,7 @@ type Operation =
 /** Runs a write with a key, and prints its receipt. Any conditions precede the operation in its transaction. */
 export function runWrite(
   flags: WriteFlags,
-  host: CommandHost,
+  context: CommandContext,
   operation: (client: WriteContext) => Promise<Operation>,
   moreLines: readonly string[] = [],
 ): Promise<ExitCode> {
@@ -80,7 +68,7 @@ export function runWrite(
     for (const condition of conditions) transaction.require(await condition(assets));
     return transaction[kind](input as never).commit({ signal });
   };
-  return withAccounts(flags, host, async (client) => {
+  return withAccounts(flags, context, async (client) => {
     const receipt = await client.send(() => write(client));
     const { render, assets } = client;
     // The write has committed, so a failed read must not fail the command. Amounts then appear in the smallest unit.

@@ -13,19 +13,9 @@ import type { ArchiveConfig } from '../../server/archive/archive-config.ts';
 import { CommandError, EXIT, usageError } from '../../shared/exit.ts';
 import { checkLocal, pathOf } from '../../shared/paths.ts';
 import type { Context } from '../common/context.ts';
+import type { ArchiveFlags } from './backup-commands.ts';
 
 const ARCHIVE_URL = /^(?:s3|file):\/\//i;
-
-export interface ArchiveFlags {
-  readonly s3Endpoint?: string | undefined;
-  readonly s3Region?: string | undefined;
-  readonly s3PathStyle?: boolean | undefined;
-  readonly s3Credentials?: StoreSettings['credentials'];
-  readonly s3Proxy?: string | undefined;
-  readonly s3ServerSideEncryption?: StoreSettings['serverSideEncryption'];
-  readonly s3KmsKeyId?: string | undefined;
-  readonly keyFile?: string | undefined;
-}
 
 type Configured = Pick<ArchiveConfig, 'settings' | 'keyFile'>;
 type Arguments = ArchiveFlags & { readonly dir: string };

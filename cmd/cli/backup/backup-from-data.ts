@@ -21,7 +21,8 @@ import { maybeProgress } from '../common/progress.ts';
 import { withTemporaryDirectory } from '../common/temporary-directory.ts';
 import { checkFree } from '../log/log-open.ts';
 import { locationToSave } from './archive-access.ts';
-import { type BackupSaveArguments, type SaveContext, saveAndReport } from './backup-save.ts';
+import type { BackupSaveArguments } from './backup-commands.ts';
+import { type SaveContext, saveAndReport } from './backup-save.ts';
 import { checkReachesArchive, linkedSource, type SalvagedArchive, sourcesOf, withSalvagedArchive } from './from-data-archive.ts';
 
 const HINT_IN_USE =

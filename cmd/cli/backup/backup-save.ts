@@ -14,25 +14,19 @@ import { readOnlyDisk } from '../../../log/inspect/read-only-disk.ts';
 import { CommandError, describeError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { shellLine } from '../../shared/shell.ts';
-import type { ClientFlags } from '../common/client-settings.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
 import { DirectoryOwner } from '../common/directory-owner.ts';
 import { asCommandError } from '../common/log-errors.ts';
 import { maybeProgress, type Progress } from '../common/progress.ts';
 import { tableText } from '../common/table.ts';
-import { type ArchiveAccess, type ArchiveFlags, accessOf, locationToSave, withStore } from './archive-access.ts';
+import { type ArchiveAccess, accessOf, locationToSave, withStore } from './archive-access.ts';
+import type { BackupSaveArguments } from './backup-commands.ts';
 import { generationsOf, historyGap } from './backup-generations.ts';
 import { lockDirectory, manifestJson, manifestText, RESUME_NOTE } from './backup-open.ts';
 import { awaitsArchive, clusterSource } from './backup-source.ts';
 
 /** Delay before a retry when the responding node has not applied enough entries yet. */
 const PAUSE_MS = 100;
-
-export interface BackupSaveArguments extends ClientFlags, ArchiveFlags {
-  readonly dir: string;
-  /** Take a snapshot of every partition first. */
-  readonly snapshot: boolean;
-}
 
 /** The part of the command context that a save needs for output and cancellation. */
 export type SaveContext = Pick<ClientContext, 'render' | 'signal' | 'isTerminal'>;

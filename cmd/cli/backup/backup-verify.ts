@@ -8,19 +8,14 @@ import { LogError } from '../../../log/format/errors.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { bytesAmount } from '../../shared/units.ts';
 import { type Context, rendererOf } from '../common/context.ts';
-import { type ArchiveFlags, accessOf, locationToRead, withArchive } from './archive-access.ts';
+import type { ArgumentsOf } from '../common/declaration.ts';
+import { accessOf, locationToRead, withArchive } from './archive-access.ts';
 import { archivePlan, archiveTargetsOf } from './archive-plan.ts';
+import type { VERIFY } from './backup-commands.ts';
 import { backupPlan } from './backup-cut.ts';
 import { gapText, generationsOf } from './backup-generations.ts';
 import { bytesOf, type OutputContext, openBackup, withProgress } from './backup-open.ts';
 import { isSound, type Trial, trialRestore, verdictLines } from './trial-restore.ts';
-
-export interface BackupVerifyArguments extends ArchiveFlags {
-  readonly dir: string;
-  readonly output?: string | undefined;
-  /** The parent of the scratch directory. Defaults to the system's temporary directory. */
-  readonly scratch?: string | undefined;
-}
 
 /** A corruption finding, in its output format. */
 interface BackupFinding {
@@ -42,7 +37,7 @@ interface SourceCheck {
   planTrial(): Promise<Trial>;
 }
 
-export async function runBackupVerify(args: BackupVerifyArguments, context: Context): Promise<ExitCode> {
+export async function runBackupVerify(args: ArgumentsOf<typeof VERIFY>, context: Context): Promise<ExitCode> {
   const output = { context, render: rendererOf(args, context), parent: args.scratch };
   const location = locationToRead(args);
   if (location.kind === 'backup') return conclude(await checkBackup(await openBackup(location.directory), output), output);

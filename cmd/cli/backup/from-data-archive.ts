@@ -19,7 +19,8 @@ import { bytesAmount } from '../../shared/units.ts';
 import type { Context } from '../common/context.ts';
 import { maybeProgress } from '../common/progress.ts';
 import { withTemporaryDirectory } from '../common/temporary-directory.ts';
-import { type ArchiveFlags, accessOf, effectiveSettings, locationToRead, withArchive } from './archive-access.ts';
+import { accessOf, effectiveSettings, locationToRead, withArchive } from './archive-access.ts';
+import type { ArchiveFlags } from './backup-commands.ts';
 import { lockDirectory } from './backup-open.ts';
 import type { SaveContext } from './backup-save.ts';
 

@@ -16,7 +16,8 @@ import type { ArchiveSource } from '../../../log/identity/archive-source-file.ts
 import type { ServerConfig } from '../../server/server-config.ts';
 import { CommandError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
-import { type ArchiveAccess, type ArchiveFlags, accessOf, effectiveSettings, isConfigured, withArchive } from './archive-access.ts';
+import { type ArchiveAccess, accessOf, effectiveSettings, isConfigured, withArchive } from './archive-access.ts';
+import type { ArchiveFlags } from './backup-commands.ts';
 import type { OutputContext } from './backup-open.ts';
 
 interface Target {

@@ -10,33 +10,17 @@ import { type RestoreObserver, restoreBackup } from '../../../log/backup/restori
 import type { ArchiveSource } from '../../../log/identity/archive-source-file.ts';
 import { loadConfig, type ServerConfig } from '../../server/server-config.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
-import { outputFormat } from '../common/client-settings.ts';
-import type { Context } from '../common/context.ts';
-import { Renderer } from '../common/render.ts';
-import {
-  type ArchiveFlags,
-  accessOf,
-  checkNoArchiveFlags,
-  effectiveSettings,
-  isConfigured,
-  locationToRead,
-  withArchive,
-} from './archive-access.ts';
+import { type Context, rendererOf } from '../common/context.ts';
+import { accessOf, checkNoArchiveFlags, effectiveSettings, isConfigured, locationToRead, withArchive } from './archive-access.ts';
 import { archivePlan, archiveTargetsOf } from './archive-plan.ts';
+import type { RestoreArguments } from './backup-commands.ts';
 import { backupPlan, cutBackup } from './backup-cut.ts';
 import { unevenPartitionsWarning } from './backup-generations.ts';
 import { bytesOf, type OutputContext, openBackup, RESUME_NOTE, withProgress } from './backup-open.ts';
 import { previousArchives, resolveLink } from './restore-link.ts';
-import { type CutArguments, type RestorePlan, toFlags } from './restore-plan.ts';
+import { type RestorePlan, toFlags } from './restore-plan.ts';
 import { checkTarget, nextStepsText, restoreInto, rootWarning } from './restore-target.ts';
 import { undoneGrantsWarning } from './undone-grants.ts';
-
-export interface RestoreArguments extends ArchiveFlags, CutArguments {
-  readonly dir: string;
-  /** The configuration file of the node to restore. */
-  readonly config: string;
-  readonly output?: string | undefined;
-}
 
 interface Restore {
   readonly config: ServerConfig;
@@ -50,7 +34,7 @@ interface Restore {
 }
 
 export async function runRestore(args: RestoreArguments, context: Context): Promise<ExitCode> {
-  const render = new Renderer(outputFormat(args.output, context.env), context.streams);
+  const render = rendererOf(args, context);
   const output = { context, render };
   const location = locationToRead({ dir: args.dir });
   const { config, others, plan, archive } = await (location.kind === 'archive'

@@ -10,30 +10,17 @@ import { altNamesOf, isHostOf } from '../../../rpc/tls/node-name.ts';
 import { ensureCertificates, GATEWAY, issue, revoke } from '../../shared/authority.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
-import { outputFormat, parseInteger } from '../common/client-settings.ts';
-import type { Context } from '../common/context.ts';
-import { Renderer } from '../common/render.ts';
+import { parseInteger } from '../common/client-settings.ts';
+import { type Context, rendererOf } from '../common/context.ts';
+import type { ArgumentsOf } from '../common/declaration.ts';
 import { tableText } from '../common/table.ts';
+import type { INIT, RENEW, REVOKE, SHOW } from './certs-commands.ts';
 
 const DAYS_MAX = 3_650;
 const DAY_MS = 86_400_000;
 const HOST_NAME = /^(?:\*\.)?[\w-]{1,63}(?:\.[\w-]{1,63})*$/;
 
-export interface CertsArguments {
-  readonly dir: string;
-  /** Each is `HOST`, or `NAME=HOST` for one certificate. */
-  readonly san?: string | readonly string[] | undefined;
-  readonly output?: string | undefined;
-}
-
-interface InitArguments extends CertsArguments {
-  readonly nodes?: readonly string[] | undefined;
-  readonly days: string;
-  /** The hosts of the gateway's certificate. */
-  readonly gateway?: string | readonly string[] | undefined;
-}
-
-export async function runInit(args: InitArguments, context: Context): Promise<ExitCode> {
+export async function runInit(args: ArgumentsOf<typeof INIT>, context: Context): Promise<ExitCode> {
   const { nodes = [] } = args;
   checkNames(nodes);
   const gatewayHosts = [args.gateway ?? []].flat();
@@ -45,10 +32,7 @@ export async function runInit(args: InitArguments, context: Context): Promise<Ex
 }
 
 /** Without a role, renews the certificates. They keep their role and, unless `--san` is given, their hosts. */
-export async function runIssue(
-  args: CertsArguments & { readonly names: readonly string[]; readonly role?: Role | undefined; readonly days: string },
-  context: Context,
-): Promise<ExitCode> {
+export async function runIssue(args: ArgumentsOf<typeof RENEW> & { readonly role?: Role }, context: Context): Promise<ExitCode> {
   const directory = pathOf(args.dir);
   const days = parseDays(args.days);
   checkNames(args.names);
@@ -60,7 +44,7 @@ export async function runIssue(
     await issue(directory, { name, role: old.role, days, hosts }, { isNew: args.role !== undefined });
   }
   const exit = await show(files, args, context);
-  const render = new Renderer(outputFormat(args.output, context.env), context.streams);
+  const render = rendererOf(args, context);
   for (const name of args.role === 'scoped' ? args.names : [])
     render.note(
       `${name} has no rights until an admin grants them: ledgerline grants set ${name} --key-prefix ${name}: --debit PATTERN --credit PATTERN --read PATTERN`,
@@ -69,7 +53,7 @@ export async function runIssue(
 }
 
 /** Returns the hosts that `--san` gives for each of `names`. */
-function parseHosts({ san = [] }: CertsArguments, names: readonly string[]): (name: string) => string[] {
+function parseHosts({ san = [] }: ArgumentsOf<typeof INIT>, names: readonly string[]): (name: string) => string[] {
   const entries = [san].flat().map((text) => {
     const [, owner, host = ''] = /^(?:([^=]*)=)?(.*)$/s.exec(text) ?? [];
     checkHost(host, '--san');
@@ -98,9 +82,9 @@ function checkNames(names: readonly string[]): void {
   if (wrong !== undefined) throw usageError(`'${wrong}' cannot be the name of a certificate`, 'use up to 64 letters, digits, . _ and -');
 }
 
-export async function runRevoke(args: CertsArguments & { readonly names: readonly string[] }, context: Context): Promise<ExitCode> {
+export async function runRevoke(args: ArgumentsOf<typeof REVOKE>, context: Context): Promise<ExitCode> {
   const file = await revoke(pathOf(args.dir), args.names);
-  new Renderer(outputFormat(args.output, context.env), context.streams).document(
+  rendererOf(args, context).document(
     { revoked: args.names, file },
     () =>
       `revoked ${args.names.join(', ')}: this takes effect when you copy ${file} to each node and gateway, beside its ca.crt or to the path in tls.revoked or --https-revoked`,
@@ -131,19 +115,13 @@ async function read(file: string): Promise<readonly X509Certificate[]> {
   }
 }
 
-export async function runShow(
-  args: { readonly files: readonly string[]; readonly output?: string | undefined },
-  context: Context,
-): Promise<ExitCode> {
-  return show(
-    args.files.map((file) => pathOf(file)),
-    args,
-    context,
-  );
+export async function runShow(args: ArgumentsOf<typeof SHOW>, context: Context): Promise<ExitCode> {
+  const files = args.files.map((file) => pathOf(file));
+  return show(files, args, context);
 }
 
 /** Exits with 1 if a certificate has expired. */
-async function show(files: readonly string[], { output }: { readonly output?: string | undefined }, context: Context): Promise<ExitCode> {
+async function show(files: readonly string[], args: { readonly output?: string | undefined }, context: Context): Promise<ExitCode> {
   const shown = async (file: string) =>
     (await read(file)).map((certificate) => {
       const legacy = certificate.toLegacyObject();
@@ -152,7 +130,7 @@ async function show(files: readonly string[], { output }: { readonly output?: st
       return { file, name: commonNameOf(legacy), organizations: organizationsOf(legacy), end: end.toISOString(), daysLeft };
     });
   const certificates = (await Promise.all(files.map(shown))).flat();
-  new Renderer(outputFormat(output, context.env), context.streams).document({ certificates }, () =>
+  rendererOf(args, context).document({ certificates }, () =>
     tableText({
       columns: ['file', 'CN', 'O', 'days left'],
       rows: certificates.map(({ file, name, organizations, daysLeft }) => [file, name, organizations.join(', '), String(daysLeft)]),

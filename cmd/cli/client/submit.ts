@@ -8,7 +8,7 @@ import { keyJson, keyText } from '../../../rpc/formats/transaction-json.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { isPasteable, shellLine } from '../../shared/shell.ts';
 import { type ClientFlags, parseInteger } from '../common/client-settings.ts';
-import { type Context, withClient } from '../common/context.ts';
+import { type CommandContext, withClient } from '../common/context.ts';
 import { parsePartition } from '../common/flags.ts';
 import { literalsIn } from '../common/literals.ts';
 import { connectionFlags, connectionVariables } from '../common/printed-commands.ts';
@@ -16,11 +16,10 @@ import { readStandardInput } from '../common/standard-input.ts';
 import type { SubmitArguments } from './client-commands.ts';
 import { parseLock } from './key-arguments.ts';
 
-/** `words` are the unparsed arguments. */
-export async function runSubmit(args: SubmitArguments, context: Context, words: readonly string[] = []): Promise<ExitCode> {
+export async function runSubmit(args: SubmitArguments, context: CommandContext): Promise<ExitCode> {
   const checked = parseSubmit(args);
   // After `--`, a `-` is literal data and does not mean standard input.
-  const isDataDash = args.data === '-' && !literalsIn(words).includes('-');
+  const isDataDash = args.data === '-' && !literalsIn(context.words).includes('-');
   const input = { ...checked, ...(await contentOf({ ...args, isDataDash }, context.signal)) };
   return withClient(context, args, async ({ ledger, render, signal, writes }) => {
     const given = args.key === undefined ? undefined : { named: args.key, partition: input.partition };

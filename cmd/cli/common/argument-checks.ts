@@ -26,6 +26,15 @@ export function checkValues(argv: Readonly<Record<string, unknown>>, args: reado
   }
 }
 
+/** Rejects a single-valued flag that was given more than once, because the intended value is ambiguous. */
+export function checkSingle(argv: Readonly<Record<string, unknown>>, lists: readonly string[]): void {
+  for (const [name, value] of Object.entries(argv)) {
+    if (Array.isArray(value) && name !== '_' && name.length > 1 && !lists.includes(name)) {
+      throw usageError(`--${name} was given ${value.length} times`, 'give it once');
+    }
+  }
+}
+
 /** A flag with an attached value: `--name=value`, `-n=value` or `-n1`. */
 const WITH_VALUE = /^(?:--([^=]+)=|-[a-z]*([a-z])(?:=|(?=[^a-z])))(.*)$/is;
 /** The parser turns a switch on for `true`, and off for every other value. That is correct only for these. */

@@ -22,6 +22,12 @@ export interface Context {
   readonly writes?: SentWrites;
 }
 
+/** The context that the parser passes to a handler. */
+export interface CommandContext extends Context {
+  /** The unparsed arguments. */
+  readonly words: readonly string[];
+}
+
 /** The context of a command that is connected to a cluster. */
 export interface ClientContext extends Context {
   readonly settings: ClientSettings;

@@ -1,10 +1,19 @@
 // Declares a command as data. Its parser, its help and the type of its handler's arguments all follow from that.
 import type { Argv, Options, PositionalOptions } from 'yargs';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
-import type { Context } from './context.ts';
-import { type CommandHost, handler } from './flags.ts';
+import { checkSingle } from './argument-checks.ts';
+import type { CommandContext, Context } from './context.ts';
 
-type Flags = Readonly<Record<string, Options>>;
+/** The arguments, context and exit code callback that are passed to every command declaration. */
+export interface CommandHost {
+  /** The unparsed arguments. */
+  readonly args: readonly string[];
+  readonly context: Context;
+  readonly done: (code: ExitCode) => void;
+}
+
+/** A flag with `isRepeatable` yields a string if it is given once, and otherwise a list. */
+type Flags = Readonly<Record<string, Options & { readonly isRepeatable?: true }>>;
 type Example = [line: string, remark: string];
 
 export interface Declaration<F extends Flags = Flags> {
@@ -27,46 +36,58 @@ type ValueOf<Flag> = Flag extends { readonly array: true }
   ? readonly string[]
   : Flag extends { readonly type: 'boolean' }
     ? boolean
-    : string;
+    : Flag extends { readonly choices: readonly (infer Choice)[] }
+      ? Choice
+      : string | (Flag extends { readonly isRepeatable: true } ? readonly string[] : never);
 type AlwaysSet = { readonly default: string | boolean | readonly string[] } | { readonly demandOption: true };
 
 /** The parsed arguments of a command. */
-export type ArgumentsOf<D extends Declaration, F = D['flags']> = {
+export type ArgumentsOf<D extends Declaration> = ValuesOf<D['flags']>;
+/** The parsed values of some flags. */
+export type ValuesOf<F> = {
   readonly [Name in keyof F as F[Name] extends AlwaysSet ? CamelCase<Name> : never]: ValueOf<F[Name]>;
 } & { readonly [Name in keyof F as F[Name] extends AlwaysSet ? never : CamelCase<Name>]?: ValueOf<F[Name]> | undefined };
 
 /** Adds one or more commands to a parser. */
 export type AddCommand = (parser: Argv, host: CommandHost) => Argv;
-type Handler<D extends Declaration> = (args: ArgumentsOf<D>, context: Context, words: readonly string[]) => ExitCode | Promise<ExitCode>;
+type Handler<D extends Declaration> = (args: ArgumentsOf<D>, context: CommandContext) => ExitCode | Promise<ExitCode>;
 
-/** Connects a command to its handler, which `load` imports on demand. `words` are the unparsed arguments. */
-export function route<D extends Declaration>({ usage, summary, flags, examples }: D, load: () => Promise<Handler<D>>) {
+/** Connects a command to its handler, which `load` imports on demand. Its flags do not apply to `subgroup`. */
+export function route<D extends Declaration>(
+  { usage, summary, flags, examples }: D,
+  load: () => Promise<Handler<D>>,
+  subgroup?: AddCommand,
+) {
   const positionals = usage.match(/(?<=[<[])[\w-]+/g) ?? ([] as string[]);
   // The parser sets each flag under its own name, and in camel case.
   const camelCase = (name: string): string => name.replace(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
-  const lists = Object.keys(flags).flatMap((name) => (flags[name]?.array ? [name, camelCase(name)] : []));
-  const declare = (parser: Argv): Argv => {
+  const lists = Object.keys(flags).flatMap((name) => (flags[name]?.array || flags[name]?.isRepeatable ? [name, camelCase(name)] : []));
+  const declare = (parser: Argv, host: CommandHost): Argv => {
+    subgroup?.(parser, host);
     for (const [name, flag] of Object.entries(flags)) {
       if (positionals.includes(name)) parser.positional(name, flag as PositionalOptions);
-      else parser.option(name, flag);
+      else parser.option(name, subgroup ? { ...flag, global: false } : flag);
     }
     for (const [line, remark] of examples) parser.example(line, remark);
     return parser;
   };
-  const add: AddCommand = (parser, { args, context, done }) =>
+  const add: AddCommand = (parser, host) =>
     parser.command(
       usage,
       summary,
-      declare,
-      handler(done, lists, async (argv) => (await load())(argv as ArgumentsOf<D>, context, args)),
+      (inner) => declare(inner, host),
+      async (argv) => {
+        checkSingle(argv, lists);
+        host.done(await (await load())(argv as ArgumentsOf<D>, { ...host.context, words: host.args }));
+      },
     );
   return Object.assign(add, { commandName: usage.replace(/ .*/, '') });
 }
 
-/** A command that only has subcommands. */
-export function group(usage: string, summary: string, routes: readonly ReturnType<typeof route>[]): AddCommand {
+/** A command that only has subcommands. `message` replaces the error for a missing one, which lists them all. */
+export function group(usage: string, summary: string, routes: readonly ReturnType<typeof route>[], message?: string): AddCommand {
   const names = routes.map(({ commandName }) => commandName).join(', ');
-  const request = `name a command: ${names.replace(/, (\S+)$/, ' or $1')}`;
+  const request = message ?? `name a command: ${names.replace(/, (\S+)$/, ' or $1')}`;
   // With `<command>` in its usage, an unknown word is an argument of the group, and so reaches its handler.
   const refuse = (): never => {
     throw usageError(request, `ledgerline ${usage.replace(/ .*/, '')} --help lists them`);

@@ -1,17 +1,8 @@
 // The yargs definitions of flags that several commands share, and their parsing.
 
-import { type ExitCode, usageError } from '../../shared/exit.ts';
+import { usageError } from '../../shared/exit.ts';
 import { DEFAULT_TIMEOUT, DEFAULT_URL, parseInteger } from './client-settings.ts';
-import type { Context } from './context.ts';
 import { OUTPUT_FORMATS } from './render.ts';
-
-/** The arguments, context and exit code callback that are passed to every command declaration. */
-export interface CommandHost {
-  /** The unparsed arguments. */
-  readonly args: readonly string[];
-  readonly context: Context;
-  readonly done: (code: ExitCode) => void;
-}
 
 /** A flag with one value. It is declared as a string, so that the parser never converts it to a number. */
 export const text = (describe: string) => ({ type: 'string', requiresArg: true, describe }) as const;
@@ -42,27 +33,6 @@ export const KEY_FORMS = {
   base64: toggle('KEY is base64, for a key that is not printable text'),
 } as const;
 export const TAG_FILTER = texts('Only transactions with this tag, as NAME=VALUE; if repeated, all must match');
-
-/** Builds the yargs handler of a command. `lists` names the arguments that may be repeated. */
-export function handler<A extends Readonly<Record<string, unknown>>>(
-  done: CommandHost['done'],
-  lists: readonly string[],
-  run: (argv: A) => Promise<ExitCode>,
-): (argv: A) => Promise<void> {
-  return async (argv) => {
-    checkSingle(argv, lists);
-    done(await run(argv));
-  };
-}
-
-/** Rejects a single-valued flag that was given more than once, because the intended value is ambiguous. */
-export function checkSingle(argv: Readonly<Record<string, unknown>>, lists: readonly string[]): void {
-  for (const [name, value] of Object.entries(argv)) {
-    if (Array.isArray(value) && name !== '_' && name.length > 1 && !lists.includes(name)) {
-      throw usageError(`--${name} was given ${value.length} times`, 'give it once');
-    }
-  }
-}
 
 /** Parses a partition number. The cluster checks whether the partition exists. */
 export function parsePartition(value: string): number {

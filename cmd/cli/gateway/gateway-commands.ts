@@ -1,13 +1,13 @@
-// Declares `ledgerline gateway` and its `token` commands. Handlers are loaded on demand.
-import type { Argv } from 'yargs';
+// Declares `ledgerline gateway` and its `token` commands.
 import { CALLER_ROLES } from '../../../rpc/roles.ts';
 import { DEFAULT_LIMITS } from '../../gateway/settings.ts';
-import { type CommandHost, handler, OUTPUT, SHARED, text, texts } from '../common/flags.ts';
+import { command } from '../common/declaration.ts';
+import { OUTPUT, SHARED, text, texts } from '../common/flags.ts';
 
 const TOKENS = text('File of token hashes (LEDGERLINE_GATEWAY_TOKENS)');
 const NAME = { type: 'string', demandOption: true, describe: 'Name of the caller, as the audit log shows it' } as const;
 
-const GATEWAY_FLAGS = {
+export const GATEWAY = command('gateway', 'Serve the HTTP API and the console', {
   listen: text('Address to listen on, as HOST:PORT; port 0 selects a free one (default 127.0.0.1:7400)'),
   'https-certificate': text('Server certificate and its intermediates, a PEM file'),
   'https-key': text('Private key of the server certificate'),
@@ -27,55 +27,27 @@ const GATEWAY_FLAGS = {
   'max-connections': text(`Open connections (default ${DEFAULT_LIMITS.connectionsMax})`),
   'header-timeout': text(`Time for the TLS handshake, and for the headers (default ${DEFAULT_LIMITS.headerTimeoutMs / 1000}s)`),
   'request-timeout': text(`Time to send a whole request (default ${DEFAULT_LIMITS.requestTimeoutMs / 1000}s)`),
-} as const;
+  ...SHARED,
+})
+  .example('$0 gateway', 'on loopback, without authentication')
+  .example('$0 gateway --listen 0.0.0.0:7400 --behind-tls-proxy --tokens tokens.txt', 'behind a load balancer');
 
-export function addGatewayCommands(parser: Argv, host: CommandHost): Argv {
-  const { context, done } = host;
-  // These flags do not apply to the `token` commands.
-  const flags = Object.entries({ ...GATEWAY_FLAGS, ...SHARED });
-  const local = Object.fromEntries(flags.map(([name, flag]) => [name, { ...flag, global: false }]));
-  return parser.command(
-    'gateway',
-    'Serve the HTTP API and the console',
-    (gateway) =>
-      gateway
-        .command('token', 'Manage the bearer tokens of a gateway', (token) => addTokenCommands(token, host))
-        .options(local)
-        .example('$0 gateway', 'on loopback, without authentication')
-        .example('$0 gateway --listen 0.0.0.0:7400 --behind-tls-proxy --tokens tokens.txt', 'behind a load balancer'),
-    handler(done, ['allow-host', 'allowHost'], async (argv) => (await import('./run-gateway.ts')).runGateway(argv, context)),
-  );
-}
+export const CREATE_TOKEN = command('create <name>', 'Create a token and print it; the file keeps only its hash', {
+  name: NAME,
+  role: {
+    choices: CALLER_ROLES,
+    requiresArg: true,
+    demandOption: true,
+    describe: 'The role of the caller; a scoped one has only the rights of its grant',
+  },
+  tokens: TOKENS,
+  output: OUTPUT,
+}).example('$0 gateway token create shop --role scoped --tokens tokens.txt', 'for a payment service');
 
-function addTokenCommands(parser: Argv, { context, done }: CommandHost): Argv {
-  return parser
-    .command(
-      'create <name>',
-      'Create a token and print it; the file keeps only its hash',
-      (command) =>
-        command
-          .positional('name', NAME)
-          .option('role', {
-            choices: CALLER_ROLES,
-            requiresArg: true,
-            demandOption: true,
-            describe: 'The role of the caller; a scoped one has only the rights of its grant',
-          })
-          .options({ tokens: TOKENS, output: OUTPUT })
-          .example('$0 gateway token create shop --role scoped --tokens tokens.txt', 'for a payment service'),
-      handler(done, [], async (argv) => (await import('./tokens.ts')).runCreate(argv, context)),
-    )
-    .command(
-      'list',
-      'List the names and roles of the tokens',
-      (command) => command.options({ tokens: TOKENS, output: OUTPUT }),
-      handler(done, [], async (argv) => (await import('./tokens.ts')).runList(argv, context)),
-    )
-    .command(
-      'revoke <name>',
-      'Revoke a token; gateways that read the file reject it within a second',
-      (command) => command.positional('name', NAME).options({ tokens: TOKENS, output: OUTPUT }),
-      handler(done, [], async (argv) => (await import('./tokens.ts')).runRevoke(argv, context)),
-    )
-    .demandCommand(1, 'name a command');
-}
+export const LIST_TOKENS = command('list', 'List the names and roles of the tokens', { tokens: TOKENS, output: OUTPUT });
+
+export const REVOKE_TOKEN = command('revoke <name>', 'Revoke a token; gateways that read the file reject it within a second', {
+  name: NAME,
+  tokens: TOKENS,
+  output: OUTPUT,
+});

@@ -3,15 +3,14 @@ import { once } from 'node:events';
 import { startGateway } from '../../gateway/gateway.ts';
 import { openGatewayLog } from '../../gateway/gateway-log.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
-import { type ClientFlags, clientSettings } from '../common/client-settings.ts';
+import { clientSettings } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';
+import type { ArgumentsOf } from '../common/declaration.ts';
 import { Renderer } from '../common/render.ts';
+import type { GATEWAY } from './gateway-commands.ts';
 import { gatewaySettings } from './gateway-flags.ts';
 
-export async function runGateway(
-  flags: ClientFlags & Readonly<Record<string, unknown>>,
-  { env, streams, signal }: Context,
-): Promise<ExitCode> {
+export async function runGateway(flags: ArgumentsOf<typeof GATEWAY>, { env, streams, signal }: Context): Promise<ExitCode> {
   const { url, tls, timeoutMs, output } = await clientSettings(flags, env);
   const settings = gatewaySettings(flags, env, { url, tls, deadlineMs: timeoutMs });
   const gateway = await startGateway(settings, openGatewayLog(process.stderr.fd));

@@ -1,24 +1,15 @@
 // `ledgerline gateway token create`, `list` and `revoke`. They edit the tokens file, and do not contact a gateway.
-import type { CallerRole } from '../../../rpc/http/api-context.ts';
 import { createToken, revokeToken } from '../../gateway/token-edits.ts';
 import { readTokenFile } from '../../gateway/token-file.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
-import { outputFormat } from '../common/client-settings.ts';
-import type { Context } from '../common/context.ts';
-import { Renderer } from '../common/render.ts';
+import { type Context, rendererOf } from '../common/context.ts';
+import type { ArgumentsOf } from '../common/declaration.ts';
 import { tableText } from '../common/table.ts';
-
-interface TokenArguments {
-  readonly tokens?: string | undefined;
-  readonly output?: string | undefined;
-}
+import type { CREATE_TOKEN, LIST_TOKENS, REVOKE_TOKEN } from './gateway-commands.ts';
 
 /** Prints only the token to stdout, so that a script can capture it. */
-export async function runCreate(
-  args: TokenArguments & { readonly name: string; readonly role: CallerRole },
-  context: Context,
-): Promise<ExitCode> {
+export async function runCreate(args: ArgumentsOf<typeof CREATE_TOKEN>, context: Context): Promise<ExitCode> {
   const { file, render } = prepare(args, context);
   const { name, role } = args;
   const token = await createToken(file, { name, role });
@@ -29,7 +20,7 @@ export async function runCreate(
   return EXIT.ok;
 }
 
-export async function runList(args: TokenArguments, context: Context): Promise<ExitCode> {
+export async function runList(args: ArgumentsOf<typeof LIST_TOKENS>, context: Context): Promise<ExitCode> {
   const { file, render } = prepare(args, context);
   const tokens = (await readTokenFile(file)).entries.map(({ name, role, created }) => ({ name, role, created }));
   const rows = tokens.map(({ name, role, created = '' }) => [name, role, created]);
@@ -39,15 +30,15 @@ export async function runList(args: TokenArguments, context: Context): Promise<E
   return EXIT.ok;
 }
 
-export async function runRevoke(args: TokenArguments & { readonly name: string }, context: Context): Promise<ExitCode> {
+export async function runRevoke(args: ArgumentsOf<typeof REVOKE_TOKEN>, context: Context): Promise<ExitCode> {
   const { file, render } = prepare(args, context);
   await revokeToken(file, args.name);
   render.document({ revoked: args.name }, () => `revoked '${args.name}'; update every copy of ${file}`);
   return EXIT.ok;
 }
 
-function prepare({ tokens, output }: TokenArguments, { env, streams }: Context): { readonly file: string; readonly render: Renderer } {
-  const file = tokens ?? env.LEDGERLINE_GATEWAY_TOKENS ?? '';
+function prepare(args: ArgumentsOf<typeof LIST_TOKENS>, context: Context) {
+  const file = args.tokens ?? context.env.LEDGERLINE_GATEWAY_TOKENS ?? '';
   if (file === '') throw usageError('no tokens file is named', 'add --tokens FILE, or set LEDGERLINE_GATEWAY_TOKENS');
-  return { file: pathOf(file), render: new Renderer(outputFormat(output, env), streams) };
+  return { file: pathOf(file), render: rendererOf(args, context) };
 }

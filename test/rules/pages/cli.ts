@@ -2,7 +2,8 @@
 // page shows the same definitions as `--help`.
 import type { Argv, Options } from 'yargs';
 import { addCommands } from '../../../cmd/cli/commands.ts';
-import { type CommandHost, SHARED } from '../../../cmd/cli/common/flags.ts';
+import type { CommandHost } from '../../../cmd/cli/common/declaration.ts';
+import { SHARED } from '../../../cmd/cli/common/flags.ts';
 import type { ExitCode } from '../../../cmd/shared/exit.ts';
 import { blocks, codeBlock, definition, item, link, wrapped } from './markdown.ts';
 

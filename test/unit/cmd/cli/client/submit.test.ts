@@ -34,7 +34,7 @@ async function submit(
   const context = contextOf(cluster, abort?.signal);
   const url = hasFlag ? cluster.url : undefined;
   const args = { data: 'x', stdin: false, type: 't', lock: [], partition, timeout: '500ms', key, url };
-  const error: unknown = await runSubmit(args, context).then(
+  const error: unknown = await runSubmit(args, { ...context, words: [] }).then(
     () => undefined,
     (cause: unknown) => cause,
   );
