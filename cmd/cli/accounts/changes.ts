@@ -6,7 +6,8 @@ import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
 import type { CLOSE_PERIOD, OPEN, UPDATE } from './account-commands.ts';
 import { accountIds, either, parseFixedTime, parseLimit, parseMetadata, parseStatus, type TypedAmount } from './arguments.ts';
-import { parseAnyWrite, receiptJson, runWrite, withAccounts } from './write.ts';
+import { withAccounts } from './connection.ts';
+import { parseAnyWrite, receiptJson, runWrite } from './write.ts';
 
 const STRAY = 'has control characters, or white space at an end';
 

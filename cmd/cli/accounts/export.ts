@@ -2,18 +2,18 @@
 
 import { EXPORT_FORMATS } from '../../../rpc/formats/posting-export.ts';
 import { escapedText } from '../../../rpc/formats/printable.ts';
-import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
-import { type Context, withClient } from '../common/context.ts';
+import { type ExitCode, usageError } from '../../shared/exit.ts';
+import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
-import { parsePartition, parseTags } from '../common/flags.ts';
+import { parseTags } from '../common/flags.ts';
 import { FUTURE_DATE_MS_MAX, parseDate, parseTimeZone, type TimeZone } from '../common/written-dates.ts';
 import type { EXPORT } from './account-commands.ts';
+import { withAccounts } from './connection.ts';
 
 /** Output is written in chunks of this size, each after the previous one has been consumed. */
 const CHUNK_CHARACTERS = 65_536;
 
-export async function runExport(args: ArgumentsOf<typeof EXPORT>, context: Context): Promise<ExitCode> {
-  const partition = parsePartition(args.partition);
+export async function runExport(args: ArgumentsOf<typeof EXPORT>, context: CommandContext): Promise<ExitCode> {
   const format = EXPORT_FORMATS[args.output];
   const timeZone = parseTimeZone(args.timeZone);
   const since = parseBound(args.since, { flag: '--since', timeZone }) ?? Number.NEGATIVE_INFINITY;
@@ -25,11 +25,11 @@ export async function runExport(args: ArgumentsOf<typeof EXPORT>, context: Conte
     if (isStdoutTerminal) streams.out(escapedText(text.replaceAll('\r\n', '\n')));
     else await (writeBytes === undefined ? streams.out(text) : writeBytes(Buffer.from(text)));
   };
-  return withClient(context, { ...args, output: 'table' }, async ({ ledger, signal }) => {
+  return withAccounts({ ...args, output: 'table' }, context, async ({ accounts, signal }) => {
     // A posting may be backdated by any amount, so only the start of the range narrows the read.
     const start = since > FUTURE_DATE_MS_MAX ? new Date(since - FUTURE_DATE_MS_MAX) : undefined;
     let text = format.header;
-    for await (const transaction of ledger.accounts({ partition }).transactions({ tags, since: start, signal })) {
+    for await (const transaction of accounts.transactions({ tags, since: start, signal })) {
       const { effectiveAt, legs } = transaction;
       if (legs.length === 0 || effectiveAt < since || effectiveAt >= until) continue;
       text += format.text(transaction, new Date(effectiveAt + timeZone(effectiveAt)).toISOString().slice(0, 10));
@@ -38,7 +38,6 @@ export async function runExport(args: ArgumentsOf<typeof EXPORT>, context: Conte
       text = '';
     }
     await write(text);
-    return EXIT.ok;
   });
 }
 

@@ -5,10 +5,10 @@ import { RIGHTS, type Right } from '../../../consensus/vocabulary/accounts.ts';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
-import { type Context, withClient } from '../common/context.ts';
+import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
-import { parsePartition } from '../common/flags.ts';
 import { connectionFlags } from '../common/printed-commands.ts';
+import { withAccounts } from './connection.ts';
 import type { CHECK } from './grant-commands.ts';
 import { grantFlags } from './grants.ts';
 
@@ -19,14 +19,14 @@ interface Check {
   readonly matched: string | null;
 }
 
-export function runCheck(args: ArgumentsOf<typeof CHECK>, context: Context): Promise<ExitCode> {
+export function runCheck(args: ArgumentsOf<typeof CHECK>, context: CommandContext): Promise<ExitCode> {
   const { name } = args;
-  const partition = parsePartition(args.partition);
   const asked = ([...RIGHTS, 'key'] as const).flatMap((right) => (args[right] ?? []).map((id) => ({ right, id })));
   if (asked.length === 0)
     throw usageError('no right was given', 'give at least one of --debit, --credit, --read, --manage, --force and --key');
-  return withClient(context, args, async ({ ledger, render, signal }) => {
-    const grant = (await ledger.accounts({ partition }).grants({ signal })).find((one) => one.name === name);
+  return withAccounts(args, context, async ({ accounts, render, signal }) => {
+    const { partition } = accounts;
+    const grant = (await accounts.grants({ signal })).find((one) => one.name === name);
     const checks = asked.map((check) => ({ ...check, matched: (grant && matchOf(grant, check)) ?? null }));
     const allowed = checks.every(({ matched }) => matched !== null);
     const command = commandToAdd(checks, grant, args);

@@ -3,16 +3,16 @@ import { randomUUID } from 'node:crypto';
 import type { AccountGrant, SubmitReceipt } from '@ledgerline/client';
 import { RIGHTS } from '../../../consensus/vocabulary/accounts.ts';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
-import { EXIT, type ExitCode } from '../../shared/exit.ts';
+import type { ExitCode } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { receiptText } from '../client/submit.ts';
-import { type CommandContext, type Context, withClient } from '../common/context.ts';
+import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
-import { parsePartition } from '../common/flags.ts';
 import type { AccountFlags } from './account-commands.ts';
+import { type AccountsContext, withAccounts } from './connection.ts';
 import type { REVOKE, SET } from './grant-commands.ts';
 import { type Column, printListing } from './listing.ts';
-import { parseAnyWrite, receiptJson, type WriteContext, withAccounts } from './write.ts';
+import { parseAnyWrite, receiptJson } from './write.ts';
 
 const COLUMNS: readonly Column<AccountGrant>[] = [
   { name: 'name', cell: ({ name }) => name },
@@ -20,11 +20,9 @@ const COLUMNS: readonly Column<AccountGrant>[] = [
   ...RIGHTS.map((right) => ({ name: right, cell: (grant: AccountGrant) => grant[right].join(' ') || '-' })),
 ];
 
-export function runList(args: AccountFlags, context: Context): Promise<ExitCode> {
-  const partition = parsePartition(args.partition);
-  return withClient(context, args, async ({ ledger, render, signal }) => {
-    await printListing(render, await ledger.accounts({ partition }).grants({ signal }), { columns: COLUMNS, json: (grant) => grant });
-    return EXIT.ok;
+export function runList(args: AccountFlags, context: CommandContext): Promise<ExitCode> {
+  return withAccounts(args, context, async ({ accounts, render, signal }) => {
+    await printListing(render, await accounts.grants({ signal }), { columns: COLUMNS, json: (grant) => grant });
   });
 }
 
@@ -63,7 +61,7 @@ interface Change {
   readonly grant: AccountGrant | undefined;
 }
 
-function report({ accounts, render }: WriteContext, receipt: SubmitReceipt, { name, previous, grant }: Change): void {
+function report({ accounts, render }: AccountsContext, receipt: SubmitReceipt, { name, previous, grant }: Change): void {
   const [before, after] = [previous, grant].map((one) => one && shellLine(grantFlags(one)));
   const lines = [receiptText(receipt)];
   if (!receipt.duplicate && after !== undefined) lines.push(`granted ${name}: ${after}`);

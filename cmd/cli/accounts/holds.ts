@@ -7,7 +7,8 @@ import type { ArgumentsOf } from '../common/declaration.ts';
 import type { ADJUST, CAPTURE, HOLD, RELEASE } from './account-commands.ts';
 import { either, inUnits, maybeAmount, maybeEither, parseFixedTime, parseSigned, requiredAmount, type TypedAmount } from './arguments.ts';
 import { ignoring } from './assets.ts';
-import { runWrite, type WriteContext } from './write.ts';
+import type { AccountsContext } from './connection.ts';
+import { runWrite } from './write.ts';
 
 /** Without `getHold`, `capture --amount` searches at most this many accounts for a hold. */
 const SEARCHED_ACCOUNTS_MAX = 10_000;
@@ -82,7 +83,7 @@ interface HoldAndKey {
  * `getHold` needs cluster format 3, and the history of an ended hold. Without them, this looks up the transaction that
  * placed the hold (whose key is the hold id by default), then an earlier attempt of this write, then the open holds.
  */
-async function assetOfHold(client: WriteContext, { hold, key }: HoldAndKey): Promise<string> {
+async function assetOfHold(client: AccountsContext, { hold, key }: HoldAndKey): Promise<string> {
   const found = await client.accounts.getHold(hold, { signal: client.signal }).catch(ignoring('NOT_FINALIZED', 'COMPACTED'));
   if (found !== undefined) return client.assets.find([found.from, found.to]);
   const account = (await debitedAccount(client, { hold, key: hold })) ?? (await debitedAccount(client, { hold, key }));
@@ -95,7 +96,7 @@ async function assetOfHold(client: WriteContext, { hold, key }: HoldAndKey): Pro
 }
 
 /** The account that the hold debits, if the transaction with this key changed the hold and is still retained. */
-async function debitedAccount({ ledger, accounts, signal }: WriteContext, { hold, key }: HoldAndKey): Promise<string | undefined> {
+async function debitedAccount({ ledger, accounts, signal }: AccountsContext, { hold, key }: HoldAndKey): Promise<string | undefined> {
   const options = { partition: accounts.partition, signal };
   // INVALID: a hold id may be longer than a key.
   const answer = await ledger.lookup(key, options).catch(ignoring('COMPACTED', 'INVALID'));
@@ -104,7 +105,7 @@ async function debitedAccount({ ledger, accounts, signal }: WriteContext, { hold
 }
 
 /** If the hold is not open, but all assets have the same number of decimals, returns any one of those assets. */
-async function searchOpenHolds({ accounts, signal }: WriteContext, hold: string): Promise<string | undefined> {
+async function searchOpenHolds({ accounts, signal }: AccountsContext, hold: string): Promise<string | undefined> {
   const assetByDecimals = new Map<number | undefined, string>();
   let searched = 0;
   for await (const { id, asset, heldDebits } of accounts.list({ signal })) {

@@ -1,17 +1,16 @@
 // `ledgerline accounts show`, `hold`, `list`, `totals` and `tree`.
-import type { Account, AccountAssetTotals, AccountBalance, AccountHold, Accounts, AccountTotals } from '@ledgerline/client';
+import type { Account, AccountAssetTotals, AccountBalance, AccountHold, AccountTotals } from '@ledgerline/client';
 import { decimalText } from '../../../rpc/formats/amounts.ts';
 import { jsonText } from '../../../rpc/formats/transaction-json.ts';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
-import { type ClientContext, type Context, withClient } from '../common/context.ts';
+import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
-import { parsePartition } from '../common/flags.ts';
 import { parseTime } from '../common/parse-time.ts';
 import { HIDDEN } from '../common/transaction-text.ts';
 import type { LIST, SHOW, SHOW_HOLD, TREE } from './account-commands.ts';
 import { accountIds, parsePosition } from './arguments.ts';
-import { Assets } from './assets.ts';
+import { type AccountsContext, withAccounts } from './connection.ts';
 import { type Column, type Listing, printListing, tableOf, timeText } from './listing.ts';
 
 /** The largest page that the SDK allows. */
@@ -89,21 +88,19 @@ const TOTALS_COLUMNS: readonly Column<AccountAssetTotals & { readonly asset: str
 ];
 
 /** Prints the accounts that exist, and then fails if one does not. */
-export async function runShow(args: ArgumentsOf<typeof SHOW>, context: Context): Promise<ExitCode> {
+export async function runShow(args: ArgumentsOf<typeof SHOW>, context: CommandContext): Promise<ExitCode> {
   const ids = accountIds(args);
   const past = parsePast(args);
-  const partition = parsePartition(args.partition);
-  return withClient(context, args, async (client) => {
-    const accounts = client.ledger.accounts({ partition });
-    const shown = past === undefined ? await showCurrent(client, accounts, ids) : await showPast(client, accounts, { ids, past });
+  return withAccounts(args, context, async (client) => {
+    const shown = past === undefined ? await showCurrent(client, ids) : await showPast(client, ids, past);
     const found = new Set(shown.map(({ id }) => id));
     const missing = ids.filter((id) => !found.has(id));
-    if (missing.length > 0) throw unknownAccounts(missing, { partition, asOf: instantsOf(past).asOf ?? args.asOf });
-    return EXIT.ok;
+    if (missing.length > 0)
+      throw unknownAccounts(missing, { partition: client.accounts.partition, asOf: instantsOf(past).asOf ?? args.asOf });
   });
 }
 
-async function showCurrent({ render, signal }: ClientContext, accounts: Accounts, ids: readonly string[]): Promise<readonly Account[]> {
+async function showCurrent({ accounts, render, signal }: AccountsContext, ids: readonly string[]): Promise<readonly Account[]> {
   const rows: (Account & { readonly holds: readonly AccountHold[] })[] = [];
   for (const account of await accounts.get(ids, { signal })) {
     if (account === undefined) continue;
@@ -123,11 +120,7 @@ async function showCurrent({ render, signal }: ClientContext, accounts: Accounts
   return rows;
 }
 
-async function showPast(
-  { render, signal }: ClientContext,
-  accounts: Accounts,
-  { ids, past }: { readonly ids: readonly string[]; readonly past: Past },
-): Promise<readonly AccountBalance[]> {
+async function showPast({ accounts, render, signal }: AccountsContext, ids: readonly string[], past: Past): Promise<AccountBalance[]> {
   const rows = (await accounts.get(ids, { ...past, signal })).filter((row) => row !== undefined);
   await printListing(render, rows, pastBalances(past));
   return rows;
@@ -137,19 +130,16 @@ function pastBalances(past: Past): Listing<AccountBalance> {
   return { columns: [...BALANCE_COLUMNS, ...pastColumns(past)], json: (row) => ({ ...row, ...instantsOf(past) }) };
 }
 
-export async function runShowHold(args: ArgumentsOf<typeof SHOW_HOLD>, context: Context): Promise<ExitCode> {
-  const partition = parsePartition(args.partition);
-  return withClient(context, args, async ({ ledger, render, signal }) => {
-    const accounts = ledger.accounts({ partition });
+export async function runShowHold(args: ArgumentsOf<typeof SHOW_HOLD>, context: CommandContext): Promise<ExitCode> {
+  return withAccounts(args, context, async ({ accounts, assets, render, signal }) => {
     const hold = await accounts.getHold(args.holdId, { signal });
     if (hold === undefined)
-      throw new CommandError(`partition ${partition} has no hold '${args.holdId}'`, {
+      throw new CommandError(`partition ${accounts.partition} has no hold '${args.holdId}'`, {
         exit: EXIT.failed,
         code: 'UNKNOWN_HOLD',
         hint: 'check the id and --partition; the id defaults to the key of the `hold` command',
       });
     const { state, captured, expiresAt, offset } = hold;
-    const assets = new Assets(accounts, signal);
     await assets.load([hold.from]);
     if (assets.isHidden(hold.from)) await assets.load([hold.to]);
     // Without a readable account, the amounts are in the smallest unit.
@@ -165,46 +155,38 @@ export async function runShowHold(args: ArgumentsOf<typeof SHOW_HOLD>, context: 
       ],
     );
     render.jsonDocument(jsonText({ ...hold, captured: captured ?? null, expiresAt: expiresAt ?? null }), () => table);
-    return EXIT.ok;
   });
 }
 
-export async function runList(args: ArgumentsOf<typeof LIST>, context: Context): Promise<ExitCode> {
+export async function runList(args: ArgumentsOf<typeof LIST>, context: CommandContext): Promise<ExitCode> {
   const past = parsePast(args);
-  const partition = parsePartition(args.partition);
-  return withClient(context, args, async ({ ledger, render, signal }) => {
-    const accounts = ledger.accounts({ partition });
+  return withAccounts(args, context, async ({ accounts, render, signal }) => {
     const options = { prefix: args.prefix, signal };
     if (past === undefined) await printListing(render, accounts.list(options), { columns: ACCOUNT_COLUMNS, json: (row) => row });
     else await printListing(render, accounts.list({ ...options, ...past }), pastBalances(past));
-    return EXIT.ok;
   });
 }
 
-export async function runTotals(args: ArgumentsOf<typeof LIST>, context: Context): Promise<ExitCode> {
+export async function runTotals(args: ArgumentsOf<typeof LIST>, context: CommandContext): Promise<ExitCode> {
   const past = parsePast(args);
-  const partition = parsePartition(args.partition);
-  return withClient(context, args, async ({ ledger, render, signal }) => {
-    const totals = await ledger.accounts({ partition }).totals({ prefix: args.prefix, ...past, signal });
+  return withAccounts(args, context, async ({ accounts, render, signal }) => {
+    const totals = await accounts.totals({ prefix: args.prefix, ...past, signal });
     const table = () => tableOf(rowsByAsset(totals), [...TOTALS_COLUMNS, ...pastColumns(past)]);
     render.jsonDocument(jsonText({ ...totals, ...instantsOf(past) }), table);
-    return EXIT.ok;
   });
 }
 
 /** Prints one page, so that all totals are from one offset. */
-export async function runTree(args: ArgumentsOf<typeof TREE>, context: Context): Promise<ExitCode> {
+export async function runTree(args: ArgumentsOf<typeof TREE>, context: CommandContext): Promise<ExitCode> {
   const past = parsePast(args);
-  const partition = parsePartition(args.partition);
-  return withClient(context, args, async ({ ledger, render, signal }) => {
+  return withAccounts(args, context, async ({ accounts, render, signal }) => {
     const page = { prefix: args.prefix, after: args.after, limit: TREE_CHILDREN_MAX };
-    const tree = await ledger.accounts({ partition }).tree({ ...page, ...past, signal });
+    const tree = await accounts.tree({ ...page, ...past, signal });
     const rows = tree.children.flatMap((child) => rowsByAsset({ ...tree, ...child }));
     const table = () => tableOf(rows, [{ name: 'name', cell: ({ name }) => name }, ...TOTALS_COLUMNS, ...pastColumns(past)]);
     render.jsonDocument(jsonText({ ...tree, ...instantsOf(past) }), table);
     const last = tree.children[TREE_CHILDREN_MAX - 1];
     if (last !== undefined) render.note(`-- there may be more: continue with ${shellLine([`--after=${last.name}`])} --`);
-    return EXIT.ok;
   });
 }
 

@@ -3,13 +3,14 @@ import type { AccountTransaction } from '@ledgerline/client';
 import { accountTransactionFields, dataText, jsonText, keyText } from '../../../rpc/formats/transaction-json.ts';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { parseKey } from '../client/key-arguments.ts';
-import { type Context, withClient } from '../common/context.ts';
+import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
-import { parsePartition, parseTags } from '../common/flags.ts';
+import { parseTags } from '../common/flags.ts';
 import { tableText } from '../common/table.ts';
 import { accountRows, annotationRows, HIDDEN, summaryText } from '../common/transaction-text.ts';
 import type { TRANSACTION, TRANSACTIONS } from './account-commands.ts';
 import { parseRange } from './arguments.ts';
+import { withAccounts } from './connection.ts';
 import { type Column, printListing, timeText } from './listing.ts';
 
 /** The status with which the write itself, or its retry, exits. */
@@ -24,14 +25,13 @@ const COLUMNS: readonly Column<AccountTransaction>[] = [
   { name: 'cursor', cell: ({ cursor }) => cursor },
 ];
 
-export async function runTransaction(args: ArgumentsOf<typeof TRANSACTION>, context: Context): Promise<ExitCode> {
+export async function runTransaction(args: ArgumentsOf<typeof TRANSACTION>, context: CommandContext): Promise<ExitCode> {
   const key = parseKey(args.key, args);
-  const partition = parsePartition(args.partition);
-  return withClient(context, args, async ({ ledger, render, signal }) => {
-    const found = await ledger.accounts({ partition }).transaction(key, { signal });
+  return withAccounts(args, context, async ({ accounts, render, signal }) => {
+    const found = await accounts.transaction(key, { signal });
     // Not EXIT.failed, which a script could not distinguish from a committed payment that is no longer retained.
     if (found === undefined)
-      throw new CommandError(`no transaction of partition ${partition} has the key '${args.key}' so far`, {
+      throw new CommandError(`no transaction of partition ${accounts.partition} has the key '${args.key}' so far`, {
         exit: EXIT.outcomeUnknown,
         code: 'NOT_FOUND',
         hint: 'a write in flight can still commit: retry it under the same key, or get the final outcome with `ledgerline resolve`',
@@ -44,13 +44,11 @@ export async function runTransaction(args: ArgumentsOf<typeof TRANSACTION>, cont
   });
 }
 
-export async function runTransactions(args: ArgumentsOf<typeof TRANSACTIONS>, context: Context): Promise<ExitCode> {
+export async function runTransactions(args: ArgumentsOf<typeof TRANSACTIONS>, context: CommandContext): Promise<ExitCode> {
   const search = { ...parseRange(args), tags: parseTags(args.tag), hold: args.hold, declined: args.declined };
-  const partition = parsePartition(args.partition);
-  return withClient(context, args, async ({ ledger, render, signal }) => {
-    const rows = ledger.accounts({ partition }).transactions({ ...search, signal });
+  return withAccounts(args, context, async ({ accounts, render, signal }) => {
+    const rows = accounts.transactions({ ...search, signal });
     const summary: Column<AccountTransaction> = { name: 'summary', cell: (row) => summaryText(row, dataText(row.data)) };
     await printListing(render, rows, { columns: [...COLUMNS, summary], json: accountTransactionFields });
-    return EXIT.ok;
   });
 }

@@ -1,46 +1,22 @@
-// Shared code of the account write commands: the connection, the printed receipt, and the command that retries a write
-// whose outcome is unknown.
-import type { AccountClosePeriod, AccountHoldChange, AccountOperations, Accounts, SubmitReceipt } from '@ledgerline/client';
+// Shared code of the account write commands: their common flags, their conditions and the printed receipt.
+import type { AccountClosePeriod, AccountHoldChange, AccountOperations, SubmitReceipt } from '@ledgerline/client';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
 import { jsonText, keyJson } from '../../../rpc/formats/transaction-json.ts';
-import { EXIT, type ExitCode } from '../../shared/exit.ts';
+import type { ExitCode } from '../../shared/exit.ts';
 import { receiptText } from '../client/submit.ts';
-import { type ClientContext, type CommandContext, withClient } from '../common/context.ts';
-import { parsePartition, parseTags } from '../common/flags.ts';
-import { repeatedCommand } from '../common/printed-commands.ts';
+import type { CommandContext } from '../common/context.ts';
+import { parseTags } from '../common/flags.ts';
 import { moneyText } from '../common/transaction-text.ts';
-import type { AccountFlags, AnyWriteFlags, WriteFlags } from './account-commands.ts';
+import type { AnyWriteFlags, WriteFlags } from './account-commands.ts';
 import { parseFixedTime } from './arguments.ts';
-import { Assets } from './assets.ts';
+import type { Assets } from './assets.ts';
 import { parseConditions } from './conditions.ts';
+import { type AccountsContext, withAccounts } from './connection.ts';
 import { tableOf, timeText } from './listing.ts';
-
-export interface WriteContext extends ClientContext {
-  readonly accounts: Accounts;
-  readonly assets: Assets;
-  /** Runs a write. An unknown outcome is reported with the command that retries it. */
-  readonly send: (write: () => Promise<SubmitReceipt>) => Promise<SubmitReceipt>;
-}
 
 /** Parses the flags that every write takes, including `accounts open`. */
 export function parseAnyWrite({ tag, commitBefore }: AnyWriteFlags) {
   return { tags: parseTags(tag), commitBefore: parseFixedTime(commitBefore, '--commit-before') };
-}
-
-/** Connects and runs `body`. */
-export async function withAccounts(
-  flags: AccountFlags,
-  context: CommandContext,
-  body: (client: WriteContext) => Promise<void>,
-): Promise<ExitCode> {
-  const partition = parsePartition(flags.partition);
-  await withClient(context, flags, async (client) => {
-    const accounts = client.ledger.accounts({ partition });
-    const retry = (): string =>
-      `it may have committed, or may still commit; a retry applies it at most once: ${repeatedCommand(context.words, flags, client.env)}`;
-    await body({ ...client, accounts, assets: new Assets(accounts, client.signal), send: (write) => client.writes.send(retry, write) });
-  });
-  return EXIT.ok;
 }
 
 /** The kinds of write that can be combined with conditions. */
@@ -53,13 +29,13 @@ type Operation =
 export function runWrite(
   flags: WriteFlags,
   context: CommandContext,
-  operation: (client: WriteContext) => Promise<Operation>,
+  operation: (client: AccountsContext) => Promise<Operation>,
   moreLines: readonly string[] = [],
 ): Promise<ExitCode> {
   const { key, type, data } = flags;
   const common = { key, type, data, effectiveAt: parseFixedTime(flags.effectiveAt, '--effective-at'), ...parseAnyWrite(flags) };
   const conditions = parseConditions(flags.require);
-  const write = async (client: WriteContext): Promise<SubmitReceipt> => {
+  const write = async (client: AccountsContext): Promise<SubmitReceipt> => {
     const { ledger, accounts, assets, signal } = client;
     const [kind, input] = await operation(client);
     // The compiler does not correlate `kind` with `input`.
