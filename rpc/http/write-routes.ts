@@ -1,12 +1,6 @@
 // The routes that write to the ledger. Each validates its whole request first, and then makes exactly one SDK call, so
 // no error of the gateway's own can follow a commit.
 import type {
-  AccountAdjust,
-  AccountCapture,
-  AccountClosePeriod,
-  AccountHoldInput,
-  AccountRelease,
-  AccountReverse,
   Accounts,
   AccountTransfer,
   AccountUpdate,
@@ -108,25 +102,6 @@ const BatchTransfer = z
 function batchOf<Item extends z.ZodType>(item: Item) {
   return z.strictObject({ transfers: list(item, BATCH_TRANSFERS_MAX), partition: partitionField });
 }
-
-const HoldRequest = z
-  .strictObject({ ...operationShape<AccountHoldInput>('hold'), ...content })
-  .meta({ id: 'HoldRequest', description: 'An amount to reserve.' });
-const AdjustmentRequest = z
-  .strictObject({ ...operationShape<AccountAdjust>('adjust'), ...content })
-  .meta({ id: 'AdjustmentRequest', description: 'A change to an open hold.' });
-const CaptureRequest = z
-  .strictObject({ ...operationShape<AccountCapture>('capture'), ...datedContent })
-  .meta({ id: 'CaptureRequest', description: 'Without `amount`, the whole remaining amount is posted.' });
-const ReleaseRequest = z
-  .strictObject({ ...operationShape<AccountRelease>('release'), ...content })
-  .meta({ id: 'ReleaseRequest', description: 'A hold to release.' });
-const ReversalRequest = z
-  .strictObject({ ...operationShape<AccountReverse>('reverse'), ...datedContent })
-  .meta({ id: 'ReversalRequest', description: 'A transaction to reverse.' });
-const PeriodCloseRequest = z
-  .strictObject({ ...operationShape<AccountClosePeriod>('closePeriod'), ...content })
-  .meta({ id: 'PeriodCloseRequest', description: 'A period to close.' });
 
 const bytes = text.optional();
 const encoded = base64.optional();
@@ -236,6 +211,20 @@ function begun(ledger: Ledgerline, { deltas = [], ...input }: TransactionInput &
   return transaction;
 }
 
+type SingleOperation = 'hold' | 'adjust' | 'capture' | 'release' | 'reverse' | 'closePeriod';
+
+/** The parts of a route that commits one operation. `component` names its body in /openapi.json. */
+function operationRoute(kind: SingleOperation, component: z.GlobalMeta, common = content) {
+  return {
+    ...PAYMENT,
+    operationId: kind,
+    body: z.strictObject({ ...operationShape<object>(kind), ...common }).meta(component),
+    // The schema is derived from the same description as the argument of the method.
+    handle: async (ledger: Ledgerline, call: Call<unknown, Partitioned, Content>) =>
+      receiptText(await accountsOf(ledger, call)[kind](inputOf(call) as never, call.options)),
+  };
+}
+
 export const WRITE_ROUTES: readonly Route[] = [
   route({
     ...WRITE,
@@ -298,78 +287,52 @@ export const WRITE_ROUTES: readonly Route[] = [
     handle: async (ledger, call) => transferBatch(accountsOf(ledger, call), call.body.transfers, call),
   }),
   route({
-    ...PAYMENT,
+    ...operationRoute('hold', { id: 'HoldRequest', description: 'An amount to reserve.' }),
     path: '/v1/holds',
-    operationId: 'hold',
     summary: 'Place a hold',
     description: 'Reserves an amount on both accounts until it is captured, is released or expires.',
-    body: HoldRequest,
-    handle: async (ledger, call) => {
-      const input = inputOf(call);
-      return receiptText(await accountsOf(ledger, call).hold(input, call.options));
-    },
   }),
   route({
-    ...PAYMENT,
+    ...operationRoute('adjust', { id: 'AdjustmentRequest', description: 'A change to an open hold.' }),
     path: '/v1/adjustments',
-    operationId: 'adjust',
     summary: 'Adjust a hold',
     description: 'Increases or reduces an open hold, or changes its expiry time. A decline leaves the hold unchanged.',
-    body: AdjustmentRequest,
-    handle: async (ledger, call) => receiptText(await accountsOf(ledger, call).adjust(inputOf(call), call.options)),
   }),
   route({
-    ...PAYMENT,
+    ...operationRoute(
+      'capture',
+      { id: 'CaptureRequest', description: 'Without `amount`, the whole remaining amount is posted.' },
+      datedContent,
+    ),
     path: '/v1/captures',
-    operationId: 'capture',
     summary: 'Capture a hold',
     description:
       'Posts all or part of a held amount, and releases the remainder unless `keepRest` is true. With `excess`, it can post more.',
-    body: CaptureRequest,
     hints: {
       COMPACTED:
         'check that the hold was not cleared, then use `POST /v1/transfers` with `force`, under the same key: a new key could pay twice',
     },
-    handle: async (ledger, call) => {
-      const input = inputOf(call);
-      return receiptText(await accountsOf(ledger, call).capture(input, call.options));
-    },
   }),
   route({
-    ...PAYMENT,
+    ...operationRoute('release', { id: 'ReleaseRequest', description: 'A hold to release.' }),
     path: '/v1/releases',
-    operationId: 'release',
     summary: 'Release a hold',
     description: 'Ends a hold and frees its remaining amount.',
-    body: ReleaseRequest,
-    handle: async (ledger, call) => {
-      const input = inputOf(call);
-      return receiptText(await accountsOf(ledger, call).release(input, call.options));
-    },
   }),
   route({
-    ...PAYMENT,
+    ...operationRoute('reverse', { id: 'ReversalRequest', description: 'A transaction to reverse.' }, datedContent),
     path: '/v1/reversals',
-    operationId: 'reverse',
     summary: 'Reverse a transaction',
     description: 'Posts the legs of an earlier transaction in the opposite direction. A transaction can be reversed only once.',
-    body: ReversalRequest,
     hints: { COMPACTED: 'post the opposite legs with `POST /v1/transfers`, under the same key: a new key could refund twice' },
-    handle: async (ledger, call) => {
-      const input = inputOf(call);
-      return receiptText(await accountsOf(ledger, call).reverse(input, call.options));
-    },
   }),
   route({
-    ...PAYMENT,
+    ...operationRoute('closePeriod', { id: 'PeriodCloseRequest', description: 'A period to close.' }),
     permission: ADMIN,
     path: '/v1/period-closes',
     tag: 'Accounts',
-    operationId: 'closePeriod',
     summary: 'Close a period',
     description: 'Every later posting with a value date before `before` is declined with `PERIOD_CLOSED`. It cannot be undone.',
-    body: PeriodCloseRequest,
-    handle: async (ledger, call) => receiptText(await accountsOf(ledger, call).closePeriod(inputOf(call), call.options)),
   }),
   route({
     ...PAYMENT,
