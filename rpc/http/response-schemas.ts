@@ -185,19 +185,14 @@ const TreeItem = z
   .object({ name: z.string(), isGroup: z.boolean(), accounts: integer.describe('The number of accounts.'), assets })
   .meta({ id: 'TreeItem', description: 'An account, or the group of the accounts whose ids start with `name`.' });
 
+/** The members of a delta, in a request or in a response. */
+export function deltaShape(text: z.ZodType, encoded: z.ZodType): z.ZodRawShape {
+  const members = ['put', 'value', 'delete', 'record'].map((name) => ({ [name]: text, [`${name}Base64`]: encoded }));
+  return Object.assign({}, ...members);
+}
+
 const Lock = z.object({ mode: LockMode, name: bytes, nameBase64: base64 }).meta({ id: 'Lock', description: 'A conflict key.' });
-const Delta = z
-  .object({
-    put: bytes,
-    putBase64: base64,
-    value: bytes,
-    valueBase64: base64,
-    delete: bytes,
-    deleteBase64: base64,
-    record: bytes,
-    recordBase64: base64,
-  })
-  .meta({ id: 'Delta', description: 'One of `put` with `value`, `delete`, and `record`.' });
+const Delta = z.object(deltaShape(bytes, base64)).meta({ id: 'Delta', description: 'One of `put` with `value`, `delete`, and `record`.' });
 
 export const Transaction = z
   .object({

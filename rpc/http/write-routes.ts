@@ -43,7 +43,7 @@ import { commitOperations, operationList } from './operation-list.ts';
 import { COUNT_MAX, checkTransfer, NewAccount, operationShape, TRANSFER_DOC, transferShape } from './operation-schemas.ts';
 import { Problem, problemResponse } from './problem.ts';
 import { keyAnswerText, receiptText } from './response-json.ts';
-import { KeyResolution, LockMode, Receipt, TransferBatch } from './response-schemas.ts';
+import { deltaShape, KeyResolution, LockMode, Receipt, TransferBatch } from './response-schemas.ts';
 import { type Call, json, type Route, route } from './route.ts';
 
 /** Bounds the size of a response, and how much work counts as one request for the limits of a caller. */
@@ -109,16 +109,7 @@ const LockRequest = z
   .strictObject({ mode: LockMode, name: bytes, nameBase64: encoded })
   .meta({ id: 'LockRequest', description: 'A conflict key with a name of 1 to 256 bytes.' });
 const DeltaRequest = z
-  .strictObject({
-    put: bytes,
-    putBase64: encoded,
-    value: bytes,
-    valueBase64: encoded,
-    delete: bytes,
-    deleteBase64: encoded,
-    record: bytes,
-    recordBase64: encoded,
-  })
+  .strictObject(deltaShape(bytes, encoded))
   .meta({ id: 'DeltaRequest', description: 'Exactly one of `put` with `value`, `delete`, and `record`.' });
 const TransactionRequest = z
   .strictObject({
