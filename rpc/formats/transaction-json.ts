@@ -1,34 +1,11 @@
 // The JSON forms of transactions and statement lines, for the commands and the HTTP API, and the text form of a key.
-import type { AccountStatementLine, AccountTransaction, CommittedTransaction, KeyInput, Lock } from '@ledgerline/client';
+import type { AccountStatementLine, AccountTransaction, CommittedTransaction, KeyInput } from '@ledgerline/client';
 import { bytesMember, maybeText } from './bytes-text.ts';
 import { deltaJson } from './delta-json.ts';
 import { escapedLine } from './printable.ts';
 
 /** A named key is a string. Keys that are not UTF-8, and generated keys, are tagged objects. */
 export type KeyJson = string | { readonly base64: string } | { readonly generated: string };
-
-export interface LockJson {
-  readonly mode: Lock['mode'];
-  /** Replaced by `nameBase64` if the name is not UTF-8. */
-  readonly name?: string;
-  readonly nameBase64?: string;
-}
-
-/** The metadata fields of a committed transaction's JSON. */
-export interface TransactionJson {
-  readonly partition: number;
-  readonly offset: number;
-  /** The cursor for `tail --after`. Nodes before 0.1.0 do not send it. */
-  readonly place?: string;
-  readonly index: number;
-  readonly term: number;
-  /** Unix time in milliseconds. */
-  readonly timestamp: number;
-  readonly type: string;
-  readonly header: number;
-  readonly key: KeyJson;
-  readonly locks: readonly LockJson[];
-}
 
 export function keyJson(key: string | KeyInput): KeyJson {
   if (typeof key === 'string') return key;
@@ -45,10 +22,10 @@ export function keyText(key: string | KeyInput | undefined): string {
 }
 
 /**
- * Formats a transaction as one line of JSON: the fields of `TransactionJson`, any account effects or decline, and then
- * its content. That is `deltas` if there are any, `data` if the data is JSON, and `dataBase64` otherwise. Apart from
- * white space, `data` is copied verbatim, because a number may have more digits than a double holds. With `isExact`,
- * `dataBase64` is added if white space was removed, or if a character is escaped when the line is printed.
+ * Formats a transaction as one line of JSON: the fields of `transactionFields`, any account effects or decline, and
+ * then its content. That is `deltas` if there are any, `data` if the data is JSON, and `dataBase64` otherwise. Apart
+ * from white space, `data` is copied verbatim, because a number may have more digits than a double holds. With
+ * `isExact`, `dataBase64` is added if white space was removed, or if a character is escaped when the line is printed.
  */
 export function transactionJson(transaction: CommittedTransaction, { isExact = false } = {}): string {
   const content =
@@ -58,9 +35,10 @@ export function transactionJson(transaction: CommittedTransaction, { isExact = f
   return `${JSON.stringify(transactionFields(transaction)).slice(0, -1)}${accountMembers(transaction)},${content}}`;
 }
 
-export function transactionFields(transaction: CommittedTransaction): TransactionJson {
+/** The metadata of a transaction. Nodes before 0.1.0 send no `place`. */
+export function transactionFields(transaction: CommittedTransaction) {
   const { partition, offset, place, index, term, timestamp, type, header } = transaction;
-  const locks = transaction.locks.map(lockJson);
+  const locks = transaction.locks.map(({ mode, name }) => ({ mode, ...bytesMember('name', name) }));
   const where = { partition, offset, ...(place === undefined ? {} : { place }), index, term };
   return { ...where, timestamp, type, header, key: keyJson(transaction.key), locks };
 }
@@ -97,12 +75,6 @@ function withKeyJson(owner: { readonly key?: string | KeyInput }): object {
 /** JSON in which each `bigint` is a string of digits. */
 export function jsonText(value: unknown): string {
   return JSON.stringify(value, (_name, member: unknown) => (typeof member === 'bigint' ? String(member) : member));
-}
-
-function lockJson(lock: CommittedTransaction['locks'][number]): LockJson {
-  const name = maybeText(lock.name);
-  if (name === undefined) return { mode: lock.mode, nameBase64: Buffer.from(lock.name).toString('base64') };
-  return { mode: lock.mode, name };
 }
 
 function dataMembers(data: Uint8Array, isExact: boolean): string {
