@@ -17,7 +17,7 @@ import { shellLine } from '../../shared/shell.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
 import { DirectoryOwner } from '../common/directory-owner.ts';
 import { asCommandError } from '../common/log-errors.ts';
-import { maybeProgress, type Progress } from '../common/progress.ts';
+import { maybeProgress } from '../common/progress.ts';
 import { tableText } from '../common/table.ts';
 import { type ArchiveAccess, accessOf, locationToSave, withStore } from './archive-access.ts';
 import type { BackupSaveArguments } from './backup-commands.ts';
@@ -34,20 +34,15 @@ export type SaveContext = Pick<ClientContext, 'render' | 'signal' | 'isTerminal'
 export async function runBackupSave(args: BackupSaveArguments, context: Context): Promise<ExitCode> {
   const location = locationToSave(args);
   const target = location.kind === 'backup' ? pathOf(location.directory) : accessOf(location.url, args);
+  const save = async (client: ClientContext): Promise<ExitCode> => {
+    const cluster = clusterSource(client, { takeSnapshots: args.snapshot });
+    return typeof target === 'string' ? saveAndReport(target, { cluster, verb: 'added' }, client) : saveToArchive(target, cluster, client);
+  };
   try {
-    return await withClient(context, args, (client) => asCommandError(() => save(target, { client, takeSnapshots: args.snapshot })));
+    return await withClient(context, args, (client) => asCommandError(() => save(client)));
   } catch (error) {
     throw withRecoveryHint(error, typeof target === 'string' ? target : 'backup');
   }
-}
-
-async function save(
-  target: string | ArchiveAccess,
-  options: { readonly client: ClientContext; readonly takeSnapshots: boolean },
-): Promise<ExitCode> {
-  const { client } = options;
-  const cluster = clusterSource(client, options);
-  return typeof target === 'string' ? saveAndReport(target, { cluster, verb: 'added' }, client) : saveToArchive(target, cluster, client);
 }
 
 function saveToArchive(access: ArchiveAccess, cluster: ClusterSource, client: ClientContext): Promise<ExitCode> {
@@ -84,7 +79,7 @@ export async function saveAndReport(
 ): Promise<ExitCode> {
   const disk = readOnlyDisk();
   const previous = await readManifest(disk, path);
-  const { manifest, added } = await saveWithProgress(path, cluster, saveContext);
+  const { result: manifest, added } = await saveWithProgress(path, cluster, saveContext);
   const { earlier, json, lines } = await generationsOf({ disk, path, manifest });
   saveContext.render.document({ directory: path, added, ...manifestJson(manifest), ...json }, () =>
     [manifestText(manifest), ...lines, `${added} transactions ${verb} to ${path}`].join('\n'),
@@ -95,16 +90,12 @@ export async function saveAndReport(
   return EXIT.ok;
 }
 
-async function saveWithProgress(
-  path: string,
-  cluster: ClusterSource,
-  saveContext: SaveContext,
-): Promise<{ readonly manifest: BackupManifest; readonly added: number }> {
+async function saveWithProgress(path: string, cluster: ClusterSource, saveContext: SaveContext): Promise<Saved<BackupManifest>> {
   const startedAt = Date.now();
   const source = await withGoals(cluster);
   const owner = await DirectoryOwner.prepare(path, { inherits: false });
   try {
-    const { result: manifest, added } = await withReporter(source, saveContext, (onEvent) =>
+    return await withReporter(source, saveContext, (onEvent) =>
       saveBackup({
         disk: owner.disk(),
         path,
@@ -116,26 +107,77 @@ async function saveWithProgress(
         onEvent,
       }),
     );
-    return { manifest, added };
   } finally {
     if (owner.warning !== undefined) saveContext.render.note(owner.warning);
   }
 }
 
-/** Runs a save with a progress bar. `added` counts the transactions that it wrote. */
+/** `added` counts the transactions that were not in the backup before. */
+type Saved<T> = { readonly result: T; readonly added: number };
+
+/** Runs a save, and turns its events into progress updates and notes for the user. */
 async function withReporter<T>(
   { goals }: { readonly goals: readonly { readonly offset: number }[] },
   saveContext: SaveContext,
   run: (onEvent: (event: SaveEvent) => void) => Promise<T>,
-): Promise<{ readonly result: T; readonly added: number }> {
+): Promise<Saved<T>> {
   const total = goals.reduce((sum, { offset }) => sum + offset, 0);
   const progress = await maybeProgress(saveContext, { label: 'saving', total, unit: 'transactions' });
-  const reporter = new SaveReporter(saveContext, { progress, total });
+  const { render, signal } = saveContext;
+  const coldSnapshots = new Set<string>();
+  let added = 0;
+  let done = 0;
+  const advance = (transactions: number): void => {
+    done += transactions;
+    progress.update(Math.min(done, total));
+  };
+  const onEvent = (event: SaveEvent): void => {
+    switch (event.kind) {
+      case 'found':
+        advance(event.transactions);
+        break;
+      case 'added':
+        added += event.transactions;
+        advance(event.transactions);
+        break;
+      case 'begins-with-snapshot':
+        advance(event.offset);
+        render.note(
+          `partition ${event.partition}: the log has been compacted before offset ${event.offset + 1}: the backup begins with a snapshot there`,
+        );
+        break;
+      case 'waiting-for-snapshot':
+        render.note(`partition ${event.partition}: waiting for ${event.node} to write a complete snapshot, which can take minutes`);
+        break;
+      case 'begins-later':
+        advance(event.offset);
+        render.note(
+          `WARNING: partition ${event.partition}: the archive starts at offset ${event.offset + 1}, and can be restored from its first snapshot on. It has no link to earlier history: keep any earlier archive or backup`,
+        );
+        break;
+      case 'new-generation':
+        done = 0;
+        render.note(`the cluster has compacted entries that the backup lacks: ${event.kept} is kept, and a new generation begins`);
+        break;
+      case 'unreadable-generation':
+        render.note(`the earlier generation ${event.kept} is kept, but it is damaged and cannot be restored: ${event.why}`);
+        break;
+      case 'cold-snapshot':
+        if (!coldSnapshots.has(event.problem)) render.note(fallbackNote(event.problem));
+        coldSnapshots.add(event.problem);
+        break;
+      case 'states-differ':
+        render.note(
+          `partition ${event.partition}: NODES HAVE DIFFERENT STATES at index ${event.index}: see ledgerline snapshot list; the backup holds the log`,
+        );
+        break;
+    }
+  };
   try {
-    return { result: await run((event) => reporter.onEvent(event)), added: reporter.added };
+    return { result: await run(onEvent), added };
   } finally {
     progress.stop();
-    if (saveContext.signal.aborted) saveContext.render.note(RESUME_NOTE);
+    if (signal.aborted) render.note(RESUME_NOTE);
   }
 }
 
@@ -153,68 +195,4 @@ async function withGoals(source: ClusterSource): Promise<ClusterSource & { reado
   const goals = await Promise.all(Array.from({ length: source.partitions }, (_, at) => source.goal(at + 1)));
   const goal = async (partition: number) => goals[partition - 1] ?? (await source.goal(partition));
   return { ...source, goal, goals };
-}
-
-/** Turns save events into progress updates and notes for the user. */
-class SaveReporter {
-  /** Transactions that were not in the backup before. */
-  added = 0;
-  #done = 0;
-  readonly #coldSnapshots = new Set<string>();
-  readonly #saveContext: SaveContext;
-  readonly #bar: { readonly progress: Progress; readonly total: number };
-
-  constructor(saveContext: SaveContext, bar: { readonly progress: Progress; readonly total: number }) {
-    this.#saveContext = saveContext;
-    this.#bar = bar;
-  }
-
-  onEvent(event: SaveEvent): void {
-    const { render } = this.#saveContext;
-    switch (event.kind) {
-      case 'found':
-        this.#advance(event.transactions);
-        break;
-      case 'added':
-        this.added += event.transactions;
-        this.#advance(event.transactions);
-        break;
-      case 'begins-with-snapshot':
-        this.#advance(event.offset);
-        render.note(
-          `partition ${event.partition}: the log has been compacted before offset ${event.offset + 1}: the backup begins with a snapshot there`,
-        );
-        break;
-      case 'waiting-for-snapshot':
-        render.note(`partition ${event.partition}: waiting for ${event.node} to write a complete snapshot, which can take minutes`);
-        break;
-      case 'begins-later':
-        this.#advance(event.offset);
-        render.note(
-          `WARNING: partition ${event.partition}: the archive starts at offset ${event.offset + 1}, and can be restored from its first snapshot on. It has no link to earlier history: keep any earlier archive or backup`,
-        );
-        break;
-      case 'new-generation':
-        this.#done = 0;
-        render.note(`the cluster has compacted entries that the backup lacks: ${event.kept} is kept, and a new generation begins`);
-        break;
-      case 'unreadable-generation':
-        render.note(`the earlier generation ${event.kept} is kept, but it is damaged and cannot be restored: ${event.why}`);
-        break;
-      case 'cold-snapshot':
-        if (!this.#coldSnapshots.has(event.problem)) render.note(fallbackNote(event.problem));
-        this.#coldSnapshots.add(event.problem);
-        break;
-      case 'states-differ':
-        render.note(
-          `partition ${event.partition}: NODES HAVE DIFFERENT STATES at index ${event.index}: see ledgerline snapshot list; the backup holds the log`,
-        );
-        break;
-    }
-  }
-
-  #advance(transactions: number): void {
-    this.#done += transactions;
-    this.#bar.progress.update(Math.min(this.#done, this.#bar.total));
-  }
 }

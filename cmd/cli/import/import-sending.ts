@@ -61,19 +61,14 @@ export class Importer {
   }
 
   async run(records: AsyncIterable<readonly ImportLine[]>): Promise<void> {
+    const { client, counts, committedBefore } = this.#context;
+    const { ledger, signal } = client;
     try {
       for await (const items of records) {
-        const { client, counts, committedBefore } = this.#context;
-        const earlier = await earlierKeys(items, {
-          ledger: client.ledger,
-          signal: client.signal,
-          plan: this.#plan,
-          counts,
-          committedBefore,
-        });
+        const earlier = await earlierKeys(items, { ledger, signal, plan: this.#plan, counts, committedBefore });
         for (const item of items) {
           if (this.#failure !== undefined) break;
-          this.#context.client.signal.throwIfAborted();
+          signal.throwIfAborted();
           if (item.kind === 'record') await this.#handleRecord(item, earlier.get(item));
           else if (item.isSummary && !this.#plan.skipBad) this.#handleSummary(item);
           else this.#handleBad(item.line, item);

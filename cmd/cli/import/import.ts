@@ -3,7 +3,7 @@
 // file is checked before anything is sent.
 
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
-import { type Context, rendererOf, withClient } from '../common/context.ts';
+import { type ClientContext, type Context, rendererOf, withClient } from '../common/context.ts';
 import { maybeProgress, type Progress } from '../common/progress.ts';
 import { detectFormat, type FileFormat, type FormatOptions, formatDescription } from './import-format.ts';
 import { type ImportArguments, type ImportPlan, parseFormatOptions, parseImport, planFor } from './import-plan.ts';
@@ -25,7 +25,7 @@ export async function runImport(args: ImportArguments, context: Context): Promis
   const options = parseFormatOptions(args);
   await using source = await openImport(args.file, context.signal);
   const prepared = await checkImport(source, { plan, options, output: args.output, context });
-  return await send(source, prepared, { args, context });
+  return await withClient(context, args, (client) => send(source, prepared, { args, client }));
 }
 
 interface CheckOptions {
@@ -77,38 +77,36 @@ export function withProgress(source: ImportSource, progress: Progress): Pick<Imp
 async function send(
   source: ImportSource,
   { plan, fileFormat, counts }: PreparedImport,
-  { args, context }: { readonly args: ImportArguments; readonly context: Context },
+  { args, client }: { readonly args: ImportArguments; readonly client: ClientContext },
 ): Promise<ExitCode> {
-  return withClient(context, args, async (client) => {
-    if (args.transfers === undefined && plan.deltasField === undefined)
-      await confirmPlainImport({ name: source.name, partition: plan.partition, records: importRecords(source.read(), fileFormat) }, client);
-    const started = performance.now();
-    const totals: ImportTotals = { submitted: 0, committed: 0, duplicates: 0, notDurable: 0, bad: 0, summaries: 0 };
-    const progress = await maybeProgress(client, { label: 'import', total: source.bytes, unit: 'bytes' });
-    let failure: unknown;
-    try {
-      const committedBefore = await client.ledger.committedOffset({ partition: plan.partition, signal: client.signal });
-      const records = importRecords(withProgress(source, progress).read(), fileFormat);
-      await new Importer(plan, { client, totals, file: source.name, counts, committedBefore }).run(records);
-    } catch (error) {
-      failure = error;
-    } finally {
-      progress.stop();
-    }
-    const seconds = Math.round(performance.now() - started) / 1000;
-    const { submitted, committed, duplicates, notDurable, bad, summaries } = totals;
-    const exceptions = {
-      ...(notDurable > 0 ? { notDurable } : {}),
-      ...(plan.skipBad ? { bad } : {}),
-      ...(summaries > 0 ? { summaries } : {}),
-    };
-    client.render.document({ submitted, committed, duplicates, seconds, ...exceptions }, () => {
-      const skipped = bad === 0 || !plan.skipBad ? '' : `, ${bad} bad lines skipped`;
-      const omitted = summaries === 0 ? '' : `, ${summaries} summary rows skipped`;
-      const early = notDurable === 0 ? '' : `, ${notDurable} of them ACCEPTED and NOT DURABLE yet when they were acknowledged`;
-      return `submitted ${submitted}: ${committed} committed, ${duplicates} duplicates${early}${skipped}${omitted}, ${seconds} s`;
-    });
-    if (failure !== undefined) throw failure;
-    return EXIT.ok;
+  if (args.transfers === undefined && plan.deltasField === undefined)
+    await confirmPlainImport({ name: source.name, partition: plan.partition, records: importRecords(source.read(), fileFormat) }, client);
+  const started = performance.now();
+  const totals: ImportTotals = { submitted: 0, committed: 0, duplicates: 0, notDurable: 0, bad: 0, summaries: 0 };
+  const progress = await maybeProgress(client, { label: 'import', total: source.bytes, unit: 'bytes' });
+  let failure: unknown;
+  try {
+    const committedBefore = await client.ledger.committedOffset({ partition: plan.partition, signal: client.signal });
+    const records = importRecords(withProgress(source, progress).read(), fileFormat);
+    await new Importer(plan, { client, totals, file: source.name, counts, committedBefore }).run(records);
+  } catch (error) {
+    failure = error;
+  } finally {
+    progress.stop();
+  }
+  const seconds = Math.round(performance.now() - started) / 1000;
+  const { submitted, committed, duplicates, notDurable, bad, summaries } = totals;
+  const exceptions = {
+    ...(notDurable > 0 ? { notDurable } : {}),
+    ...(plan.skipBad ? { bad } : {}),
+    ...(summaries > 0 ? { summaries } : {}),
+  };
+  client.render.document({ submitted, committed, duplicates, seconds, ...exceptions }, () => {
+    const skipped = bad === 0 || !plan.skipBad ? '' : `, ${bad} bad lines skipped`;
+    const omitted = summaries === 0 ? '' : `, ${summaries} summary rows skipped`;
+    const early = notDurable === 0 ? '' : `, ${notDurable} of them ACCEPTED and NOT DURABLE yet when they were acknowledged`;
+    return `submitted ${submitted}: ${committed} committed, ${duplicates} duplicates${early}${skipped}${omitted}, ${seconds} s`;
   });
+  if (failure !== undefined) throw failure;
+  return EXIT.ok;
 }
