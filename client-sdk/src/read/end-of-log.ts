@@ -5,9 +5,9 @@ import { decodeDescribeResponse, encodeDescribeRequest } from '../../protocol/co
 import { LedgerlineError } from '../api/errors.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { callLeader, callNode } from '../cluster/leader-call.ts';
-import { NodeChoice } from '../cluster/node-choice.ts';
+import { callLeader } from '../cluster/leader-call.ts';
 import { refusalError } from '../submit/submit-call.ts';
+import { nodeResponse } from './node-response.ts';
 
 /** Returns the committed offset, confirmed by ReadIndex. With `node`, returns that node's applied offset. */
 export function endOfLog(cluster: Cluster, scope: CallScope, node?: string): Promise<number> {
@@ -37,18 +37,10 @@ async function readIndex(cluster: Cluster, scope: CallScope): Promise<{ readonly
  * quorum. Rejects with LedgerlineError.
  */
 export async function offsetOfNode(cluster: Cluster, scope: CallScope, node: string): Promise<number> {
-  const choice = new NodeChoice(cluster, node);
-  const decode = (bytes: Buffer) => {
-    const { hello, partitions } = decodeDescribeResponse(bytes);
-    const found = partitions.find(({ partition }) => partition === scope.partition);
-    return { hello, answer: { kind: 'offset' as const, offset: found?.appliedOffset ?? 0 } };
-  };
   const request = () => encodeDescribeRequest({ hello: cluster.hello() });
-  const call = { method: 'describe', request, decode, writes: false, node } as const;
   try {
-    const answer = await callNode<ReturnType<typeof decode>['answer']>(cluster, scope, call, () => choice.next());
-    if (answer.kind === 'refused') throw refusalError(scope, answer);
-    return answer.offset;
+    const { partitions } = await nodeResponse(cluster, scope, { method: 'describe', request, decode: decodeDescribeResponse, node });
+    return partitions.find(({ partition }) => partition === scope.partition)?.appliedOffset ?? 0;
   } catch (cause) {
     const hasTimedOut = LedgerlineError.is(cause) && (cause.code === 'DEADLINE' || cause.code === 'NO_QUORUM');
     throw hasTimedOut ? scope.failure('UNREACHABLE', `node ${node} did not respond`) : cause;

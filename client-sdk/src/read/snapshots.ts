@@ -16,12 +16,12 @@ import type { NodeSnapshots, NodeVerdicts } from '../api/api-storage.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { type CallScope, type ClientContext, withScope } from '../cluster/call-scope.ts';
 import { transportError } from '../cluster/connection.ts';
-import { callLeader, callNode } from '../cluster/leader-call.ts';
-import { NodeChoice } from '../cluster/node-choice.ts';
+import { callLeader } from '../cluster/leader-call.ts';
 import { checkOptions } from '../input/arguments.ts';
 import { checkOffset } from '../input/transaction-input.ts';
 import { refusalError } from '../submit/submit-call.ts';
 import { findHolder } from './log-holder.ts';
+import { nodeResponse } from './node-response.ts';
 import { type ResumableRead, readAll } from './resumable-read.ts';
 
 /** How long `list` waits for an unresponsive node. */
@@ -78,43 +78,22 @@ export class PartitionSnapshots {
 
   /** Lists the snapshots of every node, ordered by node id. */
   async list(options: CallOptions = {}): Promise<readonly NodeSnapshots[]> {
-    return this.#queryAllNodes<NodeSnapshots>(
-      options,
-      NODE_MS,
-      async (node, scope) => ({ node, snapshots: await this.#listOf(node, scope) }),
-      (node) => ({
-        node,
-        snapshots: undefined,
-      }),
-    );
-  }
-
-  async #listOf(node: string, scope: CallScope): Promise<readonly Snapshot[]> {
-    const decode = (bytes: Buffer) => {
-      const { hello, snapshots } = decodeListSnapshotsResponse(bytes);
-      return { hello, answer: { kind: 'listed' as const, snapshots } };
-    };
-    const answer = await this.#callNode(scope, { method: 'listSnapshots', decode, node });
-    if (answer.kind === 'refused') throw refusalError(scope, answer);
-    return answer.snapshots;
+    const call = { method: 'listSnapshots', request: this.#request, decode: decodeListSnapshotsResponse } as const;
+    const query = (node: string, scope: CallScope) => nodeResponse(this.#context.cluster, scope, { ...call, node });
+    return (await this.#queryAllNodes(options, NODE_MS, query)).map(({ node, response }) => ({ node, snapshots: response?.snapshots }));
   }
 
   /**
    * Makes every node, or only `node`, reread and verify all its snapshots. `deadlineMs` covers the whole verification.
    */
   async verify(options: CallOptions & { readonly node?: string | undefined } = {}): Promise<readonly NodeVerdicts[]> {
-    const decode = (bytes: Buffer) => {
-      const { hello, verdicts } = decodeVerifySnapshotsResponse(bytes);
-      return { hello, answer: { kind: 'verified' as const, verdicts } };
-    };
-    const one = async (node: string, scope: CallScope): Promise<NodeVerdicts> => {
-      const answer = await this.#callNode(scope, { method: 'verifySnapshots', decode, node, isLong: true });
-      if (answer.kind === 'refused') throw refusalError(scope, answer);
-      return { node, verdicts: answer.verdicts };
-    };
+    const call = { method: 'verifySnapshots', request: this.#request, decode: decodeVerifySnapshotsResponse, isLong: true } as const;
+    const query = (node: string, scope: CallScope) => nodeResponse(this.#context.cluster, scope, { ...call, node });
     const { node } = checkOptions(options);
-    if (node !== undefined) return [await withScope(this.#context, { ...options, partition: this.partition }, (scope) => one(node, scope))];
-    return this.#queryAllNodes(options, undefined, one, (id) => ({ node: id, verdicts: undefined }));
+    if (node === undefined)
+      return (await this.#queryAllNodes(options, undefined, query)).map(({ node, response }) => ({ node, verdicts: response?.verdicts }));
+    const { verdicts } = await withScope(this.#context, { ...options, partition: this.partition }, (scope) => query(node, scope));
+    return [{ node, verdicts }];
   }
 
   /**
@@ -167,53 +146,25 @@ export class PartitionSnapshots {
 
   readonly #request = (): Buffer => encodePartitionRequest({ hello: this.#context.cluster.hello(), partition: this.partition });
 
-  #callNode<T extends { readonly kind: string }>(
-    scope: CallScope,
-    query: {
-      readonly method: 'listSnapshots' | 'verifySnapshots';
-      readonly decode: Parameters<typeof callNode<T>>[2]['decode'];
-      readonly node: string;
-      readonly isLong?: true;
-    },
-  ) {
-    const { cluster } = this.#context;
-    const choice = new NodeChoice(cluster, query.node);
-    return callNode<T>(cluster, scope, { ...query, request: this.#request, writes: false }, () => choice.next());
-  }
-
-  /**
-   * Queries every member, and substitutes `absent` for one that does not respond. Fails only if the call is aborted or
-   * no member responded.
-   */
-  #queryAllNodes<T>(
-    options: CallOptions,
-    nodeMs: number | undefined,
-    one: (node: string, scope: CallScope) => Promise<T>,
-    absent: (node: string) => T,
-  ): Promise<readonly T[]> {
+  /** A member that does not respond has no `response`. Fails only if the call is aborted or no member responded. */
+  #queryAllNodes<T>(options: CallOptions, nodeMs: number | undefined, one: (node: string, scope: CallScope) => Promise<T>) {
     const { signal } = checkOptions(options);
     return withScope(this.#context, { ...options, partition: this.partition }, async (all) => {
-      let answered = 0;
       let failure: unknown;
-      const query = async (node: string): Promise<T> => {
+      const query = async (node: string): Promise<{ readonly node: string; readonly response?: T }> => {
         try {
           const deadlineMs = Math.min(all.remainingMs, nodeMs ?? Number.POSITIVE_INFINITY);
-          const answer = await withScope(this.#context, { partition: this.partition, deadlineMs, signal: all.signal }, (scope) =>
-            one(node, scope),
-          );
-          answered++;
-          return answer;
+          const limits = { partition: this.partition, deadlineMs, signal: all.signal };
+          return { node, response: await withScope(this.#context, limits, (scope) => one(node, scope)) };
         } catch (cause) {
           failure = cause;
-          return absent(node);
+          return { node };
         }
       };
-      const answers = await Promise.all(this.#context.cluster.members.map(query));
-      if (answered === 0 || signal?.aborted) {
-        all.check();
-        throw failure;
-      }
-      return answers;
+      const results = await Promise.all(this.#context.cluster.members.map(query));
+      if (results.some(({ response }) => response !== undefined) && !signal?.aborted) return results;
+      all.check();
+      throw failure;
     });
   }
 }
