@@ -1,8 +1,7 @@
 // Compares the stored checkpoints of a view or consumer with the end of the log.
 import type { CallOptions } from '../api/api.ts';
 import type { FollowStatus, PartitionLag } from '../api/api-derive.ts';
-import { LedgerlineError } from '../api/errors.ts';
-import type { LedgerReader } from '../read/ledger-reader.ts';
+import { ignoreCompacted, type LedgerReader } from '../read/ledger-reader.ts';
 
 /** `checkpoints` maps each partition to its stored offset. */
 export async function measureLag(
@@ -13,10 +12,7 @@ export async function measureLag(
   const measure = async ([partition, checkpoint]: readonly [number, number]): Promise<PartitionLag> => {
     const committed = await ledger.committedOffset({ partition, ...options });
     if (committed <= checkpoint) return { partition, checkpoint, committed, lag: 0, lagMs: 0 };
-    const next = await ledger.get(checkpoint + 1, { partition, ...options }).catch((error: unknown) => {
-      if (LedgerlineError.is(error) && error.code === 'COMPACTED') return undefined;
-      throw error;
-    });
+    const next = await ledger.get(checkpoint + 1, { partition, ...options }).catch(ignoreCompacted);
     const lagMs = next === undefined ? undefined : Math.max(0, Date.now() - next.timestamp);
     return { partition, checkpoint, committed, lag: committed - checkpoint, lagMs };
   };

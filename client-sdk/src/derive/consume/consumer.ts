@@ -9,7 +9,7 @@ import { checkDeadline } from '../../cluster/call-scope.ts';
 import { checkOptions, shown } from '../../input/arguments.ts';
 import { checkOffset, checkPartition } from '../../input/transaction-input.ts';
 import { transactionId } from '../../read/committed-transaction.ts';
-import type { LedgerReader } from '../../read/ledger-reader.ts';
+import { ignoreCompacted, type LedgerReader } from '../../read/ledger-reader.ts';
 import { STORE_HINT } from '../follow-options.ts';
 import { measureLag } from '../lag.ts';
 import { withLease } from '../lease.ts';
@@ -202,10 +202,7 @@ export class LogConsumer implements Consumer {
   async #first(partition: number, signal: AbortSignal): Promise<ConsumerPosition> {
     const offset = this.#plan.from === 'now' ? await this.#ledger.committedOffset({ partition, signal }) : 0;
     if (offset === 0) return '0';
-    const last = await this.#ledger.get(offset, { partition, signal }).catch((error: unknown) => {
-      if (LedgerlineError.is(error) && error.code === 'COMPACTED') return undefined;
-      throw error;
-    });
+    const last = await this.#ledger.get(offset, { partition, signal }).catch(ignoreCompacted);
     return last?.place ?? String(offset);
   }
 

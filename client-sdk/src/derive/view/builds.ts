@@ -5,7 +5,7 @@ import { backoffMs, sleep } from '../../cluster/backoff.ts';
 import { SDK_SPACE } from '../lease.ts';
 import { coverageOf } from './coverage.ts';
 import { type BuildStatus, type Coverage, decode, encode, readBuildStatus, type ViewRecord } from './records.ts';
-import { storedFilter } from './stored-filter.ts';
+import { storedFilter, type ViewFilter } from './stored-filter.ts';
 import type { ViewPlan } from './view-plan.ts';
 
 export class Builds<Db> {
@@ -17,7 +17,7 @@ export class Builds<Db> {
   /** From the latest read of the record. Restores the coverage if an older client rewrites the record without it. */
   #observed: Coverage | undefined;
 
-  constructor({ store, name, types, accounts, tags }: Pick<ViewPlan<Db>, 'store' | 'name' | 'types' | 'accounts' | 'tags'>) {
+  constructor({ store, name, types, accounts, tags }: Pick<ViewPlan<Db>, 'store' | 'name'> & ViewFilter) {
     this.#store = store;
     this.#name = name;
     this.#key = `view/${name}`;

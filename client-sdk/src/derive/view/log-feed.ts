@@ -27,15 +27,20 @@ export interface LogItem extends AppliedPosition {
   readonly transaction: CommittedTransaction | undefined;
 }
 
+export interface LogFeedOptions extends ViewFilter {
+  readonly ledger: Pick<LedgerReader, 'tail'>;
+  readonly starts: readonly AppliedPosition[];
+  readonly signal: AbortSignal;
+  readonly onState: (state: FollowState) => void;
+}
+
 export class LogFeed {
-  readonly #ledger: Pick<LedgerReader, 'tail'>;
-  readonly #filter: ViewFilter;
+  readonly #options: LogFeedOptions;
   readonly #closing = new AbortController();
   readonly #signal: AbortSignal;
   readonly #arrived = new ConditionVariable();
   readonly #taken = new ConditionVariable();
   readonly #states = new Map<number, TailState>();
-  readonly #onState: (state: FollowState) => void;
   #waiting: LogItem[] = [];
   #waitingBytes = 0;
   #failure: { readonly error: unknown } | undefined;
@@ -43,20 +48,9 @@ export class LogFeed {
   #isIdle = false;
   #isLive = false;
 
-  constructor(options: {
-    readonly ledger: Pick<LedgerReader, 'tail'>;
-    readonly starts: readonly AppliedPosition[];
-    /** `undefined` selects all types. */
-    readonly types: readonly string[] | undefined;
-    readonly accounts?: readonly string[] | undefined;
-    readonly tags?: ViewFilter['tags'];
-    readonly signal: AbortSignal;
-    readonly onState: (state: FollowState) => void;
-  }) {
-    const { ledger, starts, types, accounts, tags, signal, onState } = options;
-    this.#ledger = ledger;
-    this.#filter = { types, accounts, tags };
-    this.#onState = onState;
+  constructor(options: LogFeedOptions) {
+    const { starts, signal } = options;
+    this.#options = options;
     this.#signal = AbortSignal.any([signal, this.#closing.signal]);
     for (const start of starts) this.#states.set(start.partition, { kind: 'connecting', attempt: 1 });
     for (const start of starts) {
@@ -98,8 +92,8 @@ export class LogFeed {
     // Once live, the feed stays live while it applies newly arriving transactions.
     this.#isLive = isAllLive && (this.#isLive || (this.#isIdle && this.#waiting.length === 0));
     const broken = states.find((state) => state.kind === 'reconnecting');
-    if (broken !== undefined) this.#onState({ kind: 'retrying', cause: broken.cause });
-    else this.#onState({ kind: this.#isLive ? 'live' : 'catching-up' });
+    if (broken !== undefined) this.#options.onState({ kind: 'retrying', cause: broken.cause });
+    else this.#options.onState({ kind: this.#isLive ? 'live' : 'catching-up' });
   }
 
   async #read({ partition, offset, place }: AppliedPosition): Promise<void> {
@@ -108,7 +102,8 @@ export class LogFeed {
       this.#reportState();
     };
     const from = place === undefined ? offset + 1 : undefined;
-    const tail = this.#ledger.tail({ partition, ...this.#filter, after: place, from, signal: this.#signal, onState });
+    const { ledger, types, accounts, tags } = this.#options;
+    const tail = ledger.tail({ partition, types, accounts, tags, after: place, from, signal: this.#signal, onState });
     for await (const page of tail.pages()) {
       for (const transaction of page.transactions) this.#push({ ...positionOf(transaction), transaction });
       if (page.transactions.at(-1)?.offset !== page.offset) this.#push({ ...positionOf(page), transaction: undefined });

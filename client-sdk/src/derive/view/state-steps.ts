@@ -5,8 +5,7 @@
 import { latin1 } from '../../../protocol/wire.ts';
 import type { Delta } from '../../api/api.ts';
 import type { StateChange } from '../../api/api-derive.ts';
-import { LedgerlineError } from '../../api/errors.ts';
-import type { LedgerReader } from '../../read/ledger-reader.ts';
+import { ignoreCompacted, type LedgerReader } from '../../read/ledger-reader.ts';
 import type { PartitionProgress } from './records.ts';
 
 export type StateLedger = Pick<LedgerReader, 'state' | 'tail' | 'get'>;
@@ -21,7 +20,7 @@ export interface StateStep {
 
 /** Whether the first offset of the log was compacted. */
 export async function isStartCompacted(ledger: StateLedger, partition: number, signal: AbortSignal): Promise<boolean> {
-  return (await unlessCompacted(ledger.get(1, { partition, signal }))) === 'compacted';
+  return (await ledger.get(1, { partition, signal }).catch((error: unknown) => ignoreCompacted(error) ?? 'compacted')) === 'compacted';
 }
 
 /** Yields the steps from `progress` until the tables are consistent. */
@@ -55,9 +54,8 @@ export async function* stateSteps(
       yield { changes: changesIn(batch.flatMap(({ deltas }) => deltas)), next: { kind: 'changes', next: offset + 1, last }, offset };
     }
   }
-  const found = last === 0 ? undefined : await unlessCompacted(ledger.get(last, { partition, signal }));
-  const place = found === 'compacted' ? undefined : found?.place;
-  yield { changes: [], next: { kind: 'log', offset: last, place }, offset: last };
+  const found = last === 0 ? undefined : await ledger.get(last, { partition, signal }).catch(ignoreCompacted);
+  yield { changes: [], next: { kind: 'log', offset: last, place: found?.place }, offset: last };
 }
 
 function changesIn(deltas: readonly Delta[]): StateChange[] {
@@ -67,13 +65,4 @@ function changesIn(deltas: readonly Delta[]): StateChange[] {
     if (delta.kind === 'delete') changes.set(latin1(delta.key), { key: delta.key, value: undefined });
   }
   return [...changes.values()];
-}
-
-async function unlessCompacted<T>(call: Promise<T>): Promise<T | 'compacted'> {
-  try {
-    return await call;
-  } catch (error) {
-    if (LedgerlineError.is(error) && error.code === 'COMPACTED') return 'compacted';
-    throw error;
-  }
 }
