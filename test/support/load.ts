@@ -7,10 +7,10 @@ import { type ClusterStatus, type CommittedTransaction, type DeltaInput, type Le
 import { checkEvidence } from '../../cmd/chaos/check/check-run.ts';
 import { type Call, now } from '../../cmd/chaos/record/calls.ts';
 import type { RunEvent } from '../../cmd/chaos/record/run-record.ts';
-import { Driver } from '../../cmd/chaos/workloads/driver.ts';
 import { type Client, type HistoryKey, Recorder, receiptFields } from '../../cmd/chaos/workloads/recorder.ts';
 import type { DevCluster } from '../../cmd/testkit/dev-cluster.ts';
 import { transactionJson } from '../../rpc/formats/transaction-json.ts';
+import { PausableDriver } from './pausable-driver.ts';
 import { commandsOf, SETTLE_MS, timeoutSignal, until } from './processes.ts';
 
 const TYPE = 'load.v1';
@@ -66,7 +66,7 @@ export class Load {
   readonly events: RunEvent[] = [{ kind: 'load', time: now(), state: 'started' }];
   readonly #options: LoadOptions;
   readonly #recorder = new Recorder((call) => this.calls.push(call));
-  readonly #driver = new Driver((error) => {
+  readonly #driver = new PausableDriver((error) => {
     this.#failure ??= error;
     // `stop` awaits it again, and reports the failure.
     void this.#driver.stop();

@@ -1,4 +1,4 @@
-// The load driver: it starts operations in an open or a closed loop, and pauses and stops them. What an operation does
+// The load driver: it starts operations in an open or a closed loop, and stops them. What an operation does
 // and records is up to the workload.
 import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -29,18 +29,12 @@ export class Driver {
   readonly #loops: Promise<void>[] = [];
   readonly #operations = new Set<Promise<unknown>>();
   readonly #stopping = new AbortController();
-  #pause: { readonly over: Promise<void>; readonly end: () => void } | undefined;
 
   /** `onError` receives the exception of an operation. The loops continue unless it calls `stop`. */
   constructor(onError: (error: unknown) => void) {
     this.#onError = onError;
     // Every sleeping loop listens to the signal.
     setMaxListeners(0, this.#stopping.signal);
-  }
-
-  /** The number of operations that have started and not yet finished. */
-  get inFlight(): number {
-    return this.#operations.size;
   }
 
   get isStopped(): boolean {
@@ -57,24 +51,9 @@ export class Driver {
     this.#loops.push(this.#runClosedLoop(loop));
   }
 
-  /** No operation starts until `resume`. Those in flight continue. */
-  pause(): void {
-    let end = (): void => {};
-    const over = new Promise<void>((resolve) => {
-      end = resolve;
-    });
-    this.#pause ??= { over, end };
-  }
-
-  resume(): void {
-    this.#pause?.end();
-    this.#pause = undefined;
-  }
-
   /** No further operation starts. Resolves when those in flight have finished, and never rejects. */
   async stop(): Promise<void> {
     this.#stopping.abort();
-    this.resume();
     await Promise.all(this.#loops);
     await Promise.all(this.#operations);
   }
@@ -87,7 +66,7 @@ export class Driver {
       dueAt += random.exponential(1000 / rate);
       await this.#sleep(dueAt - performance.now());
       const isOverdue = performance.now() - dueAt > OVERDUE_MS_MAX;
-      if (this.isStopped || this.#pause !== undefined || isOverdue || inFlight >= inFlightMax) continue;
+      if (this.isStopped || isOverdue || inFlight >= inFlightMax) continue;
       inFlight++;
       // `stop` awaits it through `#operations`.
       void this.#start(() => loop.operation(random.fork(String(arrival))).finally(() => inFlight--));
@@ -95,9 +74,7 @@ export class Driver {
   }
 
   async #runClosedLoop(loop: ClosedLoop): Promise<void> {
-    for (let sequence = 0; ; sequence++) {
-      while (this.#pause !== undefined) await this.#pause.over;
-      if (this.isStopped) return;
+    for (let sequence = 0; !this.isStopped; sequence++) {
       await this.#start(() => loop.operation(sequence));
       await this.#sleep(loop.thinkTimeMs ?? 0);
     }

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextIteration } from 'node:timers/promises';
-import { Driver } from '../../../../../cmd/chaos/workloads/driver.ts';
 import { Random } from '../../../../../cmd/shared/random.ts';
+import { PausableDriver } from '../../../../support/pausable-driver.ts';
 import { until } from '../../../../support/until.ts';
 
 test('an open loop does not wait for earlier operations, stays within its bound, and finishes them when it stops', async () => {
-  const driver = new Driver(assert.ifError);
+  const driver = new PausableDriver(assert.ifError);
   const waiting: (() => void)[] = [];
   const operation = () => new Promise<void>((finish) => waiting.push(finish));
   driver.startOpenLoop({ rate: 2_000, inFlightMax: 5, random: new Random(1), operation });
@@ -30,7 +30,7 @@ test('an open loop does not wait for earlier operations, stays within its bound,
 test('a closed loop starts nothing during a pause, and continues after an exception', async () => {
   const errors: unknown[] = [];
   const sequences: number[] = [];
-  const driver = new Driver((error) => errors.push(error));
+  const driver = new PausableDriver((error) => errors.push(error));
   driver.startClosedLoop({
     async operation(sequence) {
       sequences.push(sequence);
