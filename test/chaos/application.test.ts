@@ -102,8 +102,8 @@ describe('the service', { concurrency: 4 }, () => {
       check: 'echo "$CHAOS_INSTANCE_URLS $CHAOS_DIRECTORY"',
     });
     await application.start();
-    assert.equal(await application.instances?.kill('service-1'), true);
-    assert.equal(await application.instances?.kill('service-1'), false);
+    assert.equal(await application.instances?.instance('service-1').kill(), true);
+    assert.equal(await application.instances?.instance('service-1').kill(), false);
     await application.stopLoad();
     await application.check();
     const output = linesOf('output/service-1.log');
@@ -141,8 +141,8 @@ describe('the service', { concurrency: 4 }, () => {
     for (const restartMs of [WAIT_MS, 0]) {
       const { application, results } = await prepare(context, { service, limits: { restartMs } });
       await application.start();
-      await application.instances?.kill('service-1');
-      await application.instances?.start('service-1');
+      await application.instances?.instance('service-1').kill();
+      await application.instances?.instance('service-1').ensureRunning();
       assert.match(results().join(), restartMs === 0 ? /^error: The service did not start again: service-1 / : /^$/);
     }
   });
@@ -187,10 +187,10 @@ describe('the service', { concurrency: 4 }, () => {
     await waitForLines('pids');
     assert.equal((await inject('kill-service'))?.tookEffect, true);
     await untilExited(linesOf('pids').slice(0, 1));
-    assert.equal(await application.instances?.pause('service-1'), true);
+    assert.equal(await application.instances?.instance('service-1').pause(), true);
     await application.close();
     await untilExited(linesOf('pids'));
-    assert.equal(await application.instances?.pause('service-1'), false);
+    assert.equal(await application.instances?.instance('service-1').pause(), false);
   });
 
   test('does not survive a run that is killed', async (context) => {

@@ -2,7 +2,7 @@
 import type { Ledgerline } from '@ledgerline/client';
 import type { Random } from '../../shared/random.ts';
 import type { Call } from '../record/calls.ts';
-import type { ServiceInstances } from '../service/application.ts';
+import type { Service } from '../service/service.ts';
 import type { ControlName, Target } from '../targets/target.ts';
 
 export interface Fault {
@@ -28,8 +28,8 @@ export interface FaultContext {
   readonly monitor: ClusterView;
   /** An operator's client, connected like any other. */
   readonly ledger: Ledgerline;
-  readonly services: ServiceInstances | undefined;
-  readonly gateways?: ServiceInstances | undefined;
+  readonly services: Service | undefined;
+  readonly gateways?: Service | undefined;
   readonly random: Random;
   readonly holdMs: number;
   readonly signal: AbortSignal;

@@ -1,6 +1,7 @@
 // The faults that kill, pause and restart gateways and instances of the user's service while they handle requests.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Interception, ServiceInstances } from '../service/application.ts';
+import type { Interception } from '../service/load-balancer.ts';
+import type { Service } from '../service/service.ts';
 import type { Fault, FaultContext, FaultOutcome } from './fault.ts';
 
 /** How long to wait for traffic to any instance. It allows for load generator startup and a cluster failover. */
@@ -51,14 +52,14 @@ const pauseFault = (kind: Kind): Fault => ({
     const name =
       (await intercept(context, services, { phase: 'request', limitMs: TRAFFIC_WAIT_MS })) ?? context.random.pick(services.names());
     // An instance that has crashed, or that a concurrent fault has killed, cannot be suspended.
-    await services.start(name);
+    await services.instance(name).ensureRunning();
     context.begin({ victims: [name], description: `paused ${name} with SIGSTOP` });
     try {
-      if (!(await services.pause(name))) return { tookEffect: false, evidence: `${name} was not running` };
+      if (!(await services.instance(name).pause())) return { tookEffect: false, evidence: `${name} was not running` };
       await sleep(context.holdMs, undefined, { signal: context.signal });
       return { tookEffect: true, evidence: `${name} was in the stopped state, with ${requests(services.inFlight(name))} in flight` };
     } finally {
-      await services.resume(name);
+      services.instance(name).resume();
     }
   },
 });
@@ -94,11 +95,11 @@ const RESTART_GATEWAY: Fault = {
     for (const name of victims) {
       await intercept(context, gateways, { phase: 'request', instance: name, limitMs: INSTANCE_WAIT_MS });
       const inFlight = requests(gateways.inFlight(name));
-      const tookEffect = await gateways.stop(name);
+      const tookEffect = await gateways.instance(name).stop();
       const result = tookEffect ? 'exited with status 0' : 'did not exit with status 0';
       outcomes.push({ tookEffect, evidence: `${name} ${result} after SIGTERM with ${inFlight} in flight` });
       await sleep(context.holdMs / victims.length, undefined, { signal: context.signal });
-      await gateways.start(name);
+      await gateways.instance(name).ensureRunning();
     }
     return allOf(outcomes);
   },
@@ -113,7 +114,7 @@ function allOf(outcomes: readonly FaultOutcome[]): FaultOutcome {
 
 async function intercept(
   context: FaultContext,
-  services: ServiceInstances,
+  services: Service,
   interception: Omit<Interception, 'signal'>,
 ): Promise<string | undefined> {
   const { random, signal } = context;
@@ -123,18 +124,18 @@ async function intercept(
   return name;
 }
 
-async function killAndRestart(context: FaultContext, services: ServiceInstances, name: string): Promise<FaultOutcome> {
+async function killAndRestart(context: FaultContext, services: Service, name: string): Promise<FaultOutcome> {
   const inFlight = services.inFlight(name);
-  const tookEffect = await services.kill(name);
+  const tookEffect = await services.instance(name).kill();
   await sleep(context.holdMs / 2, undefined, { signal: context.signal });
-  await services.start(name);
+  await services.instance(name).ensureRunning();
   return {
     tookEffect,
     evidence: tookEffect ? `${name} exited on SIGKILL with ${requests(inFlight)} in flight` : `${name} was not running`,
   };
 }
 
-function instancesOf({ services, gateways }: FaultContext, kind: Kind): ServiceInstances {
+function instancesOf({ services, gateways }: FaultContext, kind: Kind): Service {
   const instances = kind === 'service' ? services : gateways;
   if (instances === undefined) throw new TypeError(`a ${kind} fault was scheduled without a ${kind}`);
   return instances;

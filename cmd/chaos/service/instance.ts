@@ -64,6 +64,7 @@ export class Instance {
     return this.#hasListened || (await this.#isListening());
   }
 
+  /** Kills the instance with all its child processes. Returns whether it exited because of the SIGKILL. */
   async kill(): Promise<boolean> {
     const process = this.#process;
     if (process?.isRunning !== true) return false;
@@ -71,6 +72,7 @@ export class Instance {
     return (await process.kill()).signal === 'SIGKILL';
   }
 
+  /** Shuts the instance down with SIGTERM. Returns whether it exited with status 0. Any other exit is a crash. */
   async stop(): Promise<boolean> {
     const process = this.#process;
     if (process?.isRunning !== true) return false;
@@ -83,6 +85,7 @@ export class Instance {
     return false;
   }
 
+  /** Returns whether the operating system reports that the instance is now suspended. */
   async pause(): Promise<boolean> {
     const process = this.#process;
     process?.signal('SIGSTOP');

@@ -3,7 +3,15 @@
 // that are in flight.
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
-import type { Interception } from './application.ts';
+
+export interface Interception {
+  /** A request is on its way to an instance, or the instance has begun to respond. */
+  readonly phase: 'request' | 'response';
+  /** Default: any instance. */
+  readonly instance?: string;
+  readonly limitMs: number;
+  readonly signal: AbortSignal;
+}
 
 export interface Backend {
   readonly name: string;
@@ -36,7 +44,7 @@ export class LoadBalancer {
     return [...this.#connections].filter((one) => one.backend === backend && one.isAwaitingResponse).length;
   }
 
-  /** See `ServiceInstances.intercept`. */
+  /** See `Service.intercept`. */
   intercept(interception: Interception): Promise<string | undefined> {
     const { limitMs, signal } = interception;
     return new Promise((resolve) => {

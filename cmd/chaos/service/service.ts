@@ -3,10 +3,9 @@
 import { freePorts } from '../../testkit/dev-cluster.ts';
 import { now } from '../record/calls.ts';
 import type { RecordEvent } from '../record/run-record.ts';
-import type { Interception, ServiceInstances } from './application.ts';
 import { Instance } from './instance.ts';
 import type { Limits } from './limits.ts';
-import { LoadBalancer } from './load-balancer.ts';
+import { type Interception, LoadBalancer } from './load-balancer.ts';
 import type { ShellProcess } from './shell-process.ts';
 
 export interface ServiceOptions {
@@ -22,7 +21,7 @@ export interface ServiceOptions {
   spawn(name: string, start: number, variables: Record<string, string>): ShellProcess;
 }
 
-export class Service implements ServiceInstances {
+export class Service {
   readonly #options: ServiceOptions;
   #instances: readonly Instance[] = [];
   #balancer: LoadBalancer | undefined;
@@ -56,10 +55,21 @@ export class Service implements ServiceInstances {
     return { CHAOS_SERVICE_URL: urlOf(balancerPort), CHAOS_INSTANCE_URLS: ports.map(urlOf).join(',') };
   }
 
+  /** Such as `service-1` and `gateway-2`. */
   names(): readonly string[] {
     return this.#instances.map(({ name }) => name);
   }
 
+  instance(name: string): Instance {
+    const instance = this.#instances.find((one) => one.name === name);
+    if (instance === undefined) throw new RangeError(`there is no instance ${name}`);
+    return instance;
+  }
+
+  /**
+   * Waits for the load generator's next request or response, and returns the instance that handles it. A response is
+   * discarded, so the caller must kill that instance. Returns `undefined` if there is none within the limit.
+   */
   async intercept(interception: Interception): Promise<string | undefined> {
     const balancer = this.#balancer;
     if (balancer === undefined || !this.#options.hasLoad) return undefined;
@@ -69,28 +79,9 @@ export class Service implements ServiceInstances {
     return name;
   }
 
+  /** The number of the load generator's connections that are waiting for a response from the instance. */
   inFlight(name: string): number {
     return this.#balancer?.inFlight(name) ?? 0;
-  }
-
-  kill(name: string): Promise<boolean> {
-    return this.#instance(name).kill();
-  }
-
-  stop(name: string): Promise<boolean> {
-    return this.#instance(name).stop();
-  }
-
-  start(name: string): Promise<void> {
-    return this.#instance(name).ensureRunning();
-  }
-
-  pause(name: string): Promise<boolean> {
-    return this.#instance(name).pause();
-  }
-
-  async resume(name: string): Promise<void> {
-    this.#instance(name).resume();
   }
 
   async heal(): Promise<void> {
@@ -140,11 +131,5 @@ export class Service implements ServiceInstances {
 
   async #hasPort(): Promise<boolean> {
     return (await Promise.all(this.#instances.map((instance) => instance.hasPort()))).includes(true);
-  }
-
-  #instance(name: string): Instance {
-    const instance = this.#instances.find((one) => one.name === name);
-    if (instance === undefined) throw new RangeError(`there is no instance ${name}`);
-    return instance;
   }
 }
