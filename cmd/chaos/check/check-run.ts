@@ -2,7 +2,7 @@
 // no transaction logic with them. docs/chaos-history.md describes the checks.
 import { CommandError } from '../../shared/exit.ts';
 import { isWrite } from '../record/calls.ts';
-import { type RunData, readLines, readRun } from '../record/read-run.ts';
+import { readLines, readRun } from '../record/read-run.ts';
 import type { CheckResult, RunResult, Verdict } from '../record/result.ts';
 import { runFiles } from '../record/run-files.ts';
 import { checkAvailability } from './availability.ts';
@@ -18,22 +18,13 @@ export async function checkRun(directory: string): Promise<RunResult> {
   function* log(node: string, partition: number): Generator<string> {
     for (const { text } of readLines(files.log(node, partition))) if (text !== '') yield text;
   }
-  let data: RunData;
+  let data: Omit<Evidence, 'log'>;
   try {
     data = await readRun(directory);
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     const run = { prefix: '', workloads: [], maxUnavailableMs: 0, schedule: [] };
-    return checkEvidence({
-      run,
-      events: [],
-      calls: [],
-      isHistoryCut: false,
-      serviceCalls: [],
-      replicas: [],
-      problems: [error.message],
-      log,
-    });
+    data = { run, events: [], calls: [], isHistoryCut: false, serviceCalls: [], replicas: [], problems: [error.message] };
   }
   return checkEvidence({ ...data, log });
 }

@@ -93,35 +93,37 @@ interface Tally {
 }
 
 export class Findings {
-  readonly #tallies = new Map<CheckName, Tally>();
+  readonly #tallies = Object.fromEntries(
+    Object.keys(CHECKS).map((name): [string, Tally] => [name, { examined: 0, violationCount: 0, examples: [], doubts: new Set() }]),
+  ) as Record<CheckName, Tally>;
 
   examined(check: CheckName, count = 1): void {
-    this.#tally(check).examined += count;
+    this.#tallies[check].examined += count;
   }
 
   /** Replaces the default detail of a check that passes. */
   describe(check: CheckName, detail: string): void {
-    this.#tally(check).detail = detail;
+    this.#tallies[check].detail = detail;
   }
 
   report(finding: Finding): void {
-    const tally = this.#tally(ANOMALIES[finding.anomaly][0]);
+    const tally = this.#tallies[ANOMALIES[finding.anomaly][0]];
     tally.violationCount++;
     if (tally.examples.filter(({ anomaly }) => anomaly === finding.anomaly).length < EXAMPLES_PER_ANOMALY_MAX) tally.examples.push(finding);
   }
 
   /** Records missing evidence, which makes the check inconclusive unless it fails. */
   doubt(check: CheckName, reason: string): void {
-    this.#tally(check).doubts.add(reason);
+    this.#tallies[check].doubts.add(reason);
   }
 
   positions(): LogPosition[] {
-    return [...this.#tallies.values()].flatMap(({ examples }) => examples.flatMap(({ positions = [] }) => positions));
+    return Object.values(this.#tallies).flatMap(({ examples }) => examples.flatMap(({ positions = [] }) => positions));
   }
 
   results(transactionsAt: (position: LogPosition) => readonly unknown[]): CheckResult[] {
     return (Object.keys(CHECKS) as CheckName[]).map((name) => {
-      const tally = this.#tally(name);
+      const tally = this.#tallies[name];
       const violations = tally.examples.map(({ anomaly, message, calls = [], positions = [] }): Violation => {
         const distinct = new Map(positions.map((position) => [`${position.node} ${position.partition} ${position.offset}`, position]));
         return {
@@ -133,15 +135,6 @@ export class Findings {
       });
       return { name, title: CHECKS[name][0], ...statusOf(name, tally), violationCount: tally.violationCount, violations };
     });
-  }
-
-  #tally(check: CheckName): Tally {
-    let tally = this.#tallies.get(check);
-    if (tally === undefined) {
-      tally = { examined: 0, violationCount: 0, examples: [], doubts: new Set() };
-      this.#tallies.set(check, tally);
-    }
-    return tally;
   }
 }
 

@@ -20,27 +20,20 @@ export interface Mark {
 /** Marks whose times and offsets both increase. Any other mark is redundant and is dropped. */
 class MonotonicMarks {
   readonly #times: number[] = [];
-  readonly #offsets: number[] = [];
-  readonly #calls: Call[] = [];
+  readonly #marks: Mark[] = [];
 
-  add(time: number, { offset, call }: Mark): void {
-    if (time < (this.#times.at(-1) ?? -Infinity) || offset <= (this.#offsets.at(-1) ?? -Infinity)) return;
+  add(time: number, mark: Mark): void {
+    if (time < (this.#times.at(-1) ?? -Infinity) || mark.offset <= (this.#marks.at(-1)?.offset ?? -Infinity)) return;
     this.#times.push(time);
-    this.#offsets.push(offset);
-    this.#calls.push(call);
+    this.#marks.push(mark);
   }
 
   before(time: number): Mark | undefined {
-    return this.#mark(countWhile(this.#times, (other) => other < time) - 1);
+    return this.#marks[countWhile(this.#times, (other) => other < time) - 1];
   }
 
   after(time: number): Mark | undefined {
-    return this.#mark(countWhile(this.#times, (other) => other <= time));
-  }
-
-  #mark(at: number): Mark | undefined {
-    const [offset, call] = [this.#offsets[at], this.#calls[at]];
-    return offset === undefined || call === undefined ? undefined : { offset, call };
+    return this.#marks[countWhile(this.#times, (other) => other <= time)];
   }
 }
 

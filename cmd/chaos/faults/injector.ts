@@ -94,8 +94,7 @@ interface Injection extends Readonly<Step['faults'][number]> {
 
 /** Records the fault even if it throws after it has begun, because the history shows its effects. */
 async function inject({ name, seed, holdMs, step, setActive }: Injection, options: InjectorOptions): Promise<void> {
-  const { target, monitor, ledger, services, gateways, signal, faults = FAULTS } = options;
-  const fault = faults.find((candidate) => candidate.name === name);
+  const fault = (options.faults ?? FAULTS).find((candidate) => candidate.name === name);
   if (fault === undefined) throw new Error('this version has no such fault; `ledgerline chaos faults` lists them');
   const subscriptions: (() => void)[] = [];
   let begun: (Parameters<FaultContext['begin']>[0] & { readonly start: number }) | undefined;
@@ -111,38 +110,15 @@ async function inject({ name, seed, holdMs, step, setActive }: Injection, option
   };
   const onCall: FaultContext['onCall'] = (listener) => void subscriptions.push(options.subscribe(listener));
   try {
-    outcome = await fault.inject({
-      target,
-      monitor,
-      ledger,
-      services,
-      gateways,
-      random: new Random(seed),
-      holdMs,
-      signal,
-      begin,
-      end,
-      onCall,
-    });
+    outcome = await fault.inject({ ...options, random: new Random(seed), holdMs, begin, end, onCall });
   } finally {
     for (const unsubscribe of subscriptions) unsubscribe();
     end();
     if (begun !== undefined || outcome !== undefined) {
       const time = endedAt ?? now();
       const { start = time, victims = [], description = `did not inject ${name}`, removesQuorum = false } = begun ?? {};
-      const { tookEffect, evidence } = outcome ?? { tookEffect: false, evidence: 'the fault was interrupted' };
-      options.record({
-        kind: 'fault',
-        name,
-        step,
-        start,
-        end: time,
-        victims: [...victims],
-        description,
-        removesQuorum,
-        tookEffect,
-        evidence,
-      });
+      const effect = outcome ?? { tookEffect: false, evidence: 'the fault was interrupted' };
+      options.record({ kind: 'fault', name, step, start, end: time, victims: [...victims], description, removesQuorum, ...effect });
     }
   }
 }
