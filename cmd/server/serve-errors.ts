@@ -49,49 +49,45 @@ export function rolledBack(message: string): CommandError {
 
 /** Converts errors of the lower layers to `CommandError`. Failed assertions and other bugs are returned unchanged. */
 export function serveError(error: unknown): unknown {
+  if (!(error instanceof Error)) return error;
+  const failure = (code: string, hint = '') => new CommandError(error.message, { exit: EXIT.failed, code, hint, cause: error });
+  const damage = (code: string, hint: string) => new CommandError(error.message, { exit: EXIT.damage, code, hint, cause: error });
   if (error instanceof LogError) {
     const isDamage = error.code === 'CORRUPT';
     // The message already ends with the next step.
     const message = error.message.slice(`${error.code}: `.length);
     return new CommandError(message, { exit: isDamage ? EXIT.damage : EXIT.failed, code: error.code, hint: '', cause: error });
   }
-  if (error instanceof ListenError) return new CommandError(error.message, { exit: EXIT.failed, code: 'LISTEN', hint: '', cause: error });
-  if (error instanceof FormingError)
-    return new CommandError(error.message, { exit: EXIT.failed, code: error.code, hint: '', cause: error });
-  if (error instanceof GenesisError) {
-    const hint = 'keep this directory, and copy the genesis file of any other node into it: it is the same on all';
-    return new CommandError(error.message, { exit: EXIT.damage, code: 'BAD_GENESIS', hint, cause: error });
-  }
-  if (error instanceof WrongIncarnationError) {
-    const hint = `give this node ${LAST_DIRECTORY}, or replace the member from a running node`;
-    return new CommandError(error.message, { exit: EXIT.failed, code: 'OTHER_INCARNATION', hint, cause: error });
-  }
+  if (error instanceof ListenError) return failure('LISTEN');
+  if (error instanceof FormingError) return failure(error.code);
+  if (error instanceof GenesisError)
+    return damage('BAD_GENESIS', 'keep this directory, and copy the genesis file of any other node into it: it is the same on all');
+  if (error instanceof WrongIncarnationError)
+    return failure('OTHER_INCARNATION', `give this node ${LAST_DIRECTORY}, or replace the member from a running node`);
   if (error instanceof DivergenceError) {
     const hint =
       'keep this directory and leave this node down. Compare the digests of the other nodes with `ledgerline status`. ' +
       `If they agree, this node is wrong: give it ${LAST_DIRECTORY}, or ${HOW_TO_REPLACE}. ` +
       'If they differ, another node may be wrong: `ledgerline log verify DIR` checks the files of a node';
-    return new CommandError(error.message, { exit: EXIT.damage, code: 'DIVERGENCE', hint, cause: error });
+    return damage('DIVERGENCE', hint);
   }
-  if (error instanceof RolledBackError) {
-    const hint = `keep this directory. Give this node ${LAST_DIRECTORY}, or ${HOW_TO_REPLACE}`;
-    return new CommandError(error.message, { exit: EXIT.damage, code: 'ROLLED_BACK', hint, cause: error });
-  }
+  if (error instanceof RolledBackError)
+    return damage('ROLLED_BACK', `keep this directory. Give this node ${LAST_DIRECTORY}, or ${HOW_TO_REPLACE}`);
   if (error instanceof OthersRolledBackError) {
     const from = error.index === undefined ? '' : ` --from ${error.index}`;
     const hint =
       'keep this directory and leave this node down: it may hold the last copy of acknowledged transactions. ' +
       `Give each of the other nodes ${LAST_DIRECTORY}. If there are none, ` +
       `\`ledgerline log dump DIR --payload${from}\` shows the transactions that they lack: submit them again, each under its own key. Then ${HOW_TO_REPLACE}`;
-    return new CommandError(error.message, { exit: EXIT.damage, code: 'OTHERS_ROLLED_BACK', hint, cause: error });
+    return damage('OTHERS_ROLLED_BACK', hint);
   }
   if (error instanceof LostEntriesError) {
     const hint = `keep this directory and leave this node down. Never start it with an older copy, which lacks even more entries: ${HOW_TO_REPLACE}`;
-    return new CommandError(error.message, { exit: EXIT.damage, code: 'LOST_ENTRIES', hint, cause: error });
+    return damage('LOST_ENTRIES', hint);
   }
   if (error instanceof MissingSnapshotError) {
     const hint = `keep this directory. Put a snapshot of this node back into it, or ${HOW_TO_REPLACE}: the new node gets a snapshot from the others. If no node can start and the cluster has an archive, see "Recover with the archive" in docs/operating/lost-majority.md`;
-    return new CommandError(error.message, { exit: EXIT.damage, code: 'MISSING_SNAPSHOT', hint, cause: error });
+    return damage('MISSING_SNAPSHOT', hint);
   }
   return error;
 }

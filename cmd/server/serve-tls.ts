@@ -54,9 +54,9 @@ export async function openTls(
   log: Log,
   logRpc: LogRpc,
   /** For tests. */
-  options: Pick<TlsEvents, 'reloadIntervalMs'> = {},
+  events: Pick<TlsEvents, 'reloadIntervalMs'> = {},
 ): Promise<NodeTls> {
-  const { tls } = config;
+  const { tls, node } = config;
   const open = unprotectedPorts(config);
   const isProtected = open.length === 0;
   if (!isProtected) log('unprotected', { listen: open, next: tls === undefined ? ADD_TLS : DISABLE_PLAINTEXT });
@@ -75,18 +75,6 @@ export async function openTls(
       close: () => undefined,
     };
   }
-  return { ...(await openIdentity(tls, { node: config.node, log, logRpc, ...options })), isProtected };
-}
-
-async function openIdentity(
-  tls: NonNullable<ServerConfig['tls']>,
-  {
-    node,
-    log,
-    logRpc,
-    ...events
-  }: Pick<ServerConfig, 'node'> & Pick<TlsEvents, 'reloadIntervalMs'> & { readonly log: Log; readonly logRpc: LogRpc },
-): Promise<Omit<NodeTls, 'isProtected'>> {
   // The files may be in the middle of being replaced.
   const { options } = await checkOwnTls(tls, node).catch(() => delay(RETRY_MS).then(() => checkOwnTls(tls, node)));
   const failed = (reason: string): void => log('certificates-refused', { reason });
@@ -123,6 +111,7 @@ async function openIdentity(
     // Every call on the peer port requires the node role.
     peerPort: tlsServerCredentials(identity, accessBy(new Map(), logRpc, connections)),
     dial: peerCredentials(identity, connections),
+    isProtected,
     certificateExpiry: () => certificateExpiry(identity.options),
     expiresSoon: () => isDueForRenewal(identity.options, Date.now()),
     clientCertificates: () => connections.clientCertificates(Date.now()),

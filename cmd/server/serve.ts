@@ -43,9 +43,9 @@ import { checkChangedMembers, clusterEntryOf, openBootstrapGuard } from './serve
 import { rolledBack, serveError, supervisedError } from './serve-errors.ts';
 import { Peers } from './serve-peers.ts';
 import { listenToSignals } from './serve-signals.ts';
-import { connectTls, type NodeTls, openTls } from './serve-tls.ts';
+import { type NodeTls, openTls } from './serve-tls.ts';
 import { loadConfig, resolvePodNodeId, type ServerConfig } from './server-config.ts';
-import { openTraceFile } from './trace-file.ts';
+import { TraceFile } from './trace-file.ts';
 import type { NodeTracing } from './tracing/node-tracing.ts';
 import { tracingSettings } from './tracing/tracing-settings.ts';
 
@@ -153,7 +153,7 @@ async function openTracing(
 function openTrace(path: string | undefined, log: Log, opened: Closer[]): NodeOptions['trace'] {
   if (path === undefined) return undefined;
   const onFailure = (error: unknown) => log('trace-failed', { path, error: String(error) });
-  const file = openTraceFile({ path: pathOf(path), onFailure });
+  const file = new TraceFile({ path: pathOf(path), onFailure });
   opened.push(() => file.close());
   // Each start of the process needs a higher run number in the trace, even if the clock was set back.
   return { run: Math.max(Date.now(), file.lastRun + 1), write: (records) => file.write(records) };
@@ -198,7 +198,7 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
   const { pod, cluster } = config;
   if (pod !== undefined && cluster.kind === 'join') {
     const own = { ...pod.own, id: config.node.id };
-    opened.push(startPodReconciler({ own, url: urlOf(pod), ...connectTls(config), isNew: () => directory.genesisText === undefined, log }));
+    opened.push(startPodReconciler({ own, ...accessTo(pod, config), isNew: () => directory.genesisText === undefined, log }));
   }
   const genesis = await form(formingDriver, signal).catch((error) => handleLostData(error, { config, directory, log }));
   guard?.close();
@@ -221,18 +221,10 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
   log('stopping');
   metrics?.stopping();
   if (pod !== undefined) {
-    if (signal.aborted)
-      await leaveIfScaledDown({
-        id: config.node.id,
-        pod,
-        url: urlOf(pod),
-        ...connectTls(config),
-        env: context.env,
-        removed: removed.signal,
-        log,
-      });
+    const access = accessTo(pod, config);
+    if (signal.aborted) await leaveIfScaledDown({ id: config.node.id, pod, ...access, env: context.env, removed: removed.signal, log });
     // Confirm the removal first: peers may have reported it prematurely, and deleting the data is irreversible.
-    else if (await confirmRemoved(config.node.id, { since: directory.joined?.index ?? 0, url: urlOf(pod), ...connectTls(config) }))
+    else if (await confirmRemoved(config.node.id, { since: directory.joined?.index ?? 0, ...access }))
       await reassignDirectory(pod, config, log);
   }
   // Transfer leadership while clients are still connected, so that they receive their pending responses and find the
@@ -240,10 +232,10 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
   await node.transferAllLeadership();
 }
 
-function urlOf(pod: PodIdentity): string {
-  return `ledgerline://${otherPods(pod)
-    .map(({ client }) => client)
-    .join()}`;
+/** How a client in this node reaches the other pods. */
+function accessTo(pod: PodIdentity, { tls }: ServerConfig) {
+  const addresses = otherPods(pod).map(({ client }) => client);
+  return { url: `ledgerline://${addresses.join()}`, tls };
 }
 
 /**

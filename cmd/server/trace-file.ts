@@ -19,12 +19,17 @@ export class TraceFile {
   readonly #onFailure: (error: unknown) => void;
   #file: number | undefined;
 
-  /** Throws Node's error if the file cannot be opened for appending. */
+  /** Throws `CommandError` if the file cannot be opened for appending. */
   constructor({ path, onFailure }: TraceFileOptions) {
     this.#onFailure = onFailure;
-    const file = openSync(path, 'a+');
-    this.#file = file;
-    const end = readTail(file);
+    let end: string;
+    try {
+      this.#file = openSync(path, 'a+');
+      end = readTail(this.#file);
+    } catch (error) {
+      const hint = 'name a file in an existing, writable directory';
+      throw new CommandError(`the trace cannot be written: ${messageOf(error)}`, { exit: EXIT.failed, code: 'TRACE', hint });
+    }
     this.lastRun = Number([...end.matchAll(/"run":([0-9]+)/g)].at(-1)?.[1] ?? 0);
     // Terminate a line that was torn when an earlier process was killed.
     if (end !== '' && !end.endsWith('\n')) this.#write('\n');
@@ -53,20 +58,6 @@ export class TraceFile {
       this.close();
       this.#onFailure(error);
     }
-  }
-}
-
-/** Throws `CommandError` if the file cannot be opened for appending. */
-export function openTraceFile(options: TraceFileOptions): TraceFile {
-  try {
-    return new TraceFile(options);
-  } catch (error) {
-    const why = messageOf(error);
-    throw new CommandError(`the trace cannot be written: ${why}`, {
-      exit: EXIT.failed,
-      code: 'TRACE',
-      hint: 'name a file in an existing, writable directory',
-    });
   }
 }
 

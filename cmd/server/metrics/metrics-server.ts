@@ -1,5 +1,5 @@
 // A node's read-only HTTP port: /metrics for Prometheus, and /livez, /readyz and /caught-up for orchestrators.
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { createServer, type IncomingMessage } from 'node:http';
 import { endpointOf } from '../../../consensus/vocabulary/node-id.ts';
 import { type ListenFailure, listenErrorOf } from '../../../rpc/server-options.ts';
 import type { NodeMetrics } from './node-metrics.ts';
@@ -26,10 +26,17 @@ export interface MetricsServer {
 /** Listens on `host:port`, where port 0 selects a free port. Throws `ListenError`. */
 export async function listenForScrapes(address: string, metrics: NodeMetrics): Promise<MetricsServer> {
   const server = createServer({ requestTimeout: REQUEST_MS, headersTimeout: REQUEST_MS }, (request, response) => {
-    void respond(metrics, request).then((found) => send(response, found, request.method === 'HEAD'));
+    void respond(metrics, request).then(({ status, type, text }) => {
+      // Node.js omits the body of a response to HEAD.
+      response.writeHead(status, { 'content-type': type, 'content-length': Buffer.byteLength(text) }).end(text);
+    });
   });
   server.maxConnections = CONNECTIONS_MAX;
-  await listen(server, address);
+  await new Promise<void>((resolve, reject) => {
+    // The listener stays attached, so that later errors, which concern single connections, are ignored.
+    server.on('error', (cause: ListenFailure) => reject(listenErrorOf(address, cause)));
+    server.listen(endpointOf(address), resolve);
+  });
   const at = server.address();
   return {
     port: typeof at === 'object' && at !== null ? at.port : 0,
@@ -39,14 +46,6 @@ export async function listenForScrapes(address: string, metrics: NodeMetrics): P
         server.closeAllConnections();
       }),
   };
-}
-
-function listen(server: Server, address: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    // The listener stays attached, so that later errors, which concern single connections, are ignored.
-    server.on('error', (cause: ListenFailure) => reject(listenErrorOf(address, cause)));
-    server.listen(endpointOf(address), resolve);
-  });
 }
 
 /** Never rejects. */
@@ -72,9 +71,4 @@ function okUnless(why: string | undefined): HttpResponse {
 
 function textResponse(status: number, text: string): HttpResponse {
   return { status, type: TEXT, text: `${text}\n` };
-}
-
-function send(response: ServerResponse, { status, type, text }: HttpResponse, isHead: boolean): void {
-  response.writeHead(status, { 'content-type': type, 'content-length': Buffer.byteLength(text) });
-  response.end(isHead ? undefined : text);
 }

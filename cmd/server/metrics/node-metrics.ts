@@ -4,7 +4,6 @@
 import { type EventLoopUtilization, performance } from 'node:perf_hooks';
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import type { NodeEvent, Outage } from '../../../consensus/node/background/events.ts';
-import type { ArchiveStatus } from '../../../consensus/ports/archive.ts';
 import type { Disk } from '../../../consensus/ports/disk.ts';
 import type { NodeService } from '../../../consensus/ports/service.ts';
 import { DECLINE_REASONS } from '../../../consensus/vocabulary/accounts.ts';
@@ -29,13 +28,6 @@ export interface MetricSources {
   readonly audit?: { readonly waiting: number; readonly missing: number };
   /** The version of each connected peer. Nodes before 0.1.0 do not report one. */
   readonly peerVersions?: () => readonly (string | undefined)[];
-}
-
-interface ArchiveMetrics {
-  /** Removes all series. */
-  reset(): void;
-  /** Adds the series of a partition. Call it at most once after each `reset`. */
-  record(partition: number, status: ArchiveStatus): void;
 }
 
 export class NodeMetrics {
@@ -119,7 +111,7 @@ export class NodeMetrics {
   );
   readonly #readTls = tlsMetrics(this.registry);
   readonly #readAccounts = accountMetrics(this.registry);
-  readonly #archive = archiveMetrics(this.registry);
+  readonly #readArchive = archiveMetrics(this.registry);
   readonly #readKeyIndex = keyIndexMetrics(this.registry);
   readonly #loopAtStart: EventLoopUtilization = performance.eventLoopUtilization();
   /** The partitions that cannot commit, with the reason. */
@@ -216,17 +208,15 @@ export class NodeMetrics {
     this.#readKeyIndex(this.#sources?.keyIndexStats?.());
     for (const gauge of [this.#outage, this.#lag, this.#active, this.#clock, this.#ahead, this.#streams]) gauge.reset();
     for (const { gauge } of this.#partitions) gauge.reset();
-    this.#archive.reset();
+    const readings = readingsOf(this.#sources?.node);
+    this.#readArchive(readings);
     if (this.#sources === undefined) return;
     const { node, openStreams, audit, peerVersions } = this.#sources;
     this.#otherVersions.set((peerVersions?.() ?? []).filter((version) => version !== VERSION).length);
     this.#auditWaiting.set(audit?.waiting ?? 0);
     this.#auditMissing.reset();
     this.#auditMissing.inc(audit?.missing ?? 0);
-    for (let partition = 1; partition <= node.genesis.partitions; partition++) {
-      const service = node.partition(partition);
-      if (service !== undefined) this.#readPartition({ status: service.status(), storage: service.storageStatus() });
-    }
+    for (const reading of readings) this.#readPartition(reading);
     for (const [partition, why] of this.#outages) this.#outage.set({ partition, why }, 1);
     const { differences, ahead } = node.clocks();
     for (const { node: about, than = 'majority', aheadMs } of differences) this.#clock.set({ about, than }, aheadMs / 1000);
@@ -243,11 +233,15 @@ export class NodeMetrics {
       this.#lag.set({ partition, follower }, lastIndex - matchIndex);
       this.#active.set({ partition, follower }, Number(isActive));
     }
-    if (storage.archive !== undefined) this.#archive.record(partition, storage.archive);
     // All partitions are on one disk.
     this.#freeBytes.set(storage.freeBytes);
     this.#full.set(Number(storage.isFull));
   }
+}
+
+function readingsOf(node: NodeService | undefined): PartitionReading[] {
+  const services = Array.from({ length: node?.genesis.partitions ?? 0 }, (_, at) => node?.partition(at + 1) ?? []).flat();
+  return services.map((service) => ({ status: service.status(), storage: service.storageStatus() }));
 }
 
 /**
@@ -316,7 +310,7 @@ function accountMetrics(registry: Registry): (node: NodeService | undefined) => 
  * Registers the metrics of the archive. A node without an archive has no series. Every node reports what it knows,
  * so followers trail the leader.
  */
-function archiveMetrics(registry: Registry): ArchiveMetrics {
+function archiveMetrics(registry: Registry): (readings: readonly PartitionReading[]) => void {
   const { gauge, counter } = metricFactory(registry);
   const lag = gauge(
     'ledgerline_archive_lag_seconds',
@@ -341,17 +335,17 @@ function archiveMetrics(registry: Registry): ArchiveMetrics {
   );
   const failures = counter('ledgerline_archive_failures_total', 'Failed attempts to archive. The node retries automatically.', 'partition');
   const uploaded = counter('ledgerline_archive_uploaded_bytes_total', 'Bytes that this node uploaded to the archive.', 'partition');
-  return {
-    reset() {
-      for (const metric of [lag, offset, restorable, failing, failures, uploaded]) metric.reset();
-    },
-    record(partition, status) {
+  return (readings) => {
+    for (const metric of [lag, offset, restorable, failing, failures, uploaded]) metric.reset();
+    for (const reading of readings) {
+      const [{ partition }, status] = [reading.status, reading.storage.archive];
+      if (status === undefined) continue;
       lag.set({ partition }, status.lagMs / 1000);
       offset.set({ partition }, status.offset ?? 0);
       if (status.restorableOffset !== undefined) restorable.set({ partition }, status.restorableOffset);
       failing.set({ partition }, Number(status.failure !== undefined));
       failures.inc({ partition }, status.failures);
       uploaded.inc({ partition }, status.uploadedBytes);
-    },
+    }
   };
 }

@@ -4,7 +4,7 @@ import { appendFile, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { openTraceFile, TraceFile } from '../../../../cmd/server/trace-file.ts';
+import { TraceFile } from '../../../../cmd/server/trace-file.ts';
 import { needs } from '../../../support/prerequisites.ts';
 
 const FULL = '/dev/full';
@@ -67,5 +67,5 @@ test('a write failure is reported once, and does not throw', { skip: needs('/dev
 });
 
 test('a file that cannot be opened is refused with a next step', () => {
-  assert.throws(() => openTraceFile({ path: '/no-such-folder/trace', onFailure: unexpected }), /the trace cannot be written.*ENOENT/);
+  assert.throws(() => new TraceFile({ path: '/no-such-folder/trace', onFailure: unexpected }), /the trace cannot be written.*ENOENT/);
 });
