@@ -37,8 +37,7 @@ export interface ChainMark {
 
 export class ChainCheck {
   /** The digests of the requested indexes. A value is `undefined` until its entry is reached, or if it is corrupt. */
-  readonly digests: ReadonlyMap<number, Uint8Array | undefined>;
-  readonly #digests: Map<number, Uint8Array | undefined>;
+  readonly digests: Map<number, Uint8Array | undefined>;
   #end: ChainEnd;
   #hole: Hole | undefined;
   #entries = 0;
@@ -49,8 +48,7 @@ export class ChainCheck {
   /** `start` is the state of the log before its first entry. `wanted` lists the indexes to record in `digests`. */
   constructor(start: LogEnd, wanted: readonly number[]) {
     this.#end = start;
-    this.#digests = new Map(wanted.map((index) => [index, index === start.lastIndex ? start.lastDigest : undefined]));
-    this.digests = this.#digests;
+    this.digests = new Map(wanted.map((index) => [index, index === start.lastIndex ? start.lastDigest : undefined]));
   }
 
   get hasHole(): boolean {
@@ -114,7 +112,7 @@ export class ChainCheck {
       nextOffset: header.firstOffset + header.count,
       lastDigest: frame.payloadChecksumHolds ? chainDigest(header.previousDigest, header.index, body) : undefined,
     };
-    if (this.#digests.has(header.index)) this.#digests.set(header.index, this.#end.lastDigest);
+    if (this.digests.has(header.index)) this.digests.set(header.index, this.#end.lastDigest);
     return findings;
   }
 

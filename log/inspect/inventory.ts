@@ -49,15 +49,11 @@ export interface Inventory {
 export async function takeInventory(disk: Disk, path: string): Promise<Inventory> {
   const names = await namesOf(disk, path);
   const findings = await checkFormat(disk, path, names);
-  const identity = await readOrReport(findings, { code: 'IDENTITY', file: `${path}/${IDENTITY_FILE}`, next: NEXT.replace }, () =>
-    names.includes(IDENTITY_FILE) ? loadIdentity(disk, path) : Promise.resolve(undefined),
-  );
-  const genesis = await readOrReport(findings, { code: 'GENESIS', file: `${path}/${GENESIS_FILE}`, next: NEXT.replace }, async () =>
-    names.includes(GENESIS_FILE) ? parseGenesis(await readGenesis(disk, path), clusterIdOf) : undefined,
-  );
-  const joined = await readOrReport(findings, { code: 'IDENTITY', file: `${path}/${JOINED_FILE}`, next: NEXT.replace }, async () =>
-    names.includes(JOINED_FILE) ? readJoined(disk, path) : undefined,
-  );
+  const read = async <T>(name: string, code: Finding['code'], load: () => Promise<T>): Promise<T | undefined> =>
+    names.includes(name) ? readOrReport(findings, { code, file: `${path}/${name}`, next: NEXT.replace }, load) : undefined;
+  const identity = await read(IDENTITY_FILE, 'IDENTITY', () => loadIdentity(disk, path));
+  const genesis = await read(GENESIS_FILE, 'GENESIS', async () => parseGenesis(await readGenesis(disk, path), clusterIdOf));
+  const joined = await read(JOINED_FILE, 'IDENTITY', () => readJoined(disk, path));
   const origin = await readOrReport(findings, { code: 'IDENTITY', file: path, next: NEXT.replace }, () =>
     readOrigin(disk, path, new Set(names)),
   );

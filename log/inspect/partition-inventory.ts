@@ -70,11 +70,15 @@ export interface PartitionLocation {
 export async function takePartitionInventory(disk: Disk, location: PartitionLocation): Promise<PartitionInventory> {
   const { directory, partition } = location;
   const findings: Finding[] = [];
-  const names = await listOf(disk, location, findings);
+  let names: string[] = [];
+  try {
+    names = withoutSystemFiles(await disk.list(directory)).sort();
+  } catch (error) {
+    findings.push(findingOf(error, { code: 'PARTITION', partition, file: directory, next: NEXT.replace }));
+  }
   const segments: ReadSegment[] = [];
   for (const name of names) {
-    if (parseSegmentName(name) !== undefined)
-      segments.push(await readSegment(disk, { ...location, name, isSealed: isSealed(name, names) }, findings));
+    if (parseSegmentName(name) !== undefined) segments.push(await readSegment(disk, { ...location, name, names }, findings));
   }
   segments.sort((left, right) => left.sequence - right.sequence);
   const incarnation = location.incarnation ?? segments.find(({ header }) => header !== undefined)?.header?.incarnation;
@@ -90,36 +94,20 @@ export async function takePartitionInventory(disk: Disk, location: PartitionLoca
   const snapshots: SnapshotFileInventory[] = [];
   for (const name of names) {
     const parsed = parseSnapshotName(name);
-    if (parsed !== undefined)
-      snapshots.push({ ...parsed, file: `${directory}/${name}`, bytes: await sizeOf(disk, `${directory}/${name}`) });
+    if (parsed === undefined) continue;
+    const file = `${directory}/${name}`;
+    // Verifying an unreadable file reports the error.
+    snapshots.push({ ...parsed, file, bytes: await withFile(disk, file, (opened) => opened.size()).catch(() => 0) });
   }
   snapshots.sort((left, right) => right.index - left.index);
   return { partition, directory, incarnation, hardState, base, segments: withStates(segments, base), snapshots, findings };
-}
-
-/** Returns 0 for an unreadable file. Verifying the file reports the error. */
-async function sizeOf(disk: Disk, file: string): Promise<number> {
-  try {
-    return await withFile(disk, file, (opened) => opened.size());
-  } catch {
-    return 0;
-  }
-}
-
-async function listOf(disk: Disk, { directory, partition }: PartitionLocation, findings: Finding[]): Promise<string[]> {
-  try {
-    return withoutSystemFiles(await disk.list(directory)).sort();
-  } catch (error) {
-    findings.push(findingOf(error, { code: 'PARTITION', partition, file: directory, next: NEXT.replace }));
-    return [];
-  }
 }
 
 type ReadSegment = Omit<SegmentInventory, 'state' | 'limit'>;
 
 async function readSegment(
   disk: Disk,
-  location: PartitionLocation & { readonly name: string; readonly isSealed: boolean },
+  location: PartitionLocation & { readonly name: string; readonly names: readonly string[] },
   findings: Finding[],
 ): Promise<ReadSegment> {
   const { directory, partition, name } = location;
@@ -146,7 +134,7 @@ async function readSegment(
   } catch (error) {
     findings.push(findingOf(error, about));
   }
-  return { file, name, ...named, bytes, header, isSealed: location.isSealed };
+  return { file, name, ...named, bytes, header, isSealed: location.names.includes(sealName(named)) };
 }
 
 /** Opens a file, calls `body`, and always closes the file. */
@@ -218,11 +206,6 @@ function withStates(segments: readonly ReadSegment[], base: LogBase): SegmentInv
     isRestarted = segment.header?.reason === 'snapshot';
   }
   return states.reverse();
-}
-
-function isSealed(segment: string, names: readonly string[]): boolean {
-  const parsed = parseSegmentName(segment);
-  return parsed !== undefined && names.includes(sealName(parsed));
 }
 
 function checkName(name: string, { directory, partition }: PartitionLocation): Finding[] {

@@ -1,5 +1,6 @@
 // Checks a seal against its segment: the end position, chain digest, terms, frame locations, membership entries, and
 // the digest of the bytes between payloads.
+import { isDeepStrictEqual } from 'node:util';
 import type { Disk } from '../../consensus/ports/disk.ts';
 import type { TermRun } from '../../consensus/vocabulary/types.ts';
 import type { FileWindow } from '../disk/file-window.ts';
@@ -87,8 +88,8 @@ export class SealCheck {
       index.endPosition === this.#endPosition &&
       index.lastTimestamp === this.#lastTimestamp &&
       this.#locationsSeen === this.#locations.length &&
-      isSameRuns(index.termRuns, this.#terms) &&
-      isSameList(index.memberships, this.#memberships);
+      isDeepStrictEqual(index.termRuns, this.#terms) &&
+      isDeepStrictEqual(index.memberships, this.#memberships);
     if (!isSame) return { ...this.#about, severity: 'damage', what: 'the seal does not match its segment' };
     await this.#digest.addUpTo(window, this.#endPosition);
     const isFramingIntact = digest === undefined || equalBytes(this.#digest.value(), digest);
@@ -97,15 +98,4 @@ export class SealCheck {
     const what = 'the segment has changed since it was sealed, although every entry is valid';
     return { ...this.#about, severity: 'damage', file: segmentFile, what, next: NEXT.repair };
   }
-}
-
-function isSameRuns(left: readonly TermRun[], right: readonly TermRun[]): boolean {
-  return (
-    left.length === right.length &&
-    left.every(({ firstIndex, term }, at) => right[at]?.firstIndex === firstIndex && right[at]?.term === term)
-  );
-}
-
-function isSameList(left: readonly number[], right: readonly number[]): boolean {
-  return left.length === right.length && left.every((index, at) => right[at] === index);
 }

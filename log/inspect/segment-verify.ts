@@ -44,7 +44,8 @@ export async function* verifySegment(location: SegmentContext): AsyncGenerator<F
       const size = await opened.size();
       const sealWindow = new FileWindow(opened, size, SEGMENT_READ_BYTES);
       const isValid = yield* verifyWrites(location, { file: opened, size, seed, ...newest }, check && { check, sealWindow });
-      if (isValid && header !== undefined) yield* compareSeal(check, chain, sealWindow);
+      const finding = isValid && header !== undefined ? await check?.finish(chain.end, sealWindow) : undefined;
+      if (finding !== undefined) yield finding;
     } finally {
       await opened.close();
     }
@@ -52,15 +53,6 @@ export async function* verifySegment(location: SegmentContext): AsyncGenerator<F
     const { what } = findingOf(error, { code: 'UNREADABLE', partition, file, next: NEXT.repair });
     chain.hole({ partition, file, position: 0 }, { bytes: segment.bytes, what });
   }
-}
-
-async function* compareSeal(
-  check: SealCheck | undefined,
-  chain: ChainCheck,
-  sealWindow: FileWindow,
-): AsyncGenerator<Finding, undefined, undefined> {
-  const finding = await check?.finish(chain.end, sealWindow);
-  if (finding !== undefined) yield finding;
 }
 
 /** Returns true if there are no findings. */
