@@ -138,14 +138,10 @@ export async function readKeyFile(path: string): Promise<Uint8Array> {
   const bytes = Buffer.alloc(KEY_FILE_BYTES_MAX + 1);
   let length = 0;
   try {
-    const file = await open(path, 'r');
-    try {
-      // A pipe can return the key in pieces.
-      for (let read = -1; read !== 0 && length < bytes.length; length += read)
-        read = (await file.read(bytes, length, bytes.length - length)).bytesRead;
-    } finally {
-      await file.close();
-    }
+    await using file = await open(path, 'r');
+    // A pipe can return the key in pieces.
+    for (let read = -1; read !== 0 && length < bytes.length; length += read)
+      read = (await file.read(bytes, length, bytes.length - length)).bytesRead;
   } catch (error) {
     const next = 'Check the path and the permissions of the key file.';
     throw new ArchiveError('KEY', { what: `cannot read the key file ${path}: ${messageOf(error)}`, next, cause: error });

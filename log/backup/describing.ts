@@ -3,6 +3,7 @@
 import type { Disk } from '../../consensus/ports/disk.ts';
 import type { LogBase } from '../../consensus/vocabulary/types.ts';
 import { parseSegmentName } from '../format/segment-header.ts';
+import { withFile } from '../inspect/partition-inventory.ts';
 import { snapshotName } from '../snapshots/snapshot-format.ts';
 import type { BackupFile } from './manifest.ts';
 import { backupDamaged, digestOfFile, readSegmentEntries } from './reading.ts';
@@ -22,42 +23,31 @@ export async function filesOf(disk: Disk, described: PartitionToDescribe): Promi
   const { dataPath, partition, base, lastIndex, known } = described;
   const directory = `partition-${String(partition).padStart(4, '0')}`;
   const files: BackupFile[] = [];
-  if (base.index > 0) files.push(await snapshotFile(disk, { dataPath, name: `${directory}/${snapshotName(base.index)}`, known }));
+  if (base.index > 0) files.push(await snapshotFile(disk, described, `${directory}/${snapshotName(base.index)}`));
   const segments = liveSegments(await disk.list(`${dataPath}/${directory}`)).filter(({ firstIndex }) => firstIndex <= lastIndex);
   for (const [at, { name: fileName }] of segments.entries()) {
     const name = `${directory}/${fileName}`;
     const next = segments[at + 1];
     const unchanged = next === undefined ? undefined : known.find((file) => file.name === name && file.isSealed);
     const limit = next?.firstIndex ?? lastIndex + 1;
-    files.push(unchanged ?? (await segmentFile(disk, { dataPath, name, partition, limit, isSealed: next !== undefined })));
+    files.push(unchanged ?? (await segmentFile(disk, described, { name, limit, isSealed: next !== undefined })));
   }
   return files;
 }
 
-async function snapshotFile(
-  disk: Disk,
-  { dataPath, name, known }: { readonly dataPath: string; readonly name: string; readonly known: readonly BackupFile[] },
-): Promise<BackupFile> {
+async function snapshotFile(disk: Disk, { dataPath, known }: PartitionToDescribe, name: string): Promise<BackupFile> {
   const unchanged = known.find((file) => file.name === name);
   if (unchanged !== undefined) return unchanged;
   const path = `${dataPath}/${name}`;
-  const file = await disk.open(path, { create: false });
-  const bytes = await file.size();
-  await file.close();
+  const bytes = await withFile(disk, path, (file) => file.size());
   return { name, bytes, sha256: await digestOf(disk, path, bytes), isSealed: true };
 }
 
 async function segmentFile(
   disk: Disk,
-  segment: {
-    readonly dataPath: string;
-    readonly name: string;
-    readonly partition: number;
-    readonly limit: number;
-    readonly isSealed: boolean;
-  },
+  { dataPath, partition }: PartitionToDescribe,
+  { name, limit, isSealed }: Pick<BackupFile, 'name' | 'isSealed'> & { readonly limit: number },
 ): Promise<BackupFile> {
-  const { dataPath, name, partition, limit, isSealed } = segment;
   const path = `${dataPath}/${name}`;
   const entries = readSegmentEntries(disk, { path, partition, limit });
   let step = await entries.next();

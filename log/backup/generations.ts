@@ -4,7 +4,7 @@
 
 import type { Disk } from '../../consensus/ports/disk.ts';
 import { TEMPORARY_SUFFIX } from '../disk/small-file.ts';
-import { hasCode, LogError } from '../format/errors.ts';
+import { LogError, unless } from '../format/errors.ts';
 import { isSystemFile } from '../format/system-files.ts';
 import { type BackupManifest, MANIFEST_FILE, readManifest } from './manifest.ts';
 import type { BackupSource } from './reading.ts';
@@ -37,14 +37,9 @@ export function earlierManifestName(data: string): string {
 
 /** Creates the backup directory if it is missing, and lists its generations, oldest first. Throws `FOREIGN_FILE`. */
 export async function prepareGenerations(disk: Disk, path: string): Promise<number[]> {
-  let names: string[];
-  try {
-    names = await disk.list(path);
-  } catch (error) {
-    if (!hasCode(error, 'ENOENT')) throw error;
-    await disk.makeDirectory(path);
-    names = [];
-  }
+  const listed = await unless('ENOENT', disk.list(path));
+  if (listed === undefined) await disk.makeDirectory(path);
+  const names = listed ?? [];
   const foreign = names.find((name) => !isPartOfBackup(name));
   if (foreign === undefined) return dataNames(names).map(generationOf);
   const next = 'Nothing was changed. Save into a directory that is absent or empty, or into an existing backup.';

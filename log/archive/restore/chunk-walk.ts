@@ -1,7 +1,7 @@
 // Searches and reads the chunks of one partition for a restore. A search passes over missing and damaged chunks, so
 // that they affect only the restores that need their entries.
 import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
-import { isCold } from '../archive-errors.ts';
+import { ignoreDamage, isCold } from '../archive-errors.ts';
 import { type Archive, type ArchivedPartition, ArchiveError, type Chunk, type ChunkHead } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
 import { CHUNKS, objectName } from '../numbered-objects.ts';
@@ -152,14 +152,7 @@ export class ChunkWalk {
   }
 
   async #head(number: number): Promise<ChunkHead | undefined> {
-    if (!this.#heads.has(number)) {
-      try {
-        this.#heads.set(number, await this.#partition.chunkHead(number));
-      } catch (error) {
-        if (!isDamage(error)) throw error;
-        this.#heads.set(number, undefined);
-      }
-    }
+    if (!this.#heads.has(number)) this.#heads.set(number, await this.#partition.chunkHead(number).catch(ignoreDamage));
     return this.#heads.get(number);
   }
 

@@ -203,7 +203,6 @@ export class FileStore implements ObjectStore {
     throw new StoreError(`cannot ${action}: the store is closed`);
   }
 
-  /** An unmounted volume leaves either no directory or an empty mount point. Neither may pass for an empty archive. */
   /** Writes a temporary file, has `move` give it its name, and makes that durable. */
   async #publish<T>(
     { action, name, content }: { readonly action: string; readonly name: string; readonly content: Uint8Array | StreamedContent },
@@ -224,6 +223,7 @@ export class FileStore implements ObjectStore {
     }
   }
 
+  /** An unmounted volume leaves either no directory or an empty mount point. Neither may pass for an empty archive. */
   async #checkRoot(action: string): Promise<void> {
     const root = await this.#call(action, () => unless('ENOENT', stat(this.#root)));
     const next = 'Check the URL, and that the volume is mounted';
@@ -304,18 +304,14 @@ export class FileStore implements ObjectStore {
   /** Opens the file for each read, so that an abandoned stream leaks no descriptor. */
   #read(name: string, range: { readonly position: number; readonly bytes: number }): Promise<Uint8Array> {
     return this.#call(`read ${this.url}/${name}`, async () => {
-      const file = await open(join(this.#root, name), 'r');
-      try {
-        const bytes = new Uint8Array(range.bytes);
-        for (let filled = 0; filled < bytes.length; ) {
-          const { bytesRead } = await file.read(bytes, filled, bytes.length - filled, range.position + filled);
-          if (bytesRead === 0) throw new Error('the file was truncated during the read');
-          filled += bytesRead;
-        }
-        return bytes;
-      } finally {
-        await file.close();
+      await using file = await open(join(this.#root, name), 'r');
+      const bytes = new Uint8Array(range.bytes);
+      for (let filled = 0; filled < bytes.length; ) {
+        const { bytesRead } = await file.read(bytes, filled, bytes.length - filled, range.position + filled);
+        if (bytesRead === 0) throw new Error('the file was truncated during the read');
+        filled += bytesRead;
       }
+      return bytes;
     });
   }
 }
