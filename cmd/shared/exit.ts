@@ -143,9 +143,9 @@ function hintOf({ code, offset, key, hint, declined }: CodedError): string {
   // If the key belongs to a declined transaction, there is no payment to compare with.
   if (code !== 'KEY_REUSED' || offset === undefined || declined !== undefined)
     return COMMANDS.reduce((text, [call, typed]) => text.replaceAll(call, typed), hint ?? '');
-  const where = `--partition ${key?.partition ?? 1}`;
-  const scoped = hint?.includes('scoped') ? `, or as a scoped caller \`ledgerline accounts transaction KEY ${where}\`` : '';
-  return `another transaction has this key: compare with the output of \`ledgerline get ${offset} ${where}\`${scoped}. If it is the same payment, it is done; if not, use another key`;
+  const partition = key?.partition ?? 1;
+  const scoped = hint?.includes('scoped') ? `, or as a scoped caller \`ledgerline accounts transaction KEY --partition ${partition}\`` : '';
+  return `another transaction has this key: compare with the output of \`ledgerline get ${offset} --partition ${partition}\`${scoped}. If it is the same payment, it is done; if not, use another key`;
 }
 
 /** Removes the code prefix from messages of the log layer and of Node.js, because the code is printed separately. */

@@ -45,7 +45,8 @@ export class SentWrites {
     if (this.#nextStep === undefined || isResult(error)) return error;
     const isAbort = error instanceof Error && error.name === 'AbortError';
     const { code, message } = isAbort ? { code: 'ABORTED', message: 'the command was interrupted' } : describeError(error);
-    return new CommandError(message, { exit: EXIT.outcomeUnknown, code, hint: this.#nextStep(this.#key), cause: error });
+    const first = code === 'FORBIDDEN' ? 'first get the missing rights, or use a certificate that has them: ' : '';
+    return new CommandError(message, { exit: EXIT.outcomeUnknown, code, hint: first + this.#nextStep(this.#key), cause: error });
   }
 }
 

@@ -1,7 +1,9 @@
 // The outcome that a command reports if it fails before or after it has sent a write.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { LedgerlineError } from '@ledgerline/client';
 import { runCommandLine } from '../../../../../cmd/cli/command-line.ts';
+import { SentWrites } from '../../../../../cmd/cli/common/sent-writes.ts';
 import { openBank } from '../accounts/bank.ts';
 
 /** Runs a command whose output throws, and returns the error that it reports. */
@@ -88,3 +90,13 @@ for (const flag of ['--transfers', '--no-transfers']) {
     assert.match(err.join(''), /ABORTED: .* \(outcome unknown\)\n {2}next step: run the same command again/);
   });
 }
+
+test('after FORBIDDEN, the next step begins with getting the rights, because it would fail again without them', async () => {
+  const failWith = (code: 'FORBIDDEN' | 'DEADLINE') =>
+    new SentWrites().send(
+      () => 'retry',
+      () => Promise.reject(new LedgerlineError(code, 'failed', { outcome: 'unknown' })),
+    );
+  await assert.rejects(failWith('FORBIDDEN'), { exit: 7, hint: /^first get the missing rights.*: retry$/ });
+  await assert.rejects(failWith('DEADLINE'), { exit: 7, hint: 'retry' });
+});
