@@ -13,7 +13,7 @@ import { addPlainRoute } from '../../rpc/http/route.ts';
 import { VERSION } from '../../rpc/version.ts';
 import { AUDIT_CLOSE_MS, type AuditLog } from '../shared/audit/audit-log.ts';
 import { closeWithTimeout } from '../shared/close-with-timeout.ts';
-import { CommandError, EXIT } from '../shared/exit.ts';
+import { CommandError } from '../shared/exit.ts';
 import { authenticate } from './authentication.ts';
 import { ClientPool, type Use } from './client-pool.ts';
 import { addConsoleFiles } from './console-files.ts';
@@ -191,7 +191,6 @@ async function listen(app: FastifyInstance, { listen: { host, port }, https }: G
   // For `localhost`, Fastify would open a second server that lacks the limits and the certificate checks of the first.
   await app.listen({ host: host === 'localhost' ? '127.0.0.1' : host, port }).catch((cause: unknown) => {
     throw new CommandError(`cannot listen on ${shownHost}:${port}: ${messageOf(cause)}`, {
-      exit: EXIT.failed,
       code: 'LISTEN',
       hint: 'stop the process that uses the port, or choose another address with --listen',
       cause,

@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { CallerRole } from '../../rpc/http/api-context.ts';
 import { CALLER_ROLES } from '../../rpc/roles.ts';
-import { CommandError, EXIT } from '../shared/exit.ts';
+import { CommandError } from '../shared/exit.ts';
 import { decodeText } from '../shared/text-encoding.ts';
 
 export const TOKEN_NAME = /^[A-Za-z0-9][\w.@-]{0,63}$/;
@@ -83,5 +83,5 @@ function parseLine(content: string, line: number): TokenEntry | string | undefin
 }
 
 export function tokensError(message: string, hint: string, cause?: unknown): CommandError {
-  return new CommandError(message, { exit: EXIT.failed, code: 'TOKENS', hint, cause });
+  return new CommandError(message, { code: 'TOKENS', hint, cause });
 }

@@ -25,7 +25,7 @@ export const EXIT = {
 
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
-/** An operational error that terminates a command, with a message, a hint for the next step, and an exit status. */
+/** An operational error that terminates a command, with a hint for the next step. It exits with 1 by default. */
 export class CommandError extends Error {
   override readonly name = 'CommandError';
   readonly exit: ExitCode;
@@ -34,10 +34,10 @@ export class CommandError extends Error {
 
   constructor(
     message: string,
-    options: { readonly exit: ExitCode; readonly code: string; readonly hint: string; readonly cause?: unknown },
+    options: { readonly exit?: ExitCode; readonly code: string; readonly hint: string; readonly cause?: unknown },
   ) {
     super(message, { cause: options.cause });
-    this.exit = options.exit;
+    this.exit = options.exit ?? EXIT.failed;
     this.code = options.code;
     this.hint = options.hint;
   }

@@ -72,7 +72,6 @@ export class Assets {
     const refusal = ids.map((id) => this.#hidden.get(id)).find((error) => error !== undefined);
     if (refusal !== undefined)
       throw new CommandError(`the decimals of the amount are unknown: ${refusal.message}`, {
-        exit: EXIT.failed,
         code: 'FORBIDDEN',
         hint: 'nothing was sent: give the amount in the smallest unit with --units, or ask an admin for the right `read`',
       });

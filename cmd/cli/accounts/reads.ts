@@ -2,7 +2,7 @@
 import type { Account, AccountAssetTotals, AccountBalance, AccountHold, AccountTotals } from '@ledgerline/client';
 import { decimalText } from '../../../rpc/formats/amounts.ts';
 import { jsonText } from '../../../rpc/formats/transaction-json.ts';
-import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
+import { CommandError, type ExitCode } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
@@ -135,7 +135,6 @@ export async function runShowHold(args: ArgumentsOf<typeof SHOW_HOLD>, context: 
     const hold = await accounts.getHold(args.holdId, { signal });
     if (hold === undefined)
       throw new CommandError(`partition ${accounts.partition} has no hold '${args.holdId}'`, {
-        exit: EXIT.failed,
         code: 'UNKNOWN_HOLD',
         hint: 'check the id and --partition; the id defaults to the key of the `hold` command',
       });
@@ -199,7 +198,6 @@ function rowsByAsset<Totals extends AccountTotals>(totals: Totals) {
 export function unknownAccounts(ids: readonly string[], where: { partition: number; asOf?: string | undefined }): CommandError {
   const when = where.asOf === undefined ? '' : ` as of ${where.asOf}`;
   return new CommandError(`partition ${where.partition} has no account ${ids.map((id) => `'${id}'`).join(', ')}${when}`, {
-    exit: EXIT.failed,
     code: 'UNKNOWN_ACCOUNT',
     hint: 'check the id and --partition; `ledgerline accounts list` prints the accounts',
   });

@@ -154,7 +154,7 @@ export function withArchive<T>(access: ArchiveAccess, context: Context, body: (a
 }
 
 function commandErrorOf(error: unknown): unknown {
-  if (error instanceof StoreError) return new CommandError(error.message, { exit: EXIT.failed, code: 'STORE', hint: '', cause: error });
+  if (error instanceof StoreError) return new CommandError(error.message, { code: 'STORE', hint: '', cause: error });
   if (!(error instanceof ArchiveError)) return error;
   const { code, message, next } = error;
   const exit = code === 'DAMAGED' ? EXIT.damage : code === 'KEY' ? EXIT.usage : EXIT.failed;

@@ -13,7 +13,7 @@ import { takeInventory } from '../../../log/inspect/inventory.ts';
 import { readOnlyDisk } from '../../../log/inspect/read-only-disk.ts';
 import { STATE_DIRECTORY } from '../../../log/level/directories.ts';
 import { readStateProgress } from '../../../log/level/state-progress.ts';
-import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
+import { CommandError, type ExitCode, usageError } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { type Context, rendererOf } from '../common/context.ts';
 import { asCommandError } from '../common/log-errors.ts';
@@ -68,7 +68,6 @@ async function checkTarget(path: string, paths: readonly string[]): Promise<void
   if (ancestor !== undefined) throw usageError(`${path} is inside ${ancestor}, which must not be modified`, 'save into another directory');
   if ((await readManifest(readOnlyDisk(), path)) === undefined) return;
   throw new CommandError(`${path} is a complete backup`, {
-    exit: EXIT.failed,
     code: 'NOT_EMPTY',
     hint: 'nothing was changed; save into a new directory, and name this one with --from-data, too: it may have more than the nodes',
   });

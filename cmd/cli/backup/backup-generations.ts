@@ -2,7 +2,7 @@
 import { earlierGenerations, earlierManifestName, gapsBetween, type HistoryGap } from '../../../log/backup/generations.ts';
 import type { BackupManifest } from '../../../log/backup/manifest.ts';
 import type { BackupSource } from '../../../log/backup/reading.ts';
-import { CommandError, EXIT } from '../../shared/exit.ts';
+import { CommandError } from '../../shared/exit.ts';
 import { asCommandError } from '../common/log-errors.ts';
 
 export interface Generations {
@@ -40,7 +40,6 @@ export async function generationsOf(source: BackupSource): Promise<Generations> 
 /** The error for a save that completed a generation which is not contiguous with the earlier ones. */
 export function historyGap(gaps: readonly HistoryGap[]): CommandError {
   return new CommandError(`the backup is saved and can be restored, but its history lacks ${gaps.map(gapText).join(' and ')}`, {
-    exit: EXIT.failed,
     code: 'HISTORY_GAP',
     hint:
       'the cluster compacted its log past the end of the backup. The earlier generations are kept and may be the only copy of their ' +

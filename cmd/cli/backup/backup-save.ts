@@ -52,7 +52,7 @@ function saveToArchive(access: ArchiveAccess, cluster: ClusterSource, client: Cl
     if ((await openArchive(store, { key })) === undefined && awaitsArchive(await client.ledger.status({ signal }), store.url)) {
       const message = `${store.url} is the cluster's archive.url, and only a node can create that archive with its links to earlier history`;
       const hint = 'nothing was saved; ledgerline status shows why the nodes cannot archive. Correct that, or save to another location';
-      throw new CommandError(message, { exit: EXIT.failed, code: 'STORE', hint });
+      throw new CommandError(message, { code: 'STORE', hint });
     }
     const identity = { cluster: source.cluster, partitions: source.partitions, limits: source.limits, earlier: [] };
     const archive = await createArchive(store, identity, { key });

@@ -50,7 +50,6 @@ async function checkFreeSpace(parent: string, bytes: number): Promise<void> {
   const free = await new FreeSpace(parent).bytes();
   if (free >= bytes) return;
   throw new CommandError(`${parent} has ${free} bytes free, and restoring the backup there may take ${bytes}`, {
-    exit: EXIT.failed,
     code: 'NO_SPACE',
     hint: 'name a directory with more free space: --scratch DIR',
   });

@@ -5,7 +5,7 @@ import type { PartitionRange } from '../../../log/backup/manifest.ts';
 import { type ClusterSource, CompactedError, type SaveGoal } from '../../../log/backup/saving.ts';
 import type { LocalLogs, NewestSnapshot } from '../../../log/backup/starting-snapshot.ts';
 import type { ArchiveSource } from '../../../log/identity/archive-source-file.ts';
-import { CommandError, EXIT } from '../../shared/exit.ts';
+import { CommandError } from '../../shared/exit.ts';
 import { isOfSource } from '../../shared/status/archive-status.ts';
 import type { ClientContext } from '../common/context.ts';
 
@@ -134,7 +134,6 @@ async function takeSnapshot({ ledger, signal, settings }: ClientContext, partiti
     if (nodes.some((node) => node.snapshots?.some((snapshot) => snapshot.index === index))) return index;
     if (performance.now() > end) {
       throw new CommandError(`partition ${partition}: no node has finished the snapshot at index ${index}`, {
-        exit: EXIT.failed,
         code: 'NOT_THERE_YET',
         hint: 'nothing was saved; give it more time with --timeout, or save without --snapshot',
       });

@@ -85,7 +85,6 @@ function checkSameCluster({ url, identity }: Archive, directories: readonly Salv
   const other = directories.find(({ cluster }) => cluster !== identity.cluster);
   if (other === undefined) return;
   throw new CommandError(`${url} is the archive of cluster ${identity.cluster}, but ${other.path} belongs to ${other.cluster}`, {
-    exit: EXIT.failed,
     code: 'WRONG_CLUSTER',
     hint: "nothing was saved; give the archive.url of the node's configuration. A restored cluster has an archive of its own",
   });
@@ -116,7 +115,6 @@ async function withStagingDirectory<T>(backup: string, body: (path: string) => P
   } catch (error) {
     if (isCreated || !(error instanceof Error) || !('syscall' in error)) throw error;
     throw new CommandError(`cannot create a staging directory for the archive in ${parent}: ${error.message}`, {
-      exit: EXIT.failed,
       code: 'IO',
       hint: 'nothing was saved; save into another directory, whose parent is writable',
       cause: error,
@@ -170,7 +168,6 @@ export async function checkReachesArchive({ directory, partitions, link }: Salva
     throw new CommandError(
       `partition ${partition} ends with offset ${end.nextOffset - 1}, but the cluster of ${directory.path} ${reached} up to offset ${earlier.restoredOffsets[partition - 1]}`,
       {
-        exit: EXIT.failed,
         code: 'NOT_IN_BACKUP',
         hint: `nothing was saved; add a data directory of that cluster, or restore from the earlier archive ${earlier.url}`,
       },

@@ -5,7 +5,7 @@
 import type { CutPoint, OffsetTime } from '../../../log/backup/cutting.ts';
 import type { HistorySource } from '../../../log/backup/history-source.ts';
 import type { PartitionRange, StateMark } from '../../../log/backup/manifest.ts';
-import { CommandError, EXIT, usageError } from '../../shared/exit.ts';
+import { CommandError, usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { parseInteger } from '../common/client-settings.ts';
 import { parseTime } from '../common/parse-time.ts';
@@ -106,5 +106,5 @@ export function toFlags(to: readonly string[]): string {
 
 /** The error for a recovery target that the backup or archive does not contain. */
 export function notInBackup(message: string, hint: string): CommandError {
-  return new CommandError(message, { exit: EXIT.failed, code: 'NOT_IN_BACKUP', hint });
+  return new CommandError(message, { code: 'NOT_IN_BACKUP', hint });
 }

@@ -126,7 +126,6 @@ async function checkEmpty(data: string): Promise<void> {
 
 function notEmpty(data: string, name: string): CommandError {
   return new CommandError(`${data} is not empty: it holds ${name}`, {
-    exit: EXIT.failed,
     code: 'NOT_EMPTY',
     hint: 'nothing was changed; restore into a directory that is absent or empty',
   });

@@ -4,7 +4,7 @@ import type { PartitionRange, StateMark } from '../../../log/backup/manifest.ts'
 import { type RestoreObserver, restoreBackup } from '../../../log/backup/restoring.ts';
 import { equalBytes, toHex } from '../../../log/format/bytes.ts';
 import { openLevelStateStore } from '../../../log/level/level-state-store.ts';
-import { CommandError, EXIT } from '../../shared/exit.ts';
+import { CommandError } from '../../shared/exit.ts';
 import { type OutputContext, withProgress } from './backup-open.ts';
 import { type LivePartition, queryRestoredNode, type Scratch, withScratch } from './backup-scratch.ts';
 import { StateReplay } from './backup-state.ts';
@@ -78,7 +78,7 @@ async function verdictOf(
 ): Promise<Verdict> {
   const found = live.find((candidate) => candidate.partition === partition);
   if (found === undefined || replay === undefined) {
-    throw new CommandError(`partition ${partition} was not restored`, { exit: EXIT.failed, code: 'FAILED', hint: 'report this' });
+    throw new CommandError(`partition ${partition} was not restored`, { code: 'FAILED', hint: 'report this' });
   }
   const isSameHistory = found.lastOffset === last.nextOffset - 1 && toHex(found.digest) === toHex(last.digest);
   return {

@@ -83,7 +83,7 @@ export class Importer {
     if (this.#firstSummary !== undefined && !this.#plan.skipSummaries) {
       const hint =
         'all other rows are committed. Confirm with --summary-rows skip, or import such rows as payments with --summary-rows keep';
-      throw new CommandError(this.#firstSummary, { exit: EXIT.failed, code: 'BAD_LINE', hint });
+      throw new CommandError(this.#firstSummary, { code: 'BAD_LINE', hint });
     }
   }
 
@@ -190,7 +190,7 @@ export class Importer {
       isLast === undefined
         ? 'correct the line and run the same command again, or skip such lines with --skip-bad'
         : 'correct the line and run the same command again: nothing after it could be read';
-    this.#fail(line, new CommandError(message, { exit: EXIT.failed, code: 'BAD_LINE', hint }));
+    this.#fail(line, new CommandError(message, { code: 'BAD_LINE', hint }));
   }
 
   #fail(line: number, error: CommandError): void {

@@ -10,7 +10,7 @@ import { addAbortSignal, pipeline } from 'node:stream';
 import { promisify } from 'node:util';
 import { createGunzip } from 'node:zlib';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
-import { CommandError, EXIT, usageError } from '../../shared/exit.ts';
+import { CommandError, usageError } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
 
 /** The file argument that selects standard input. */
@@ -109,7 +109,6 @@ async function spool(input: AsyncIterable<Buffer>, name: string): Promise<OpenFi
     await copy.close();
     if (cause instanceof Error && cause.name === 'AbortError') throw cause;
     throw new CommandError(`${name}: cannot be copied to ${tmpdir()}: ${messageOf(cause)}`, {
-      exit: EXIT.failed,
       code: 'SPOOL',
       hint: 'name a directory with space in TMPDIR, or give the path of a file',
       cause,

@@ -1,7 +1,7 @@
 // Scans a whole import before anything is sent, to check that it can be parsed to the end and that each payment has a
 // unique idempotency key. Without a unique id, two equal rows may be two payments, and the second would be silently
 // dropped as a duplicate.
-import { CommandError, EXIT } from '../../shared/exit.ts';
+import { CommandError } from '../../shared/exit.ts';
 import type { Field } from './field-path.ts';
 import { type Fingerprint, Fingerprints } from './fingerprints.ts';
 import { keyOf, keyParts, TruncatedIdError, withoutPadding } from './import-key.ts';
@@ -210,5 +210,5 @@ function unreadable({ line, reason }: BadLine, { file }: SurveyOptions): Command
 }
 
 function refusal(message: string, hint: string): CommandError {
-  return new CommandError(message, { exit: EXIT.failed, code: 'BAD_LINE', hint });
+  return new CommandError(message, { code: 'BAD_LINE', hint });
 }

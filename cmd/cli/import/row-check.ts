@@ -78,7 +78,7 @@ export async function* checkedRows<Row extends ValidRow>(file: RowFile, pass: Ro
 }
 
 export function badLineError({ name }: RowFile, { line, reason }: Omit<BadLine, 'kind'>, hint: string): CommandError {
-  return new CommandError(`${name}: line ${line}: ${reason}`, { exit: EXIT.failed, code: 'BAD_LINE', hint });
+  return new CommandError(`${name}: line ${line}: ${reason}`, { code: 'BAD_LINE', hint });
 }
 
 export function reportDryRun({ rows, bad, mismatched }: FileCheck, { render }: ClientContext, unit = 'rows'): ExitCode {
