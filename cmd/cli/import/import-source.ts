@@ -16,18 +16,6 @@ import { pathOf } from '../../shared/paths.ts';
 /** The file argument that selects standard input. */
 const STANDARD_INPUT = '-';
 
-export interface ImportSource {
-  /** For messages. */
-  readonly name: string;
-  /** Bytes to read in one pass, before decompression. */
-  readonly bytes: number;
-  /** The number of those bytes that the current pass has read. */
-  readonly position: number;
-  /** Starts a new pass, and decompresses gzip. */
-  read(): AsyncIterable<Buffer>;
-  [Symbol.asyncDispose](): Promise<void>;
-}
-
 /** An open file descriptor. */
 export interface OpenFile {
   readonly fd: number;
@@ -67,7 +55,7 @@ export async function openImport(file: string, signal: AbortSignal): Promise<Imp
   const name = file === STANDARD_INPUT ? 'standard input' : file;
   const handle = await openSeekable(file, { name, signal });
   try {
-    const source = new FileSource(handle, { name, bytes: fstatSync(handle.fd).size, signal });
+    const source = new ImportSource(handle, { name, bytes: fstatSync(handle.fd).size, signal });
     await source.inspect();
     return source;
   } catch (error) {
@@ -126,9 +114,12 @@ export function openUnnamed(): OpenFile {
 
 const readAt = promisify(read);
 
-class FileSource implements ImportSource {
+export class ImportSource {
+  /** For messages. */
   readonly name: string;
+  /** Bytes to read in one pass, before decompression. */
   readonly bytes: number;
+  /** The number of those bytes that the current pass has read. */
   position = 0;
   readonly #file: OpenFile;
   readonly #signal: AbortSignal;
@@ -157,6 +148,7 @@ class FileSource implements ImportSource {
     return head;
   }
 
+  /** Starts a new pass, and decompresses gzip. */
   async *read(): AsyncGenerator<Buffer> {
     this.position = 0;
     const raw = this.#raw();
