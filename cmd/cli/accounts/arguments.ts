@@ -49,19 +49,11 @@ export function maybeAmount({ amount, units }: AmountFlags): TypedAmount | undef
   if (amount !== undefined && units !== undefined) throw usageError('--amount and --units are mutually exclusive', 'give one of them');
   if (units !== undefined) {
     const hint = '--units takes the smallest unit, such as 1200; --amount takes a decimal such as 12.00';
-    return asUsageError(
-      `--units '${units}'`,
-      () => parseUnits(units),
-      () => hint,
-    );
+    return asUsageError(`--units '${units}'`, () => parseUnits(units), hint);
   }
   if (amount === undefined) return undefined;
   const what = `--amount '${amount}'`;
-  const decimal = asUsageError(
-    what,
-    () => parseDecimal(amount),
-    () => 'write digits and a decimal point only, without a sign',
-  );
+  const decimal = asUsageError(what, () => parseDecimal(amount), 'write digits and a decimal point only, without a sign');
   const hintFor = (asset: string, { problem }: AmountError): string => {
     if (problem === 'unknown-decimals') return USE_UNITS;
     return problem === 'no-point'
@@ -100,7 +92,7 @@ export function parseSigned(text: string, { flag, noun }: { flag: string; noun: 
   const decimal = asUsageError(
     what,
     () => parseDecimal(text.replace(/^[+-]/, '')),
-    () => (noun === 'limit' ? 'write a decimal such as -100.00, or none' : 'write a decimal such as 5.00'),
+    noun === 'limit' ? 'write a decimal such as -100.00, or none' : 'write a decimal such as 5.00',
   );
   const sign = text.startsWith('-') ? -1n : 1n;
   return (asset) =>
@@ -175,11 +167,11 @@ function wholeText(digits: string, asset: string): string {
   return digits + decimalText(0n, asset).slice(1);
 }
 
-function asUsageError<T>(what: string, convert: () => T, hint: (error: AmountError) => string): T {
+function asUsageError<T>(what: string, convert: () => T, hint: string | ((error: AmountError) => string)): T {
   try {
     return convert();
   } catch (error) {
     if (!(error instanceof AmountError)) throw error;
-    throw usageError(`${what} ${error.message}`, hint(error));
+    throw usageError(`${what} ${error.message}`, typeof hint === 'string' ? hint : hint(error));
   }
 }
