@@ -28,6 +28,7 @@ export class AuditLog {
     accounts: new Tally(),
     reads: new ReadTally(),
     refusals: new Tally(),
+    scoped: new Tally(),
     unauthenticated: new Tally(),
   };
   /** Records buffered until `begin` is called; `undefined` afterwards. */

@@ -5,7 +5,7 @@ import type { AuditRecord } from './audit-line.ts';
 type Fields = Readonly<Record<string, unknown>>;
 
 /** Groups are aggregated separately, so an unauthenticated flood cannot hide the denied requests of known clients. */
-export type Group = 'acts' | 'accounts' | 'reads' | 'refusals' | 'unauthenticated';
+export type Group = 'acts' | 'accounts' | 'reads' | 'refusals' | 'scoped' | 'unauthenticated';
 
 export interface Audited {
   readonly record: AuditRecord;
@@ -73,6 +73,8 @@ function auditedAction({ act, ...fields }: Fields): Audited {
 
 function refusalOf(fields: Fields): Audited {
   const record = { event: 'refused', ...picked(fields, 'who', 'onBehalfOf', 'role', 'remote', 'call', 'claims', 'reason') };
+  // The reason names the right that a scoped caller lacked, and so distinguishes its attempts.
+  if (fields.role === 'scoped') return { record, counted: { group: 'scoped', cause: causeOf([fields.call, fields.reason], fields) } };
   const group = fields.who === undefined ? 'unauthenticated' : 'refusals';
   return { record, counted: { group, cause: causeOf([fields.call], fields) } };
 }

@@ -180,6 +180,8 @@ test('a scoped caller with many kinds of refusals does not displace those of ano
   audit.begin();
   const refuse = (who: string, host: number) =>
     audit.handleEvent('client-refused', { ...REFUSED, who, role: 'scoped', remote: `10.0.1.${host}:1` });
+  for (const detail of ['lacks force', 'lacks debit'])
+    audit.handleEvent('client-refused', { ...REFUSED, who: 'cards', role: 'scoped', detail });
   for (let host = 1; host <= 500; host++) refuse('noisy', host);
   for (let host = 1; host <= 3; host++) refuse('quiet', host);
   await audit.close();
@@ -189,5 +191,6 @@ test('a scoped caller with many kinds of refusals does not displace those of ano
     quiet.map(({ repeated }) => repeated),
     [undefined, 2],
   );
+  assert.equal(lines.filter((line) => line.includes('"cards"')).length, 2, 'each missing right has a line');
   assert.ok(lines.length < 30, `${lines.length} lines`);
 });
