@@ -248,3 +248,29 @@ test('scoped callers can do and see exactly what the model allows', async (conte
   }
   assert.deepEqual(missing(), []);
 });
+
+// Random histories rarely reach some of these cases without another violation.
+test('every right on every account gives no access to the payments and holds of others, or to the calls of an admin', async () => {
+  await using testing = await memoryLedger();
+  await using scoped = await Ledgerline.connect(testing.url, { onBehalfOf: { name: 'cards', role: 'scoped' } });
+  const [admin, accounts] = [testing.ledger.accounts(), scoped.accounts()];
+  const grant = { name: 'cards', keyPrefix: 'card:', debit: ['*'], credit: ['*'], read: ['*'], manage: ['*'], force: ['*'] };
+  const leg = { from: 'bank', to: 'shop', amount: 5n };
+  await admin.open([leg.from, leg.to].map((id) => ({ id, asset: 'EUR', min: null })));
+  await admin.grant({ key: 'grant', ...grant });
+  await admin.transfer({ key: 'payment', ...leg });
+  await admin.hold({ key: 'hold', ...leg });
+  const key = 'card:1';
+  for (const call of [
+    () => accounts.hold({ key, id: 'unused', ...leg }),
+    () => accounts.adjust({ key, hold: 'hold', by: 1n }),
+    () => accounts.capture({ key, hold: 'hold' }),
+    () => accounts.release({ key, hold: 'hold' }),
+    () => accounts.reverse({ key, of: 'payment' }),
+    () => accounts.closePeriod({ key, before: new Date(0) }),
+    () => accounts.grant({ key, ...grant }),
+    () => accounts.revoke({ key, name: 'other' }),
+  ])
+    await assert.rejects(call, { code: FORBIDDEN, outcome: 'none' }, String(call));
+  assert.equal((await accounts.transfer({ key, ...leg })).offset, 5);
+});

@@ -62,7 +62,7 @@ const certificates = new Map<string, TlsOptions>();
 
 before(async () => {
   const authority = await Authority.make(cleanups);
-  for (const [role, name] of Object.entries({ node: 'n1', admin: 'operator', writer: 'shop' }))
+  for (const [role, name] of Object.entries({ node: 'n1', admin: 'operator', writer: 'shop', reader: 'reports', scoped: 'cards' }))
     certificates.set(role, await authority.issue(`/O=ledgerline-${role}/CN=${name}`));
 });
 after(() => cleanups.run());
@@ -138,6 +138,23 @@ test('a proxy may use privileged operations only if both its certificate and its
     const [act] = actsOf(world);
     assert.deepEqual(act, { ...act, who, onBehalfOf: 'ann', role });
   }
+});
+
+test('a scoped certificate cannot act on behalf of another', async (t) => {
+  const world = await tlsWorldOf(t, 'scoped', {}, { name: 'payouts', role: 'scoped' });
+  await assert.rejects(callUnary(world, 'submitOne', submitOneRequest(withOperations(LEG))), /cannot act on behalf of another/);
+  assert.equal(world.partition.submitted, 0);
+});
+
+test('a scoped caller behind a proxy may submit only what the role of the proxy allows', async (t) => {
+  const submitted = [];
+  for (const certificate of ['reader', 'writer', 'admin']) {
+    const world = await tlsWorldOf(t, certificate, {}, { name: 'cards', role: 'scoped' });
+    const calls = [LEG, { ...LEG, force: true }].map((leg) => callUnary(world, 'submitOne', submitOneRequest(withOperations(leg))));
+    await Promise.allSettled(calls);
+    submitted.push(world.partition.submitted);
+  }
+  assert.deepEqual(submitted, [0, 1, 2]);
 });
 
 test('without TLS, the declared role restricts privileged operations', async (t) => {
