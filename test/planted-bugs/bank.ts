@@ -1,7 +1,7 @@
 // The bug bank: every planted bug, with the checkers that must detect it. Each suite selects its bugs from this list,
 // so a bug's entry also shows which checkers do not cover it.
 
-import { FIRST_ACCOUNTS_SEED, FIRST_ARCHIVE_SEED, FIRST_CARDS_SEED } from '../simulation/plan.ts';
+import { FIRST_ACCOUNTS_SEED, FIRST_ARCHIVE_SEED, FIRST_CARDS_SEED, FIRST_GRANTS_SEED } from '../simulation/plan.ts';
 import { ACCOUNT_BUGS } from './account-bugs.ts';
 import { ARCHIVE_LOSS_BUGS } from './archive-loss-bugs.ts';
 import { ARCHIVER_BUGS } from './archiver-bugs.ts';
@@ -11,10 +11,12 @@ import { CARD_BUGS } from './card-bugs.ts';
 import { CLUSTER_BUGS } from './cluster-bugs.ts';
 import { COMPACTION_BUGS } from './compaction-bugs.ts';
 import { GATEWAY_BUGS } from './gateway-bugs.ts';
+import { GRANT_BUGS } from './grant-bugs.ts';
 import { KEY_INDEX_BUGS } from './key-index-bugs.ts';
 import { LOG_BUGS } from './log-bugs.ts';
 import { NODE_BUGS } from './node-bugs.ts';
 import { RAFT_BUGS } from './raft-bugs.ts';
+import { SCOPED_READ_BUGS } from './scoped-read-bugs.ts';
 import { SDK_BUGS } from './sdk-bugs.ts';
 import { SITE_LOSS_BUGS } from './site-loss-bugs.ts';
 
@@ -37,6 +39,8 @@ export const BANK: readonly PlantedBug[] = [
   COMPACTION_BUGS,
   ARCHIVE_LOSS_BUGS,
   CARD_BUGS,
+  GRANT_BUGS,
+  SCOPED_READ_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 
 /** Whether each suite plants all of its bugs, instead of the sample of `make test-all`. */
@@ -45,6 +49,7 @@ export const isWholeBank = process.env.BANK === 'all';
 /** The seed from which the simulator searches for this bug. */
 export function firstSeedOf({ name }: PlantedBug): number {
   if (name in CARD_BUGS) return FIRST_CARDS_SEED;
+  if (name in GRANT_BUGS) return FIRST_GRANTS_SEED;
   if (name in COMPACTION_BUGS || name in ARCHIVE_LOSS_BUGS) return FIRST_ARCHIVE_SEED;
   return name in ACCOUNT_BUGS || name in BOOKKEEPING_BUGS ? FIRST_ACCOUNTS_SEED : 1;
 }
