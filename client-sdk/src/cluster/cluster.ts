@@ -113,11 +113,14 @@ export class Cluster {
     return this.#routes.members;
   }
 
-  /** Whether a grant restricts this client. */
+  /** Whether a grant restricts this client. A node gives a certificate with several roles the highest one. */
   isScoped(): boolean {
     const certificate = this.#tls?.options.cert;
     if (this.#isForScoped || typeof certificate !== 'string') return this.#isForScoped;
-    return organizationsOf(new X509Certificate(certificate).toLegacyObject()).includes('ledgerline-scoped');
+    const organizations = organizationsOf(new X509Certificate(certificate).toLegacyObject());
+    return (
+      organizations.includes('ledgerline-scoped') && !organizations.some((name) => /^ledgerline-(reader|writer|admin|node)$/.test(name))
+    );
   }
 
   /** Every request has a hello, so a node that would ignore the role scoped refuses the request before it runs it. */
