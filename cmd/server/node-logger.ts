@@ -6,7 +6,7 @@ import type { NodeEvent, Outage } from '../../consensus/node/background/events.t
 import type { FormingEvent } from '../../consensus/ports/forming-protocol.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { RpcEvent } from '../../rpc/events.ts';
-import { CommandError, EXIT } from '../shared/exit.ts';
+import { CommandError } from '../shared/exit.ts';
 import { lineWriter } from '../shared/line-writer.ts';
 import { redacted } from '../shared/redact.ts';
 import { RepeatSuppressor } from '../shared/repeat-suppressor.ts';
@@ -64,7 +64,6 @@ function openLogFile(path: string): number {
     return openSync(path, 'a');
   } catch (cause) {
     throw new CommandError(`the log cannot be written: ${messageOf(cause)}`, {
-      exit: EXIT.failed,
       code: 'LOG_FILE',
       hint: 'set log.file to a file in an existing, writable directory, or omit it for standard output',
       cause,

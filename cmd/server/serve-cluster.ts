@@ -146,7 +146,6 @@ function wrongCluster(
   return new CommandError(
     `${file}: cluster.${key} is ${ours}, but ${node.data} belongs to cluster ${clusterId}, which was bootstrapped with ${theirs}`,
     {
-      exit: EXIT.failed,
       code: 'WRONG_CLUSTER',
       hint: 'give the node the data directory of this cluster, or restore the settings that the cluster was bootstrapped with',
     },

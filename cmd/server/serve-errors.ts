@@ -50,7 +50,7 @@ export function rolledBack(message: string): CommandError {
 /** Converts errors of the lower layers to `CommandError`. Failed assertions and other bugs are returned unchanged. */
 export function serveError(error: unknown): unknown {
   if (!(error instanceof Error)) return error;
-  const failure = (code: string, hint = '') => new CommandError(error.message, { exit: EXIT.failed, code, hint, cause: error });
+  const failure = (code: string, hint = '') => new CommandError(error.message, { code, hint, cause: error });
   const damage = (code: string, hint: string) => new CommandError(error.message, { exit: EXIT.damage, code, hint, cause: error });
   if (error instanceof LogError) {
     const isDamage = error.code === 'CORRUPT';

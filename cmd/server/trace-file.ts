@@ -4,7 +4,7 @@
 
 import { closeSync, fstatSync, openSync, readSync, writeSync } from 'node:fs';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
-import { CommandError, EXIT } from '../shared/exit.ts';
+import { CommandError } from '../shared/exit.ts';
 
 export interface TraceFileOptions {
   /** The file is appended to, and is created if it is missing. */
@@ -28,7 +28,7 @@ export class TraceFile {
       end = readTail(this.#file);
     } catch (error) {
       const hint = 'name a file in an existing, writable directory';
-      throw new CommandError(`the trace cannot be written: ${messageOf(error)}`, { exit: EXIT.failed, code: 'TRACE', hint });
+      throw new CommandError(`the trace cannot be written: ${messageOf(error)}`, { code: 'TRACE', hint });
     }
     this.lastRun = Number([...end.matchAll(/"run":([0-9]+)/g)].at(-1)?.[1] ?? 0);
     // Terminate a line that was torn when an earlier process was killed.

@@ -13,7 +13,7 @@ import { organizationOf, type Role } from '../../rpc/roles.ts';
 import { Crl } from '../../rpc/tls/crl.ts';
 import { TAG } from '../../rpc/tls/der.ts';
 import { AUTHORITY_NAME, REVOKED_FILE } from './certs-directory.ts';
-import { CommandError, EXIT } from './exit.ts';
+import { CommandError } from './exit.ts';
 import {
   AuthorityKeyIdentifierExtension,
   BasicConstraintsExtension,
@@ -202,7 +202,7 @@ async function textIn(file: string): Promise<string> {
 }
 
 function certsError(message: string, hint: string, cause?: unknown): CommandError {
-  return new CommandError(message, { exit: EXIT.failed, code: 'CERTS', hint, cause });
+  return new CommandError(message, { code: 'CERTS', hint, cause });
 }
 
 function extensionsFor({ name, role, hosts = [] }: CertificateRequest): Extension[] {

@@ -13,7 +13,7 @@ import type { TlsOptions } from '@ledgerline/client';
 import { stringify } from 'yaml';
 import { assert, defined } from '../../consensus/vocabulary/assert.ts';
 import type { ClusterLimits } from '../../consensus/vocabulary/types.ts';
-import { CommandError, EXIT, usageError } from '../shared/exit.ts';
+import { CommandError, usageError } from '../shared/exit.ts';
 import { shellLine } from '../shared/shell.ts';
 import { AGENT_VARIABLE, type AgentSettings } from './agent-protocol.ts';
 import { ensureNodeCertificate, IN_NODE_ENVIRONMENT, nodeEnvironment, tlsFilesOf } from './dev-tls.ts';
@@ -422,7 +422,6 @@ export async function checkPortsFree(basePort: number, nodes: number): Promise<v
       await once(server, 'listening');
     } catch (cause) {
       throw new CommandError(`port ${port} is in use`, {
-        exit: EXIT.failed,
         code: 'PORT_IN_USE',
         hint: 'stop the process that uses it, or choose other ports with --base-port',
         cause,

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type ClusterStatus, Ledgerline, type NodeStatus } from '@ledgerline/client';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
-import { CommandError, EXIT, usageError } from '../../shared/exit.ts';
+import { CommandError, usageError } from '../../shared/exit.ts';
 import { now } from '../record/calls.ts';
 import type { RecordEvent } from '../record/run-record.ts';
 import { ActiveFaults } from './active-faults.ts';
@@ -112,7 +112,6 @@ async function inspectCluster({ url, connectOptions, cluster, commands }: Extern
   const problems = healthProblems(status);
   if (problems.length > 0) {
     throw new CommandError(`the cluster is not healthy, so no fault was injected: ${problems.join('; ')}`, {
-      exit: EXIT.failed,
       code: 'UNHEALTHY',
       hint: 'run `ledgerline doctor` with the same --url, and fix what it reports',
     });

@@ -32,7 +32,6 @@ export async function runNow(args: SnapshotArguments, context: Context): Promise
       client.render.note(`${unreachable.join(', ')} did not respond: an unreachable node takes the snapshot when it has caught up`);
     if (without.length === 0) return EXIT.ok;
     throw new CommandError(`the snapshot at index ${index} is not on ${without.join(', ')} yet`, {
-      exit: EXIT.failed,
       code: 'NOT_THERE_YET',
       hint: 'wait, and check with ledgerline snapshot list',
     });

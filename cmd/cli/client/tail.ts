@@ -141,7 +141,6 @@ async function getCommitted(
   const end = await committedEnd(client, partition, node);
   if (offset > end) {
     throw new CommandError(`offset ${offset} of partition ${partition} is not committed: the last one is ${end}`, {
-      exit: EXIT.failed,
       code: 'NOT_FOUND',
       hint: `ledgerline tail --from ${offset} -f waits for it`,
     });
@@ -201,7 +200,7 @@ async function* readFromBeginning(client: ClientContext, plan: TailPlan): AsyncG
 function compactedError(cause: unknown, { partition, node }: TailPlan, logStart: number): CommandError {
   const where = [...(partition === 1 ? [] : ['--partition', String(partition)]), ...(node === undefined ? [] : ['--node', node])];
   const hint = `${shellLine(['ledgerline', 'tail', '--from', String(logStart), ...where])} reads what is left; ${stateCommand(partition)} shows the resulting state`;
-  return new CommandError(messageOf(cause), { exit: EXIT.failed, code: 'COMPACTED', hint, cause });
+  return new CommandError(messageOf(cause), { code: 'COMPACTED', hint, cause });
 }
 
 /**

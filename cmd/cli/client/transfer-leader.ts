@@ -16,7 +16,6 @@ export async function runTransferLeader(args: TransferLeaderArguments, context: 
     if (!isTaken) {
       const failure = args.to === undefined ? 'no other node took over' : `${args.to} did not take over`;
       throw new CommandError(`${failure} partition ${partition}: the leader is unchanged`, {
-        exit: EXIT.failed,
         code: 'NOT_TAKEN',
         hint: 'ledgerline status shows which nodes are up and how far their logs have progressed; a node with a damaged log or a full disk does not take over',
       });

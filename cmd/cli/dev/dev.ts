@@ -99,7 +99,6 @@ async function ready(cluster: DevCluster, signal: AbortSignal): Promise<ClusterS
     const dead = cluster.nodes().find((node) => !cluster.isRunning(node.id));
     const detail = dead === undefined ? '' : `; ${dead.id} exited: ${await cluster.lastLines(dead.id, 3)}`;
     throw new CommandError(`the cluster has no leader: ${describeError(cause).message}${detail}`, {
-      exit: EXIT.failed,
       code: 'NOT_READY',
       hint: `read the nodes' logs, e.g. ${cluster.logFile('n1')}`,
       cause,

@@ -7,7 +7,7 @@ import { findLockHolder } from '../../../log/inspect/in-use.ts';
 import { type Inventory, takeInventory } from '../../../log/inspect/inventory.ts';
 import { liveDisk } from '../../../log/inspect/live-disk.ts';
 import { readOnlyDisk } from '../../../log/inspect/read-only-disk.ts';
-import { CommandError, EXIT, usageError } from '../../shared/exit.ts';
+import { CommandError, usageError } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { parseInteger } from '../common/client-settings.ts';
 import { type Context, rendererOf } from '../common/context.ts';
@@ -45,7 +45,6 @@ export async function checkFree(path: string, hint: string): Promise<void> {
       ? `${user.pid === 'unknown' ? 'a process' : `process ${user.pid}`} has ${path} open`
       : `this system does not report whether a node has ${path} open, and its lock cannot be tested: ${user.why}`;
   throw new CommandError(who, {
-    exit: EXIT.failed,
     code: 'IN_USE',
     hint,
   });

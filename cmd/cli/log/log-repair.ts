@@ -73,7 +73,6 @@ function checkSource({ path, identity, genesis }: Inventory, { ledger, node }: S
   }
   if (ledger.cluster !== genesis.clusterId) {
     throw new CommandError(`${path} belongs to cluster ${genesis.clusterId}, the node at the URL to ${ledger.cluster}`, {
-      exit: EXIT.failed,
       code: 'WRONG_CLUSTER',
       hint: 'name a node of the same cluster',
     });

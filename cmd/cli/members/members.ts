@@ -134,7 +134,6 @@ function notConverged({ timeout }: ChangeContext, { members }: ConvergenceResult
   const why =
     reasons.length === 0 ? 'the leader of partition 1 has not seen the change yet, or still lists the removed member' : reasons.join('; ');
   return new CommandError(`not converged within ${timeout}: ${why}`, {
-    exit: EXIT.failed,
     code: 'NOT_CONVERGED',
     hint: 'the change is accepted. Start the nodes that are named: the partitions then converge automatically. ledgerline members list shows their progress, and the same command waits for them again',
   });

@@ -112,6 +112,6 @@ async function write(file: string, folder: string, parts: readonly BundleFile[])
     await pipeline(archive, createGzip(), createWriteStream(file, { flags: 'wx', mode: 0o600 }));
   } catch (cause) {
     const hint = 'name another file with --out';
-    throw new CommandError(`${file} cannot be written: ${messageOf(cause)}`, { exit: EXIT.failed, code: 'BUNDLE', hint, cause });
+    throw new CommandError(`${file} cannot be written: ${messageOf(cause)}`, { code: 'BUNDLE', hint, cause });
   }
 }
