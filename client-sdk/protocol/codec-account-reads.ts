@@ -138,7 +138,6 @@ const query = oneof(
   'the query is missing',
 );
 export type WireAccountQuery = ValueOf<typeof query>;
-export type WireStatementQuery = Extract<WireAccountQuery, { kind: 'statement' }>;
 
 export const readAccountsRequestCodec = codec(v1, 'ReadAccountsRequest', request({ partition: uint32, timeoutMs: uint32, query }));
 export const encodeReadAccountsRequest = readAccountsRequestCodec.encode;
@@ -149,10 +148,7 @@ export function decodeReadAccountsRequest(encoded: Uint8Array): ValueOf<typeof r
   return readAccountsRequestCodec.decode(encoded);
 }
 
-export type AccountsRequest<Query> = Omit<ValueOf<typeof readAccountsRequestCodec>, 'query'> & { readonly query: Query };
-
 const balance = message({ asset: byteString, balance: amount });
-export type WireBalance = ValueOf<typeof balance>;
 const lineDigest = digest('the digest of a line');
 const entry = unrolled(message({ index: uint64, digest: lineDigest }), {
   encode: (value) => ({ index: uint64.encode(value.index, 'index'), digest: value.digest }),
@@ -222,7 +218,6 @@ export type WireLoggedTransaction = ValueOf<typeof logged>;
 const holdFields = { id: byteString, from: byteString, to: byteString, amount, expiresAt: optional(uint64), placedAt: uint64 };
 const captured = convert(string, { decode: (text) => (text ? integerOf(text) : undefined), encode: (sum) => String(sum ?? '') });
 const foundHold = message({ ...holdFields, state: enumeration(HOLD_STATES, 'hold state'), captured });
-export type WireFoundHold = ValueOf<typeof foundHold>;
 
 const patterns = repeated(byteString);
 const grant = message({
