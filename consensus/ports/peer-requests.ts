@@ -54,25 +54,12 @@ export interface PeerRequests {
   ): Promise<Uint8Array>;
 }
 
-/** The server side of `PeerRequests`. */
-export interface PeerRequestHandler {
-  logEnd(partition: number): Promise<PeerLogEnd>;
-  entries(request: {
-    readonly partition: number;
-    readonly from: number;
-    readonly to: number;
-    readonly bytesMax: number;
-  }): Promise<readonly EntryBody[]>;
-  damagedCopy(request: { readonly partition: number; readonly index: number }): Promise<DamagedCopy | undefined>;
-  committedOffset(partition: number): Promise<number | undefined>;
-  snapshots(partition: number, kind?: 'thin'): Promise<readonly SnapshotInfo[]>;
-  snapshotBytes(request: {
-    readonly partition: number;
-    readonly index: number;
-    readonly position: number;
-    readonly length: number;
-  }): Promise<Uint8Array>;
-}
+/** The server side of `PeerRequests`: the same calls without the `node` argument. */
+export type PeerRequestHandler = {
+  [Name in keyof PeerRequests]: PeerRequests[Name] extends (node: NodeId, ...rest: infer Rest) => infer Result
+    ? (...rest: Rest) => Result
+    : never;
+};
 
 /**
  * Sends messages to peers, at most once and in no guaranteed order. Drops a message if the peer is unreachable or its
