@@ -1,7 +1,6 @@
 // Verifies one live segment: every write, frame, checksum and digest up to the point at which a newer segment
 // supersedes it. Also classifies the end of the newest segment.
 
-import type { Disk } from '../../consensus/ports/disk.ts';
 import { SEGMENT_READ_BYTES } from '../../consensus/vocabulary/limits.ts';
 import { FileWindow } from '../disk/file-window.ts';
 import { segmentSeed, startOf } from '../format/segment-header.ts';
@@ -10,15 +9,10 @@ import type { SyncedPosition } from '../identity/hard-state-file.ts';
 import type { ChainCheck, ChainLocation } from './chain-check.ts';
 import { type Finding, findingOf, NEXT } from './finding.ts';
 import { classifyLastWrite, isTruncated, type LastWriteVerdict, type NewestSegmentInfo } from './last-write.ts';
-import type { SegmentInventory } from './partition-inventory.ts';
-import { SealCheck } from './seal-check.ts';
+import { SealCheck, type SealLocation } from './seal-check.ts';
 import { type SegmentRecord, type WalkedSegment, walkSegment } from './segment-walk.ts';
 
-export interface SegmentContext {
-  readonly disk: Disk;
-  readonly partition: number;
-  readonly incarnation: string;
-  readonly segment: SegmentInventory;
+export interface SegmentContext extends SealLocation {
   /** The position up to which the newest segment was fsynced, according to the hard state. */
   readonly synced: SyncedPosition | undefined;
   /** Positioned at the start of the segment. Verification advances it to the end of the live entries. */

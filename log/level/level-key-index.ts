@@ -18,9 +18,9 @@ import {
   partitionKey,
   putPartition,
   putSealed,
-  type StoreSnapshot,
   storeBytes,
   VERSION_KEY_PARTITION,
+  type ViewOptions,
 } from './level-store.ts';
 
 const VERSION_BYTES = 8;
@@ -245,20 +245,11 @@ class LevelKeyIndex implements LevelKeys {
   }
 }
 
-interface ViewOptions {
-  readonly store: LevelStore;
-  /** The view closes it. */
-  readonly snapshot: StoreSnapshot;
-  readonly partition: number;
-  /** The progress as read from `snapshot`. */
-  readonly progress: Progress;
-}
-
 class LevelNamedKeysView implements NamedKeysView {
   readonly appliedOffset: number;
-  readonly #options: ViewOptions;
+  readonly #options: ViewOptions<Progress>;
 
-  constructor(options: ViewOptions) {
+  constructor(options: ViewOptions<Progress>) {
     this.#options = options;
     this.appliedOffset = options.progress.appliedOffset;
   }

@@ -3,26 +3,17 @@
 
 import type { StatePair, StateProgress, StateView } from '../../consensus/ports/state-store.ts';
 import { STORE_READ_PAIRS } from '../../consensus/vocabulary/limits.ts';
-import type { LevelStore, StoreSnapshot } from './level-store.ts';
+import type { ViewOptions } from './level-store.ts';
 import { keyOfPair, pairKey, pairRange } from './state-keys.ts';
 
 /** Bytes per iterator read. The default of 16 KiB costs a round trip through the thread pool every few pairs. */
 const ITERATOR_BYTES = 128 * 1024;
 
-export interface LevelStateViewOptions {
-  readonly store: LevelStore;
-  /** The view closes it. */
-  readonly snapshot: StoreSnapshot;
-  readonly partition: number;
-  /** The progress as read from `snapshot`. */
-  readonly progress: StateProgress;
-}
-
 export class LevelStateView implements StateView {
   readonly progress: StateProgress;
-  readonly #options: LevelStateViewOptions;
+  readonly #options: ViewOptions<StateProgress>;
 
-  constructor(options: LevelStateViewOptions) {
+  constructor(options: ViewOptions<StateProgress>) {
     this.#options = options;
     this.progress = options.progress;
   }

@@ -25,6 +25,15 @@ type Database = Level<Uint8Array, Uint8Array>;
 /** A point-in-time snapshot of the store. The caller must close it. */
 export type StoreSnapshot = ReturnType<Database['snapshot']>;
 
+export interface ViewOptions<Progress> {
+  readonly store: LevelStore;
+  /** The view closes it. */
+  readonly snapshot: StoreSnapshot;
+  readonly partition: number;
+  /** The progress as read from `snapshot`. */
+  readonly progress: Progress;
+}
+
 /** A store's name in error messages, such as `key index`, and its path. */
 export interface StoreLocation {
   readonly what: string;

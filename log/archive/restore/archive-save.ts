@@ -2,7 +2,7 @@
 // `ChunkWriter`, so it needs no lock and can run beside them.
 import { BACKUP_IDLE_ROUNDS_MAX, ENTRY_OVERHEAD_BYTES } from '../../../consensus/vocabulary/limits.ts';
 import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
-import { type ClusterSource, CompactedError, type SaveEvent, type SaveGoal } from '../../backup/saving.ts';
+import { type ClusterSource, CompactedError, type SaveGoal, type SaveOptions } from '../../backup/saving.ts';
 import { withStartingSnapshot } from '../../backup/starting-snapshot.ts';
 import { equalBytes } from '../../format/bytes.ts';
 import { emptyBase } from '../../format/log-end.ts';
@@ -14,12 +14,7 @@ import { ChunkWalk } from './chunk-walk.ts';
 /** A node can delete a snapshot while it is uploaded. The save then starts over with the newest one. */
 const SNAPSHOT_ATTEMPTS_MAX = 3;
 
-export interface ArchiveSaveOptions {
-  readonly source: ClusterSource;
-  /** Waits briefly before the cluster is polled again. Rejects if the save is cancelled. */
-  readonly pause: () => Promise<void>;
-  readonly onEvent: (event: SaveEvent) => void;
-}
+export type ArchiveSaveOptions = Pick<SaveOptions, 'source' | 'pause' | 'onEvent'>;
 
 export interface SavedPartition {
   readonly partition: number;
