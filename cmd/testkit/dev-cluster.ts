@@ -30,13 +30,9 @@ export const CLOSE_MS = 5_000;
 /** Resolved through the import map, so that it also works from inside the bundle. */
 const MAIN = fileURLToPath(import.meta.resolve('#bin/ledgerline.js'));
 
-export interface DevNode {
-  readonly id: string;
+export interface DevNode extends DevAddresses {
   /** The pid of the most recent process, which may have exited. */
   readonly pid: number;
-  /** host:port. */
-  readonly client: string;
-  readonly peer: string;
   readonly data: string;
   /** A shell command that starts this node manually. */
   readonly command: string;

@@ -10,6 +10,7 @@ export type Account = Json<sdk.Account>;
 export type Hold = Json<sdk.AccountHold>;
 export type HoldDetails = Json<sdk.AccountHoldDetails>;
 export type Totals = Json<sdk.AccountTotals>;
+export type TreeItem = Json<sdk.AccountTree['children'][number]>;
 export type StatementLine = Json<Omit<sdk.AccountStatementLine, 'key' | 'reverses'>> & Keys;
 export type AccountTransaction = Json<Omit<sdk.AccountTransaction, 'key' | 'data' | 'reverses' | 'reversedBy'>> &
   Bytes<'data'> &
@@ -41,13 +42,6 @@ export type Transaction = Json<Omit<sdk.CommittedTransaction, 'key' | 'data' | '
     /** Present if the transaction comes from a search. */
     readonly assets?: AccountTransaction['assets'];
   };
-
-export interface TreeItem {
-  readonly name: string;
-  readonly isGroup: boolean;
-  readonly accounts: number;
-  readonly assets: Totals['assets'];
-}
 
 export interface List<Item> {
   readonly items: readonly Item[];
