@@ -11,7 +11,7 @@ import {
 } from '../../protocol/codec-account-reads.ts';
 import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import type { CallOptions } from '../api/api.ts';
-import { LedgerlineError } from '../api/errors.ts';
+import { unexpectedAnswer } from '../api/errors.ts';
 import { type CallScope, type ClientContext, READ_RETRY, withScope } from '../cluster/call-scope.ts';
 import { type NodeConnection, transportError } from '../cluster/connection.ts';
 import { callLeader, callNode } from '../cluster/leader-call.ts';
@@ -89,10 +89,6 @@ export function checkCursorHistory(context: ClientContext, mark: ParsedCursor, o
 
 function isKind<Kind extends string>(answer: WireAccountAnswer | WireRefusal, kind: Kind): answer is Answered<Kind>['answer'] {
   return answer.kind === kind;
-}
-
-export function unexpectedAnswer(): LedgerlineError {
-  return new LedgerlineError('PROTOCOL', 'the response of the node does not match the request');
 }
 
 class ScanRefused extends Error {

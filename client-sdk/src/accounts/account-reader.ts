@@ -32,7 +32,7 @@ import type {
   AccountTree,
   AccountTreeOptions,
 } from '../api/api-account-reads.ts';
-import { invalid, LedgerlineError } from '../api/errors.ts';
+import { invalid, LedgerlineError, unexpectedAnswer } from '../api/errors.ts';
 import type { ClientContext } from '../cluster/call-scope.ts';
 import type { NodeConnection } from '../cluster/connection.ts';
 import { checkAnnotationNames } from '../input/annotations.ts';
@@ -40,14 +40,7 @@ import { checkNoAsOf } from '../input/as-of.ts';
 import { CursorFormatter } from '../input/cursor.ts';
 import { isKeyHandle, partitionedKey } from '../input/keys.ts';
 import { namedKey } from '../input/transaction-input.ts';
-import {
-  type AccountReadOptions,
-  type Answered,
-  checkCursorHistory,
-  queryAccounts,
-  scanAccounts,
-  unexpectedAnswer,
-} from './account-read-calls.ts';
+import { type AccountReadOptions, type Answered, checkCursorHistory, queryAccounts, scanAccounts } from './account-read-calls.ts';
 import {
   checkAccountId,
   checkAccountIds,

@@ -231,6 +231,10 @@ export function invalid(message: string): LedgerlineError {
   return new LedgerlineError('INVALID', message);
 }
 
+export function unexpectedAnswer(): LedgerlineError {
+  return new LedgerlineError('PROTOCOL', 'the response of the node does not match the request');
+}
+
 /** Copies the error with the outcome `unknown`, because an earlier call under the same key is still in doubt. */
 export function asUnknown(error: LedgerlineError, key: KeyInput, unknownHint?: string): LedgerlineError {
   if (error.outcome === 'unknown') return error;

@@ -5,7 +5,7 @@ import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import type { ReadStateAnswer, WireReadAt, WireStateQuery } from '../../protocol/codec-state.ts';
 import { decodeReadStateResponse, encodeReadStateRequest } from '../../protocol/codec-state.ts';
 import type { ReadAt, StateEntry, StatePage, StateRangeOptions, StateReadOptions, StateValue, StateValues } from '../api/api-storage.ts';
-import { invalid, LedgerlineError } from '../api/errors.ts';
+import { invalid, unexpectedAnswer } from '../api/errors.ts';
 import { type CallScope, type ClientContext, withScope } from '../cluster/call-scope.ts';
 import { callNode } from '../cluster/leader-call.ts';
 import { NodeChoice } from '../cluster/node-choice.ts';
@@ -62,7 +62,7 @@ export class PartitionState {
     wireAt(first);
     const read = async (query: WireStateQuery, at: ReadAt | undefined): Promise<Answer<'pairs'>> => {
       const answer = await this.#read(query, { at, node, deadlineMs, signal });
-      if (answer.kind !== 'pairs') throw unexpected();
+      if (answer.kind !== 'pairs') throw unexpectedAnswer();
       return answer;
     };
     return new StateRange({ read, from, to, limit, at: first });
@@ -118,7 +118,7 @@ export function checkKeyCount(count: number): void {
 
 /** Throws PROTOCOL unless the response has one value for each key. */
 export function valuesOf(answer: ReadStateAnswer, keys: readonly Uint8Array[]): Answer<'values'> {
-  if (answer.kind !== 'values' || answer.values.length !== keys.length) throw unexpected();
+  if (answer.kind !== 'values' || answer.values.length !== keys.length) throw unexpectedAnswer();
   return answer;
 }
 
@@ -158,10 +158,6 @@ export class StateRange implements AsyncIterable<StateEntry> {
       at = offset;
     }
   }
-}
-
-function unexpected(): LedgerlineError {
-  return new LedgerlineError('PROTOCOL', 'the response of the node does not match the request');
 }
 
 function wireAt(at: ReadAt | undefined): WireReadAt {
