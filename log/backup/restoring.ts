@@ -2,13 +2,12 @@
 // snapshot, and a marker that identifies the history. An interrupted restore can be resumed. A node does not start on
 // the directory until the restore is complete.
 
-import type { Disk } from '../../consensus/ports/disk.ts';
 import type { PartitionStorage } from '../../consensus/ports/partition-storage.ts';
 import type { SnapshotRecord, SnapshotStore } from '../../consensus/ports/snapshot-store.ts';
 import { assert } from '../../consensus/vocabulary/assert.ts';
 import { batchRows, isBatch } from '../../consensus/vocabulary/batch.ts';
-import type { Entry, NodeId } from '../../consensus/vocabulary/types.ts';
-import { type DataDirectory, openDataDirectory } from '../data-directory.ts';
+import type { Entry } from '../../consensus/vocabulary/types.ts';
+import { type DataDirectory, type DataDirectoryOptions, openDataDirectory } from '../data-directory.ts';
 import { asLogError } from '../format/errors.ts';
 import { endOf, isSameEnd } from '../format/log-end.ts';
 import { writeRestoredFrom } from '../identity/backup-markers-file.ts';
@@ -17,17 +16,11 @@ import type { HistorySource, PartitionSource, SnapshotSource } from './history-s
 import { historyDigest } from './manifest.ts';
 import { backupDamaged } from './reading.ts';
 
-export interface RestoreTarget {
-  readonly disk: Disk;
+export interface RestoreTarget extends Omit<DataDirectoryOptions, 'purpose'> {
   /** An absolute path that is absent, empty, or left by an earlier attempt. The caller holds the lock. */
   readonly path: string;
-  readonly nodeId: NodeId;
-  /** As in `DataDirectoryOptions`. */
-  readonly newIncarnation: () => string;
   /** The key index, whose cluster format is raised to match the directory's. */
   readonly keyIndex?: Pick<DataDirectory, 'raiseFormat'>;
-  readonly segmentBytes?: number | undefined;
-  readonly firstSegmentBytes?: number;
 }
 
 /** Throwing from either callback stops the restore, which can be resumed later. */

@@ -28,12 +28,7 @@ export class LevelStateView implements StateView {
     });
   }
 
-  async range(options: {
-    readonly from: Uint8Array;
-    readonly to: Uint8Array | undefined;
-    readonly limit: number;
-    readonly bytesMax: number;
-  }): Promise<StatePair[]> {
+  async range(options: Parameters<StateView['range']>[0]): Promise<StatePair[]> {
     const { store, snapshot, partition } = this.#options;
     const { limit, bytesMax } = options;
     const read = { ...pairRange(partition, options), limit, snapshot, batchSize: STORE_READ_PAIRS, highWaterMarkBytes: ITERATOR_BYTES };
