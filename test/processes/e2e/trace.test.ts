@@ -16,6 +16,8 @@ test('the traces of three nodes, two of them killed and restarted, conform to th
   const submit = async () => {
     await Promise.all(Array.from({ length: TRANSACTIONS }, (_, at) => ledger.submit({ type: 'note.v1', data: String(at) })));
   };
+  // One entry for each, so that the size of the trace does not depend on the number of heartbeats.
+  for (let at = 0; at < TRANSACTIONS; at++) await ledger.submit({ type: 'note.v1', data: 'alone' });
   await submit();
   const leader = await leaderOf(cluster);
   const follower = cluster.ids().find((id) => id !== leader) ?? '';
