@@ -69,7 +69,8 @@ async function pageMs({ accounts }: BooksLedger, options: AccountStatementOption
 async function walletMs({ accounts }: BooksLedger, plan: BooksPlan): Promise<{ inLogOrder: number; byDate: number }> {
   const times: [number[], number[]] = [[], []];
   for (let sample = 0; sample < plan.samples / 10; sample++) {
-    const { from } = paymentOf(hashOf(sample) % plan.transfers, plan.accounts);
+    // Sample 0 would be the wallet that the writers of earlier measurements have paid millions of times.
+    const { from } = paymentOf(hashOf(sample + 1) % plan.transfers, plan.accounts);
     const [, ms] = await timed(() => all(accounts.statement(from, sample % 2 === 0 ? {} : { by: 'effectiveAt' })));
     times[sample % 2]?.push(ms);
   }
