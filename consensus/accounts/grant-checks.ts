@@ -1,7 +1,7 @@
 // What a scoped caller may write. `checkRequest` checks what a request names, before its key is looked up.
 // `checkEffects` then checks the accounts behind its holds and reversals, and `checkOutcome` does so for a duplicate.
 // Each returns the first violation as a message. A message names no account, key or hold that the request does not.
-import { type AccountOperation, type ByteString, isForced, type Right, setsLimits } from '../vocabulary/accounts.ts';
+import { type AccountOperation, type ByteString, isForced, type PackedLegs, type Right, setsLimits } from '../vocabulary/accounts.ts';
 import type { Refusal, Submission } from '../vocabulary/types.ts';
 import { textOf } from './bytes.ts';
 import { legsIn } from './effects.ts';
@@ -60,12 +60,22 @@ export function checkRequest(grant: Grant, submission: Submission): Violation {
   if (submission.isVoid && keyBytes !== undefined) return checkKey(grant, { kind: key.kind, bytes: keyBytes });
   if (submission.locks.length > 0 || submission.hasDeltas || submission.pipelining !== undefined)
     return 'locks and the key-value state need the role writer';
+  if (accounts?.packed !== undefined && allowsPlainLegs(grant, accounts.packed))
+    return checkKey(grant, { kind: key.kind, bytes: accounts.keyBytes });
   if (accounts === undefined || accounts.operations.length === 0) return 'a transaction without account operations needs the role writer';
   const { operations } = accounts;
   const isExempt = key.kind === 'generated' && operations.every(({ kind }) => kind === 'open');
   let violation = isExempt ? undefined : checkKey(grant, { kind: key.kind, bytes: accounts.keyBytes });
   for (const operation of operations) violation ??= SCOPED_OPERATIONS[operation.kind](operation as never, grant);
   return violation;
+}
+
+/** The fast path, which does not unpack the legs. */
+function allowsPlainLegs(grant: Grant, { bytes, legs }: PackedLegs): boolean {
+  return legs.every(
+    (leg) =>
+      !leg.upTo && grant.allowsRange('debit', bytes, leg.fromAt, leg.fromEnd) && grant.allowsRange('credit', bytes, leg.toAt, leg.toEnd),
+  );
 }
 
 /**

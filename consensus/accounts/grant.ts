@@ -1,5 +1,6 @@
 // The rights of one scoped caller. grant-checks.ts applies them to writes, and visible-outcome.ts to results.
 import { type ByteString, type GrantFields, RIGHTS, type Right } from '../vocabulary/accounts.ts';
+import { byteString } from './bytes.ts';
 
 /** The maximum number of grants in a partition. */
 export const GRANTS_MAX = 1_000;
@@ -20,6 +21,17 @@ export class Grant {
   allows(right: Right, account: ByteString): boolean {
     const at = RIGHTS.indexOf(right);
     return this.#prefixes[at]?.some((prefix) => account.startsWith(prefix)) === true || this.#ids[at]?.has(account) === true;
+  }
+
+  /** Like `allows`, for the id in this range. It creates no string if a prefix matches. */
+  allowsRange(right: Right, bytes: Uint8Array, start: number, end: number): boolean {
+    for (const prefix of this.#prefixes[RIGHTS.indexOf(right)] ?? []) {
+      let at = prefix.length - 1;
+      if (at >= end - start) continue;
+      while (at >= 0 && bytes[start + at] === prefix.charCodeAt(at)) at--;
+      if (at < 0) return true;
+    }
+    return this.allows(right, byteString(bytes, start, end));
   }
 
   /** Whether a named key or a hold id belongs to the caller. */

@@ -1,7 +1,7 @@
 // What a scoped caller may see of an `AccountOutcome` (client.proto, "Scoped callers"). It copies only the fields that
 // it knows, so a new field is hidden by default.
 import type { ByteString } from '../vocabulary/accounts.ts';
-import { ByteWriter } from './bytes.ts';
+import { ByteReader, ByteWriter } from './bytes.ts';
 import type { Grant } from './grant.ts';
 import { EXPIRY_TYPE, varintBytes, writeHeader } from './outcome.ts';
 import { accountIdsIn, fieldsIn, messagesIn, OUTCOME, type OutcomeField, positionsIn, textIn } from './outcome-fields.ts';
@@ -33,11 +33,28 @@ export function isOwnTransaction(
 
 /** The outcome of a transaction that belongs to the caller. */
 export function visibleOwnOutcome(grant: Grant, outcome: Uint8Array): Uint8Array {
+  if (isFullyVisible(grant, outcome)) return outcome;
   for (const field of fieldsIn(outcome)) {
     if (field.number === OUTCOME.leg || OWN_FIELDS.includes(field.number)) writer.copy(outcome, field.at, field.end);
     else writeVisible(grant, outcome, field);
   }
   return writer.take();
+}
+
+/** The fast path, for legs between readable accounts. The id is the first member of an account. */
+function isFullyVisible(grant: Grant, outcome: Uint8Array): boolean {
+  for (const reader = new ByteReader(outcome, 0, outcome.length); !reader.isAtEnd; ) {
+    const number = reader.varint() >> 3;
+    if (number !== OUTCOME.account && number !== OUTCOME.leg && !OWN_FIELDS.includes(number)) return false;
+    const end = reader.varint() + reader.at;
+    if (number === OUTCOME.account) {
+      reader.skip(1);
+      const idEnd = reader.varint() + reader.at;
+      if (!grant.allowsRange('read', outcome, reader.at, idEnd)) return false;
+    }
+    reader.at = end;
+  }
+  return true;
 }
 
 /** The outcome of any other transaction, or `undefined` if it touches no readable account. */
