@@ -60,13 +60,13 @@ export function checkRequest(grant: Grant, submission: Submission): Violation {
   if (submission.isVoid && keyBytes !== undefined) return checkKey(grant, { kind: key.kind, bytes: keyBytes });
   if (submission.locks.length > 0 || submission.hasDeltas || submission.pipelining !== undefined)
     return 'locks and the key-value state need the role writer';
-  if (accounts?.packed !== undefined && allowsPlainLegs(grant, accounts.packed))
-    return checkKey(grant, { kind: key.kind, bytes: accounts.keyBytes });
-  if (accounts === undefined || accounts.operations.length === 0) return 'a transaction without account operations needs the role writer';
-  const { operations } = accounts;
-  const isExempt = key.kind === 'generated' && operations.every(({ kind }) => kind === 'open');
+  const isAllowed = accounts?.packed !== undefined && allowsPlainLegs(grant, accounts.packed);
+  if (accounts === undefined || (!isAllowed && accounts.operations.length === 0))
+    return 'a transaction without account operations needs the role writer';
+  const isExempt = key.kind === 'generated' && accounts.operations.every(({ kind }) => kind === 'open');
   let violation = isExempt ? undefined : checkKey(grant, { kind: key.kind, bytes: accounts.keyBytes });
-  for (const operation of operations) violation ??= SCOPED_OPERATIONS[operation.kind](operation as never, grant);
+  if (isAllowed) return violation;
+  for (const operation of accounts.operations) violation ??= SCOPED_OPERATIONS[operation.kind](operation as never, grant);
   return violation;
 }
 

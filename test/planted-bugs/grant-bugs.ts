@@ -165,9 +165,37 @@ export const GRANT_BUGS = {
   'generated-key-for-any-operation': {
     story: 'A generated key is exempt from the prefix also for a payment.',
     file: CHECKS,
-    find: "key.kind === 'generated' && operations.every(({ kind }) => kind === 'open')",
+    find: "key.kind === 'generated' && accounts.operations.every(({ kind }) => kind === 'open')",
     replace: "key.kind === 'generated'",
     simulator: ['grants'],
+  },
+  'plain-leg-skips-debit': {
+    story: 'The fast path does not check the right to debit.',
+    file: CHECKS,
+    find: "grant.allowsRange('debit', bytes, leg.fromAt, leg.fromEnd)",
+    replace: 'true',
+    unit: MODEL,
+  },
+  'plain-leg-skips-credit': {
+    story: 'The fast path does not check the right to credit.',
+    file: CHECKS,
+    find: "grant.allowsRange('credit', bytes, leg.toAt, leg.toEnd)",
+    replace: 'true',
+    unit: MODEL,
+  },
+  'plain-leg-allows-up-to': {
+    story: 'The fast path allows `upTo` without the right to read.',
+    file: CHECKS,
+    find: '!leg.upTo &&',
+    replace: '',
+    unit: MODEL,
+  },
+  'plain-outcome-shows-all': {
+    story: 'The fast path returns the balances of unreadable accounts.',
+    file: 'consensus/accounts/visible-outcome.js',
+    find: "!grant.allowsRange('read', outcome, reader.at, idEnd)",
+    replace: 'false',
+    unit: MODEL,
   },
   'open-needs-a-named-key': {
     story: 'The key that the SDK generates for `open` is refused.',
