@@ -14,11 +14,11 @@ test('systemd does not restart a node with an invalid configuration, data direct
   assert.equal(settings.get('LogsDirectory'), 'ledgerline');
 });
 
-test('the gateway has the sandbox of a node, its own user, and no writable directory', () => {
+test('the gateway has the sandbox of a node, its own user, and can write only its audit log', () => {
   const [node = '', gateway = ''] = ['', '-gateway'].map((name) => readFileSync(`deploy/systemd/ledgerline${name}.service`, 'utf8'));
   const sandboxOf = (unit: string): string => /^NoNewPrivileges=yes$.*/ms.exec(unit)?.[0] ?? assert.fail();
   assert.equal(sandboxOf(gateway), sandboxOf(node));
   assert.match(gateway, /^User=ledgerline-gateway$/m);
-  assert.doesNotMatch(gateway, /^(?:\w+Directory|ReadWritePaths)=/m);
+  assert.deepEqual(gateway.match(/^(?:\w+Directory|ReadWritePaths)=.*/gm), ['LogsDirectory=ledgerline-gateway']);
   assert.match(gateway, new RegExp(`^Restart=on-failure$.*^RestartPreventExitStatus=${EXIT.usage}$`, 'ms'));
 });

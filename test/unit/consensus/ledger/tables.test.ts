@@ -104,7 +104,7 @@ test('records that are truncated, out of order or of another version are rejecte
     [[header, locks, keys, keys.subarray(0, 25)], /offsets are added in order/],
     [[header, locks.subarray(0, 24), keys], /whole rows/],
     [[header, locks.subarray(0, 1), keys], /whole rows/],
-    [[header, changed(locks, 0, 7), keys], /holds locks or keys/],
+    [[header, changed(locks, 0, 255), keys], /holds locks or keys/],
     [[header, changed(locks, 17, 4), keys], /has an applied offset/],
     [[header, changed(locks, 17, 0), keys], /has an applied offset/],
     [[changed(header, 8, 0xff), locks, keys], /safe integer/],
