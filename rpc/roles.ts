@@ -6,7 +6,7 @@ export const CALLER_ROLES = ['scoped', 'reader', 'writer', 'admin'] as const;
 export const ROLES = [...CALLER_ROLES, 'node'] as const;
 export type Role = (typeof ROLES)[number];
 
-/** Who may call a gRPC method or an HTTP route. */
+/** The access rule of a gRPC method or an HTTP route. */
 export interface Permission {
   /** The minimum role, also for the proxy of a scoped caller. */
   readonly role: Exclude<Role, 'scoped'>;

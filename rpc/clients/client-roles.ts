@@ -1,4 +1,4 @@
-// Who may make each call of the client port. A new call does not compile without a permission.
+// The permission that each method of the client port requires. A new method does not compile without one.
 import { ledgerService } from '#protocol';
 import { healthService } from '../health/health.ts';
 import { ADMIN, FREE, GRANTED_READ, GRANTED_WRITE, type Permission, READER } from '../roles.ts';

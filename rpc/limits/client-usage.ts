@@ -135,7 +135,7 @@ export class ClientUsage {
 }
 
 /** Whether the call with this path submits transactions. */
-export function isSubmit(path: string): boolean {
+function isSubmit(path: string): boolean {
   return path === ledgerService.submit.path || path === ledgerService.submitOne.path;
 }
 
