@@ -118,7 +118,7 @@ export const NODE_BUGS = {
   },
   'one-turn-admits-all': {
     story: 'A leader admits all queued transactions in one event-loop iteration, which delays its heartbeats and triggers an election.',
-    file: 'consensus/node/clients/admission.js',
+    file: 'consensus/node/clients/batch-builder.js',
     find: 'this.#iterationTransactions >= ITERATION_TRANSACTIONS_MAX',
     replace: 'this.#iterationTransactions < 0',
     unit: 'unit/consensus/node/clients/iteration-budget: many transactions are admitted and answered in order, a bounded number per event-loop iteration',

@@ -10,15 +10,7 @@ import type { ClusterFormat } from '../../ports/cluster-format.ts';
 import type { CommittedReply, SubmitReply, SubmitStream } from '../../ports/service.ts';
 import { requiredFormat } from '../../vocabulary/accounts.ts';
 import { assert, defined } from '../../vocabulary/assert.ts';
-import { batchBytesOf, encodeBatch, outcomeOf } from '../../vocabulary/batch.ts';
-import {
-  BATCH_BYTES_MAX,
-  BATCH_TRANSACTIONS_MAX,
-  FEW_TRANSACTIONS,
-  FEW_TRANSACTIONS_BYTES_MAX,
-  ITERATION_BYTES_MAX,
-  ITERATION_TRANSACTIONS_MAX,
-} from '../../vocabulary/limits.ts';
+import { encodeBatch, outcomeOf } from '../../vocabulary/batch.ts';
 import type { Refusal, Submission, SubmitResult } from '../../vocabulary/types.ts';
 import type { AccountHistory } from '../accounts/account-history.ts';
 import { AccountReplies, declining } from '../accounts/account-replies.ts';
@@ -30,6 +22,7 @@ import type { PartitionContext } from '../background/context.ts';
 import type { Proposal, ReplicaCore } from '../core/replica-core.ts';
 import type { SpaceGuard } from '../leadership/space-guard.ts';
 import type { EntryReader } from '../log/entry-reader.ts';
+import { BatchBuilder } from './batch-builder.ts';
 import { type ClientReplies, committedIn, type ReplyTo } from './client-replies.ts';
 
 interface Message {
@@ -422,55 +415,4 @@ function notFinalized(format: ClusterFormat): AdmissionDecision {
     isVoid: false,
     result: { kind: 'refused', code: 'NOT_FINALIZED', outcome: 'none', detail, requiredFormat: format },
   };
-}
-
-/** Splits admitted transactions into batches of bounded size, and tracks the budget of one event-loop iteration. */
-export class BatchBuilder {
-  #iterationTransactions = 0;
-  #iterationBytes = 0;
-  readonly batches: Submission[][] = [];
-  /** The timestamp of all entries of this iteration. It is fixed as soon as a transaction is checked against it. */
-  timestamp: number | undefined;
-  /** A transaction of this iteration has missed its `commitBefore`. */
-  hasLate = false;
-  #current: Submission[] = [];
-  #bytes = 0;
-  /**
-   * The transaction that opens the first account must end its batch. Versions up to 0.1.0 reject effects only if the
-   * batch has the effects mark, which their `restore --to` drops when it truncates a batch
-   * (docs/internals/cluster-format.md).
-   */
-  #endsAfterEffects: boolean;
-
-  /** `hasAccounts`: the partition already has an account, so a batch with effects is already committed. */
-  constructor({ hasAccounts } = { hasAccounts: true }) {
-    this.#endsAfterEffects = !hasAccounts;
-  }
-
-  get isBudgetSpent(): boolean {
-    return this.#iterationTransactions >= ITERATION_TRANSACTIONS_MAX || this.#iterationBytes >= ITERATION_BYTES_MAX;
-  }
-
-  /** Counts a submission that was examined, whether or not it is appended. */
-  count(bytes: number): void {
-    this.#iterationTransactions++;
-    this.#iterationBytes += bytes;
-  }
-
-  add(submission: Submission): void {
-    const bytes = batchBytesOf(submission);
-    const count = this.#current.length;
-    const bytesMax = count < FEW_TRANSACTIONS ? FEW_TRANSACTIONS_BYTES_MAX : BATCH_BYTES_MAX;
-    if (count === 0 || count === BATCH_TRANSACTIONS_MAX || this.#bytes + bytes > bytesMax) {
-      this.#current = [];
-      this.batches.push(this.#current);
-      this.#bytes = 0;
-    }
-    this.#current.push(submission);
-    this.#bytes += bytes;
-    if (this.#endsAfterEffects && submission.effects !== undefined && !submission.isVoid) {
-      this.#endsAfterEffects = false;
-      this.#current = [];
-    }
-  }
 }

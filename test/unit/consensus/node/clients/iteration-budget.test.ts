@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BatchBuilder } from '../../../../../consensus/node/clients/admission.ts';
+import { BatchBuilder } from '../../../../../consensus/node/clients/batch-builder.ts';
 import { LogWriter } from '../../../../../consensus/node/log/log-writer.ts';
 import type { PartitionStorage } from '../../../../../consensus/ports/partition-storage.ts';
 import { ITERATION_BYTES_MAX, ITERATION_TRANSACTIONS_MAX, WRITE_BYTES_MAX } from '../../../../../consensus/vocabulary/limits.ts';
