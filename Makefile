@@ -164,10 +164,12 @@ bench-peers: build
 	@$(NODE) build/test/bench/peers/main.js $(if $(SHORT),--short) $(if $(JSON),--json '$(JSON)')
 
 # Runs the same payments on Ledgerline and replicated PostgreSQL: docs/performance.md. SHORT=1 is a smoke test.
-# ONLY is a list of rows or their prefixes: pairs, merchant, treasury, checkout, many, transact, http, scoped. For
-# example, ONLY=pairs-64,transact. The rows `scoped` compare a scoped caller with a writer, and need no PostgreSQL.
+# ONLY is a list of rows or their prefixes: many, pairs, merchant, treasury, checkout, annotated, transact, http-256,
+# http-batches, partitions, log-bytes, scoped. The last three need no PostgreSQL.
+# QUICK=1 is for tuning. It omits PostgreSQL, halves the rounds' duration, and prints the CPU time of each transfer:
+# make bench-transfers QUICK=1 ONLY=pairs-1024,http
 bench-transfers: build
-	@$(NODE) build/test/bench/transfers/main.js $(if $(SHORT),--short) $(if $(ONLY),--only '$(ONLY)') $(if $(JSON),--json '$(JSON)')
+	@$(NODE) build/test/bench/transfers/main.js $(if $(QUICK),--quick) $(if $(SHORT),--short) $(if $(ONLY),--only '$(ONLY)') $(if $(JSON),--json '$(JSON)')
 
 # Compares transfers with and without an archive on SeaweedFS, and measures the archive lag. SHORT=1 is a smoke test.
 # FILE=1 archives to a directory instead.

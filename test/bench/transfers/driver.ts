@@ -23,6 +23,8 @@ export interface Round {
   /** CPU time for each payment. That of the servers includes their background work after the round. */
   readonly serversMicroseconds: number;
   readonly clientMicroseconds: number;
+  /** The share of `serversMicroseconds` of the busiest server, such as the leader or the gateway. */
+  readonly busiestMicroseconds: number;
 }
 
 export class Driver {
@@ -49,21 +51,34 @@ export class Driver {
     book(this.#expected, payment);
   }
 
+  /** Makes `count` calls, one at a time. The next round reports their failures, and checks their effects. */
+  async warmUp(load: Load, count: number): Promise<void> {
+    const call = this.#callOf(load, 0);
+    for (let made = 0; made < count; made++) await call();
+  }
+
   /** The same seed gives every system the same payments. */
   async round(load: Load, timing: Timing, seed: number): Promise<Round> {
     const { pids, name } = this.system;
-    const serversBefore = cpuMicroseconds(pids);
+    const serversBefore = pids.map((pid) => cpuMicroseconds([pid]));
     const clientBefore = process.cpuUsage();
     const { perSecond, p99Ms, completed } = await steadyState(this.#callOf(load, seed), { ...timing, inFlight: load.inFlight });
     const client = process.cpuUsage(clientBefore);
     await untilIdle(pids, SETTLE_MS_MAX);
-    const serversMicroseconds = (cpuMicroseconds(pids) - serversBefore) / completed;
+    const servers = pids.map((pid, at) => (cpuMicroseconds([pid]) - (serversBefore[at] as number)) / completed);
 
     const failed = this.#failed.size;
     await Promise.all([...this.#failed].map(async ([key, legs]) => (await this.system.hasPaid?.(key)) && book(this.#expected, legs)));
     this.#failed.clear();
     assert.deepEqual(await this.system.balances(), this.#expected, `the balances of ${name} differ from the acknowledged payments`);
-    return { perSecond, p99Ms, failed, serversMicroseconds, clientMicroseconds: (client.user + client.system) / completed };
+    return {
+      perSecond,
+      p99Ms,
+      failed,
+      serversMicroseconds: servers.reduce((sum, one) => sum + one, 0),
+      busiestMicroseconds: Math.max(0, ...servers),
+      clientMicroseconds: (client.user + client.system) / completed,
+    };
   }
 
   #callOf({ workload, listLength }: Load, seed: number): () => Promise<number> {
@@ -71,10 +86,10 @@ export class Driver {
     const pick = picker(seed);
     const legsOf = WORKLOADS[workload];
     if (listLength === undefined) {
-      return async () => {
+      return () => {
         const key = `payment-${++this.#keys}`;
         const legs = legsOf(pick);
-        return this.#record(await system.pay(key, legs), key, legs);
+        return system.pay(key, legs).then((answer) => this.#record(answer, key, legs));
       };
     }
     return async () => {

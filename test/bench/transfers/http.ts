@@ -1,17 +1,28 @@
-// Ledgerline behind a `ledgerline gateway` process in the transfer benchmark: one HTTP request for each payment.
+// Ledgerline behind a `ledgerline gateway` process in the transfer benchmark: one request for each payment or list.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { Pool } from 'undici';
+import { Client } from 'undici';
 import { startGateway } from '../../support/gateway.ts';
 import { type CleanupScope, MAIN, temporaryDirectory } from '../../support/processes.ts';
-import { transferOf } from './ledgerline.ts';
-import type { Answer, PaymentSystem } from './workloads.ts';
+import { idOf } from './ledgerline.ts';
+import type { Answer, Leg, PaymentSystem } from './workloads.ts';
 
 /** One for each call in flight, because requests are not pipelined. */
 export const HTTP_CONNECTIONS = 256;
+/** About as many payments are in flight as in the SDK's rows with 1,024 calls. */
+export const HTTP_BATCHES = { inFlight: 10, listLength: 100 };
 /** Higher than any rate of the benchmark, so that the rate limiter runs but rejects nothing. */
 const REQUESTS_PER_SECOND_MAX = 1_000_000;
+
+interface Response {
+  readonly status: number;
+  readonly text: string;
+}
+
+type BatchResult =
+  | { readonly ok: true; readonly receipt: { readonly duplicate: boolean } }
+  | { readonly ok: false; readonly error: { readonly status: number } };
 
 /** Pays between the accounts of `direct`, which is a client of the cluster at `url` and also verifies the result. */
 export async function withGateway(scope: CleanupScope, url: string, direct: PaymentSystem): Promise<PaymentSystem> {
@@ -21,17 +32,24 @@ export async function withGateway(scope: CleanupScope, url: string, direct: Paym
   const create = ['gateway', 'token', 'create', 'bench', '--role', 'writer', '--tokens', tokens];
   const authorization = `Bearer ${execFileSync(process.execPath, [MAIN, ...create], { encoding: 'utf8', stdio: 'pipe' }).trim()}`;
   const gateway = await startGateway(scope, url, { args: ['--tokens', tokens, '--max-rate', `${REQUESTS_PER_SECOND_MAX}`] });
-  const pool = new Pool(gateway.http, { connections: HTTP_CONNECTIONS, pipelining: 1 });
-  scope.after(() => pool.destroy());
+  const clients = Array.from({ length: HTTP_CONNECTIONS }, () => new Client(gateway.http));
+  scope.after(async () => void (await Promise.all(clients.map((client) => client.destroy()))));
+  // Undici's own pool searches all of its connections for each request.
+  const idle = [...clients];
 
   // `dispatch` avoids the stream that `request` creates for each response. The client shares the servers' cores.
-  const post = (key: string, transfer: object): Promise<{ readonly status: number; readonly text: string }> =>
-    new Promise((resolve, reject) => {
+  const post = (path: string, body: object, key?: string): Promise<Response> =>
+    new Promise((resolve) => {
+      const client = idle.pop();
+      assert(client !== undefined, 'each call in flight needs a connection');
       const headers = { authorization, 'content-type': 'application/json', 'idempotency-key': key };
-      const body = JSON.stringify(transfer, (_, value) => (typeof value === 'bigint' ? `${value}` : value));
       const response = { status: 0, text: '' };
-      pool.dispatch(
-        { method: 'POST', path: '/v1/transfers', headers, body },
+      const finish = (result: Response): void => {
+        idle.push(client);
+        resolve(result);
+      };
+      client.dispatch(
+        { method: 'POST', path, headers, body: JSON.stringify(body) },
         {
           onConnect: () => {},
           onHeaders: (status) => {
@@ -39,11 +57,11 @@ export async function withGateway(scope: CleanupScope, url: string, direct: Paym
             return true;
           },
           onData: (chunk) => {
-            response.text += chunk;
+            response.text += chunk.toString();
             return true;
           },
-          onComplete: () => resolve(response),
-          onError: reject,
+          onComplete: () => finish(response),
+          onError: ({ message }) => finish({ status: 503, text: message }),
         },
       );
     });
@@ -51,17 +69,29 @@ export async function withGateway(scope: CleanupScope, url: string, direct: Paym
     name: 'Ledgerline HTTP',
     description: `the same cluster behind one gateway; a bearer token, and ${HTTP_CONNECTIONS} keep-alive connections without TLS`,
     pids: [...direct.pids, gateway.process.pid as number],
-    pay(name, legs) {
-      const { key, ...transfer } = transferOf(`http-${name}`, legs);
-      return post(key, transfer).then(answerOf, () => 'failed');
+    pay: (name, legs) => post('/v1/transfers', bodyOf(legs), `http-${name}`).then(answerOf),
+    async payMany(payments) {
+      const response = await post('/v1/transfer-batches', { transfers: payments.map(({ key, legs }) => bodyOf(legs, `http-${key}`)) });
+      return response.status === 200 ? JSON.parse(response.text).results.map(answerOfResult) : payments.map(() => answerOf(response));
     },
     hasPaid: (name) => hasPaid(`http-${name}`),
     balances: () => direct.balances(),
   };
 }
 
+function bodyOf(legs: readonly Leg[], key?: string): object {
+  if (legs.length > 1) return { key, legs: legs.map((leg) => bodyOf([leg])) };
+  const leg = legs[0] as Leg;
+  return { key, from: idOf(leg[0]), to: idOf(leg[1]), amount: `${leg[2]}` };
+}
+
+function answerOfResult(result: BatchResult): Answer {
+  if (!result.ok) return answerOf({ status: result.error.status, text: JSON.stringify(result.error) });
+  return result.receipt.duplicate ? 'repeat' : 'paid';
+}
+
 /** Throws if the gateway rejects the request itself, which is a mistake of the benchmark. */
-function answerOf({ status, text }: { readonly status: number; readonly text: string }): Answer {
+function answerOf({ status, text }: Response): Answer {
   if (status === 429 || status >= 500) return 'failed';
   if (status !== 200 && status !== 422) throw new Error(`the gateway returned ${status}: ${text}`);
   if (JSON.parse(text).duplicate === true) return 'repeat';

@@ -25,7 +25,7 @@ export async function balancesOf(accounts: Accounts): Promise<number[]> {
 
 /** The argument of `accounts.transfer`. */
 export function transferOf(key: string, legs: readonly Leg[]) {
-  if (legs.length > 1) return { key, legs: legs.map((leg) => ({ from: idOf(leg[0]), to: idOf(leg[1]), amount: BigInt(leg[2]) })) };
+  if (legs.length > 1) return { key, legs: legs.map(legOf) };
   const leg = legs[0] as Leg;
   return { key, from: idOf(leg[0]), to: idOf(leg[1]), amount: BigInt(leg[2]) };
 }
@@ -49,6 +49,41 @@ export function accountPayments(ledger: Ledgerline, pids: readonly number[], key
     },
     hasPaid: (key) => isCommitted(ledger, keyPrefix + key),
     balances: () => balancesOf(accounts),
+  };
+}
+
+/** Each payment has a unique tag, a tag that it shares with the payer's other payments, and 100 bytes of data. */
+export function annotatedPayments(ledger: Ledgerline, pids: readonly number[], keyPrefix: string): PaymentSystem {
+  const accounts = ledger.accounts();
+  const data = new Uint8Array(100).fill(120);
+  return {
+    name: 'Ledgerline annotated',
+    description: 'a separate cluster with TLS; a scoped caller sends two tags and 100 bytes of data with each payment',
+    pids,
+    pay(key, legs) {
+      const tags = { order: key, customer: idOf((legs[0] as Leg)[0]) };
+      return accounts.transfer({ key: keyPrefix + key, legs: legs.map(legOf), tags, data }).then(answerOfReceipt, answerOfError);
+    },
+    hasPaid: (key) => isCommitted(ledger, keyPrefix + key),
+    balances: () => balancesOf(accounts),
+  };
+}
+
+/** Opens every account in every partition. The sequence number in a payment's key selects its partition. */
+export async function withPartitions(ledger: Ledgerline, pids: readonly number[]): Promise<PaymentSystem> {
+  const partitions = Array.from({ length: ledger.partitions }, (_, at) => ledger.accounts({ partition: at + 1 }));
+  await Promise.all(partitions.map(openAccounts));
+  const accountsOf = (key: string) => partitions[(Number(key.slice(key.indexOf('-') + 1)) || 0) % partitions.length] as Accounts;
+  return {
+    name: `Ledgerline, ${partitions.length} partitions`,
+    description: 'a separate cluster; each payment goes to the next partition',
+    pids,
+    pay: (key, legs) => accountsOf(key).transfer(transferOf(key, legs)).then(answerOfReceipt, answerOfError),
+    hasPaid: async (key) => (await ledger.resolve(key, { partition: accountsOf(key).partition })).kind === 'committed',
+    async balances() {
+      const found = await Promise.all(partitions.map(balancesOf));
+      return IDS.map((_, account) => found.reduce((sum, balances) => sum + (balances[account] as number) - FUNDS, FUNDS));
+    },
   };
 }
 
@@ -79,7 +114,11 @@ export async function withTransact(ledger: Ledgerline, pids: readonly number[]):
   };
 }
 
-function idOf(account: number): string {
+function legOf(leg: Leg) {
+  return { from: idOf(leg[0]), to: idOf(leg[1]), amount: BigInt(leg[2]) };
+}
+
+export function idOf(account: number): string {
   return IDS[account] as string;
 }
 

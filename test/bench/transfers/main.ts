@@ -1,30 +1,28 @@
 // `make bench-transfers`: runs the same payments on Ledgerline and replicated PostgreSQL, in alternating rounds, and
-// then compares a scoped caller with a writer. A wrong balance or a failed call makes it exit with 1. A missed speed
-// goal does not, because machines differ.
-import { parseArgs } from 'node:util';
-import { Ledgerline } from '@ledgerline/client';
-import { has } from '../../support/prerequisites.ts';
-import { Cleanups, startCluster } from '../../support/processes.ts';
+// then measures the cost of partitions, the size of the log and the cost of a grant. A wrong balance or a failed call
+// makes it exit with 1. A missed goal does not, because machines differ.
+import { isDeepStrictEqual, parseArgs } from 'node:util';
+import { Cleanups } from '../../support/processes.ts';
 import { Findings } from '../findings.ts';
 import { figure, markdownTable } from '../markdown-table.ts';
 import { median, whole } from '../measure.ts';
 import { machineText } from '../server-usage.ts';
-import { Driver, type Load, type Round } from './driver.ts';
-import { withGateway } from './http.ts';
-import { withAccounts, withTransact } from './ledgerline.ts';
-import { startPostgres } from './postgres.ts';
-import { type Row, selectRows } from './rows.ts';
+import type { Driver, Load, Round } from './driver.ts';
+import { measureLogBytes } from './log-bytes.ts';
+import { type RateRow, type Run, selectRows } from './rows.ts';
 import { compareScoped } from './scoped.ts';
+import { PARTITIONS, Systems } from './systems.ts';
 
-const { values } = parseArgs({
-  options: { short: { type: 'boolean', default: false }, only: { type: 'string' }, json: { type: 'string' } },
-});
+const FLAG = { type: 'boolean', default: false } as const;
+const { values } = parseArgs({ options: { short: FLAG, quick: FLAG, only: { type: 'string' }, json: { type: 'string' } } });
 const ROUNDS = values.short ? 1 : 3;
-const TIMING = values.short ? { leadInSeconds: 0.1, seconds: 0.2 } : { leadInSeconds: 0.4, seconds: 2 };
+const TIMING = values.short ? { leadInSeconds: 0.1, seconds: 0.2 } : { leadInSeconds: 0.4, seconds: values.quick ? 1 : 2 };
 /** Seconds of warm-up for each system, divided among its loads. */
-const WARM_UP_SECONDS = values.short ? 0.1 : 6;
+const WARM_UP_SECONDS = values.short ? 0.1 : 3 * TIMING.seconds;
+/** With one call at a time, the code that runs once for each entry needs this many calls to be optimized. */
+const WARM_UP_CALLS = values.short ? 10 : 10_000;
 
-/** One load on one system. Rows that are compared with the same PostgreSQL load share its cell. */
+/** One load on one system. Rows that are compared with the same baseline share its cell. */
 class Cell {
   readonly driver: Driver;
   readonly load: Load;
@@ -43,32 +41,19 @@ class Cell {
 }
 
 interface Comparison {
-  readonly row: Row;
+  readonly row: RateRow;
   readonly own: Cell;
-  readonly postgres: Cell;
+  readonly baseline: Cell;
 }
 
-async function startSystems(cleanups: Cleanups): Promise<Record<Row['api'] | 'postgres', Driver>> {
-  const cluster = await startCluster(cleanups, { nodes: 3, partitions: 1 });
-  // The default deadline applies, so a call that starves counts as failed.
-  const ledger = await Ledgerline.connect(cluster.url);
-  cleanups.after(() => ledger.close());
-  const pids = cluster.nodes().map(({ pid }) => pid);
-  const accounts = new Driver(await withAccounts(ledger, pids));
-  const transact = new Driver(await withTransact(ledger, pids));
-  const http = new Driver(await withGateway(cleanups, cluster.url, accounts.system), accounts);
-  const postgres = new Driver(await startPostgres(cleanups));
-  for (const driver of [accounts, transact, http, postgres]) {
-    console.log(`${driver.system.name}: ${driver.system.description}`);
-    await driver.checkGuards(driver === transact ? 'random pairs' : 'checkout, three legs');
-  }
-  return { accounts, transact, http, postgres };
-}
+/** The column headings of a comparison. */
+type Headings = readonly [own: string, baseline: string];
 
 /** Each round covers all cells, so that a growing ledger and a busy machine affect all of them alike. */
 async function measure(cells: readonly Cell[]): Promise<void> {
   console.error('warming up');
   for (const cell of cells) {
+    if (cell.load.inFlight === 1) await cell.driver.warmUp(cell.load, WARM_UP_CALLS);
     const seconds = WARM_UP_SECONDS / cells.filter(({ driver }) => driver === cell.driver).length;
     cell.failed += (await cell.driver.round(cell.load, { leadInSeconds: 0, seconds }, 0)).failed;
   }
@@ -86,22 +71,22 @@ function inFlightText({ inFlight, listLength }: Load): string {
   return listLength === undefined ? whole(inFlight) : `${inFlight} x ${whole(listLength)}`;
 }
 
-function ratesTable(comparisons: readonly Comparison[]): string {
-  const rows = comparisons.map(({ row, own, postgres }) => {
-    const rates = [own, postgres].map((cell) => cell.median('perSecond'));
-    const ratio = own.median('perSecond') / postgres.median('perSecond');
+function ratesTable(comparisons: readonly Comparison[], headings: Headings): string {
+  const rows = comparisons.map(({ row, own, baseline }) => {
+    const rates = [own, baseline].map((cell) => cell.median('perSecond'));
+    const ratio = own.median('perSecond') / baseline.median('perSecond');
     const isMet = ratio >= row.goal && own.failed === 0;
     return [row.title, inFlightText(row.load), ...rates.map(whole), figure(ratio), `${row.goal}`, isMet ? 'yes' : 'no', whole(own.failed)];
   });
-  return markdownTable([['transfers a second', 'in flight', 'Ledgerline', 'PostgreSQL', 'ratio', 'goal', 'met', 'failed'], ...rows]);
+  return markdownTable([['transfers a second', 'in flight', ...headings, 'ratio', 'goal', 'met', 'failed'], ...rows]);
 }
 
-function costsTable(comparisons: readonly Comparison[]): string {
-  const rows = comparisons.map(({ row, own, postgres }) => {
-    const both = (field: keyof Round): string => `${figure(own.median(field))} / ${figure(postgres.median(field))}`;
+function costsTable(comparisons: readonly Comparison[], headings: Headings): string {
+  const rows = comparisons.map(({ row, own, baseline }) => {
+    const both = (field: keyof Round): string => `${figure(own.median(field))} / ${figure(baseline.median(field))}`;
     return [row.title, inFlightText(row.load), both('p99Ms'), both('serversMicroseconds'), both('clientMicroseconds')];
   });
-  return markdownTable([['Ledgerline / PostgreSQL', 'in flight', 'p99 of a call, ms', 'server CPU, µs', 'client CPU, µs'], ...rows]);
+  return markdownTable([[headings.join(' / '), 'in flight', 'p99 of a call, ms', 'server CPU, µs', 'client CPU, µs'], ...rows]);
 }
 
 function addFindings(findings: Findings, cells: readonly Cell[]): void {
@@ -115,36 +100,61 @@ function addFindings(findings: Findings, cells: readonly Cell[]): void {
   }
 }
 
-/** Prints the comparison, adds it to `findings`, and returns the number of failed calls. */
-async function comparePostgres(cleanups: Cleanups, rows: readonly Row[], findings: Findings): Promise<number> {
-  if (!has('PostgreSQL')) throw new Error('this benchmark needs PostgreSQL, except with ONLY=scoped');
+/** Measures the runs, adds them to `findings`, and returns the cell of each. Equal runs share a cell. */
+async function measureRuns(cleanups: Cleanups, runs: readonly Run[], findings: Findings): Promise<Cell[]> {
   console.log(`Medians of ${ROUNDS} rounds of ${TIMING.seconds} s`);
-  const drivers = await startSystems(cleanups);
-  const shared = new Map<string, Cell>();
-  const comparisons = rows.map((row) => {
-    const name = `${row.postgres.workload} ${row.postgres.inFlight}`;
-    const postgres = shared.get(name) ?? new Cell(drivers.postgres, row.postgres);
-    shared.set(name, postgres);
-    return { row, own: new Cell(drivers[row.api], row.load), postgres };
-  });
-  const cells = [...new Set(comparisons.flatMap(({ own, postgres }) => [own, postgres]))];
-  await measure(cells);
-  console.log(`\n${ratesTable(comparisons)}\n\n${costsTable(comparisons)}\n`);
-  addFindings(findings, cells);
-  return cells.reduce((sum, { failed }) => sum + failed, 0);
+  const systems = new Systems(cleanups);
+  const cells: Cell[] = [];
+  for (const { system, load } of runs) {
+    const driver = await systems.driver(system);
+    cells.push(cells.find((cell) => cell.driver === driver && isDeepStrictEqual(cell.load, load)) ?? new Cell(driver, load));
+  }
+  const distinct = [...new Set(cells)];
+  await measure(distinct);
+  addFindings(findings, distinct);
+  // Idle servers would take CPU time from the next measurement.
+  await cleanups.run();
+  return cells;
+}
+
+function failedCalls(cells: readonly Cell[]): number {
+  return [...new Set(cells)].reduce((sum, { failed }) => sum + failed, 0);
+}
+
+/** Prints the rows beside their baselines, and returns the number of failed calls. */
+async function compare(cleanups: Cleanups, rows: readonly RateRow[], findings: Findings, headings: Headings): Promise<number> {
+  const runs = rows.flatMap((row) => [row, row.baseline]);
+  const cells = await measureRuns(cleanups, runs, findings);
+  const comparisons = rows.map((row, at) => ({ row, own: cells[2 * at] as Cell, baseline: cells[2 * at + 1] as Cell }));
+  console.log(`\n${ratesTable(comparisons, headings)}\n\n${costsTable(comparisons, headings)}\n`);
+  return failedCalls(cells);
+}
+
+/** Prints the rows without their baselines, and returns the number of failed calls. */
+async function measureAlone(cleanups: Cleanups, rows: readonly RateRow[], findings: Findings): Promise<number> {
+  const cells = await measureRuns(cleanups, rows, findings);
+  const fields = ['perSecond', 'p99Ms', 'serversMicroseconds', 'busiestMicroseconds', 'clientMicroseconds'] as const;
+  const lines = rows.map(({ name }, at) => [name, ...fields.map((field) => figure((cells[at] as Cell).median(field)))]);
+  console.log(`\n${markdownTable([['row', 'a second', 'p99, ms', 'server CPU, µs', 'busiest server, µs', 'client CPU, µs'], ...lines])}\n`);
+  return failedCalls(cells);
 }
 
 const selected = selectRows(values.only);
-const rows = selected.filter((row) => row.api !== 'scoped');
-const scopedLoads = selected.filter(({ api }) => api === 'scoped').map(({ load }) => load);
+const rateRows = selected.filter((row) => row.kind === 'rate');
+const postgresRows = rateRows.filter(({ baseline }) => baseline.system === 'postgres');
+const partitionRows = rateRows.filter(({ system }) => system === 'partitions');
+const scopedLoads = selected.filter((row) => row.kind === 'scoped').map(({ load }) => load);
 // The servers exit with this process.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
 const cleanups = new Cleanups();
 try {
   console.log(machineText());
   const findings = new Findings();
-  let failed = rows.length === 0 ? 0 : await comparePostgres(cleanups, rows, findings);
-  // Idle servers would take CPU time from the next comparison.
+  let failed = 0;
+  if (postgresRows.length > 0 && values.quick) failed += await measureAlone(cleanups, postgresRows, findings);
+  else if (postgresRows.length > 0) failed += await compare(cleanups, postgresRows, findings, ['Ledgerline', 'PostgreSQL']);
+  if (partitionRows.length > 0) failed += await compare(cleanups, partitionRows, findings, [`${PARTITIONS} partitions`, 'one partition']);
+  if (selected.some(({ kind }) => kind === 'log')) await measureLogBytes(cleanups, findings);
   await cleanups.run();
   if (scopedLoads.length > 0) failed += await compareScoped(cleanups, scopedLoads, { isShort: values.short, findings });
   console.log(`Every balance matched the acknowledged payments after every round, and ${failed} calls failed.`);

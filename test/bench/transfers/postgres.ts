@@ -67,7 +67,7 @@ export async function startPostgres(scope: CleanupScope): Promise<PaymentSystem>
 }
 
 function queryOf(key: string, legs: readonly Leg[]): { name: string; text: string; values: unknown[] } {
-  if (legs.length === 1) return { name: 'transfer', text: 'select transfer($1, $2, $3, $4) as answer', values: [key, ...legs.flat()] };
+  if (legs.length === 1) return { name: 'transfer', text: 'select transfer($1, $2, $3, $4) as answer', values: [key, ...(legs[0] as Leg)] };
   const [buyer, seller, price, , carrier, shipping, , fees, fee] = legs.flat();
   const values = [key, buyer, seller, carrier, fees, price, shipping, fee];
   return { name: 'checkout', text: 'select checkout($1, $2, $3, $4, $5, $6, $7, $8) as answer', values };

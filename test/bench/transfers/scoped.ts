@@ -53,26 +53,35 @@ export async function compareScoped(
   return failed;
 }
 
-async function startDrivers(scope: CleanupScope): Promise<Record<Caller, Driver>> {
+interface ClusterWithGrant {
+  readonly pids: readonly number[];
+  /** Issues the caller's certificate, so it can be called once for each caller. */
+  connect(caller: Caller): Promise<Ledgerline>;
+}
+
+/** Starts a cluster with TLS, opens the accounts, and grants them to the caller `scoped`. */
+export async function startWithGrant(scope: CleanupScope): Promise<ClusterWithGrant> {
   const directory = await temporaryDirectory(scope);
   const cluster = await startCluster(scope, { directory, isTls: true });
   await using admin = await Ledgerline.connect(cluster.url, cluster.connectTls);
   await openAccounts(admin.accounts());
   await admin.accounts().grant({ key: 'grant', name: 'scoped', keyPrefix: 'scoped:', debit: PATTERNS, credit: PATTERNS, read: PATTERNS });
-  const pids = cluster.nodes().map(({ pid }) => pid);
-  const systemOf = async (caller: Caller) => {
+  const connect = async (caller: Caller) => {
     await issue(join(directory, 'certs'), { name: caller, role: caller, days: 1 }, { isNew: true });
     const ledger = await Ledgerline.connect(cluster.url, { tls: tlsFilesOf(caller, directory) });
     scope.after(() => ledger.close());
-    return accountPayments(ledger, pids, `${caller}:`);
+    const outsideGrant = { key: 'scoped:mint', from: 'bank', to: 'account/0', amount: 1n };
+    if (caller === 'scoped') await assert.rejects(ledger.accounts().transfer(outsideGrant), { code: 'FORBIDDEN' });
+    return ledger;
   };
-  const writer = new Driver(await systemOf('writer'));
-  const scoped = new Driver(await systemOf('scoped'), writer);
+  return { connect, pids: cluster.nodes().map(({ pid }) => pid) };
+}
+
+async function startDrivers(scope: CleanupScope): Promise<Record<Caller, Driver>> {
+  const { connect, pids } = await startWithGrant(scope);
+  const writer = new Driver(accountPayments(await connect('writer'), pids, 'writer:'));
+  const scoped = new Driver(accountPayments(await connect('scoped'), pids, 'scoped:'), writer);
   for (const driver of [writer, scoped]) await driver.checkGuards('checkout, three legs');
-  await using restricted = await Ledgerline.connect(cluster.url, { tls: tlsFilesOf('scoped', directory) });
-  await assert.rejects(restricted.accounts().transfer({ key: 'scoped:mint', from: 'bank', to: 'account/0', amount: 1n }), {
-    code: 'FORBIDDEN',
-  });
   return { writer, scoped };
 }
 
