@@ -2,9 +2,9 @@
 // log order. Applying never declines: it throws if the effects contradict the state.
 import { AMOUNT_MAX, type ByteString, type DeclineReason, type EncodedTags, type GrantFields } from '../vocabulary/accounts.ts';
 import { assert, unreachable } from '../vocabulary/assert.ts';
-import { EFFECTS_HEADER_BYTES, uint32At } from '../vocabulary/batch.ts';
+import { EFFECTS_HEADER_BYTES } from '../vocabulary/batch.ts';
+import { ByteReader, int32At, uint32At } from '../vocabulary/bytes.ts';
 import { AccountTable } from './account-table.ts';
-import { ByteReader, int32At } from './bytes.ts';
 import {
   CHECKPOINT_TRANSACTIONS,
   checkpointId,

@@ -2,7 +2,7 @@
 // and its id. Only settings that are not shared take heap memory. Posting a leg allocates nothing.
 import type { ByteString } from '../vocabulary/accounts.ts';
 import { assert } from '../vocabulary/assert.ts';
-import { uint32At } from '../vocabulary/batch.ts';
+import { type ByteWriter, byteString, bytesOf, uint32At } from '../vocabulary/bytes.ts';
 import {
   COUNTER_WORDS,
   CREDITS,
@@ -22,7 +22,6 @@ import {
   setNumber,
   TRANSACTIONS,
 } from './account-row.ts';
-import { type ByteWriter, byteString, bytesOf } from './bytes.ts';
 import { type HoldTable, NOTHING_HELD } from './holds.ts';
 import { IdIndex, type IndexedAccounts } from './id-index.ts';
 import type { PlainAccount } from './plain-transfer.ts';

@@ -4,7 +4,7 @@
 import { type ByteString, type Decline, HOLD_STATES, type HoldState } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
 import { ID_BYTES } from '../vocabulary/batch.ts';
-import { ByteReader, ByteWriter, bytesOf } from './bytes.ts';
+import { ByteReader, ByteWriter, bytesOf } from '../vocabulary/bytes.ts';
 import { KIND_OPERATION_DECLINE, readPosting, writePosting } from './effects.ts';
 import type { EndedHold } from './holds.ts';
 

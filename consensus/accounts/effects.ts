@@ -11,8 +11,8 @@ import {
   RIGHTS,
 } from '../vocabulary/accounts.ts';
 import { assert, defined, unreachable } from '../vocabulary/assert.ts';
-import { EFFECTS_HEADER_BYTES, ID_BYTES, uint32At } from '../vocabulary/batch.ts';
-import { ByteReader, type ByteWriter } from './bytes.ts';
+import { EFFECTS_HEADER_BYTES, ID_BYTES } from '../vocabulary/batch.ts';
+import { ByteReader, type ByteWriter, uint32At } from '../vocabulary/bytes.ts';
 
 import type { Hold } from './holds.ts';
 

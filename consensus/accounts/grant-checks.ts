@@ -2,8 +2,8 @@
 // `checkEffects` then checks the accounts behind its holds and reversals, and `checkOutcome` does so for a duplicate.
 // Each returns the first violation as a message. A message names no account, key or hold that the request does not.
 import { type AccountOperation, type ByteString, isForced, type PackedLegs, type Right, setsLimits } from '../vocabulary/accounts.ts';
+import { textOf } from '../vocabulary/bytes.ts';
 import type { Refusal, Submission } from '../vocabulary/types.ts';
-import { textOf } from './bytes.ts';
 import { legsIn } from './effects.ts';
 import type { Grant } from './grant.ts';
 import { lastKnownState } from './hold-rules.ts';

@@ -1,6 +1,6 @@
 // The rights of one scoped caller. grant-checks.ts applies them to writes, and visible-outcome.ts to results.
 import { type ByteString, type GrantFields, RIGHTS, type Right } from '../vocabulary/accounts.ts';
-import { byteString } from './bytes.ts';
+import { byteString } from '../vocabulary/bytes.ts';
 
 /** The maximum number of grants in a partition. */
 export const GRANTS_MAX = 1_000;

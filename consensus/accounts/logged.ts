@@ -3,8 +3,8 @@
 import type { Decline } from '../vocabulary/accounts.ts';
 import { defined } from '../vocabulary/assert.ts';
 import { EFFECTS_HEADER_BYTES } from '../vocabulary/batch.ts';
+import { ByteWriter, bytesOf } from '../vocabulary/bytes.ts';
 import type { Key, Submission } from '../vocabulary/types.ts';
-import { ByteWriter, bytesOf } from './bytes.ts';
 import { NO_CONTENT } from './derived-records.ts';
 import type { Attempt, Draft } from './draft.ts';
 import { REVISION_EXTRA_BYTES, writeLeg, writePosting } from './effects.ts';

@@ -2,8 +2,8 @@
 // value date (log/FORMAT.md, "Account effects"). Their numbers are big-endian, so that ids sort by date and offset.
 import type { ByteString } from '../vocabulary/accounts.ts';
 import { ID_BYTES } from '../vocabulary/batch.ts';
+import { ByteReader, ByteWriter, bytesOf } from '../vocabulary/bytes.ts';
 import { hashId } from '../vocabulary/key-rows.ts';
-import { ByteReader, ByteWriter, bytesOf } from './bytes.ts';
 
 /** Added to a value date, which makes it positive. */
 const DATE_BIAS = 2 ** 47;

@@ -9,8 +9,8 @@ import {
   type EncodedTags,
   HOLD_STATES,
 } from '../vocabulary/accounts.ts';
+import { type ByteWriter, byteString, decimalLength } from '../vocabulary/bytes.ts';
 import type { Key } from '../vocabulary/types.ts';
-import { type ByteWriter, byteString, decimalLength } from './bytes.ts';
 import type { Attempt, Draft } from './draft.ts';
 import type { PlainTransfer } from './plain-transfer.ts';
 

@@ -3,10 +3,10 @@
 // account when accounts share their settings.
 import type { ByteString, GrantFields } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
+import { ByteReader, ByteWriter } from '../vocabulary/bytes.ts';
 import { AccountBook } from './account-book.ts';
 import { COUNTER_WORDS, CREDITS, DEBITS, LAST_OFFSET, numberAt, OPENED_AT, ROW_WORDS, setNumber, TRANSACTIONS } from './account-row.ts';
 import type { AccountTable, NewRow } from './account-table.ts';
-import { ByteReader, ByteWriter } from './bytes.ts';
 import { readPosting, writePosting } from './effects.ts';
 import { Grant } from './grant.ts';
 import type { Hold } from './holds.ts';

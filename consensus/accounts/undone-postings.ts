@@ -1,9 +1,9 @@
 // The postings that a report over a past time excludes, summed by account. Subtracting them from a view of the table
 // gives the counters of that time (docs/internals/bookkeeping.md).
 import { assert } from '../vocabulary/assert.ts';
-import { batchRows, EFFECTS_HEADER_BYTES, uint32At } from '../vocabulary/batch.ts';
+import { batchRows, EFFECTS_HEADER_BYTES } from '../vocabulary/batch.ts';
+import { ByteReader, uint32At } from '../vocabulary/bytes.ts';
 import type { Entry } from '../vocabulary/types.ts';
-import { ByteReader } from './bytes.ts';
 import { KIND_LEG, KIND_REVERSAL_LEG, KIND_TAGS, LEG_AT, LEG_BYTES, readPosting } from './effects.ts';
 
 /** A posting is excluded if it is after the offset `asOf`, or has no value date before `effectiveBefore`. */

@@ -1,7 +1,7 @@
 // What a scoped caller may see of an `AccountOutcome` (client.proto, "Scoped callers"). It copies only the fields that
 // it knows, so a new field is hidden by default.
 import type { ByteString } from '../vocabulary/accounts.ts';
-import { ByteReader, ByteWriter } from './bytes.ts';
+import { ByteReader, ByteWriter } from '../vocabulary/bytes.ts';
 import type { Grant } from './grant.ts';
 import { EXPIRY_TYPE, varintBytes, writeHeader } from './outcome.ts';
 import { accountIdsIn, fieldsIn, messagesIn, OUTCOME, type OutcomeField, positionsIn, textIn } from './outcome-fields.ts';

@@ -1,10 +1,11 @@
 // The memtable of the key index: named keys that are applied and not yet durable in the index. The Raft log is its
 // write-ahead log. It consists of packed rows in log order and an open-addressing table, with no object per key. This
 // file also defines how long a negative result from the index stays valid.
-import { bytesOf } from '../accounts/bytes.ts';
+
 import type { OrderedRecord } from '../accounts/ordered-records.ts';
 import { assert } from '../vocabulary/assert.ts';
 import { type BatchRow, ID_BYTES } from '../vocabulary/batch.ts';
+import { bytesOf } from '../vocabulary/bytes.ts';
 import {
   compareIds,
   hashId,

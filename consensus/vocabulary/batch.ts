@@ -4,6 +4,7 @@
 //   row: u32 size of the transaction | u8 flags | u8 high, u16 low slots | 16 B key id | 16 B content | slots
 //   slots, of 17 bytes: locks, each u8 mode (1 write, 2 append) | 16 B lock id; then any u8 3 | account effects | zeros
 import { assert } from './assert.ts';
+import { uint32At } from './bytes.ts';
 import type { Submission } from './types.ts';
 
 export const ID_BYTES = 16;
@@ -122,13 +123,6 @@ function slotsAt(payload: Uint8Array, at: number): number {
 
 function idAt(payload: Uint8Array, at: number): Uint8Array {
   return payload.subarray(at, at + ID_BYTES);
-}
-
-/** Reads a little-endian u32 without the cost of creating a `DataView`. */
-export function uint32At(bytes: Uint8Array, at: number): number {
-  return (
-    ((bytes[at] as number) | ((bytes[at + 1] as number) << 8) | ((bytes[at + 2] as number) << 16)) + (bytes[at + 3] as number) * 2 ** 24
-  );
 }
 
 function effectsBytesAt(bytes: Uint8Array, at: number): number {

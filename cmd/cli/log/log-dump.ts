@@ -4,10 +4,10 @@
 import type { CommittedTransaction } from '@ledgerline/client';
 import { committedTransaction } from '@ledgerline/client/internal';
 import { splitTransactions, WireError } from '#protocol';
-import { textOf } from '../../../consensus/accounts/bytes.ts';
 import { postingsOf } from '../../../consensus/accounts/effects.ts';
 import { type Membership, MembershipError, membershipTextOf, readMembership } from '../../../consensus/ports/membership.ts';
 import { batchOutcomes, batchRows, batchTransactions, isBatch } from '../../../consensus/vocabulary/batch.ts';
+import { textOf } from '../../../consensus/vocabulary/bytes.ts';
 import { toHex } from '../../../log/format/bytes.ts';
 import { chainDigest } from '../../../log/format/chain-digest.ts';
 import type { SegmentInventory } from '../../../log/inspect/partition-inventory.ts';

@@ -7,7 +7,7 @@ import type { ChainHead } from '../../accounts/ordered-records.ts';
 import type { Account } from '../../accounts/table-view.ts';
 import type { OffsetRange } from '../../ports/account-reads.ts';
 import { assert, defined } from '../../vocabulary/assert.ts';
-import { uint32At } from '../../vocabulary/batch.ts';
+import { uint32At } from '../../vocabulary/bytes.ts';
 import { BATCH_TRANSACTIONS_MAX } from '../../vocabulary/limits.ts';
 import type { ArchiveWait } from '../log/archive-fetches.ts';
 import { type AccountHistory, type LoggedTransaction, UNAVAILABLE } from './account-history.ts';

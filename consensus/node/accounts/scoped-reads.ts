@@ -1,6 +1,6 @@
 // What a scoped caller may read (client.proto, "Scoped callers"): the check of each query, and what is removed from its
 // result. Reports filter their accounts while they scan, in scan-steps.ts.
-import { ByteWriter } from '../../accounts/bytes.ts';
+
 import type { Grant } from '../../accounts/grant.ts';
 import { checkHoldId, checkKey, checkMovement, checkRight, type Violation } from '../../accounts/grant-checks.ts';
 import { writeBareTransaction } from '../../accounts/outcome.ts';
@@ -15,6 +15,7 @@ import type {
 } from '../../ports/account-reads.ts';
 import type { ByteString } from '../../vocabulary/accounts.ts';
 import { defined } from '../../vocabulary/assert.ts';
+import { ByteWriter } from '../../vocabulary/bytes.ts';
 
 type Query = AccountQuery | AccountScanQuery;
 type QueryOf<One, Kind> = One extends { readonly kind: infer Kinds } ? (Kind extends Kinds ? One : never) : never;

@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decodeAnnotations, decodeTags, encodeTags } from '#protocol';
-import { byteString } from '../../../../consensus/accounts/bytes.ts';
 import { endedHoldId } from '../../../../consensus/accounts/derived-records.ts';
 import { legsIn, postingsOf } from '../../../../consensus/accounts/effects.ts';
 import { AccountLookup, type RequiredLookups } from '../../../../consensus/ledger/account-lookup.ts';
@@ -11,6 +10,7 @@ import { Ledger, type LedgerOptions } from '../../../../consensus/ledger/ledger.
 import type { AccountOperation } from '../../../../consensus/vocabulary/accounts.ts';
 import { defined } from '../../../../consensus/vocabulary/assert.ts';
 import { batchOutcomes, batchPrefix, batchRows, encodeBatch, isBatch, outcomeOf } from '../../../../consensus/vocabulary/batch.ts';
+import { byteString } from '../../../../consensus/vocabulary/bytes.ts';
 import type { Submission } from '../../../../consensus/vocabulary/types.ts';
 import { unpackKeys } from '../../../support/key-rows.ts';
 import { GENEROUS_LIMITS, generated, idOf, lock, rowsOf, submission } from '../../../support/submissions.ts';

@@ -1,7 +1,6 @@
 // Writes and reads the little-endian fields of effects and snapshot records.
-import type { ByteString } from '../vocabulary/accounts.ts';
-import { assert } from '../vocabulary/assert.ts';
-import { uint32At } from '../vocabulary/batch.ts';
+import type { ByteString } from './accounts.ts';
+import { assert } from './assert.ts';
 
 const TWO_32 = 2 ** 32;
 const MINUS = 0x2d;
@@ -217,6 +216,13 @@ export class ByteReader {
     this.at += count;
     return this.at - count;
   }
+}
+
+/** Reads a little-endian u32 without the cost of creating a `DataView`. */
+export function uint32At(bytes: Uint8Array, at: number): number {
+  return (
+    ((bytes[at] as number) | ((bytes[at + 1] as number) << 8) | ((bytes[at + 2] as number) << 16)) + (bytes[at + 3] as number) * 2 ** 24
+  );
 }
 
 /** Reads a signed 32-bit integer. It is signed because V8 allocates memory to pass a number of 2^31 or more. */
