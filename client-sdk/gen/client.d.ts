@@ -2909,6 +2909,9 @@ export namespace ledgerline {
                 /** SubmitRequest traces. */
                 traces: ledgerline.client.v1.TraceContext[];
 
+                /** SubmitRequest acceptsRuns. */
+                acceptsRuns: boolean;
+
                 /** SubmitRequest transactions. */
                 transactions: ledgerline.client.v1.Transaction[];
 
@@ -2956,6 +2959,9 @@ export namespace ledgerline {
                     /** SubmitRequest traces */
                     traces?: ledgerline.client.v1.TraceContext.$Properties[];
 
+                    /** SubmitRequest acceptsRuns */
+                    acceptsRuns?: boolean;
+
                     /** SubmitRequest transactions */
                     transactions?: ledgerline.client.v1.Transaction.$Properties[];
 
@@ -2969,6 +2975,7 @@ export namespace ledgerline {
                   partition?: number;
                   firstId?: number;
                   traces?: ledgerline.client.v1.TraceContext.$Shape[];
+                  acceptsRuns?: boolean;
                   transactions?: ledgerline.client.v1.Transaction.$Shape[];
                   $unknowns?: Uint8Array[];
                 };
@@ -3436,6 +3443,95 @@ export namespace ledgerline {
             }
 
             /**
+             * Properties of a CommittedRun.
+             * @deprecated Use ledgerline.client.v1.CommittedRun.$Properties instead.
+             */
+            interface ICommittedRun extends ledgerline.client.v1.CommittedRun.$Properties {
+            }
+
+            /** Represents a CommittedRun. */
+            class CommittedRun {
+
+                /**
+                 * Constructs a new CommittedRun.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ledgerline.client.v1.CommittedRun.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** CommittedRun firstId. */
+                firstId: number;
+
+                /** CommittedRun firstOffset. */
+                firstOffset: number;
+
+                /** CommittedRun count. */
+                count: number;
+
+                /** CommittedRun entry. */
+                entry: number;
+
+                /** CommittedRun balances. */
+                balances: number[];
+
+                /**
+                 * Creates a new CommittedRun instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns CommittedRun instance
+                 */
+                static create(properties: ledgerline.client.v1.CommittedRun.$Shape): ledgerline.client.v1.CommittedRun & ledgerline.client.v1.CommittedRun.$Shape;
+                static create(properties?: ledgerline.client.v1.CommittedRun.$Properties): ledgerline.client.v1.CommittedRun;
+
+                /**
+                 * Encodes the specified CommittedRun message. Does not implicitly {@link ledgerline.client.v1.CommittedRun.verify|verify} messages.
+                 * @param message CommittedRun message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: ledgerline.client.v1.CommittedRun.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a CommittedRun message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.CommittedRun & ledgerline.client.v1.CommittedRun.$Shape} CommittedRun
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.CommittedRun & ledgerline.client.v1.CommittedRun.$Shape;
+            }
+
+            namespace CommittedRun {
+
+                /** Properties of a CommittedRun. */
+                interface $Properties {
+
+                    /** CommittedRun firstId */
+                    firstId?: number;
+
+                    /** CommittedRun firstOffset */
+                    firstOffset?: number;
+
+                    /** CommittedRun count */
+                    count?: number;
+
+                    /** CommittedRun entry */
+                    entry?: number;
+
+                    /** CommittedRun balances */
+                    balances?: number[];
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a CommittedRun. */
+                type $Shape = ledgerline.client.v1.CommittedRun.$Properties;
+            }
+
+            /**
              * Properties of a SubmitResponse.
              * @deprecated Use ledgerline.client.v1.SubmitResponse.$Properties instead.
              */
@@ -3468,6 +3564,9 @@ export namespace ledgerline {
 
                 /** SubmitResponse entries. */
                 entries: ledgerline.client.v1.EntryPlace[];
+
+                /** SubmitResponse runs. */
+                runs: ledgerline.client.v1.CommittedRun[];
 
                 /** SubmitResponse results. */
                 results: ledgerline.client.v1.Result[];
@@ -3519,6 +3618,9 @@ export namespace ledgerline {
                     /** SubmitResponse entries */
                     entries?: ledgerline.client.v1.EntryPlace.$Properties[];
 
+                    /** SubmitResponse runs */
+                    runs?: ledgerline.client.v1.CommittedRun.$Properties[];
+
                     /** SubmitResponse results */
                     results?: ledgerline.client.v1.Result.$Properties[];
 
@@ -3533,6 +3635,7 @@ export namespace ledgerline {
                   appliedOffset?: number;
                   leader?: string;
                   entries?: ledgerline.client.v1.EntryPlace.$Shape[];
+                  runs?: ledgerline.client.v1.CommittedRun.$Shape[];
                   results?: ledgerline.client.v1.Result.$Shape[];
                   $unknowns?: Uint8Array[];
                 };

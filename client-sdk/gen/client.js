@@ -7160,6 +7160,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {number} [partition] SubmitRequest partition
                  * @property {number} [firstId] SubmitRequest firstId
                  * @property {Array.<ledgerline.client.v1.TraceContext.$Properties>} [traces] SubmitRequest traces
+                 * @property {boolean} [acceptsRuns] SubmitRequest acceptsRuns
                  * @property {Array.<ledgerline.client.v1.Transaction.$Properties>} [transactions] SubmitRequest transactions
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
@@ -7179,6 +7180,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  *   partition?: number;
                  *   firstId?: number;
                  *   traces?: Array.<ledgerline.client.v1.TraceContext.$Shape>;
+                 *   acceptsRuns?: boolean;
                  *   transactions?: Array.<ledgerline.client.v1.Transaction.$Shape>;
                  *   $unknowns?: Array.<Uint8Array>;
                  * }} ledgerline.client.v1.SubmitRequest.$Shape
@@ -7234,6 +7236,14 @@ export const ledgerline = $root.ledgerline = (() => {
                 SubmitRequest.prototype.traces = $util.emptyArray;
 
                 /**
+                 * SubmitRequest acceptsRuns.
+                 * @member {boolean} acceptsRuns
+                 * @memberof ledgerline.client.v1.SubmitRequest
+                 * @instance
+                 */
+                SubmitRequest.prototype.acceptsRuns = false;
+
+                /**
                  * SubmitRequest transactions.
                  * @member {Array.<ledgerline.client.v1.Transaction>} transactions
                  * @memberof ledgerline.client.v1.SubmitRequest
@@ -7282,6 +7292,8 @@ export const ledgerline = $root.ledgerline = (() => {
                     if (message.traces != null && message.traces.length)
                         for (let i = 0; i < message.traces.length; ++i)
                             $root.ledgerline.client.v1.TraceContext.encode(message.traces[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                    if (message.acceptsRuns != null && $Object.hasOwnProperty.call(message, "acceptsRuns") && message.acceptsRuns !== false)
+                        writer.uint32(/* id 5, wireType 0 =*/40).bool(message.acceptsRuns);
                     if (message.transactions != null && message.transactions.length)
                         for (let i = 0; i < message.transactions.length; ++i)
                             $root.ledgerline.client.v1.Transaction.encode(message.transactions[i], writer.uint32(/* id 15, wireType 2 =*/122).fork(), _depth + 1).ldelim();
@@ -7359,6 +7371,15 @@ export const ledgerline = $root.ledgerline = (() => {
                                 if (!(message.traces && message.traces.length))
                                     message.traces = [];
                                 message.traces.push($root.ledgerline.client.v1.TraceContext.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.acceptsRuns = value;
+                                else
+                                    delete message.acceptsRuns;
                                 continue;
                             }
                         case 15: {
@@ -8410,6 +8431,244 @@ export const ledgerline = $root.ledgerline = (() => {
                 return EntryPlace;
             })();
 
+            v1.CommittedRun = (function() {
+
+                /**
+                 * Properties of a CommittedRun.
+                 * @typedef {Object} ledgerline.client.v1.CommittedRun.$Properties
+                 * @property {number} [firstId] CommittedRun firstId
+                 * @property {number} [firstOffset] CommittedRun firstOffset
+                 * @property {number} [count] CommittedRun count
+                 * @property {number} [entry] CommittedRun entry
+                 * @property {Array.<number>} [balances] CommittedRun balances
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of a CommittedRun.
+                 * @memberof ledgerline.client.v1
+                 * @interface ICommittedRun
+                 * @augments ledgerline.client.v1.CommittedRun.$Properties
+                 * @deprecated Use ledgerline.client.v1.CommittedRun.$Properties instead.
+                 */
+
+                /**
+                 * Shape of a CommittedRun.
+                 * @typedef {ledgerline.client.v1.CommittedRun.$Properties} ledgerline.client.v1.CommittedRun.$Shape
+                 */
+
+                /**
+                 * Constructs a new CommittedRun.
+                 * @memberof ledgerline.client.v1
+                 * @classdesc Represents a CommittedRun.
+                 * @constructor
+                 * @param {ledgerline.client.v1.CommittedRun.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const CommittedRun = function (properties) {
+                    this.balances = [];
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * CommittedRun firstId.
+                 * @member {number} firstId
+                 * @memberof ledgerline.client.v1.CommittedRun
+                 * @instance
+                 */
+                CommittedRun.prototype.firstId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * CommittedRun firstOffset.
+                 * @member {number} firstOffset
+                 * @memberof ledgerline.client.v1.CommittedRun
+                 * @instance
+                 */
+                CommittedRun.prototype.firstOffset = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * CommittedRun count.
+                 * @member {number} count
+                 * @memberof ledgerline.client.v1.CommittedRun
+                 * @instance
+                 */
+                CommittedRun.prototype.count = 0;
+
+                /**
+                 * CommittedRun entry.
+                 * @member {number} entry
+                 * @memberof ledgerline.client.v1.CommittedRun
+                 * @instance
+                 */
+                CommittedRun.prototype.entry = 0;
+
+                /**
+                 * CommittedRun balances.
+                 * @member {Array.<number>} balances
+                 * @memberof ledgerline.client.v1.CommittedRun
+                 * @instance
+                 */
+                CommittedRun.prototype.balances = $util.emptyArray;
+
+                /**
+                 * Creates a new CommittedRun instance using the specified properties.
+                 * @function create
+                 * @memberof ledgerline.client.v1.CommittedRun
+                 * @static
+                 * @param {ledgerline.client.v1.CommittedRun.$Properties=} [properties] Properties to set
+                 * @returns {ledgerline.client.v1.CommittedRun} CommittedRun instance
+                 * @type {{
+                 *   (properties: ledgerline.client.v1.CommittedRun.$Shape): ledgerline.client.v1.CommittedRun & ledgerline.client.v1.CommittedRun.$Shape;
+                 *   (properties?: ledgerline.client.v1.CommittedRun.$Properties): ledgerline.client.v1.CommittedRun;
+                 * }}
+                 */
+                CommittedRun.create = function(properties) {
+                    return new CommittedRun(properties);
+                };
+
+                /**
+                 * Encodes the specified CommittedRun message. Does not implicitly {@link ledgerline.client.v1.CommittedRun.verify|verify} messages.
+                 * @function encode
+                 * @memberof ledgerline.client.v1.CommittedRun
+                 * @static
+                 * @param {ledgerline.client.v1.CommittedRun.$Properties} message CommittedRun message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                CommittedRun.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.firstId != null && $Object.hasOwnProperty.call(message, "firstId") && (typeof message.firstId === "object" ? message.firstId.low || message.firstId.high : message.firstId !== 0))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.firstId);
+                    if (message.firstOffset != null && $Object.hasOwnProperty.call(message, "firstOffset") && (typeof message.firstOffset === "object" ? message.firstOffset.low || message.firstOffset.high : message.firstOffset !== 0))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.firstOffset);
+                    if (message.count != null && $Object.hasOwnProperty.call(message, "count") && message.count !== 0)
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.count);
+                    if (message.entry != null && $Object.hasOwnProperty.call(message, "entry") && message.entry !== 0)
+                        writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.entry);
+                    if (message.balances != null && message.balances.length)
+                        writer.uint32(/* id 5, wireType 2 =*/42).uint64s(message.balances);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a CommittedRun message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ledgerline.client.v1.CommittedRun
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ledgerline.client.v1.CommittedRun & ledgerline.client.v1.CommittedRun.$Shape} CommittedRun
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                CommittedRun.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.ledgerline.client.v1.CommittedRun();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.firstId = value;
+                                else
+                                    delete message.firstId;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.firstOffset = value;
+                                else
+                                    delete message.firstOffset;
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.count = value;
+                                else
+                                    delete message.count;
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.entry = value;
+                                else
+                                    delete message.entry;
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType === 2) {
+                                    if (!(message.balances && message.balances.length))
+                                        message.balances = [];
+                                    reader.uint64s(message.balances);
+                                    continue;
+                                }
+                                if (wireType !== 0)
+                                    break;
+                                if (!(message.balances && message.balances.length))
+                                    message.balances = [];
+                                message.balances.push(reader.uint64());
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return CommittedRun;
+            })();
+
             v1.SubmitResponse = (function() {
 
                 /**
@@ -8420,6 +8679,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {number} [appliedOffset] SubmitResponse appliedOffset
                  * @property {string} [leader] SubmitResponse leader
                  * @property {Array.<ledgerline.client.v1.EntryPlace.$Properties>} [entries] SubmitResponse entries
+                 * @property {Array.<ledgerline.client.v1.CommittedRun.$Properties>} [runs] SubmitResponse runs
                  * @property {Array.<ledgerline.client.v1.Result.$Properties>} [results] SubmitResponse results
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
@@ -8440,6 +8700,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  *   appliedOffset?: number;
                  *   leader?: string;
                  *   entries?: Array.<ledgerline.client.v1.EntryPlace.$Shape>;
+                 *   runs?: Array.<ledgerline.client.v1.CommittedRun.$Shape>;
                  *   results?: Array.<ledgerline.client.v1.Result.$Shape>;
                  *   $unknowns?: Array.<Uint8Array>;
                  * }} ledgerline.client.v1.SubmitResponse.$Shape
@@ -8455,6 +8716,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  */
                 const SubmitResponse = function (properties) {
                     this.entries = [];
+                    this.runs = [];
                     this.results = [];
                     if (properties)
                         for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
@@ -8501,6 +8763,14 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @instance
                  */
                 SubmitResponse.prototype.entries = $util.emptyArray;
+
+                /**
+                 * SubmitResponse runs.
+                 * @member {Array.<ledgerline.client.v1.CommittedRun>} runs
+                 * @memberof ledgerline.client.v1.SubmitResponse
+                 * @instance
+                 */
+                SubmitResponse.prototype.runs = $util.emptyArray;
 
                 /**
                  * SubmitResponse results.
@@ -8553,6 +8823,9 @@ export const ledgerline = $root.ledgerline = (() => {
                     if (message.entries != null && message.entries.length)
                         for (let i = 0; i < message.entries.length; ++i)
                             $root.ledgerline.client.v1.EntryPlace.encode(message.entries[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                    if (message.runs != null && message.runs.length)
+                        for (let i = 0; i < message.runs.length; ++i)
+                            $root.ledgerline.client.v1.CommittedRun.encode(message.runs[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                     if (message.results != null && message.results.length)
                         for (let i = 0; i < message.results.length; ++i)
                             $root.ledgerline.client.v1.Result.encode(message.results[i], writer.uint32(/* id 15, wireType 2 =*/122).fork(), _depth + 1).ldelim();
@@ -8639,6 +8912,14 @@ export const ledgerline = $root.ledgerline = (() => {
                                 if (!(message.entries && message.entries.length))
                                     message.entries = [];
                                 message.entries.push($root.ledgerline.client.v1.EntryPlace.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
+                        case 6: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.runs && message.runs.length))
+                                    message.runs = [];
+                                message.runs.push($root.ledgerline.client.v1.CommittedRun.decode(reader, reader.size(), $undefined, _depth + 1));
                                 continue;
                             }
                         case 15: {

@@ -46,6 +46,8 @@ export interface SubmitRequest {
   readonly transactions: readonly Uint8Array[];
   /** The trace contexts of the traced transactions. Absent if there are none. */
   readonly traces?: readonly WireTraceContext[];
+  /** In the first message of a stream: the client can read `CommittedRun`. Absent if false. */
+  readonly acceptsRuns?: boolean;
 }
 
 export interface WireTraceContext {

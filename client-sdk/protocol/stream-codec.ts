@@ -41,6 +41,8 @@ export function encodeSubmitRequest(request: SubmitRequest): Buffer {
   const partition = checkUint32(request.partition, 'partition');
   const firstId = checkUint(request.firstId, 'first_id');
   let bytes = (hello === undefined ? 0 : bytesField(hello.length)) + numberField(partition) + numberField(firstId);
+  const acceptsRuns = request.acceptsRuns ? 1 : 0;
+  bytes += numberField(acceptsRuns);
   const traces = request.traces?.map(encodeTraceContext) ?? [];
   for (const trace of traces) bytes += bytesField(trace.length);
   for (const transaction of request.transactions) bytes += transaction.length;
@@ -49,6 +51,7 @@ export function encodeSubmitRequest(request: SubmitRequest): Buffer {
   writer.number(F2_VARINT, partition);
   writer.number(F3_VARINT, firstId);
   for (const trace of traces) writer.bytes(F4_BYTES, trace);
+  writer.number(F5_VARINT, acceptsRuns);
   for (const transaction of request.transactions) writer.raw(transaction);
   return writer.done();
 }

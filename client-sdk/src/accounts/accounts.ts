@@ -19,7 +19,13 @@ import type {
   AccountUpdate,
 } from '../api/api-account-inputs.gen.ts';
 import type { AccountReads } from '../api/api-account-reads.ts';
-import type { AccountReceipt, AccountsOptions, AccountTransfer, AccountTransferResult } from '../api/api-accounts.ts';
+import type {
+  AccountReceipt,
+  AccountsOptions,
+  AccountTransfer,
+  AccountTransferResult,
+  AccountTransferStatus,
+} from '../api/api-accounts.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { type ClientContext, checkDeadline } from '../cluster/call-scope.ts';
 import { checkAnnotations } from '../input/annotations.ts';
@@ -40,6 +46,12 @@ interface WriteFields extends CallOptions, AnnotationOptions {
   readonly data?: string | Uint8Array | undefined;
   readonly payload?: unknown;
   readonly commitBefore?: TransactionInput['commitBefore'];
+}
+
+type TransferList = readonly (AccountTransfer & WriteFields)[];
+
+interface ListOptions extends CallOptions {
+  readonly receipts?: boolean | undefined;
 }
 
 interface Write<Operation> {
@@ -170,16 +182,21 @@ export class LedgerAccounts implements AccountReads {
     return this.#write(REVOKE, input, options);
   }
 
-  async transferMany(list: readonly (AccountTransfer & WriteFields)[], options = NO_OPTIONS): Promise<AccountTransferResult[]> {
+  transferMany(list: TransferList, options: CallOptions & { readonly receipts: false }): Promise<AccountTransferStatus[]>;
+  transferMany(list: TransferList, options?: ListOptions): Promise<AccountTransferResult[]>;
+  async transferMany(list: TransferList, options: ListOptions = NO_OPTIONS): Promise<(AccountTransferResult | AccountTransferStatus)[]> {
     if (!Array.isArray(list)) throw invalid(`transferMany: expected a list of transfers, found ${shown(list)}`);
-    const shared = checkCallOptions(checkFields(options, 'the options', OPTION_FIELDS));
+    const shared = checkCallOptions(checkFields(options, 'the options', OPTION_FIELDS, ['receipts']));
+    const { receipts = true } = options;
+    if (typeof receipts !== 'boolean') throw invalid(`transferMany: \`receipts\` is ${shown(receipts)}: expected true or false`);
     // Unlike `list.map`, this visits the holes of a sparse array.
     const items = [...list].map((input) => this.#item(input, shared));
     const ordered = new OrderedSubmit(this.#submits, this.#context.buffers, items);
     // A closed client has no submitter, so request one only if there are valid items.
     const isSending = items.some((item) => !(item instanceof LedgerlineError));
     const results = isSending ? this.#submits.submitter(this.partition).during(() => ordered.run()) : ordered.run();
-    return results as Promise<AccountTransferResult[]>;
+    if (receipts) return results as Promise<AccountTransferResult[]>;
+    return (await results).map((one) => (one.ok ? { ok: true, offset: one.receipt.offset, duplicate: one.receipt.duplicate } : one));
   }
 
   /** `options` are already validated. The item shares no buffer with the caller, because it may be encoded later. */

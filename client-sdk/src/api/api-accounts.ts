@@ -83,6 +83,11 @@ export type AccountTransferResult =
   | { readonly ok: true; readonly receipt: AccountReceipt }
   | { readonly ok: false; readonly error: LedgerlineError };
 
+/** The result of one item of `transferMany` with `receipts: false`. */
+export type AccountTransferStatus =
+  | { readonly ok: true; readonly offset: number; readonly duplicate: boolean }
+  | { readonly ok: false; readonly error: LedgerlineError };
+
 /**
  * The write methods of `ledger.accounts()`. Each write is one atomic transaction. Concurrent calls may commit in any
  * order: await a deposit before spending it.
@@ -130,6 +135,11 @@ export interface AccountWrites<Types = NoTypes> {
    * role admin, and commits even if there is no such grant.
    */
   revoke(input: AccountWrite<AccountRevoke, Types>, options?: CallOptions): Promise<AccountReceipt>;
+  /** With `receipts: false`, a success has only `offset` and `duplicate`, which takes less CPU time and memory. */
+  transferMany(
+    list: readonly AccountWrite<AccountTransfer & AnnotationOptions, Types>[],
+    options: CallOptions & { readonly receipts: false },
+  ): Promise<AccountTransferStatus[]>;
   /**
    * Commits transfers in list order, each under its own key, and resolves with one result for each. It is not atomic:
    * an item that is declined, invalid, beyond a grant or past its `commitBefore` does not affect the others. After any
@@ -138,7 +148,7 @@ export interface AccountWrites<Types = NoTypes> {
    */
   transferMany(
     list: readonly AccountWrite<AccountTransfer & AnnotationOptions, Types>[],
-    options?: CallOptions,
+    options?: CallOptions & { readonly receipts?: true | undefined },
   ): Promise<AccountTransferResult[]>;
 }
 

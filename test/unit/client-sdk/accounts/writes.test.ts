@@ -215,3 +215,19 @@ test('transferMany copies its list, keeps its order over several messages, and f
   assert.deepEqual([String(last?.data), last?.legs?.[0]?.amount], ['memo', 5n]);
   assert.deepEqual(await ledger.accounts().transferMany([]), []);
 });
+
+test('transferMany without receipts returns the offset of each success, and the same errors', async (t) => {
+  const { accounts } = await bankOf(t);
+  const { offset } = await accounts.transfer({ key: 'old', ...PAY });
+  const list = [
+    { key: 'no', ...TOO_MUCH },
+    { key: 'old', ...PAY },
+    { key: 'new', ...PAY },
+  ];
+  const results = await accounts.transferMany(list, { receipts: false });
+  assert.deepEqual(
+    results.map((result) => (result.ok ? result : result.error.code)),
+    ['DECLINED', { ok: true, offset, duplicate: true }, { ok: true, offset: offset + 2, duplicate: false }],
+  );
+  await assert.rejects(accounts.transferMany(list, { receipts: 0 as never }), { code: 'INVALID' });
+});
