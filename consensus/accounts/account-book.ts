@@ -2,8 +2,8 @@
 // log order. Applying never declines: it throws if the effects contradict the state.
 import { AMOUNT_MAX, type ByteString, type DeclineReason, type EncodedTags, type GrantFields } from '../vocabulary/accounts.ts';
 import { assert, unreachable } from '../vocabulary/assert.ts';
-import { EFFECTS_HEADER_BYTES } from '../vocabulary/batch.ts';
-import { ByteReader, int32At, uint32At } from '../vocabulary/bytes.ts';
+import { EFFECTS_HEADER_BYTES, ID_BYTES } from '../vocabulary/batch.ts';
+import { ByteReader, byteString, int32At, uint32At } from '../vocabulary/bytes.ts';
 import { AccountTable } from './account-table.ts';
 import {
   CHECKPOINT_TRANSACTIONS,
@@ -20,9 +20,9 @@ import {
   KIND_DATE,
   KIND_LEG,
   KIND_REVERSAL_LEG,
+  KIND_TAGS,
   LEG_AT,
   LEG_BYTES,
-  type LegPosting,
   legsIn,
   type Posting,
   postingsOf,
@@ -30,9 +30,8 @@ import {
 } from './effects.ts';
 import { Grant } from './grant.ts';
 import { type Hold, HoldTable } from './holds.ts';
-import { amountRecord, dateRecord, holdPrefix, linkRecord, type OrderedRecord, orderedId, tagPrefix } from './ordered-records.ts';
+import { amountRecord, dateRecord, holdPrefix, linkRecord, type OrderedSink, TagIndexer } from './ordered-records.ts';
 import type { Account } from './table-view.ts';
-import { splitTags } from './tags.ts';
 
 type StatePosting = Exclude<Posting, { readonly kind: 'leg' | 'date' | 'tags' }>;
 type ChangePosting = Extract<Posting, { readonly kind: 'change' | 'revision' }>;
@@ -47,11 +46,10 @@ export class AccountCounters {
 }
 
 /** Receives the counters and key index records that result from applying effects. */
-export interface EffectsSink {
+export interface EffectsSink extends OrderedSink {
   readonly counters: AccountCounters;
-  /** Adds a record to the key index. */
+  /** Copies a record into the key index. */
   derive(id: Uint8Array, content: Uint8Array, offset: number): void;
-  deriveOrdered(record: OrderedRecord): void;
 }
 
 /** Accounts share this many slots for the offset of their last dated transaction. */
@@ -69,6 +67,8 @@ export class AccountBook {
   #lastDatedOffsets: Float64Array | undefined;
   /** By hold prefix: how much the current transaction adds to the sum of the held and the captured amount. */
   readonly #holdTotals = new Map<ByteString, bigint>();
+  readonly #tagIndexer = new TagIndexer();
+  readonly #checkpointId = new Uint8Array(ID_BYTES);
 
   /** The seed affects only the hash index. */
   constructor(seed = 0) {
@@ -93,9 +93,11 @@ export class AccountBook {
     return this.#lastDatedOffsets?.[account % DATED_SLOTS] ?? 0;
   }
 
-  /** Applies the effects at `bytes[at]`, which belong to the transaction at `offset`. Legs cause no allocation. */
+  /** Applies the effects at `bytes[at]`, which belong to the transaction at `offset`. Legs and tags do not allocate. */
   apply(bytes: Uint8Array, at: number, offset: number, sink: EffectsSink): void {
     let legs = 0;
+    let tagsAt = 0;
+    let tagsEnd = 0;
     let tags = '';
     let isDecline = false;
     const end = at + EFFECTS_HEADER_BYTES + uint32At(bytes, at);
@@ -108,22 +110,24 @@ export class AccountBook {
         sink.counters.forcedLegs += bytes[next + LEG_AT.isForced] as number;
         next += LEG_BYTES;
         legs++;
+      } else if (kind === KIND_TAGS) {
+        tagsAt = next + 3;
+        tagsEnd = tagsAt + ((bytes[next + 1] as number) | ((bytes[next + 2] as number) << 8));
+        assert(tagsEnd <= end, 'the tags are complete');
+        this.hasFormat3Data = true;
+        next = tagsEnd;
       } else {
         const reader = new ByteReader(bytes, next, end);
-        const posting = readPosting(reader) as Exclude<Posting, LegPosting>;
+        const posting = readPosting(reader) as Exclude<Posting, { readonly kind: 'leg' | 'tags' }>;
         next = reader.at;
         this.hasFormat3Data ||= (kind as number) >= KIND_DATE;
         isDecline ||= posting.kind === 'decline';
-        if (posting.kind === 'tags') tags = posting.tags;
-        else if (posting.kind === 'date') this.#indexDate(postingsOf(bytes, at), { offset, effectiveAt: posting.time }, sink);
+        if (posting.kind === 'hold') tags ||= byteString(bytes, tagsAt, tagsEnd);
+        if (posting.kind === 'date') this.#indexDate(postingsOf(bytes, at), { offset, effectiveAt: posting.time }, sink);
         else this.#applyPosting(posting, { offset, tags }, sink);
       }
     }
-    if (tags !== '') {
-      // The hashes of two tags may be equal.
-      for (const prefix of new Set(splitTags(tags).map(tagPrefix)))
-        sink.deriveOrdered({ id: orderedId(prefix, offset), offset, content: NO_CONTENT, isMarked: isDecline });
-    }
+    if (tagsAt < tagsEnd) this.#tagIndexer.index(bytes, tagsAt, tagsEnd, { offset, isDecline }, sink);
     if (this.#holdTotals.size > 0) {
       for (const [prefix, amount] of this.#holdTotals) sink.deriveOrdered(amountRecord(prefix, offset, amount));
       this.#holdTotals.clear();
@@ -147,7 +151,7 @@ export class AccountBook {
   #link(account: number, offset: number, previousOffset: number, sink: EffectsSink): void {
     const transactions = this.table.link(account, offset, previousOffset);
     if (transactions === 0 || transactions % CHECKPOINT_TRANSACTIONS !== 0) return;
-    sink.derive(checkpointId(account, transactions / CHECKPOINT_TRANSACTIONS), NO_CONTENT, offset);
+    sink.derive(checkpointId(account, transactions / CHECKPOINT_TRANSACTIONS, this.#checkpointId), NO_CONTENT, offset);
   }
 
   /** Called before the other postings are applied. An account that they open has no earlier transactions. */

@@ -50,9 +50,9 @@ export function reversedId(offset: number): Uint8Array {
   return taggedId(TAG_REVERSED, offset, 0);
 }
 
-/** `checkpoint` is numbered from 1. The record stores the offset of the checkpointed transaction. */
-export function checkpointId(account: number, checkpoint: number): Uint8Array {
-  return taggedId(TAG_CHECKPOINT, checkpoint, account);
+/** `checkpoint` is numbered from 1. The record stores the offset of the checkpointed transaction. May reuse `into`. */
+export function checkpointId(account: number, checkpoint: number, into?: Uint8Array): Uint8Array {
+  return taggedId(TAG_CHECKPOINT, checkpoint, account, into);
 }
 
 /** Part 0 exists if the transaction at this offset is a decline. */
@@ -82,14 +82,19 @@ export function declineOfParts(parts: readonly Uint8Array[]): Decline {
 }
 
 /** The index's Bloom filter derives its probes from both ends of an id, so both ends must depend on all arguments. */
-function taggedId(tag: number, number: number, part: number): Uint8Array {
-  const hash = mix(mix(mix(tag, number % 2 ** 32), Math.floor(number / 2 ** 32)), part);
-  writer.u32(hash >>> 0);
-  writer.u8(tag);
-  writer.u48(number);
-  writer.u32(part);
-  writer.u8(hash >>> 24);
-  return writer.take();
+function taggedId(tag: number, number: number, part: number, id: Uint8Array = new Uint8Array(ID_BYTES)): Uint8Array {
+  const high = Math.floor(number / 2 ** 32);
+  const hash = mix(mix(mix(tag, number | 0), high), part);
+  for (let byte = 0; byte < 4; byte++) {
+    id[byte] = hash >> (8 * byte);
+    id[5 + byte] = number >> (8 * byte);
+    id[11 + byte] = part >> (8 * byte);
+  }
+  id[4] = tag;
+  id[9] = high;
+  id[10] = high >> 8;
+  id[15] = hash >>> 24;
+  return id;
 }
 
 function mix(hash: number, word: number): number {

@@ -5,10 +5,11 @@
 import type { OrderedRecord } from '../accounts/ordered-records.ts';
 import { assert } from '../vocabulary/assert.ts';
 import { type BatchRow, ID_BYTES } from '../vocabulary/batch.ts';
-import { bytesOf } from '../vocabulary/bytes.ts';
+import { int32At } from '../vocabulary/bytes.ts';
 import {
   compareIds,
   hashId,
+  hashWord,
   type IdBounds,
   isOrderedRow,
   KEY_CONTENT_AT,
@@ -26,8 +27,6 @@ import type { NamedKeyRecord } from '../vocabulary/types.ts';
 import type { NamedKeyLookup } from './admission.ts';
 
 const CAPACITY_MIN = 64;
-/** A slot is the hash of an id and its row number plus one, or two zeros. The hash avoids most row reads. */
-const SLOT_WORDS = 2;
 /** At most half of the slots are used. */
 const SLOTS_PER_ROW = 2;
 
@@ -41,7 +40,11 @@ export class NamedKeys {
   /** Keys with offsets in `#indexedThrough + 1`..applied. The capacity is a power of two. */
   #rows = new Uint8Array(CAPACITY_MIN * KEY_ROW_BYTES);
   #view = new DataView(this.#rows.buffer);
-  #slots = new Int32Array(CAPACITY_MIN * SLOTS_PER_ROW * SLOT_WORDS);
+  /**
+   * A used slot has a row number plus one in its low bits, as many as address a slot. The others are the high bits of the
+   * id's hash, which avoid most row reads.
+   */
+  #slots = new Int32Array(CAPACITY_MIN * SLOTS_PER_ROW);
   #count = 0;
   readonly #seed: number;
   /**
@@ -69,12 +72,12 @@ export class NamedKeys {
   }
 
   has(id: Uint8Array): boolean {
-    return this.#slots[this.#slotOf(id, 0, hashId(id, 0, this.#seed)) + 1] !== 0;
+    return this.#slots[this.#slotOf(id, 0, hashId(id, 0, this.#seed))] !== 0;
   }
 
   /** A copy of the key's record. */
   get(id: Uint8Array): NamedKeyRecord | undefined {
-    const row = (this.#slots[this.#slotOf(id, 0, hashId(id, 0, this.#seed)) + 1] as number) - 1;
+    const row = ((this.#slots[this.#slotOf(id, 0, hashId(id, 0, this.#seed))] as number) & (this.#slots.length - 1)) - 1;
     return row < 0 ? undefined : keyRecordAt(this.#rows, row * KEY_ROW_BYTES);
   }
 
@@ -82,7 +85,7 @@ export class NamedKeys {
   add(id: Uint8Array, { offset, content, isVoid }: NamedKeyRecord): void {
     if (offset <= this.#indexedThrough) return;
     const at = this.#append(id, 0, offset, isVoid ? KEY_FLAG_VOID : 0);
-    copyId(content, 0, this.#rows, at + KEY_CONTENT_AT);
+    copyId(content, 0, this.#view, at + KEY_CONTENT_AT);
   }
 
   /** Like `add`, but reads the id and the content digest directly from the entry's payload. */
@@ -90,14 +93,14 @@ export class NamedKeys {
     if (offset <= this.#indexedThrough) return;
     const { payload, keyAt } = row;
     const at = this.#append(payload, keyAt, offset, row.isVoid ? KEY_FLAG_VOID : 0);
-    copyId(payload, row.contentAt, this.#rows, at + KEY_CONTENT_AT);
+    copyId(payload, row.contentAt, this.#view, at + KEY_CONTENT_AT);
   }
 
   /** Like `add`, for a record that only `orderedRows` finds. */
-  addOrdered({ id, offset, content, isMarked }: OrderedRecord): void {
+  addOrdered({ id, offset, content, isMarked }: OrderedRecord<Uint8Array>): void {
     if (offset <= this.#indexedThrough) return;
-    const at = this.#append(bytesOf(id), 0, offset, KEY_FLAG_ORDERED | (isMarked ? KEY_FLAG_VOID : 0));
-    copyId(content, 0, this.#rows, at + KEY_CONTENT_AT);
+    const at = this.#append(id, 0, offset, KEY_FLAG_ORDERED | (isMarked ? KEY_FLAG_VOID : 0));
+    copyId(content, 0, this.#view, at + KEY_CONTENT_AT);
   }
 
   /** The ordered records within the bounds. Those up to the offset `indexedThrough` are in the index instead. */
@@ -109,30 +112,35 @@ export class NamedKeys {
   #append(bytes: Uint8Array, idAt: number, offset: number, flags: number): number {
     const at = this.#count * KEY_ROW_BYTES;
     if (at === this.#rows.length) this.#rebuild({ from: 0, capacity: 2 * this.#count });
-    this.#count++;
-    if ((flags & KEY_FLAG_ORDERED) === 0) {
-      const hash = hashId(bytes, idAt, this.#seed);
-      const slot = this.#slotOf(bytes, idAt, hash);
-      // The runbook needs the offset. The message is built only on failure, because this runs for every key.
-      if (this.#slots[slot + 1] !== 0) assert(false, `a named key commits at most once, but offset ${offset} repeats one`);
-      this.#slots[slot] = hash;
-      this.#slots[slot + 1] = this.#count;
-    }
-    copyId(bytes, idAt, this.#rows, at);
+    copyId(bytes, idAt, this.#view, at);
     this.#view.setUint32(at + KEY_OFFSET_AT, offset >>> 0, true);
     this.#view.setUint32(at + KEY_OFFSET_AT + 4, (offset / 2 ** 32) >>> 0, true);
     this.#rows[at + KEY_FLAGS_AT] = flags;
+    this.#index(this.#count);
+    this.#count++;
     return at;
+  }
+
+  /** Adds a row to the hash table, unless it is an ordered record. */
+  #index(row: number): void {
+    const at = row * KEY_ROW_BYTES;
+    if (isOrderedRow(this.#rows, at)) return;
+    let hash = this.#seed;
+    for (let word = 0; word < ID_BYTES; word += 4) hash = hashWord(hash, this.#view.getInt32(at + word, true));
+    const slot = this.#slotOf(this.#rows, at, hash);
+    // The runbook needs the offset. The message is built only on failure, because this runs for every key.
+    if (this.#slots[slot] !== 0) assert(false, `a named key commits at most once, but offset ${this.#offsetOf(row)} repeats one`);
+    this.#slots[slot] = (hash & -this.#slots.length) | (row + 1);
   }
 
   /** The position of the id's slot, or of the empty slot where it belongs. */
   #slotOf(bytes: Uint8Array, idAt: number, hash: number): number {
     const slots = this.#slots;
     const mask = slots.length - 1;
-    for (let slot = (hash << 1) & mask; ; slot = (slot + SLOT_WORDS) & mask) {
-      const row = (slots[slot + 1] as number) - 1;
-      if (row < 0) return slot;
-      if (slots[slot] === hash && compareIds(this.#rows, row * KEY_ROW_BYTES, bytes, idAt) === 0) return slot;
+    for (let slot = hash & mask; ; slot = (slot + 1) & mask) {
+      const value = slots[slot] as number;
+      if (value === 0) return slot;
+      if (((value ^ hash) & ~mask) === 0 && compareIds(this.#rows, ((value & mask) - 1) * KEY_ROW_BYTES, bytes, idAt) === 0) return slot;
     }
   }
 
@@ -144,17 +152,11 @@ export class NamedKeys {
     } else {
       this.#rows = new Uint8Array(capacity * KEY_ROW_BYTES);
       this.#view = new DataView(this.#rows.buffer);
-      this.#slots = new Int32Array(capacity * SLOTS_PER_ROW * SLOT_WORDS);
+      this.#slots = new Int32Array(capacity * SLOTS_PER_ROW);
     }
     this.#rows.set(kept);
     this.#count -= from;
-    for (let row = 0; row < this.#count; row++) {
-      if (isOrderedRow(this.#rows, row * KEY_ROW_BYTES)) continue;
-      const hash = hashId(this.#rows, row * KEY_ROW_BYTES, this.#seed);
-      const slot = this.#slotOf(this.#rows, row * KEY_ROW_BYTES, hash);
-      this.#slots[slot] = hash;
-      this.#slots[slot + 1] = row + 1;
-    }
+    for (let row = 0; row < this.#count; row++) this.#index(row);
   }
 
   /**
@@ -216,6 +218,6 @@ export class NamedKeys {
 }
 
 /** Copies with a loop, because `subarray` would allocate an object for each key. */
-function copyId(source: Uint8Array, sourceAt: number, target: Uint8Array, targetAt: number): void {
-  for (let byte = 0; byte < ID_BYTES; byte++) target[targetAt + byte] = source[sourceAt + byte] as number;
+function copyId(source: Uint8Array, sourceAt: number, target: DataView, targetAt: number): void {
+  for (let word = 0; word < ID_BYTES; word += 4) target.setInt32(targetAt + word, int32At(source, sourceAt + word), true);
 }

@@ -2,7 +2,7 @@
 // snapshots share this layout (log/FORMAT.md), so keys move between them as bytes, without an object per key.
 import { assert } from './assert.ts';
 import { ID_BYTES } from './batch.ts';
-import { uint32At } from './bytes.ts';
+import { int32At, uint32At } from './bytes.ts';
 import type { NamedKeyRecord } from './types.ts';
 
 export const KEY_OFFSET_AT = ID_BYTES;
@@ -95,11 +95,13 @@ export function orderedRowsIn(rows: KeyRows, { from, to }: IdBounds, lastOffset 
  */
 export function hashId(bytes: Uint8Array, at: number, seed: number): number {
   let hash = seed;
-  for (let word = at; word < at + ID_BYTES; word += 4) {
-    const low = (bytes[word] as number) | ((bytes[word + 1] as number) << 8);
-    hash = Math.imul(hash ^ low ^ ((bytes[word + 2] as number) << 16) ^ ((bytes[word + 3] as number) << 24), 0x85ebca6b);
-    hash = Math.imul(hash ^ (hash >>> 15), 0xc2b2ae35);
-    hash ^= hash >>> 16;
-  }
+  for (let word = at; word < at + ID_BYTES; word += 4) hash = hashWord(hash, int32At(bytes, word));
   return hash;
+}
+
+/** One step of `hashId`, which adds a little-endian word. */
+export function hashWord(hash: number, word: number): number {
+  const first = Math.imul(hash ^ word, 0x85ebca6b);
+  const second = Math.imul(first ^ (first >>> 15), 0xc2b2ae35);
+  return second ^ (second >>> 16);
 }

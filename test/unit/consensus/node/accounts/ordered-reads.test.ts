@@ -7,6 +7,7 @@ import { NamedKeys } from '../../../../../consensus/ledger/named-keys.ts';
 import { AccountHistory, type AccountHistoryParts } from '../../../../../consensus/node/accounts/account-history.ts';
 import { recordsIn } from '../../../../../consensus/node/accounts/ordered-reads.ts';
 import type { PartitionContext } from '../../../../../consensus/node/background/context.ts';
+import { byteString } from '../../../../../consensus/vocabulary/bytes.ts';
 import type { IdBounds } from '../../../../../consensus/vocabulary/key-rows.ts';
 import { memoryKeyIndex } from '../../../../../log/memory/memory-key-index.ts';
 
@@ -21,7 +22,7 @@ test('a large memtable is read in bounded slices, which return each record once 
     { keyIndex: memoryKeyIndex(), partition: 1, closableTimers: { yieldToEventLoop } } as unknown as PartitionContext,
     { core: { isHalted: false }, ledger, isRestoring: () => false } as AccountHistoryParts,
   );
-  const sorted = records.map(({ id }) => id).sort();
+  const sorted = records.map(({ id }) => byteString(id)).sort();
   for (const isDescending of [false, true]) {
     const range = { from: orderedId(datePrefix(1, EARLIEST), 0), to: orderedId(datePrefix(1, LATEST), 0), isDescending };
     const ids: string[] = [];
@@ -52,5 +53,5 @@ test('a record that is flushed during a read is returned once', async () => {
   const range = { from: orderedId(datePrefix(1, EARLIEST), 0), to: orderedId(datePrefix(1, LATEST), 0), isDescending: false };
   const ids: string[] = [];
   for await (const slice of recordsIn(history, range, 2)) ids.push(...slice.map(({ id }) => id));
-  assert.deepEqual(ids, [record.id]);
+  assert.deepEqual(ids, [byteString(record.id)]);
 });
