@@ -12,15 +12,24 @@ const YEAR_MS = Date.UTC(2025, 0, 1) - YEAR_START;
 const OPENS_PER_CALL = 2000;
 export const MERCHANT = 'merchant';
 export const AMOUNT = 100n;
+export const SUPPLIERS = 50;
+/** Each supplier is paid once in this many transfers, which is more than an entry holds. */
+export const SUPPLIER_INTERVAL = 100 * SUPPLIERS;
 
-/** One transfer in a hundred pays the merchant. One in eleven has a value date, anywhere in 2024. */
+export function supplierOf(number: number): string {
+  return `wallets:supplier-${number}`;
+}
+
+/** Of a hundred transfers, one pays the merchant and one a supplier. One in eleven has a value date, anywhere in 2024. */
 export function paymentOf(number: number, accounts: number) {
   const hash = hashOf(number);
   const from = hash % accounts;
+  const wallet = `wallets:${(from + 1 + (hashOf(hash) % (accounts - 1))) % accounts}`;
+  const payee = number % 100 === 50 ? supplierOf(Math.floor(number / 100) % SUPPLIERS) : wallet;
   return {
     key: `payment-${hash.toString(36)}-${number}`,
     from: `wallets:${from}`,
-    to: number % 100 === 0 ? MERCHANT : `wallets:${(from + 1 + (hashOf(hash) % (accounts - 1))) % accounts}`,
+    to: number % 100 === 0 ? MERCHANT : payee,
     amount: AMOUNT,
     tags: { order: `${number}`, customer: `${from}` },
     effectiveAt: number % 11 === 0 ? new Date(YEAR_START + Math.floor((hashOf(~number) / 2 ** 32) * YEAR_MS)) : undefined,
@@ -85,7 +94,8 @@ export class BooksLedger {
   }
 
   async #open(count: number): Promise<void> {
-    await this.accounts.open({ id: MERCHANT, asset: 'EUR/2' });
+    const payees = [MERCHANT, ...Array.from({ length: SUPPLIERS }, (_, number) => supplierOf(number))];
+    await this.accounts.open(payees.map((id) => ({ id, asset: 'EUR/2' })));
     for (let first = 0; first < count; first += OPENS_PER_CALL) {
       const length = Math.min(OPENS_PER_CALL, count - first);
       await this.accounts.open(Array.from({ length }, (_, at) => ({ id: `wallets:${first + at}`, asset: 'EUR/2', min: null })));

@@ -8,6 +8,7 @@ import { callWhile, median, rssMiB, whole } from '../measure.ts';
 import { untilIdle } from '../server-usage.ts';
 import { steadyState } from '../steady-state.ts';
 import { AMOUNT, type BooksLedger, MERCHANT, paymentOf } from './books-ledger.ts';
+import { all, CONCURRENT_GETS, PAGE_LINES, type Read, readsOf } from './books-reads.ts';
 import { IN_FLIGHT } from './measurements.ts';
 import { hashOf } from './numbered-ledger.ts';
 
@@ -19,7 +20,8 @@ export interface BooksPlan {
   readonly seconds: number;
 }
 
-const PAGE_LINES = 100;
+/** Few writers depend on the latency of the node, and many on its throughput. */
+const WRITER_COUNTS = [64, IN_FLIGHT];
 const PAGES = 20;
 const SETTLE_MS_MAX = 120_000;
 /** Each differs from the previous one, so that the node cannot reuse its sums. */
@@ -28,12 +30,6 @@ const MONTH_ENDS = [3, 6, 9].map((month) => new Date(Date.UTC(2024, month, 1)));
 async function timed<T>(work: () => Promise<T>): Promise<readonly [result: T, ms: number]> {
   const began = performance.now();
   return [await work(), performance.now() - began];
-}
-
-async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
-  const found: T[] = [];
-  for await (const item of items) found.push(item);
-  return found;
 }
 
 /** The sorted times of searches for orders of every age. */
@@ -77,25 +73,48 @@ async function walletMs({ accounts }: BooksLedger, plan: BooksPlan): Promise<{ i
   return { inLogOrder: median(times[0]), byDate: median(times[1]) };
 }
 
-/** Untagged, undated transfers run before, during and after the report. */
-async function balanceSheet({ accounts, pids }: BooksLedger, plan: BooksPlan, effectiveBefore: Date) {
+/** Times `work` beside untagged, undated transfers. `kept` is their rate, relative to that before and after it. */
+async function besideWriters<T>({ accounts, pids }: BooksLedger, plan: BooksPlan, inFlight: number, work: () => Promise<T>) {
   let sent = 0;
   const transfer = async (): Promise<number> => {
     const { from } = paymentOf(sent++, plan.accounts);
     await accounts.transfer({ key: randomUUID(), from, to: from === 'wallets:0' ? 'wallets:1' : 'wallets:0', amount: 1n });
     return 1;
   };
-  const alone = () => steadyState(transfer, { leadInSeconds: plan.seconds / 4, seconds: plan.seconds, inFlight: IN_FLIGHT });
+  const alone = () => steadyState(transfer, { leadInSeconds: plan.seconds / 4, seconds: plan.seconds, inFlight });
   const before = await alone();
   let isRunning = true;
   let completed = 0;
-  const writers = callWhile({ outstanding: IN_FLIGHT, condition: () => isRunning, call: transfer, onResult: () => void completed++ });
-  const [tree, ms] = await timed(() => accounts.tree({ effectiveBefore }));
+  const writers = callWhile({ outstanding: inFlight, condition: () => isRunning, call: transfer, onResult: () => void completed++ });
+  const [result, ms] = await timed(work);
   const perSecond = (completed / ms) * 1000;
   isRunning = false;
   await writers;
   const after = await alone();
   await untilIdle(pids, SETTLE_MS_MAX);
+  return { result, seconds: ms / 1000, kept: perSecond / ((before.perSecond + after.perSecond) / 2) };
+}
+
+/** The median time of a read on an idle node. */
+async function readMs(read: Read, plan: BooksPlan): Promise<number> {
+  const times: number[] = [];
+  for (let sample = 0; sample < plan.samples / 10; sample++) times.push((await timed(() => read(sample)))[1]);
+  return median(times);
+}
+
+/** Repeats each read in a loop of its own, and returns the calls per second of the slowest loop. */
+async function loopReads(reads: readonly Read[], seconds: number): Promise<number> {
+  const end = performance.now() + seconds * 1000;
+  const loop = async (read: Read): Promise<number> => {
+    let calls = 0;
+    while (performance.now() < end) await read(calls++);
+    return calls / seconds;
+  };
+  return Math.min(...(await Promise.all(reads.map(loop))));
+}
+
+async function balanceSheet(ledger: BooksLedger, plan: BooksPlan, effectiveBefore: Date) {
+  const { result: tree, ...timing } = await besideWriters(ledger, plan, IN_FLIGHT, () => ledger.accounts.tree({ effectiveBefore }));
   const expected = { all: 0n, merchant: 0n };
   for (let number = 0; number < plan.transfers; number += 11) {
     const { effectiveAt = effectiveBefore, to } = paymentOf(number, plan.accounts);
@@ -105,7 +124,15 @@ async function balanceSheet({ accounts, pids }: BooksLedger, plan: BooksPlan, ef
   }
   const [merchant, wallets] = tree.children.map(({ assets }) => assets['EUR/2']);
   assert.deepEqual({ all: wallets?.debits, merchant: merchant?.balance }, expected);
-  return { seconds: ms / 1000, kept: perSecond / ((before.perSecond + after.perSecond) / 2) };
+  return timing;
+}
+
+function row(title: string, value: number, goal?: string, isMet?: boolean): string[] {
+  return [title, figure(value), goal ?? '', goal ? (isMet ? 'yes' : 'no') : ''];
+}
+
+function limitRow(title: string, value: number, limit: number): string[] {
+  return row(title, value, `<= ${limit}`, value <= limit);
 }
 
 export async function measureBooks(ledger: BooksLedger, plan: BooksPlan): Promise<string> {
@@ -122,32 +149,44 @@ export async function measureBooks(ledger: BooksLedger, plan: BooksPlan): Promis
   const dated = await pageMs(ledger, { by: 'effectiveAt', since: MONTH_ENDS[1] });
   const undated = await pageMs(ledger, { by: 'effectiveAt', since: new Date(firstUndated) });
   const wallet = await walletMs(ledger, plan);
+  const reads = readsOf(ledger.accounts, plan);
+  const idleRows = [
+    limitRow(`${PAGE_LINES} scattered statement lines, ms`, await readMs(reads.statement, plan), 10),
+    limitRow(`page of ${PAGE_LINES} of list, ms`, await readMs(reads.list, plan), 5),
+    limitRow(`page of ${PAGE_LINES} of tree, ms`, await readMs(reads.tree, plan), 5),
+    limitRow('totals of 111 accounts, ms', await readMs(reads.totals, plan), 5),
+    row(`${CONCURRENT_GETS} concurrent gets, ms`, await readMs(reads.gets, plan)),
+  ];
   const sheets = [];
   for (const date of MONTH_ENDS) {
     console.error(`balance sheet before ${date.toISOString()}`);
     sheets.push(await balanceSheet(ledger, plan, date));
   }
   const [seconds, kept] = [median(sheets.map((sheet) => sheet.seconds)), median(sheets.map((sheet) => sheet.kept))];
-  const row = (title: string, value: number, goal?: string, isMet?: boolean) => [
-    title,
-    figure(value),
-    goal ?? '',
-    goal ? (isMet ? 'yes' : 'no') : '',
-  ];
-  const ratioRow = (title: string, ms: number) => row(title, ms / inLogOrder.later, '<= 2', ms <= 2 * inLogOrder.later);
+  const busyRows = [];
+  for (const writers of WRITER_COUNTS) {
+    console.error(`${writers} writers beside four readers`);
+    const readers = () => loopReads([reads.statement, reads.list, reads.totals, reads.tree], 2 * plan.seconds);
+    const busy = await besideWriters(ledger, plan, writers, readers);
+    busyRows.push(row(`rate of ${whole(writers)} writers beside four readers, ratio`, busy.kept, '>= 0.7', busy.kept >= 0.7));
+    busyRows.push(row('calls per second of the slowest reader', busy.result));
+  }
+  const ratioRow = (title: string, ms: number) => limitRow(title, ms / inLogOrder.later, 2);
   return markdownTable([
     [`${whole(plan.transfers)} tagged transfers, ${whole(plan.accounts)} accounts`, 'result', 'goal', 'met'],
-    row('search for one order, median, ms', p50, '<= 10', p50 <= 10),
+    limitRow('search for one order, median, ms', p50, 10),
     row('the same, p99, ms', p99),
-    row('index memory for each tag, bytes', bytesPerRecord, '<= 2', bytesPerRecord <= 2),
+    limitRow('index memory for each tag, bytes', bytesPerRecord, 2),
     row('resident memory of the node, MiB', resident),
     row('statement of a wallet in log order, ms', wallet.inLogOrder),
-    row('by value date, ratio', wallet.byDate / wallet.inLogOrder, '<= 2', wallet.byDate <= 2 * wallet.inLogOrder),
+    limitRow('by value date, ratio', wallet.byDate / wallet.inLogOrder, 2),
     row(`${PAGE_LINES} lines of a busy account in log order, ms`, inLogOrder.later),
     ratioRow('by value date, backdated lines, ratio', dated.later),
     ratioRow('by value date, undated lines, ratio', undated.later),
     row('by value date, slower first page, ms', Math.max(dated.first, undated.first)),
-    row('balance sheet that reads the whole log, s', seconds, '<= 30', seconds <= 30),
+    limitRow('balance sheet that reads the whole log, s', seconds, 30),
     row('rate of the writers meanwhile, ratio', kept, '>= 0.7', kept >= 0.7),
+    ...idleRows,
+    ...busyRows,
   ]);
 }
