@@ -7,7 +7,7 @@ import type { MembershipAt } from '../consensus/ports/members-view.ts';
 import type { PartitionStorage } from '../consensus/ports/partition-storage.ts';
 import type { SnapshotStores } from '../consensus/ports/snapshot-store.ts';
 import { assert, checkInteger } from '../consensus/vocabulary/assert.ts';
-import { PARTITIONS_MAX } from '../consensus/vocabulary/limits.ts';
+import { PARTITIONS_MAX, SEGMENT_FILES_OPEN_MAX } from '../consensus/vocabulary/limits.ts';
 import type { NodeId } from '../consensus/vocabulary/types.ts';
 import { TEMPORARY_SUFFIX } from './disk/small-file.ts';
 import { asLogError, corrupt, hasCode, LogError } from './format/errors.ts';
@@ -307,7 +307,8 @@ class OpenDataDirectory implements DataDirectory {
     const owner = { incarnation: this.identity.incarnation, partition };
     const location: PartitionLocation = { disk: this.#disk, directory: `${this.#path}/${name}`, owner, sizes: this.#sizes };
     try {
-      const log = new SegmentLog(location, await this.#recoverOrCreate(location, name), this.#readAheads);
+      const openFilesMax = (): number => SEGMENT_FILES_OPEN_MAX / this.#open.size;
+      const log = new SegmentLog(location, await this.#recoverOrCreate(location, name), this.#readAheads, openFilesMax);
       this.#open.set(partition, log);
       return log;
     } catch (error) {

@@ -87,6 +87,11 @@ export interface PartitionStorage {
   /** Index of the durable batch that holds the transaction at `offset`, if there is one. */
   indexOfOffset(offset: number): Promise<number | undefined>;
   /**
+   * That batch itself, usually with one disk read, as with `usesStoredDigests`. Also returns `undefined` if its segment
+   * may be damaged. The caller then uses `indexOfOffset` and `read`, which locate and report the damage.
+   */
+  batchAtOffset(offset: number): Promise<Entry | undefined>;
+  /**
    * Deletes the segments that end at or below `throughIndex`, which a durable snapshot must cover. `base` advances to
    * the end of the last deleted segment.
    */

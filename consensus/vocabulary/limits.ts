@@ -125,6 +125,11 @@ export const BATCH_BYTES_MAX = 256 * KiB;
  */
 export const FEW_TRANSACTIONS = 8;
 export const FEW_TRANSACTIONS_BYTES_MAX = 1 * MiB;
+/**
+ * Maximum payload of a batch with account effects, unless it is a single transaction. A statement line reads and
+ * verifies its whole entry. The entries of one event-loop iteration still share their appends and their fsync.
+ */
+export const ACCOUNT_BATCH_BYTES_MAX = 16 * KiB;
 /** Maximum transactions in one entry. */
 export const BATCH_TRANSACTIONS_MAX = 4096;
 
@@ -501,10 +506,15 @@ export const ACCOUNT_PAGE_BYTES_MAX = 512 * KiB;
  * Milliseconds after which a statement page or a list of past balances ends early, well within the client's timeout.
  */
 export const ACCOUNT_HISTORY_CALL_MS = 250;
-/** Spacing of the index points of a sealed segment. Reading one entry scans at most this many bytes. */
-export const SEAL_INDEX_STEP_BYTES = 64 * KiB;
-/** Maximum sealed segments per partition that are kept open for reading. */
-export const SEGMENT_FILES_OPEN_MAX = 16;
+/**
+ * Minimum spacing of the locations in the index of a segment. It is below `ACCOUNT_BATCH_BYTES_MAX`, so that a full
+ * batch is read without its neighbours. A location takes 16 bytes of memory: at most 1.5 MiB for each GiB of log.
+ */
+export const SEAL_INDEX_STEP_BYTES = 12 * KiB;
+/** Size of one read that searches for a frame. The seals of earlier versions have their locations this far apart. */
+export const FRAME_SEARCH_BYTES = 64 * KiB;
+/** Maximum segments that a node keeps open for reading, divided among its partitions. */
+export const SEGMENT_FILES_OPEN_MAX = 1024;
 /**
  * Size of one read from a segment, unless a single entry is larger. Hashing it blocks the event loop for under a
  * millisecond.

@@ -5,7 +5,7 @@ import type { DiskFile } from '../../consensus/ports/disk.ts';
 import { DamagedEntriesError } from '../../consensus/ports/errors.ts';
 import type { EntryRange } from '../../consensus/ports/partition-storage.ts';
 import { assert, checkInteger, defined } from '../../consensus/vocabulary/assert.ts';
-import { DAMAGED_COPY_BYTES_MAX, SEAL_INDEX_STEP_BYTES } from '../../consensus/vocabulary/limits.ts';
+import { DAMAGED_COPY_BYTES_MAX, FRAME_SEARCH_BYTES } from '../../consensus/vocabulary/limits.ts';
 import type { DamagedCopy, DamagedRange, Entry } from '../../consensus/vocabulary/types.ts';
 import { FileWindow } from '../disk/file-window.ts';
 import { readWithFiller } from '../disk/unreadable.ts';
@@ -22,7 +22,7 @@ import type { ReadAheads } from '../segments/read-aheads.ts';
 import { SealDigest } from '../segments/seal-digest.ts';
 import { type ScanPosition, type SegmentScan, scanSegment } from '../segments/sealing.ts';
 import { type SegmentFiles, withHeld } from '../segments/segment-files.ts';
-import { BadFrameError, SegmentReader } from '../segments/segment-reader.ts';
+import { BadFrameError, readBatchAt, SegmentReader } from '../segments/segment-reader.ts';
 import { DamageList } from './damage-list.ts';
 
 /** `to` must be in the same segment as `from`. */
@@ -145,6 +145,16 @@ export class LogReads {
     }
   }
 
+  /** As `PartitionStorage.batchAtOffset`. */
+  async batchAtOffset(offset: number): Promise<Entry | undefined> {
+    const { start, end } = this.#segments;
+    if (offset < start.nextOffset || offset >= end.nextOffset) return undefined;
+    const segment = this.#segments.ofOffset(offset);
+    // A valid frame in a damaged range may belong to another history.
+    if (segment.isMissing || this.damage.isIn(segment)) return undefined;
+    return this.#withFile(segment, (file) => readBatchAt(segment, file, offset));
+  }
+
   /** As `PartitionStorage.readUnverified`. */
   async readUnverified({
     from,
@@ -262,7 +272,7 @@ function checkContinues(last: Entry | undefined, first: Entry, file: string): vo
 async function readDamagedCopy(segment: LiveSegment, file: DiskFile, index: number): Promise<DamagedCopy> {
   const { path, seed } = segment;
   const position = segment.index.locationBefore(index)?.position ?? SEGMENT_HEADER_BYTES;
-  const window = new FileWindow(file, await file.size(), SEAL_INDEX_STEP_BYTES);
+  const window = new FileWindow(file, await file.size(), FRAME_SEARCH_BYTES);
   const { from, to } = await byteRangeOf(new FrameWalk({ window, path, seed, position }), window, { index, from: position });
   const length = Math.min(to + TRAILING_BYTES - from, DAMAGED_COPY_BYTES_MAX);
   return { seed, bytes: await readWithFiller(file, from, length) };

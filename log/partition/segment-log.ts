@@ -54,7 +54,7 @@ export class SegmentLog implements PartitionStorage {
   #isClosed = false;
   #failure: Error | undefined;
 
-  constructor(location: PartitionLocation, recovered: RecoveredPartition, readAheads: ReadAheads) {
+  constructor(location: PartitionLocation, recovered: RecoveredPartition, readAheads: ReadAheads, openFilesMax: () => number) {
     const { segments, hardState, current, damage, withDamagedHeader, report } = recovered;
     this.recovery = report;
     this.#location = location;
@@ -64,7 +64,7 @@ export class SegmentLog implements PartitionStorage {
     const { term, votedFor, claim } = hardState.record;
     this.#hardState = { term, votedFor };
     this.#claim = claim;
-    const files = new SegmentFiles(location.disk);
+    const files = new SegmentFiles(location.disk, openFilesMax);
     const reads = new LogReads(segments, files, damage, readAheads);
     const failed = (error: unknown): void => {
       this.#fail('cannot seal or remove a segment', error);
@@ -220,6 +220,10 @@ export class SegmentLog implements PartitionStorage {
 
   indexOfOffset(offset: number): Promise<number | undefined> {
     return this.#ifUsable(() => this.#reads.indexOfOffset(offset));
+  }
+
+  batchAtOffset(offset: number): Promise<Entry | undefined> {
+    return this.#ifUsable(() => this.#reads.batchAtOffset(offset));
   }
 
   async compact(throughIndex: number): Promise<void> {

@@ -74,6 +74,13 @@ export class FrameWalk {
     return step.header.payloadBytes > bytesMax ? { kind: 'longer' } : this.#advancePast(this.#withPayload(step.header, step.position));
   }
 
+  /** Like `tryNext`, with the payload unless the frame precedes the transaction at `offset`. */
+  tryNextFor(offset: number): Step | undefined {
+    const step = this.#step(false);
+    const isWanted = step.kind === 'frame' && offset < step.header.firstOffset + step.header.count;
+    return this.#advancePast(isWanted ? this.#withPayload(step.header, step.position) : step);
+  }
+
   /** The header of the next frame, if it is valid and already loaded. Does not advance past the frame. */
   peekHeader(): FrameHeader | undefined {
     const step = this.#step(false);

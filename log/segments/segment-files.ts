@@ -1,9 +1,8 @@
-// A small LRU cache of a partition's segment files that are open for reading. A file that is deleted or replaced stays
+// An LRU cache of a partition's segment files that are open for reading. A file that is deleted or replaced stays
 // readable until its last holder releases it.
 
 import type { Disk, DiskFile } from '../../consensus/ports/disk.ts';
 import { assert } from '../../consensus/vocabulary/assert.ts';
-import { SEGMENT_FILES_OPEN_MAX } from '../../consensus/vocabulary/limits.ts';
 import { ioFailed } from '../format/errors.ts';
 
 /** Keeps a file open until `release` is called, which must happen exactly once. */
@@ -24,12 +23,14 @@ interface OpenFile {
 
 export class SegmentFiles {
   readonly #disk: Disk;
+  readonly #openFilesMax: () => number;
   /** Keyed by path, least recently used first. */
   readonly #files = new Map<string, OpenFile>();
   readonly #closing = new Set<Promise<void>>();
 
-  constructor(disk: Disk) {
+  constructor(disk: Disk, openFilesMax: () => number) {
     this.#disk = disk;
+    this.#openFilesMax = openFilesMax;
   }
 
   hold(path: string): HeldFile {
@@ -78,13 +79,12 @@ export class SegmentFiles {
   }
 
   #closeOldest(): void {
-    if (this.#files.size <= SEGMENT_FILES_OPEN_MAX) return;
     for (const found of this.#files.values()) {
+      if (this.#files.size <= this.#openFilesMax()) return;
       if (found.holders > 0) continue;
       this.#files.delete(found.path);
       found.isRetired = true;
       this.#closeUnheld(found);
-      return;
     }
   }
 

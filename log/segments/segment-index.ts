@@ -1,4 +1,4 @@
-// The in-memory sparse index of one segment: a frame location about every 64 KiB, the term runs, the membership
+// The in-memory sparse index of one segment: a frame location about every 12 KiB, the term runs, the membership
 // entries, and the state of the log before and after the segment. A sealed segment stores its index in its seal
 // (seal.ts). The index of the newest segment grows with each append.
 import { assert, defined } from '../../consensus/vocabulary/assert.ts';
@@ -39,6 +39,8 @@ export interface StoredIndex {
 }
 
 const INITIAL_CAPACITY = 16;
+/** Small, because the index keeps its unused capacity when its segment is sealed. */
+const GROWTH_FACTOR = 1.125;
 
 export class SegmentIndex {
   readonly start: LogEnd;
@@ -60,6 +62,7 @@ export class SegmentIndex {
 
   static of(stored: StoredIndex): SegmentIndex {
     const index = new SegmentIndex(stored.start);
+    index.#grow(Math.max(INITIAL_CAPACITY, stored.locations.length));
     for (const location of stored.locations) index.#pushLocation(location);
     index.#termRuns = stored.termRuns.slice();
     index.#memberships = stored.memberships.slice();
@@ -248,15 +251,14 @@ export class SegmentIndex {
   }
 
   #pushLocation(location: FrameLocation): void {
-    if (this.#count === this.#positions.length) this.#grow();
+    if (this.#count === this.#positions.length) this.#grow(Math.ceil(GROWTH_FACTOR * this.#count));
     this.#indexes[this.#count] = location.index - this.start.lastIndex - 1;
     this.#positions[this.#count] = location.position;
     this.#firstOffsets[this.#count] = location.firstOffset;
     this.#count++;
   }
 
-  #grow(): void {
-    const capacity = this.#positions.length * 2;
+  #grow(capacity: number): void {
     this.#indexes = grown(this.#indexes, new Uint32Array(capacity));
     this.#positions = grown(this.#positions, new Uint32Array(capacity));
     this.#firstOffsets = grown(this.#firstOffsets, new Float64Array(capacity));

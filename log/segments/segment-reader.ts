@@ -5,7 +5,7 @@ import type { DiskFile } from '../../consensus/ports/disk.ts';
 import type { EntryRange } from '../../consensus/ports/partition-storage.ts';
 import {
   ENTRY_PAYLOAD_BYTES_MAX,
-  SEAL_INDEX_STEP_BYTES,
+  FRAME_SEARCH_BYTES,
   SEGMENT_READ_BYTES,
   SEQUENTIAL_READERS_MAX,
 } from '../../consensus/vocabulary/limits.ts';
@@ -151,6 +151,31 @@ export class SegmentReader {
 }
 
 /**
+ * Reads the batch that holds `offset`, which must be in the segment, and verifies no other payload. Returns `undefined`
+ * if a frame is invalid. It leaves the positions of sequential readers alone.
+ */
+export async function readBatchAt(segment: LiveSegment, file: DiskFile, offset: number): Promise<Entry | undefined> {
+  const location = segment.index.locationBeforeOffset(offset);
+  if (location === undefined) return undefined;
+  const after = segment.index.locationAfter(location.index);
+  // The header at the next location has the digest of the entry before it.
+  const end = after === undefined ? segment.index.endPosition : after.position + FRAME_HEADER_BYTES;
+  const window = new FileWindow(file, end, SEGMENT_READ_BYTES);
+  const walk = new FrameWalk({ window, path: segment.path, seed: segment.seed, position: location.position });
+  for (let { index } = location; ; ) {
+    const step = walk.tryNextFor(offset);
+    if (step === undefined) {
+      await walk.load();
+      continue;
+    }
+    if (step.kind !== 'frame' || step.header.index !== index++) return undefined;
+    if (offset >= step.header.firstOffset + step.header.count) continue;
+    const next = walk.peekHeader();
+    return entryOf(step.header, step.payload, next?.index === index ? next.previousDigest : undefined);
+  }
+}
+
+/**
  * Appends the entries `from`..`to` to `collected` while they fit in `bytesMax`. The walk must be positioned at `from`.
  * Returns an error if it reaches an invalid or unexpected frame.
  */
@@ -230,7 +255,8 @@ function requireLocation({ firstIndex }: LiveSegment, location: FrameLocation | 
 /** Returns a walk for reading headers only. */
 function walkFrom(segment: LiveSegment, file: DiskFile, location: FrameLocation): FrameWalk {
   const { path, seed } = segment;
-  return new FrameWalk({ window: windowOf(segment, file, SEAL_INDEX_STEP_BYTES), path, seed, position: location.position });
+  const bytes = Math.min(segment.index.boundAfter(location.index) - location.position, FRAME_SEARCH_BYTES);
+  return new FrameWalk({ window: windowOf(segment, file, bytes), path, seed, position: location.position });
 }
 
 /** Returns the frame if it is valid and holds entry `index`, and an error otherwise. */

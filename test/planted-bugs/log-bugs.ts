@@ -327,6 +327,13 @@ export const LOG_BUGS = {
     replace: 'this.#take(from, segment)',
     unit: 'unit/log/segments/read-ahead: whose read-ahead was corrupt does not get the corrupt read-ahead of another reader on its retry',
   },
+  'batch-read-from-damaged-segment': {
+    story: 'A read by offset trusts the frames of a damaged segment, and returns the digest of another history.',
+    file: 'log/partition/log-reads.js',
+    find: 'segment.isMissing || this.damage.isIn(segment)',
+    replace: 'segment.isMissing',
+    unit: 'unit/log/partition/log-reads: computes the digest if the next header is damaged, or is known to be of another history',
+  },
   'append-not-synced': {
     story: 'The log reports an append as durable without fdatasync, so a power loss loses acknowledged entries.',
     file: 'log/segments/segment.js',

@@ -211,6 +211,10 @@ export class ObservedStorage implements PartitionStorage {
     return step;
   }
 
+  batchAtOffset(offset: number): Promise<Entry | undefined> {
+    return this.#inner.batchAtOffset(offset);
+  }
+
   indexOfOffset(offset: number): Promise<number | undefined> {
     return this.#inner.indexOfOffset(offset);
   }

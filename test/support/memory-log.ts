@@ -115,6 +115,12 @@ export class MemoryLog implements PartitionStorage {
     return this.entries.find((entry) => entry.firstOffset <= offset && offset < entry.firstOffset + entry.count)?.index;
   }
 
+  async batchAtOffset(offset: number): Promise<Entry | undefined> {
+    const index = await this.indexOfOffset(offset);
+    if (index === undefined || this.damage.length + this.hidden.length > 0) return undefined;
+    return (await this.read({ from: index, to: index, bytesMax: 1 }))[0];
+  }
+
   async compact(throughIndex: number): Promise<void> {
     this.#check();
     this.calls.push(`compact ${throughIndex}`);

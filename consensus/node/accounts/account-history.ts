@@ -134,9 +134,7 @@ export class AccountHistory {
   }
 
   async #readEntry(offset: number, wait: ArchiveWait): Promise<ParsedEntry | undefined> {
-    const { reader } = this.#parts;
-    const index = await reader.indexOfOffset(offset, wait);
-    const [entry] = index === undefined ? [] : await reader.read({ from: index, to: index, bytesMax: 1, usesStoredDigests: true }, wait);
+    const entry = await this.#parts.reader.batchAtOffset(offset, wait);
     if (entry === undefined || !holds(entry, offset)) return undefined;
     const parsed = { entry, read: batchReader(entry.payload, entry.count) };
     this.#parsed = [parsed, ...this.#parsed].slice(0, PARSED_ENTRIES_MAX);

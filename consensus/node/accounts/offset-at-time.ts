@@ -48,7 +48,7 @@ export async function hasPassed(log: AppliedLog, time: number): Promise<boolean>
 
 async function entryAt({ reader, wait }: AppliedLog, index: number): Promise<Entry> {
   try {
-    const [entry] = await reader.read({ from: index, to: index, bytesMax: 1 }, wait);
+    const [entry] = await reader.read({ from: index, to: index, bytesMax: 1, usesStoredDigests: true }, wait);
     if (entry !== undefined) return entry;
   } catch (error) {
     if (!(error instanceof DamagedEntriesError)) throw error;

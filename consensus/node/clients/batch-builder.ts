@@ -2,6 +2,7 @@
 
 import { batchBytesOf } from '../../vocabulary/batch.ts';
 import {
+  ACCOUNT_BATCH_BYTES_MAX,
   BATCH_BYTES_MAX,
   BATCH_TRANSACTIONS_MAX,
   FEW_TRANSACTIONS,
@@ -21,6 +22,7 @@ export class BatchBuilder {
   hasLate = false;
   #current: Submission[] = [];
   #bytes = 0;
+  #hasEffects = false;
   /**
    * The transaction that opens the first account must end its batch. Versions up to 0.1.0 reject effects only if the
    * batch has the effects mark, which their `restore --to` drops when it truncates a batch
@@ -46,17 +48,24 @@ export class BatchBuilder {
   add(submission: Submission): void {
     const bytes = batchBytesOf(submission);
     const count = this.#current.length;
-    const bytesMax = count < FEW_TRANSACTIONS ? FEW_TRANSACTIONS_BYTES_MAX : BATCH_BYTES_MAX;
-    if (count === 0 || count === BATCH_TRANSACTIONS_MAX || this.#bytes + bytes > bytesMax) {
+    const hasEffects = submission.effects !== undefined;
+    this.#hasEffects ||= hasEffects;
+    if (count === 0 || count === BATCH_TRANSACTIONS_MAX || this.#bytes + bytes > this.#bytesMax) {
       this.#current = [];
       this.batches.push(this.#current);
       this.#bytes = 0;
+      this.#hasEffects = hasEffects;
     }
     this.#current.push(submission);
     this.#bytes += bytes;
-    if (this.#endsAfterEffects && submission.effects !== undefined && !submission.isVoid) {
+    if (this.#endsAfterEffects && hasEffects && !submission.isVoid) {
       this.#endsAfterEffects = false;
       this.#current = [];
     }
+  }
+
+  get #bytesMax(): number {
+    if (this.#hasEffects) return ACCOUNT_BATCH_BYTES_MAX;
+    return this.#current.length < FEW_TRANSACTIONS ? FEW_TRANSACTIONS_BYTES_MAX : BATCH_BYTES_MAX;
   }
 }

@@ -82,6 +82,17 @@ export class EntryReader {
     );
   }
 
+  /** That batch itself. `undefined` if it is not in the log or may be damaged: see `PartitionStorage.batchAtOffset`. */
+  async batchAtOffset(offset: number): Promise<Entry | undefined> {
+    const cached = this.#cache.indexAtOffset(offset);
+    if (cached !== undefined) return this.#cache.get(cached);
+    if (this.#pendingResets > 0) return undefined;
+    return this.#readUnlessRemoved(
+      () => offset < this.#storage.base.nextOffset,
+      () => this.#storage.batchAtOffset(offset),
+    );
+  }
+
   async #readStored(options: EntryRange): Promise<Entry[]> {
     const to = Math.min(options.to, this.#storage.lastIndex);
     if (this.#pendingResets > 0 || options.from > to || options.from <= this.#storage.base.index) return [];

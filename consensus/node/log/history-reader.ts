@@ -77,6 +77,14 @@ export class HistoryReader {
     return this.#fetch(`offset ${offset}`, (history) => history.indexOfOffset(offset), wait, isGone);
   }
 
+  /** The batch that holds the applied transaction at `offset`, if it is still in the history. */
+  async batchAtOffset(offset: number, wait: ArchiveWait): Promise<Entry | undefined> {
+    const local = await this.#local.batchAtOffset(offset);
+    if (local !== undefined) return local;
+    const index = await this.indexOfOffset(offset, wait);
+    return index === undefined ? undefined : (await this.read({ from: index, to: index, bytesMax: 1 }, wait))[0];
+  }
+
   /**
    * The first offset whose timestamp is `time` or later, given that all entries after `base` have such a timestamp.
    * `undefined` if the answer may lie before the start of the history.

@@ -41,6 +41,7 @@ function storageOf(entries: readonly Entry[], onClose: () => void = () => undefi
     saveHardState: async () => undefined,
     append: async () => undefined,
     read: async ({ from, to }) => entries.slice(from - 1, to),
+    batchAtOffset: async () => undefined,
     indexOfOffset: async () => undefined,
     close: async () => onClose(),
   };

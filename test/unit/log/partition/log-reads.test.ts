@@ -139,8 +139,37 @@ describe('a read', () => {
     rot(scene, firstIndex + 2, 'payload');
     await assert.rejects(readOne(firstIndex + 2), DamagedEntriesError);
     assertSameEntries(await readOne(firstIndex), entries.slice(firstIndex - 1, firstIndex));
+    assert.equal(await log.batchAtOffset(next.firstOffset - 1), undefined);
     rot(scene, 2, 'header');
     assertSameEntries(await readOne(1), entries.slice(0, 1));
+    assertSameEntries([(await log.batchAtOffset(1)) ?? assert.fail()], entries.slice(0, 1));
+  });
+
+  test('of the batch at an offset reads the disk once, whatever the sizes of the entries', async () => {
+    let reads = 0;
+    const log = await openWith(new MemoryDisk(), () => ++reads < 0, { firstSegmentBytes: 2 ** 20, segmentBytes: 2 ** 20 });
+    const entries = entriesAfter(undefined, { term: 1, sizes: [16_000, 16_001, 100, 101, 250_000, 5_000, 5_001, 5_002, 5_003, 102] });
+    for (let at = 0; at < entries.length; at += 3) await log.append(entries.slice(at, at + 3));
+    let offset = 1;
+    for (const entry of entries) {
+      for (; offset < entry.firstOffset + entry.count; offset++) {
+        reads = 0;
+        assertSameEntries([(await log.batchAtOffset(offset)) ?? assert.fail()], [entry]);
+        assert.equal(reads, 1);
+      }
+    }
+    assert.deepEqual([await log.batchAtOffset(0), await log.batchAtOffset(offset)], [undefined, undefined]);
+  });
+
+  test('of the batch at an offset verifies its payload and no other', async () => {
+    const scene = await segmentedLog();
+    const log = await openLog(scene.disk);
+    const [, second, third] = scene.entries as [Entry, Entry, Entry];
+    rot(scene, 2, 'payload');
+    assert.equal(await log.batchAtOffset(second.firstOffset), undefined);
+    assertSameEntries([(await log.batchAtOffset(third.firstOffset)) ?? assert.fail()], [third]);
+    rot(scene, 2, 'header');
+    assert.equal(await log.batchAtOffset(third.firstOffset), undefined);
   });
 
   test('of a large entry by its offset reads the disk once', async () => {

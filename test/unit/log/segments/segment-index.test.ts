@@ -27,7 +27,7 @@ function entry(index: number, term = 1): LocatedEntry {
 }
 
 describe('a sparse index', () => {
-  test('has a position about every 64 KiB, and locates any entry and offset of a large segment', () => {
+  test('has a position about every 12 KiB, and locates any entry and offset of a large segment', () => {
     const index = new SegmentIndex(end(0, 0));
     const count = 4000;
     for (let at = 1; at <= count; at++) index.add(entry(at));

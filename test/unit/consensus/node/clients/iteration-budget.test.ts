@@ -98,6 +98,19 @@ test('an entry has up to 256 KiB, or eight transactions, or one', () => {
   assert.deepEqual(countsOf(2, 2_000_000), [1, 1]);
 });
 
+test('an entry with account effects has up to 16 KiB, or one transaction', () => {
+  const plain = (bytes: number): Submission => ({ ...submission({ key: generated(0) }), bytes: new Uint8Array(bytes) });
+  const posting = (bytes: number): Submission => ({ ...plain(bytes), effects: new Uint8Array(8) });
+  const countsOf = (submissions: readonly Submission[]): number[] => {
+    const builder = new BatchBuilder();
+    for (const one of submissions) builder.add(one);
+    return builder.batches.map((batch) => batch.length);
+  };
+  assert.deepEqual(countsOf(new Array(20).fill(posting(1_000))), [15, 5]);
+  assert.deepEqual(countsOf([posting(20_000), posting(100), plain(100)]), [1, 2]);
+  assert.deepEqual(countsOf([plain(20_000), plain(20_000), posting(100), plain(20_000), plain(20_000)]), [2, 1, 2]);
+});
+
 test('the transaction that opens the first account of a partition ends its batch', () => {
   const countsOf = (hasAccounts: boolean): number[] => {
     const builder = new BatchBuilder({ hasAccounts });
