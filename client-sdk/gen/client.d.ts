@@ -3846,6 +3846,9 @@ export namespace ledgerline {
                 /** TailRequest filter. */
                 filter: ledgerline.client.v1.TailFilter;
 
+                /** TailRequest omitData. */
+                omitData: boolean;
+
                 /**
                  * Creates a new TailRequest instance using the specified properties.
                  * @param [properties] Properties to set
@@ -3892,6 +3895,9 @@ export namespace ledgerline {
 
                     /** TailRequest filter */
                     filter?: ledgerline.client.v1.TailFilter.$Properties;
+
+                    /** TailRequest omitData */
+                    omitData?: boolean;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];

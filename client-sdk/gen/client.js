@@ -9360,6 +9360,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {number} [fromOffset] TailRequest fromOffset
                  * @property {number} [toOffset] TailRequest toOffset
                  * @property {ledgerline.client.v1.TailFilter.$Properties} [filter] TailRequest filter
+                 * @property {boolean} [omitData] TailRequest omitData
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -9432,6 +9433,14 @@ export const ledgerline = $root.ledgerline = (() => {
                 TailRequest.prototype.filter = null;
 
                 /**
+                 * TailRequest omitData.
+                 * @member {boolean} omitData
+                 * @memberof ledgerline.client.v1.TailRequest
+                 * @instance
+                 */
+                TailRequest.prototype.omitData = false;
+
+                /**
                  * Creates a new TailRequest instance using the specified properties.
                  * @function create
                  * @memberof ledgerline.client.v1.TailRequest
@@ -9473,6 +9482,8 @@ export const ledgerline = $root.ledgerline = (() => {
                         writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.toOffset);
                     if (message.filter != null && $Object.hasOwnProperty.call(message, "filter"))
                         $root.ledgerline.client.v1.TailFilter.encode(message.filter, writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                    if (message.omitData != null && $Object.hasOwnProperty.call(message, "omitData") && message.omitData !== false)
+                        writer.uint32(/* id 6, wireType 0 =*/48).bool(message.omitData);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -9554,6 +9565,15 @@ export const ledgerline = $root.ledgerline = (() => {
                                 if (wireType !== 2)
                                     break;
                                 message.filter = $root.ledgerline.client.v1.TailFilter.decode(reader, reader.size(), $undefined, _depth + 1, message.filter);
+                                continue;
+                            }
+                        case 6: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.omitData = value;
+                                else
+                                    delete message.omitData;
                                 continue;
                             }
                         }

@@ -31,7 +31,7 @@ export {
 export * from './codec-snapshots.ts';
 export * from './codec-state.ts';
 export type { StorageDescription } from './codec-storage.ts';
-export { DELTAS_MAX, type ScannedDelta, STATE_VALUE_BYTES_MAX, type WireDelta } from './deltas.ts';
+export { DELTA_TAG, DELTAS_MAX, type ScannedDelta, STATE_VALUE_BYTES_MAX, type WireDelta } from './deltas.ts';
 export type { Codec, Field, Shape, ValueOf } from './description.ts';
 export * as description from './description.ts';
 export * as scalars from './fields.ts';

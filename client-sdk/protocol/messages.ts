@@ -79,6 +79,8 @@ export interface TailRequest {
   readonly toOffset: number | undefined;
   /** `undefined` selects all transactions. */
   readonly filter: WireFilter | undefined;
+  /** Asks the node to omit the data and the deltas of each transaction. */
+  readonly omitData?: boolean;
 }
 
 /** Selects the transactions that meet all conditions. An empty list imposes no condition. */

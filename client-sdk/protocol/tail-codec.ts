@@ -28,6 +28,7 @@ const F4_VARINT = tag(4, WIRE_VARINT);
 const F4_BYTES = tag(4, WIRE_BYTES);
 const F5_VARINT = tag(5, WIRE_VARINT);
 const F5_BYTES = tag(5, WIRE_BYTES);
+const F6_VARINT = tag(6, WIRE_VARINT);
 const F6_BYTES = tag(6, WIRE_BYTES);
 const F7_BYTES = tag(7, WIRE_BYTES);
 const F8_BYTES = tag(8, WIRE_BYTES);
@@ -36,9 +37,10 @@ export function encodeTailRequest(request: TailRequest): Buffer {
   const hello = request.hello === undefined ? undefined : encodeClientHello(request.hello);
   const filter = request.filter === undefined ? undefined : encodeFilter(request.filter);
   const to = request.toOffset ?? 0;
+  const omitData = request.omitData ? 1 : 0;
   let bytes = hello === undefined ? 0 : bytesField(hello.length);
   if (filter !== undefined) bytes += bytesField(filter.length);
-  bytes += numberField(checkUint32(request.partition, 'partition'));
+  bytes += numberField(checkUint32(request.partition, 'partition')) + numberField(omitData);
   bytes += numberField(checkUint(request.fromOffset, 'from_offset')) + numberField(checkUint(to, 'to_offset'));
   const writer = new WireWriter(bytes);
   if (hello !== undefined) writer.bytes(F1_BYTES, hello);
@@ -46,6 +48,7 @@ export function encodeTailRequest(request: TailRequest): Buffer {
   writer.number(F3_VARINT, request.fromOffset);
   writer.number(F4_VARINT, to);
   if (filter !== undefined) writer.bytes(F5_BYTES, filter);
+  writer.number(F6_VARINT, omitData);
   return writer.done();
 }
 

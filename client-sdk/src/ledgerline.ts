@@ -348,10 +348,13 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
 
   /**
    * Subscribes to the committed log, from an offset, a time or a cursor. Transactions arrive in order, without gaps or
-   * duplicates, indefinitely or up to `to`. The options can filter them, and can merge several partitions.
+   * duplicates, indefinitely or up to `to`. The options can filter them, omit their content, and merge partitions.
    */
+  tail<_Type extends keyof Types & string>(
+    options: TailOptions & { readonly data: false },
+  ): Tail<Omit<CommittedTransaction, 'data' | 'deltas'>>;
   tail<Type extends keyof Types & string>(options: TailOptions & { readonly types: readonly Type[] }): Tail<TypedTransaction<Types, Type>>;
-  // This overload repeats the type parameter of the first, so a program can implement `tail` without annotations.
+  // All overloads have the same type parameter, so a program can implement `tail` without annotations.
   tail<_Type extends keyof Types & string>(options?: TailOptions): Tail;
   tail(options: TailOptions = {}): Tail {
     this.#checkOpen();

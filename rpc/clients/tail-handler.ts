@@ -11,7 +11,7 @@ import { CallFailure, failureOf, newestSnapshot, statusOf } from './call-failure
 import { logReadBytes, negotiateProtocol, partitionOf, type StreamOptions } from './client-session.ts';
 import { tailBatchOf } from './shared-messages.ts';
 import type { TailFeed } from './tail-feed.ts';
-import { TailSelection } from './tail-selection.ts';
+import { TailSelection, withoutData } from './tail-selection.ts';
 
 export interface TailCallOptions extends StreamOptions {
   readonly feed: (partition: PartitionService) => TailFeed;
@@ -25,6 +25,7 @@ export class TailHandler {
   #feed: TailFeed | undefined;
   /** `undefined` if the tail has no filter. */
   #selection: TailSelection | undefined;
+  #omitData = false;
   #readBytes = 0;
   #nextOffset = 1;
   /** The index of the entry that holds `#nextOffset`. Known after the first read. */
@@ -94,6 +95,7 @@ export class TailHandler {
     this.#readBytes = logReadBytes(node);
     this.#nextOffset = request.fromOffset;
     this.#toOffset = request.toOffset;
+    this.#omitData = request.omitData === true;
     if (request.filter !== undefined) this.#selection = new TailSelection(request.filter, request.toOffset);
     this.#cancelApplied = feed.onApplied(() => this.#pump());
     this.#writeBatches([], hello);
@@ -134,8 +136,8 @@ export class TailHandler {
         this.#call.end();
         this.#end();
       }
-      // A filter that matches little never triggers backpressure, so yield to let other work run.
-      if (this.#selection !== undefined) await yieldToEventLoop();
+      // A tail that sends little of what it reads never triggers backpressure, so yield to let other work run.
+      if (this.#selection !== undefined || this.#omitData) await yieldToEventLoop();
     }
   }
 
@@ -148,8 +150,9 @@ export class TailHandler {
     // The read may have revealed where the archive starts, which wakes no reader.
     if (last === undefined) this.#checkRetained(partition);
     if (last === undefined || this.#hasEnded) return false;
-    if (this.#selection === undefined) this.#write(feed.encode(entries));
-    else this.#sendSelected(this.#selection.select(entries.map(tailBatchOf)));
+    if (this.#selection !== undefined) this.#sendSelected(this.#selection.select(entries.map(tailBatchOf)));
+    else if (this.#omitData) this.#writeBatches(entries.map(tailBatchOf));
+    else this.#write(feed.encode(entries));
     this.#nextOffset = last.firstOffset + last.count;
     this.#nextIndex = last.index + 1;
     return true;
@@ -170,7 +173,9 @@ export class TailHandler {
   #writeBatches(batches: readonly TailBatch[], hello?: ServerHello): void {
     if (this.#feed === undefined || this.#hasEnded) return;
     const { partition, appliedOffset, leader } = this.#feed.status();
-    this.#write(encodeTailMessage({ hello, partition, appliedOffset, leader, batches }));
+    this.#write(
+      encodeTailMessage({ hello, partition, appliedOffset, leader, batches: this.#omitData ? batches.map(withoutData) : batches }),
+    );
   }
 
   #write(message: Buffer): void {

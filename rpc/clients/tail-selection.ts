@@ -1,6 +1,17 @@
 // Filters the entries of a tail ("Filters" in client.proto). It sends the matching transactions together with the range
-// that was scanned, so that the reader can verify that it missed nothing.
-import { type FilterPredicate, filterPredicate, splitTransactions, type TailBatch, type WireFilter } from '#protocol';
+// that was scanned, so that the reader can verify that it missed nothing. Also applies `omit_data`.
+import {
+  DATA_TAG,
+  DELTA_TAG,
+  type FilterPredicate,
+  filterPredicate,
+  splitTransactions,
+  type TailBatch,
+  TRANSACTION_TAG,
+  type WireFilter,
+  WireReader,
+  WireWriter,
+} from '#protocol';
 
 export class TailSelection {
   readonly #matches: FilterPredicate;
@@ -48,6 +59,22 @@ export class TailSelection {
     this.#fromOffset = batch.firstOffset + batch.count;
     return [batch];
   }
+}
+
+/** The batch without the data and the deltas of its transactions, which are last in the canonical encoding. */
+export function withoutData(batch: TailBatch): TailBatch {
+  const bytes = batch.transactions;
+  const writer = new WireWriter(bytes.length);
+  for (const reader = new WireReader(bytes); !reader.isAtEnd; ) {
+    reader.varint();
+    const end = reader.fieldEnd();
+    const start = reader.at;
+    while (reader.at < end && bytes[reader.at] !== DATA_TAG && bytes[reader.at] !== DELTA_TAG) reader.skip(reader.varint());
+    writer.head(TRANSACTION_TAG, reader.at - start);
+    writer.raw(bytes.subarray(start, reader.at));
+    reader.at = end;
+  }
+  return { ...batch, transactions: writer.buffer.subarray(0, writer.at) };
 }
 
 /** `undefined` if no transaction at these positions has an outcome. */

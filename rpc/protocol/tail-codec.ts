@@ -33,6 +33,7 @@ const F4_VARINT = tag(4, WIRE_VARINT);
 const F4_BYTES = tag(4, WIRE_BYTES);
 const F5_VARINT = tag(5, WIRE_VARINT);
 const F5_BYTES = tag(5, WIRE_BYTES);
+const F6_VARINT = tag(6, WIRE_VARINT);
 const F6_BYTES = tag(6, WIRE_BYTES);
 const F7_BYTES = tag(7, WIRE_BYTES);
 const F8_BYTES = tag(8, WIRE_BYTES);
@@ -43,6 +44,7 @@ export function decodeTailRequest(bytes: Uint8Array): TailRequest {
   let partition = 0;
   let fromOffset = 0;
   let toOffset = 0;
+  let omitData = false;
   const filter = new FilterReader();
   while (!reader.isAtEnd) {
     const fieldTag = reader.varint();
@@ -51,6 +53,7 @@ export function decodeTailRequest(bytes: Uint8Array): TailRequest {
     else if (fieldTag === F3_VARINT) fromOffset = reader.varint();
     else if (fieldTag === F4_VARINT) toOffset = reader.varint();
     else if (fieldTag === F5_BYTES) filter.read(reader.field());
+    else if (fieldTag === F6_VARINT) omitData = reader.boolean();
     else reader.skip(fieldTag);
   }
   return {
@@ -59,6 +62,7 @@ export function decodeTailRequest(bytes: Uint8Array): TailRequest {
     fromOffset,
     toOffset: toOffset === 0 ? undefined : toOffset,
     filter: filter.merged,
+    ...(omitData && { omitData }),
   };
 }
 

@@ -143,6 +143,7 @@ function refusalTests(on: On): void {
       () => scoped.state().get('a', options),
       () => scoped.get(1, options),
       () => listOf(scoped.tail()),
+      () => listOf(scoped.tail({ data: false })),
       () => listOf(scoped.tail({ since: 0 })),
       () => listOf(scoped.entries(options)),
       () => scoped.snapshots().list(options),

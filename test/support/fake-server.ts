@@ -140,6 +140,7 @@ export class FakeNode {
   /** The trace contexts that clients sent with their transactions. */
   readonly traces: WireTraceContext[] = [];
   tails = 0;
+  tailsWithoutData = 0;
   /** The number of hellos that it has sent. */
   hellos = 0;
 

@@ -38,7 +38,9 @@ function isRefused(node: FakeNode, call: ServerWritableStream<Buffer, Buffer>, f
 export function serveTail(node: FakeNode, call: ServerWritableStream<Buffer, Buffer>): void {
   node.tails++;
   if (node.isSilent) return;
-  const { fromOffset, toOffset, partition, filter } = decodeTailRequest(call.request);
+  const { fromOffset, toOffset, partition, filter, omitData } = decodeTailRequest(call.request);
+  // Like a node before 0.3.0, it sends the data anyway.
+  if (omitData) node.tailsWithoutData++;
   if (isRefused(node, call, fromOffset)) return;
   const selection = filter === undefined || node.ignoresFilters ? undefined : new TailSelection(filter, toOffset);
   let next = fromOffset;

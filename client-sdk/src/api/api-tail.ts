@@ -54,6 +54,11 @@ export interface TailOptions extends TailFilter {
   readonly since?: Date | number | undefined;
   /** The last offset to deliver, after which the tail ends. Default: the tail never ends. */
   readonly to?: number | undefined;
+  /**
+   * With `false`, the node omits the content of each transaction, and reading its `data`, `deltas` or `payload` throws
+   * INVALID. `ledger.get()` fetches the whole transaction. Default: `true`.
+   */
+  readonly data?: boolean | undefined;
   /** The id of the only node to read from. Default: any node, with automatic failover. */
   readonly node?: string | undefined;
   /** Cancels the tail, which then rejects with ABORTED. */

@@ -9,6 +9,7 @@ import { deltasAt } from '../../protocol/deltas.ts';
 import { scanRange, VOID_TYPE } from '../../protocol/transaction.ts';
 import { WireError, WireReader } from '../../protocol/wire.ts';
 import type { CommittedTransaction, KeyInput } from '../api/api.ts';
+import { LedgerlineError } from '../api/errors.ts';
 import { publicAnnotations } from './account-annotations.ts';
 
 /** 128 bits, so ids are unique within a cluster. */
@@ -22,6 +23,18 @@ export type TransactionPosition = Pick<CommittedTransaction, 'partition' | 'offs
 
 const NO_DATA = Buffer.alloc(0);
 
+const CONTENT_FIELDS = ['data', 'deltas', 'payload'];
+/**
+ * Throws, because `undefined` could pass for empty content: `TextDecoder` decodes it as an empty string, and it is the
+ * `payload` of a transfer that has none. Not enumerable, so the transaction can be printed, copied and compared.
+ */
+const OMITTED: PropertyDescriptor = {
+  get(this: TransactionPosition): never {
+    const hint = `fetch the transaction with \`ledger.get(${this.offset}, { partition: ${this.partition} })\``;
+    throw new LedgerlineError('INVALID', 'a tail with `data: false` omits `data`, `deltas` and `payload`', { hint });
+  },
+};
+
 /** `outcome` is the encoded `AccountOutcome`, absent or empty if there is none. Throws WireError. */
 export function committedTransaction(bytes: Uint8Array, where: TransactionPosition, outcome?: Uint8Array): CommittedTransaction {
   return committedRange(new WireReader(bytes), where, outcome);
@@ -29,7 +42,17 @@ export function committedTransaction(bytes: Uint8Array, where: TransactionPositi
 
 /** Like `committedTransaction`, for the byte range of a reader. */
 export function committedRange(reader: WireReader, where: TransactionPosition, outcome?: Uint8Array): CommittedTransaction {
-  const transaction = withoutOutcome(reader, where);
+  return withOutcome(withoutOutcome(reader, where), where, outcome);
+}
+
+/** Like `committedRange`, for a tail with `data: false`. It discards the content that an earlier node sends. */
+export function committedWithoutData(reader: WireReader, where: TransactionPosition, outcome?: Uint8Array): CommittedTransaction {
+  const { data: _data, deltas: _deltas, ...transaction } = withoutOutcome(reader, where);
+  for (const name of CONTENT_FIELDS) Object.defineProperty(transaction, name, OMITTED);
+  return withOutcome(transaction as CommittedTransaction, where, outcome);
+}
+
+function withOutcome(transaction: CommittedTransaction, where: TransactionPosition, outcome?: Uint8Array): CommittedTransaction {
   if (outcome === undefined || outcome.length === 0) return transaction;
   const decoded = decodeAccountOutcome(outcome);
   if ('declined' in decoded !== transaction.isVoid) throw new WireError('an account outcome belongs to another transaction');

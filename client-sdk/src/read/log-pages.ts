@@ -1,5 +1,5 @@
-// Decodes the batches of one partition into pages of transactions, and applies the tail's filter. Nodes apply it too,
-// but those of an earlier version send everything.
+// Decodes the batches of one partition into pages of transactions, and applies the tail's filter and `data: false`.
+// Nodes apply them too, but those of an earlier version send everything.
 
 import { canonicalTransaction } from '../../protocol/canonical.ts';
 import { type FilterPredicate, filterPredicate } from '../../protocol/filter.ts';
@@ -11,7 +11,7 @@ import type { TailPage } from '../api/api-tail.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { CursorFormatter } from '../input/cursor.ts';
 import type { Payloads } from '../payload/payloads.ts';
-import { committedRange, committedTransaction, type TransactionPosition } from './committed-transaction.ts';
+import { committedRange, committedWithoutData, type TransactionPosition } from './committed-transaction.ts';
 import type { TailReader } from './tail-reader.ts';
 
 /** The source of a tail's pages. */
@@ -38,6 +38,7 @@ interface LogRange {
   readonly from: number;
   readonly to: number | undefined;
   readonly filter: WireFilter | undefined;
+  readonly omitData: boolean;
   readonly payloads: Payloads;
 }
 
@@ -108,7 +109,7 @@ export class LogPages implements PageSource {
 
   /** Throws WireError. */
   #parse(batch: TailBatch): CommittedTransaction[] {
-    const { partition, to = Number.POSITIVE_INFINITY, payloads } = this.#range;
+    const { partition, to = Number.POSITIVE_INFINITY, omitData, payloads } = this.#range;
     const { index, term, timestamp, selection, outcomes, transactions: bytes } = batch;
     const transactions: CommittedTransaction[] = [];
     const reader = new WireReader(bytes);
@@ -121,7 +122,7 @@ export class LogPages implements PageSource {
       const where = { partition, offset, place: this.#cursors.cursorAt(offset, batch), index, term, timestamp };
       const transaction = this.#maybeWanted(new WireReader(bytes, start, end), where, outcomes?.[position]);
       if (transaction === undefined) continue;
-      payloads.attach(transaction);
+      if (!omitData) payloads.attach(transaction);
       transactions.push(transaction);
     }
     const count = selection === undefined ? batch.count : selection.positions.length;
@@ -132,15 +133,16 @@ export class LogPages implements PageSource {
   /** The transaction in the range of `reader`, or `undefined` if the filter rejects it. Throws WireError. */
   #maybeWanted(reader: WireReader, where: TransactionPosition, outcome: Uint8Array | undefined): CommittedTransaction | undefined {
     const { bytes, at, end } = reader;
+    const decode = this.#range.omitData ? committedWithoutData : committedRange;
     let canonical: Uint8Array | undefined;
     let transaction: CommittedTransaction;
     try {
-      transaction = committedRange(reader, where, outcome);
+      transaction = decode(reader, where, outcome);
     } catch (cause) {
       if (!(cause instanceof WireError)) throw cause;
       // Nodes send canonical bytes, but a proxy may have re-encoded the message.
       canonical = canonicalTransaction(bytes.subarray(at, end)).bytes;
-      transaction = committedTransaction(canonical, where, outcome);
+      transaction = decode(new WireReader(canonical), where, outcome);
     }
     return this.#isWanted?.(canonical ?? bytes.subarray(at, end), outcome) === false ? undefined : transaction;
   }

@@ -46,7 +46,8 @@ function logPages(
   const time = since === undefined ? undefined : checkTime(since, 'since');
   if (time !== undefined && (after !== undefined || options.from !== undefined))
     throw invalid('a tail takes only one of `since`, `from` and `after`');
-  const { to } = options;
+  const { to, data = true } = options;
+  if (typeof data !== 'boolean') throw invalid(`data: expected true or false, found ${shown(data)}`);
   if (to !== undefined) checkOffset(to, { min: 0, what: 'to' });
   if (options.onState !== undefined && typeof options.onState !== 'function') throw invalid('onState: expected a function');
   const filter = checkFilter(options);
@@ -59,10 +60,11 @@ function logPages(
       mark: beginning,
       readers,
       filter,
+      omitData: !data,
       tail,
       committedOffset: (signal) => committedOffset(partition, signal),
     });
-    return new LogPages(reader, { cluster: cluster.id, partition, from: first, to, filter, payloads: context.payloads });
+    return new LogPages(reader, { cluster: cluster.id, partition, from: first, to, filter, omitData: !data, payloads: context.payloads });
   };
   if (time === undefined) return open(from, mark);
   const find = (closing: AbortSignal): Promise<number> => {

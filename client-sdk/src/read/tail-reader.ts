@@ -44,6 +44,7 @@ export interface TailReaderOptions {
   readonly readers: number;
   /** The filter for the node to apply. The reader may still receive transactions that do not match. */
   readonly filter: WireFilter | undefined;
+  readonly omitData: boolean;
   readonly tail: Pick<TailOptions, 'to' | 'node' | 'signal' | 'onState'>;
   /** Reads the committed offset by ReadIndex, to confirm `live`. */
   readonly committedOffset: (signal: AbortSignal) => Promise<number>;
@@ -202,7 +203,7 @@ export class TailReader implements TailStreamEvents, Abortable {
 
   async #open(connection: NodeConnection | undefined): Promise<void> {
     if (this.#isOver) return;
-    const { context, partition, filter, tail } = this.#options;
+    const { context, partition, filter, omitData, tail } = this.#options;
     const { cluster, ticker } = context;
     if (connection === undefined) throw new TransportError('cluster', 'no node responds', { error: cluster.lastFailure });
     let mark = this.#mark;
@@ -213,7 +214,7 @@ export class TailReader implements TailStreamEvents, Abortable {
       this.#isMarkFound = true;
       if (this.#isComplete) return this.#wake();
     }
-    const range = { mark, fromOffset: this.#next, toOffset: tail.to, filter };
+    const range = { mark, fromOffset: this.#next, toOffset: tail.to, filter, omitData };
     const silenceMs = SILENCE_MS * 2 ** Math.min(this.#silentStreams, TIMEOUT_DOUBLINGS_MAX);
     this.#stream = new TailStream({ cluster, connection, ticker, partition, ...range, node: tail.node, silenceMs, events: this });
   }

@@ -45,6 +45,7 @@ export interface TailStreamOptions {
   readonly toOffset: number | undefined;
   /** `undefined` selects all transactions. */
   readonly filter: WireFilter | undefined;
+  readonly omitData: boolean;
   /** The id of the required node, or `undefined` for any. */
   readonly node: string | undefined;
   /** The stream fails after this long without a message. */
@@ -74,7 +75,7 @@ export class TailStream {
   #hasLeader = true;
 
   constructor(options: TailStreamOptions) {
-    const { connection, cluster, partition, mark, filter } = options;
+    const { connection, cluster, partition, mark, filter, omitData } = options;
     this.#options = options;
     this.connection = connection;
     this.isMarkVerified = mark === undefined;
@@ -83,7 +84,7 @@ export class TailStream {
     const toOffset = options.toOffset === undefined ? undefined : Math.max(options.toOffset, fromOffset);
     this.#toOffset = toOffset;
     this.#next = fromOffset;
-    const request = encodeTailRequest({ hello: cluster.hello(), partition, fromOffset, toOffset, filter });
+    const request = encodeTailRequest({ hello: cluster.hello(), partition, fromOffset, toOffset, filter, omitData });
     this.#stream = connection.openReading('tail', request);
     this.#stream.on('data', (bytes: Buffer) => this.#onData(bytes));
     this.#stream.on('error', (error: unknown) => this.#end(transportError(connection.address, error)));

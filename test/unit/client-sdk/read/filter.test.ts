@@ -58,6 +58,21 @@ describe('a tail with a filter', () => {
     return offsetsOf(await allOf(ledger.tail({ to: cluster.log.transactions.length, ...options })));
   }
 
+  test('asks for `data: false` on every stream, and discards the content if the nodes send it anyway', async () => {
+    write({ type: 'a' }, {}, {}, { type: 'a' }, {}, {}, { type: 'a' });
+    const nodes = [...cluster.nodes.values()];
+    for (const node of nodes) Object.assign(node, { ignoresFilters: true, tailBatches: 1, tailCut: 2 });
+    const headers = await allOf(ledger.tail({ types: ['a'], data: false, to: 7 }));
+    assert.ok(nodes.reduce((sum, { tails }) => sum + tails, 0) > 1);
+    for (const node of nodes) assert.equal(node.tailsWithoutData, node.tails);
+    const whole = await allOf(ledger.tail({ types: ['a'], to: 7 }));
+    assert.deepEqual(offsetsOf(whole), [1, 4, 7]);
+    assert.deepEqual(
+      headers,
+      whole.map(({ data: _data, deltas: _deltas, ...header }) => header),
+    );
+  });
+
   test('delivers transactions that meet all conditions, whether or not the nodes support filters', async () => {
     write({ type: 'a', header: 7 }, { type: 'b', header: 7 }, {}, {}, { type: 'a', locks: [lock('x/1')] });
     write({ locks: [lock('x/1', 'read'), lock('y')] }, { locks: [lock('y', 'read'), lock('x/2', 'append')] }, { header: 2 ** 32 - 1 });

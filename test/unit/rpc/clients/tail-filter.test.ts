@@ -41,6 +41,32 @@ test('a filtered tail gets its first entry, the entries with matches, and its la
   assert.deepEqual(tail.messages.flatMap(({ batches }) => batches).at(-1)?.digest, Buffer.alloc(32, 7));
 });
 
+test('omit_data removes data and deltas and nothing else, with and without a filter, and for that reader only', async (t) => {
+  const world = await worldOf(t);
+  const none = Buffer.alloc(0);
+  const name = Buffer.alloc(200, sdk.DATA_TAG);
+  const all: Partial<sdk.TransactionFields>[] = [
+    { type: 'wanted', header: sdk.DATA_TAG, data: Buffer.alloc(1000, 1) },
+    { data: none },
+    { type: 'wanted', seen: 0, locks: [{ mode: 'write', name }], data: none, deltas: [{ kind: 'put', key: name, value: name }] },
+  ];
+  const whole = all.map((fields, at) => transactionOf(at, fields));
+  const headers = all.map((fields, at) => transactionOf(at, { ...fields, data: none, deltas: [] }));
+  world.partition.commit(whole.map((bytes) => parseEnvelope(bytes, { transactionBytesMax: 4096, locksMax: 2 })));
+  const read = async (request: Partial<sdk.TailRequest>) => {
+    const tail = openTail(world, { toOffset: 3, ...request });
+    assert.equal(await tail.ended, undefined);
+    return tail.messages.flatMap(({ batches }) => batches);
+  };
+  for (const filter of [undefined, FILTER]) {
+    const selected = (transactions: Buffer[]) => Buffer.concat(filter ? transactions.toSpliced(1, 1) : transactions);
+    const omitted = await read({ filter, omitData: true });
+    const [full] = await read({ filter });
+    assert.deepEqual(full?.transactions, selected(whole));
+    assert.deepEqual(omitted, [{ ...full, transactions: selected(headers) }]);
+  }
+});
+
 test('without matches a filtered tail gets progress updates, but not one per entry', async (t) => {
   const world = await worldOf(t);
   commit(world, 'other');
