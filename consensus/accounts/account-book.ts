@@ -2,8 +2,18 @@
 // log order. Applying never declines: it throws if the effects contradict the state.
 import { AMOUNT_MAX, type ByteString, type DeclineReason, type EncodedTags, type GrantFields } from '../vocabulary/accounts.ts';
 import { assert, unreachable } from '../vocabulary/assert.ts';
-import { EFFECTS_HEADER_BYTES, ID_BYTES } from '../vocabulary/batch.ts';
+import { ID_BYTES } from '../vocabulary/batch.ts';
 import { ByteReader, byteString, int32At, uint32At } from '../vocabulary/bytes.ts';
+import {
+  EFFECTS_HEADER_BYTES,
+  KIND_DATE,
+  KIND_LEG,
+  KIND_REVERSAL_LEG,
+  KIND_TAGS,
+  LEG_AT,
+  LEG_BYTES,
+} from '../vocabulary/posting-layout.ts';
+import type { TransferRow } from '../vocabulary/transfer-row.ts';
 import { AccountTable } from './account-table.ts';
 import {
   CHECKPOINT_TRANSACTIONS,
@@ -16,18 +26,7 @@ import {
   NO_CONTENT,
   reversedId,
 } from './derived-records.ts';
-import {
-  KIND_DATE,
-  KIND_LEG,
-  KIND_REVERSAL_LEG,
-  KIND_TAGS,
-  LEG_AT,
-  LEG_BYTES,
-  legsIn,
-  type Posting,
-  postingsOf,
-  readPosting,
-} from './effects.ts';
+import { legsIn, type Posting, postingsOf, readPosting } from './effects.ts';
 import { Grant } from './grant.ts';
 import { type Hold, HoldTable } from './holds.ts';
 import { amountRecord, dateRecord, holdPrefix, linkRecord, type OrderedSink, TagIndexer } from './ordered-records.ts';
@@ -62,7 +61,7 @@ export class AccountBook {
   readonly grants = new Map<ByteString, Grant>();
   /** Postings with an earlier value date are declined. */
   closedBefore = Number.NEGATIVE_INFINITY;
-  /** Whether any applied transaction has a posting that only cluster format 3 writes. */
+  /** Whether any applied transaction has a row or a posting that only cluster format 3 writes. */
   hasFormat3Data = false;
   #lastDatedOffsets: Float64Array | undefined;
   /** By hold prefix: how much the current transaction adds to the sum of the held and the captured amount. */
@@ -134,6 +133,28 @@ export class AccountBook {
     }
     sink.counters.legs += legs;
     if (legs > 0) sink.counters.transfers++;
+  }
+
+  /** Has the same result as `apply` with the row's effects. */
+  applyTransfer(row: TransferRow, offset: number, sink: EffectsSink): void {
+    const { table } = this;
+    const transfer = row.decode();
+    const { bytes, accountCount, legCount, effectiveAt, tagsAt, tagsEnd } = transfer;
+    if (effectiveAt !== undefined) this.#indexDate(postingsOf(row.effects), { offset, effectiveAt }, sink);
+    for (let position = 0; position < legCount; position++) {
+      const { from, to, amount } = transfer.leg(position);
+      table.postPlain(transfer.account(from).number, 'debit', amount);
+      table.postPlain(transfer.account(to).number, 'credit', amount);
+    }
+    for (let position = 0; position < accountCount; position++) {
+      const account = transfer.account(position);
+      assert(table.hasBalance(account.number, account), 'this node computes the same balances as the leader did');
+      this.#link(account.number, offset, account.previousOffset, sink);
+    }
+    if (tagsAt < tagsEnd) this.#tagIndexer.index(bytes, tagsAt, tagsEnd, { offset, isDecline: false }, sink);
+    this.hasFormat3Data = true;
+    sink.counters.legs += legCount;
+    sink.counters.transfers++;
   }
 
   #applyLeg(bytes: Uint8Array, at: number, offset: number, sink: EffectsSink): void {

@@ -155,20 +155,18 @@ export class AccountTable implements IndexedAccounts, ViewedTable {
     };
   }
 
-  readPlain(account: number): PlainAccount {
+  /** Sets every field of `target`. */
+  readPlain(account: number, target: Partial<PlainAccount>): void {
     const { words } = this.#pageOf(account);
     const at = (account % PAGE_ROWS) * ROW_WORDS;
     const held = this.#holds.heldOn(account);
     const isHeld = held !== NOTHING_HELD;
-    return {
-      number: account,
-      settings: this.#settingsOf(account),
-      debits: roundedCounterAt(words, at + DEBITS),
-      credits: roundedCounterAt(words, at + CREDITS),
-      heldDebits: isHeld ? Number(held.debits) : 0,
-      heldCredits: isHeld ? Number(held.credits) : 0,
-      lastOffset: numberAt(words, at + LAST_OFFSET),
-    };
+    target.settings = this.#settingsOf(account);
+    target.debits = roundedCounterAt(words, at + DEBITS);
+    target.credits = roundedCounterAt(words, at + CREDITS);
+    target.heldDebits = isHeld ? Number(held.debits) : 0;
+    target.heldCredits = isHeld ? Number(held.credits) : 0;
+    target.lastOffset = numberAt(words, at + LAST_OFFSET);
   }
 
   #settingsOf(account: number): Settings {
@@ -256,6 +254,23 @@ export class AccountTable implements IndexedAccounts, ViewedTable {
     }
     assert(carry === 0, 'a counter has at most 128 bits');
     return ((words[rowAt + CREDITS] as number) - (words[rowAt + DEBITS] as number)) | 0;
+  }
+
+  /** Like `post`, for a transfer row. The counter must remain a safe integer. */
+  postPlain(account: number, side: Side, amount: number): void {
+    const { words } = this.#pageOf(account);
+    if (this.#views.length > 0) for (const view of this.#views) view.saveRow(account, words);
+    const at = (account % PAGE_ROWS) * ROW_WORDS + (side === 'debit' ? DEBITS : CREDITS);
+    const sum = roundedCounterAt(words, at) + amount;
+    assert(sum <= Number.MAX_SAFE_INTEGER, 'the counters of a transfer row are safe integers');
+    setNumber(words, at, sum);
+  }
+
+  /** Whether the account has this balance. Its counters must be safe integers. */
+  hasBalance(account: number, { balance }: { readonly balance: number }): boolean {
+    const { words } = this.#pageOf(account);
+    const at = (account % PAGE_ROWS) * ROW_WORDS;
+    return roundedCounterAt(words, at + CREDITS) - roundedCounterAt(words, at + DEBITS) === balance;
   }
 
   /**

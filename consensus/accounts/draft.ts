@@ -2,7 +2,8 @@
 // operations of the transaction.
 import type { ByteString, EncodedTags, GrantFields, HoldState, OtherKey } from '../vocabulary/accounts.ts';
 import { defined } from '../vocabulary/assert.ts';
-import type { LegPosting, Posting } from './effects.ts';
+import type { LegPosting } from '../vocabulary/posting-layout.ts';
+import type { Posting } from './effects.ts';
 import { Grant } from './grant.ts';
 import type { EndedHold, Hold } from './holds.ts';
 import type { Settings } from './settings.ts';

@@ -11,22 +11,26 @@ import {
   RIGHTS,
 } from '../vocabulary/accounts.ts';
 import { assert, defined, unreachable } from '../vocabulary/assert.ts';
-import { EFFECTS_HEADER_BYTES, ID_BYTES } from '../vocabulary/batch.ts';
+import { ID_BYTES } from '../vocabulary/batch.ts';
 import { ByteReader, type ByteWriter, uint32At } from '../vocabulary/bytes.ts';
-
+import {
+  EFFECTS_HEADER_BYTES,
+  KIND_DATE,
+  KIND_LEG,
+  KIND_REVERSAL_LEG,
+  KIND_TAGS,
+  LEG_AT,
+  type LegPosting,
+  writeLeg,
+} from '../vocabulary/posting-layout.ts';
 import type { Hold } from './holds.ts';
 
-export const KIND_LEG = 1;
-export const KIND_REVERSAL_LEG = 2;
 const KIND_OPEN = 3;
 const KIND_UPDATE = 4;
 const KIND_HOLD = 5;
 const KIND_CHANGE = 6;
 const KIND_REVERSED = 7;
 const KIND_DECLINE = 8;
-/** Cluster format 3 adds this kind and the following ones. */
-export const KIND_DATE = 9;
-export const KIND_TAGS = 10;
 const KIND_CLOSE = 11;
 const KIND_REVISION = 12;
 const KIND_INDEXED_HOLD = 13;
@@ -36,36 +40,6 @@ const KIND_REVOKE = 16;
 
 /** How much longer a revision is than a change. */
 export const REVISION_EXTRA_BYTES = 24;
-
-/** The size of a leg, and the positions of its fields. */
-export const LEG_BYTES = 48;
-export const LEG_AT = {
-  isForced: 1,
-  from: 4,
-  to: 8,
-  amount: 12,
-  previousOfFrom: 28,
-  previousOfTo: 34,
-  checkOfFrom: 40,
-  checkOfTo: 44,
-} as const;
-
-export interface LegPosting {
-  readonly kind: 'leg';
-  readonly isReversal: boolean;
-  /** Readers of the log skip it. */
-  readonly isForced?: boolean;
-  /** Account numbers. */
-  readonly from: number;
-  readonly to: number;
-  readonly amount: bigint;
-  /** The offset of the previous transaction with a leg on the account, or 0. */
-  readonly previousOfFrom: number;
-  readonly previousOfTo: number;
-  /** The account's balance after the leg, modulo 2^32. */
-  readonly checkOfFrom: number;
-  readonly checkOfTo: number;
-}
 
 export type PlacedHold = Omit<Hold, 'placedAt' | 'tags'>;
 
@@ -94,17 +68,6 @@ export type Posting =
   | { readonly kind: 'revoke'; readonly name: ByteString }
   | { readonly kind: 'reversed'; readonly offset: number }
   | { readonly kind: 'decline'; readonly decline: Decline };
-
-export function writeLeg(writer: ByteWriter, leg: Omit<LegPosting, 'kind' | 'amount'> & { readonly amount: bigint | number }): void {
-  writer.u32((leg.isReversal ? KIND_REVERSAL_LEG : KIND_LEG) | (leg.isForced ? 1 << 8 : 0));
-  writer.u32(leg.from);
-  writer.u32(leg.to);
-  writer.u128(leg.amount);
-  writer.u48(leg.previousOfFrom);
-  writer.u48(leg.previousOfTo);
-  writer.u32(leg.checkOfFrom);
-  writer.u32(leg.checkOfTo);
-}
 
 export function writePosting(writer: ByteWriter, posting: Posting): void {
   if (posting.kind === 'leg') {

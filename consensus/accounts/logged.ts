@@ -2,37 +2,34 @@
 // that records a decline, and the request that expires a hold.
 import type { Decline } from '../vocabulary/accounts.ts';
 import { defined } from '../vocabulary/assert.ts';
-import { EFFECTS_HEADER_BYTES } from '../vocabulary/batch.ts';
 import { ByteWriter, bytesOf } from '../vocabulary/bytes.ts';
+import { beginEffects, EFFECTS_HEADER_BYTES, endEffects } from '../vocabulary/posting-layout.ts';
+import { writeHeader } from '../vocabulary/protobuf-fields.ts';
+import type { Annotations, TransferRow } from '../vocabulary/transfer-row.ts';
 import type { Key, Submission } from '../vocabulary/types.ts';
 import { NO_CONTENT } from './derived-records.ts';
 import type { Attempt, Draft } from './draft.ts';
-import { REVISION_EXTRA_BYTES, writeLeg, writePosting } from './effects.ts';
+import { REVISION_EXTRA_BYTES, writePosting } from './effects.ts';
 import type { Hold } from './holds.ts';
 import {
-  type Annotations,
   EXPIRY_TYPE,
   type OutcomeDetails,
   VOID_TYPE,
   writeAnnotations,
   writeBareTransaction,
   writeDeclineOutcome,
-  writeHeader,
   writeOutcome,
-  writePlainOutcome,
 } from './outcome.ts';
-import type { PlainTransfer } from './plain-transfer.ts';
 
 export interface Decided extends Submission {
   readonly effects: Uint8Array;
 }
 
-const NO_DETAILS: OutcomeDetails = {};
 const writer = new ByteWriter();
 
 /** In each of these functions, `annotations` is `undefined` before cluster format 3. */
 export function acceptedTransaction(submission: Submission, draft: Draft, annotations: Annotations | undefined): Decided {
-  let annotationBytes = beginEffects(annotations);
+  let annotationBytes = beginAnnotated(annotations);
   const isFormat3 = annotations !== undefined;
   for (const posting of draft.postings) {
     if (posting.kind === 'hold') writePosting(writer, { ...posting, isIndexed: isFormat3 });
@@ -45,15 +42,12 @@ export function acceptedTransaction(submission: Submission, draft: Draft, annota
   annotationBytes += annotate(annotations, draft);
   // A batch with an empty outcome is invalid. An unauthenticated change of a grant therefore gets an empty `caller`.
   if (writer.length === outcomeAt) writeHeader(writer, 5, 0);
-  return withEffects(submission, annotationBytes, endEffects(outcomeAt));
+  return withEffects(submission, annotationBytes, takeEffects(outcomeAt));
 }
 
-export function plainTransaction(submission: Submission, transfer: PlainTransfer, annotations: Annotations | undefined): Decided {
-  const annotationBytes = beginEffects(annotations);
-  for (const leg of transfer.legs) writeLeg(writer, leg);
-  const outcomeAt = writer.length;
-  writePlainOutcome(writer, transfer);
-  return withEffects(submission, annotationBytes + annotate(annotations, NO_DETAILS), endEffects(outcomeAt));
+/** The general row of a transfer that cannot be logged as a transfer row. */
+export function expandedTransaction(submission: Submission, row: TransferRow): Decided {
+  return withEffects(submission, 0, row.effects);
 }
 
 function withEffects({ key, content, seen, locks, hasDeltas, bytes }: Submission, annotationBytes: number, effects: Uint8Array): Decided {
@@ -68,12 +62,12 @@ export function declinedTransaction(
 ): Decided {
   writeBareTransaction(writer, VOID_TYPE, key.kind, defined(accounts, 'the account operations of a decline').keyBytes);
   const bytes = writer.take();
-  beginEffects(annotations);
+  beginAnnotated(annotations);
   writePosting(writer, { kind: 'decline', decline });
   const outcomeAt = writer.length;
   writeDeclineOutcome(writer, decline);
   annotate(annotations, { attempt });
-  return { key, content, seen: undefined, locks: [], isVoid: true, hasDeltas: false, bytes, effects: endEffects(outcomeAt) };
+  return { key, content, seen: undefined, locks: [], isVoid: true, hasDeltas: false, bytes, effects: takeEffects(outcomeAt) };
 }
 
 export function expiryRequest({ id, digest }: Hold, key: Key & { readonly kind: 'generated' }): Submission {
@@ -83,8 +77,8 @@ export function expiryRequest({ id, digest }: Hold, key: Key & { readonly kind: 
 }
 
 /** Returns the size of the postings that it writes. */
-function beginEffects(annotations: Annotations | undefined): number {
-  writer.u64(0);
+function beginAnnotated(annotations: Annotations | undefined): number {
+  beginEffects(writer);
   if (annotations?.effectiveAt !== undefined) writePosting(writer, { kind: 'date', time: annotations.effectiveAt });
   if (annotations?.tags) writePosting(writer, { kind: 'tags', tags: annotations.tags });
   return writer.length - EFFECTS_HEADER_BYTES;
@@ -97,8 +91,7 @@ function annotate(annotations: Annotations | undefined, details: OutcomeDetails)
   return writer.length - length;
 }
 
-function endEffects(outcomeAt: number): Uint8Array {
-  writer.patchU32(0, outcomeAt - EFFECTS_HEADER_BYTES);
-  writer.patchU32(4, writer.length - outcomeAt);
+function takeEffects(outcomeAt: number): Uint8Array {
+  endEffects(writer, outcomeAt);
   return writer.take();
 }

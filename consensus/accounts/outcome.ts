@@ -1,18 +1,20 @@
 // Writes the protobuf messages of client.proto that a leader creates itself: the outcome of account operations, and the
 // transactions that record a decline or an expiry. All are in the canonical encoding.
+import { ACCOUNT_STATUSES, type ByteString, DECLINE_REASONS, type Decline, HOLD_STATES } from '../vocabulary/accounts.ts';
+import { type ByteWriter, byteString } from '../vocabulary/bytes.ts';
 import {
-  ACCOUNT_STATUSES,
-  type AccountRequest,
-  type ByteString,
-  DECLINE_REASONS,
-  type Decline,
-  type EncodedTags,
-  HOLD_STATES,
-} from '../vocabulary/accounts.ts';
-import { type ByteWriter, byteString, decimalLength } from '../vocabulary/bytes.ts';
+  numberBytes,
+  textBytes,
+  varintBytes,
+  writeHeader,
+  writeNumber,
+  writeOptionalNumber,
+  writeText,
+  writeTime,
+} from '../vocabulary/protobuf-fields.ts';
+import type { Annotations } from '../vocabulary/transfer-row.ts';
 import type { Key } from '../vocabulary/types.ts';
 import type { Attempt, Draft } from './draft.ts';
-import type { PlainTransfer } from './plain-transfer.ts';
 
 export const VOID_TYPE = 'ledgerline.void';
 export const EXPIRY_TYPE = 'ledgerline.account.expire';
@@ -42,27 +44,6 @@ export function writeOutcome(writer: ByteWriter, { accounts, postings, holdChang
   }
 }
 
-/** Writes the same bytes as `writeOutcome`, without creating a string. */
-export function writePlainOutcome(writer: ByteWriter, { bytes, accounts, legs }: PlainTransfer): void {
-  for (const { state, idAt, idEnd } of accounts) {
-    const balance = state.credits - state.debits;
-    const length = decimalLength(balance);
-    writeHeader(writer, 1, fieldBytes(idEnd - idAt) + fieldBytes(length));
-    writeHeader(writer, 1, idEnd - idAt);
-    writer.copy(bytes, idAt, idEnd);
-    writeHeader(writer, 2, length);
-    writer.decimal(balance, length);
-  }
-  for (const { fromPosition: from, toPosition: to, amount } of legs) {
-    const length = decimalLength(amount);
-    writeHeader(writer, 2, numberBytes(from) + numberBytes(to) + fieldBytes(length));
-    writeNumber(writer, 1, from);
-    writeNumber(writer, 2, to);
-    writeHeader(writer, 3, length);
-    writer.decimal(amount, length);
-  }
-}
-
 /** Writes the body of the `AccountOutcome` of a decline. */
 export function writeDeclineOutcome(writer: ByteWriter, { reason, leg, account, operation }: Decline): void {
   const isReleased = DECLINE_REASONS.indexOf(reason) <= DECLINE_REASONS.indexOf('ALREADY_REVERSED');
@@ -76,13 +57,6 @@ export function writeDeclineOutcome(writer: ByteWriter, { reason, leg, account, 
   writeText(writer, 3, account);
   writeNumber(writer, 4, exactCode);
   writeOptionalNumber(writer, 5, operation);
-}
-
-/** What cluster format 3 adds to the outcome of a transaction. */
-export interface Annotations extends Pick<AccountRequest, 'caller'> {
-  readonly effectiveAt: number | undefined;
-  /** Including the inherited ones. */
-  readonly tags: EncodedTags;
 }
 
 /** Appends the fields of cluster format 3 to an `AccountOutcome`. */
@@ -124,56 +98,10 @@ function writeMessage(writer: ByteWriter, field: number, values: readonly (ByteS
   }
 }
 
-/** Writes an `optional sint64`. */
-function writeTime(writer: ByteWriter, field: number, time: number | undefined): void {
-  if (time !== undefined) writeOptionalNumber(writer, field, time < 0 ? -2 * time - 1 : 2 * time);
-}
-
-function writeOptionalNumber(writer: ByteWriter, field: number, value: number | undefined): void {
-  if (value === undefined) return;
-  writer.u8(field << 3);
-  writer.varint(value);
-}
-
 /** Writes a `Transaction` with only a type and a key, preceded by its tag and length. */
 export function writeBareTransaction(writer: ByteWriter, type: string, keyKind: Key['kind'], keyBytes: Uint8Array): void {
   const key = byteString(keyBytes);
   writeHeader(writer, 15, textBytes(type) + textBytes(key));
   writeText(writer, 1, type);
   writeText(writer, keyKind === 'generated' ? 4 : 5, key);
-}
-
-export function writeHeader(writer: ByteWriter, field: number, length: number): void {
-  writer.u8((field << 3) | 2);
-  writer.varint(length);
-}
-
-function writeText(writer: ByteWriter, field: number, text: ByteString): void {
-  if (text === '') return;
-  writeHeader(writer, field, text.length);
-  writer.raw(text);
-}
-
-function writeNumber(writer: ByteWriter, field: number, value: number): void {
-  if (value === 0) return;
-  writer.u8(field << 3);
-  writer.varint(value);
-}
-
-function textBytes(text: ByteString): number {
-  return text === '' ? 0 : fieldBytes(text.length);
-}
-
-function fieldBytes(length: number): number {
-  return 1 + varintBytes(length) + length;
-}
-
-function numberBytes(value: number): number {
-  return value === 0 ? 0 : 1 + varintBytes(value);
-}
-
-export function varintBytes(value: number): number {
-  let bytes = 1;
-  for (let rest = value; rest >= 0x80; rest = Math.floor(rest / 0x80)) bytes++;
-  return bytes;
 }

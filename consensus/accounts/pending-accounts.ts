@@ -3,21 +3,22 @@
 import type { ByteString, EncodedTags } from '../vocabulary/accounts.ts';
 import { assert } from '../vocabulary/assert.ts';
 import { HashedQueue } from '../vocabulary/hashed-queue.ts';
+import { TransferRow } from '../vocabulary/transfer-row.ts';
 import type { AccountBook } from './account-book.ts';
 import type { AccountState, Draft, DraftAccount, DraftBase } from './draft.ts';
 import { type Posting, postingsOf } from './effects.ts';
 import type { Grant } from './grant.ts';
 import { type EndedHold, type Hold, holdMemoryBytes } from './holds.ts';
 import type { PlainAccount, PlainBase, PlainTransfer } from './plain-transfer.ts';
+import type { Settings } from './settings.ts';
 
-/** A `PlainAccount` becomes pending only if its counters are safe integers. */
-type PendingAccount = DraftAccount | PlainAccount;
+/** The fast path keeps only the settings. Its counters are safe integers, and are among the numbers of the queue. */
+type PendingAccount = DraftAccount | Settings;
+/** The debits, the credits, the held debits and the held credits. */
+const COUNTERS = 4;
 
 interface PendingTransaction {
-  readonly offset: number;
   readonly effects: Uint8Array;
-  /** The number of its entries in `#accounts`. */
-  readonly accountCount: number;
   readonly memoryBytes: number;
   /** Kept only if it has more than legs and updates, because objects that survive a GC are costly. */
   readonly draft: Draft | undefined;
@@ -26,9 +27,9 @@ interface PendingTransaction {
 export class PendingAccounts implements DraftBase, PlainBase {
   readonly #book: AccountBook;
   /** Keyed by offset. */
-  readonly #transactions = new HashedQueue<PendingTransaction>();
+  readonly #transactions = new HashedQueue<PendingTransaction | TransferRow>();
   /** The state of each account after each pending transaction that touched it, by account number. */
-  readonly #accounts = new HashedQueue<PendingAccount>();
+  readonly #accounts = new HashedQueue<PendingAccount>(COUNTERS);
   /** The numbers of the accounts that are not in the table yet. */
   readonly #created = new Map<ByteString, number>();
   readonly #holds = new Map<ByteString, { readonly state: Hold | EndedHold; readonly offset: number }>();
@@ -56,16 +57,34 @@ export class PendingAccounts implements DraftBase, PlainBase {
     if (number === undefined) return undefined;
     const pending = this.#pending(number);
     if (pending === undefined) return table.read(number, id);
-    return 'id' in pending ? pending : withBigints(pending, id);
+    if ('id' in pending) return pending;
+    const plain = {} as PlainAccount;
+    this.readPlain(number, plain);
+    return withBigints(plain, { number, id });
   }
 
   numberOf(bytes: Uint8Array, start: number, end: number): number | undefined {
     return this.#book.table.findBytes(bytes, start, end);
   }
 
-  plainAccount(number: number): PlainAccount {
-    const pending = this.#pending(number);
-    return pending === undefined ? this.#book.table.readPlain(number) : withNumbers(pending);
+  readPlain(number: number, target: Partial<PlainAccount>): void {
+    const slot = this.#slotOf(number);
+    if (slot === undefined) {
+      this.#book.table.readPlain(number, target);
+      return;
+    }
+    const pending = this.#accounts.valueAt(slot);
+    if ('id' in pending) {
+      Object.assign(target, withNumbers(pending));
+      return;
+    }
+    const { numbers } = this.#accounts;
+    target.settings = pending;
+    target.debits = numbers[COUNTERS * slot] as number;
+    target.credits = numbers[COUNTERS * slot + 1] as number;
+    target.heldDebits = numbers[COUNTERS * slot + 2] as number;
+    target.heldCredits = numbers[COUNTERS * slot + 3] as number;
+    target.lastOffset = this.#accounts.offsetAt(slot);
   }
 
   idOf(account: number): ByteString {
@@ -73,8 +92,13 @@ export class PendingAccounts implements DraftBase, PlainBase {
     return pending !== undefined && 'id' in pending ? pending.id : this.#book.table.idOf(account);
   }
 
+  #slotOf(account: number): number | undefined {
+    return this.#accounts.find(account);
+  }
+
   #pending(account: number): PendingAccount | undefined {
-    return this.#accounts.find(account, account, hasNumber);
+    const slot = this.#slotOf(account);
+    return slot === undefined ? undefined : this.#accounts.valueAt(slot);
   }
 
   hold(digest: ByteString): Hold | EndedHold | undefined {
@@ -98,7 +122,9 @@ export class PendingAccounts implements DraftBase, PlainBase {
 
   /** The postings of the pending transaction at this offset. */
   postingsAt(offset: number): Posting[] {
-    return postingsOf(this.#transactions.find(offset, offset, hasOffset)?.effects);
+    // Fewer than 2^32 transactions are pending, so the hash identifies the offset.
+    const slot = this.#transactions.find(offset);
+    return slot === undefined ? [] : postingsOf(this.#transactions.valueAt(slot).effects);
   }
 
   /** An upper bound on the memory that applying the draft will add. */
@@ -122,10 +148,10 @@ export class PendingAccounts implements DraftBase, PlainBase {
   add(draft: Draft, { effects, tags, memoryBytes }: { effects: Uint8Array; tags: EncodedTags; memoryBytes: number }): void {
     const { offset, accounts } = draft;
     const isPlain = (draft.holds ?? draft.reversed ?? draft.created ?? draft.grants) === undefined;
-    this.#transactions.push(offset, { offset, effects, accountCount: accounts.length, memoryBytes, draft: isPlain ? undefined : draft });
+    this.#transactions.push(offset, { effects, memoryBytes, draft: isPlain ? undefined : draft }, offset);
     this.memoryBytes += memoryBytes;
     for (const account of accounts) {
-      this.#accounts.supersede(account.number, account);
+      this.#accounts.supersede(account.number, account, offset);
       if (account.isCreated) this.#created.set(account.id, account.number);
     }
     const tagged = (hold: Hold): Hold => (hold.placedAt === offset ? { ...hold, tags } : hold);
@@ -136,18 +162,26 @@ export class PendingAccounts implements DraftBase, PlainBase {
     this.#closedBefore = draft.closedBefore ?? this.#closedBefore;
   }
 
-  addPlain({ accounts }: PlainTransfer, offset: number, effects: Uint8Array): void {
-    this.#transactions.push(offset, { offset, effects, accountCount: accounts.length, memoryBytes: 0, draft: undefined });
-    for (const { state } of accounts) this.#accounts.supersede(state.number, state);
+  addPlain(transfer: PlainTransfer, row: TransferRow, offset: number): void {
+    this.#transactions.push(offset, row, offset);
+    for (let position = 0; position < transfer.posted.accountCount; position++) {
+      const { settings, debits, credits, heldDebits, heldCredits } = transfer.state(position);
+      const at = COUNTERS * this.#accounts.supersede(transfer.posted.account(position).number, settings, offset);
+      const { numbers } = this.#accounts;
+      numbers[at] = debits;
+      numbers[at + 1] = credits;
+      numbers[at + 2] = heldDebits;
+      numbers[at + 3] = heldCredits;
+    }
   }
 
   /** Called after the pending transaction at this offset was applied, unless it was declined. */
   applied(offset: number): void {
-    const transaction = this.#transactions.oldest;
-    assert(transaction?.offset === offset, 'pending account transactions are applied in their order');
-    const { accountCount, memoryBytes, draft } = transaction;
-    this.#transactions.shift();
-    for (let count = 0; count < accountCount; count++) this.#accounts.shift();
+    const transaction = this.#transactions.maybeShift(offset);
+    assert(transaction !== undefined, 'pending account transactions are applied in their order');
+    while (this.#accounts.maybeShift(offset) !== undefined);
+    if (transaction instanceof TransferRow) return;
+    const { memoryBytes, draft } = transaction;
     this.memoryBytes -= memoryBytes;
     if (draft === undefined) return;
     for (const account of draft.accounts) {
@@ -163,10 +197,11 @@ export class PendingAccounts implements DraftBase, PlainBase {
   }
 }
 
-function withBigints(account: PlainAccount, id: ByteString): AccountState {
+function withBigints(account: PlainAccount, { number, id }: Pick<AccountState, 'number' | 'id'>): AccountState {
   const { debits, credits, heldDebits, heldCredits } = account;
   return {
     ...account,
+    number,
     id,
     debits: BigInt(debits),
     credits: BigInt(credits),
@@ -175,9 +210,8 @@ function withBigints(account: PlainAccount, id: ByteString): AccountState {
   };
 }
 
-function withNumbers({ number, settings, debits, credits, heldDebits, heldCredits, lastOffset }: PendingAccount): PlainAccount {
+function withNumbers({ settings, debits, credits, heldDebits, heldCredits, lastOffset }: DraftAccount): PlainAccount {
   return {
-    number,
     settings,
     debits: Number(debits),
     credits: Number(credits),
@@ -185,12 +219,4 @@ function withNumbers({ number, settings, debits, credits, heldDebits, heldCredit
     heldCredits: Number(heldCredits),
     lastOffset,
   };
-}
-
-function hasNumber(account: PendingAccount, number: number): boolean {
-  return account.number === number;
-}
-
-function hasOffset(transaction: PendingTransaction, offset: number): boolean {
-  return transaction.offset === offset;
 }

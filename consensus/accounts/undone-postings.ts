@@ -1,10 +1,13 @@
 // The postings that a report over a past time excludes, summed by account. Subtracting them from a view of the table
 // gives the counters of that time (docs/internals/bookkeeping.md).
 import { assert } from '../vocabulary/assert.ts';
-import { batchRows, EFFECTS_HEADER_BYTES } from '../vocabulary/batch.ts';
+import { type BatchRow, batchRows } from '../vocabulary/batch.ts';
 import { ByteReader, uint32At } from '../vocabulary/bytes.ts';
+import type { PostedTransfer } from '../vocabulary/posted-transfer.ts';
+import { EFFECTS_HEADER_BYTES, KIND_LEG, KIND_REVERSAL_LEG, KIND_TAGS, LEG_AT, LEG_BYTES } from '../vocabulary/posting-layout.ts';
+import { TransferRow } from '../vocabulary/transfer-row.ts';
 import type { Entry } from '../vocabulary/types.ts';
-import { KIND_LEG, KIND_REVERSAL_LEG, KIND_TAGS, LEG_AT, LEG_BYTES, readPosting } from './effects.ts';
+import { readPosting } from './effects.ts';
 
 /** A posting is excluded if it is after the offset `asOf`, or has no value date before `effectiveBefore`. */
 export interface PastBounds {
@@ -54,12 +57,14 @@ export class UndonePostings {
       this.#sums = larger;
     }
     const rows = batchRows(payload, count);
+    // Pairs of a counter and an amount.
     const legs: number[] = [];
     for (const end = Math.min(firstOffset + count, lastOffset + 1); this.nextOffset < end; this.nextOffset++) {
-      const effectsAt = rows[this.nextOffset - firstOffset]?.effectsAt as number;
-      if (effectsAt !== 0) this.#listExcluded(payload, effectsAt, timestamp, legs);
+      const row = rows[this.nextOffset - firstOffset] as BatchRow;
+      if (row instanceof TransferRow) this.#listTransfer(row.decode(), timestamp, legs);
+      else if (row.hasEffects) this.#listExcluded(payload, row.effectsAt, timestamp, legs);
     }
-    this.#addLegs(payload, legs);
+    this.#addAmounts(legs);
   }
 
   /** The counters of an account without the excluded postings. */
@@ -67,9 +72,23 @@ export class UndonePostings {
     return { ...counters, debits: counters.debits - this.#sumAt(2 * account), credits: counters.credits - this.#sumAt(2 * account + 1) };
   }
 
-  /** Adds the positions of a transaction's legs to `legs` if they are excluded. Its value date precedes them. */
-  #listExcluded(bytes: Uint8Array, effectsAt: number, timestamp: number, legs: number[]): void {
+  /** Whether the legs of the transaction at `nextOffset` are excluded. */
+  #isExcluded(effectiveAt: number): boolean {
     const { asOf, effectiveBefore } = this.#bounds;
+    return !(this.nextOffset <= asOf && effectiveAt < effectiveBefore);
+  }
+
+  #listTransfer(transfer: PostedTransfer, timestamp: number, legs: number[]): void {
+    if (!this.#isExcluded(transfer.effectiveAt ?? timestamp)) return;
+    this.#isEmpty = false;
+    for (let position = 0; position < transfer.legCount; position++) {
+      const { from, to, amount } = transfer.leg(position);
+      legs.push(2 * transfer.account(from).number, amount, 2 * transfer.account(to).number + 1, amount);
+    }
+  }
+
+  /** Adds the legs of a general row to `legs` if they are excluded. Its value date precedes them. */
+  #listExcluded(bytes: Uint8Array, effectsAt: number, timestamp: number, legs: number[]): void {
     let effectiveAt = timestamp;
     const end = effectsAt + EFFECTS_HEADER_BYTES + uint32At(bytes, effectsAt);
     for (let at = effectsAt + EFFECTS_HEADER_BYTES; at < end; ) {
@@ -84,32 +103,33 @@ export class UndonePostings {
         at = reader.at;
         continue;
       }
-      if (this.nextOffset <= asOf && effectiveAt < effectiveBefore) return;
+      if (!this.#isExcluded(effectiveAt)) return;
       this.#isEmpty = false;
-      legs.push(at);
+      this.#listLeg(bytes, at, legs);
       at += LEG_BYTES;
     }
   }
 
+  /** An amount that is too large for `legs` is added at once. */
+  #listLeg(bytes: Uint8Array, at: number, legs: number[]): void {
+    const debits = 2 * uint32At(bytes, at + LEG_AT.from);
+    const credits = 2 * uint32At(bytes, at + LEG_AT.to) + 1;
+    const amountAt = at + LEG_AT.amount;
+    const amount = uint32At(bytes, amountAt) + uint32At(bytes, amountAt + 4) * 2 ** 32;
+    const isShort = uint32At(bytes, amountAt + 8) + uint32At(bytes, amountAt + 12) === 0;
+    if (isShort && amount <= Number.MAX_SAFE_INTEGER) legs.push(debits, amount, credits, amount);
+    else for (const counter of [debits, credits]) this.#addExactly(counter, new ByteReader(bytes, amountAt).u128());
+  }
+
   /** Nearly every sum is a cache miss. In this short loop the misses overlap. */
-  #addLegs(bytes: Uint8Array, legs: readonly number[]): void {
-    const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  #addAmounts(legs: readonly number[]): void {
     const sums = this.#sums;
-    for (const at of legs) {
-      const debits = 2 * view.getUint32(at + LEG_AT.from, true);
-      const credits = 2 * view.getUint32(at + LEG_AT.to, true) + 1;
-      const amountAt = at + LEG_AT.amount;
-      const isShort = (view.getInt32(amountAt + 8) | view.getInt32(amountAt + 12)) === 0;
-      const amount = view.getUint32(amountAt, true) + view.getUint32(amountAt + 4, true) * 2 ** 32;
-      const debitSum = (sums[debits] as number) + amount;
-      const creditSum = (sums[credits] as number) + amount;
-      if (isShort && debitSum <= Number.MAX_SAFE_INTEGER && creditSum <= Number.MAX_SAFE_INTEGER) {
-        sums[debits] = debitSum;
-        sums[credits] = creditSum;
-        continue;
-      }
-      const exact = new ByteReader(bytes, amountAt).u128();
-      for (const counter of [debits, credits]) this.#addExactly(counter, exact);
+    for (let at = 0; at < legs.length; at += 2) {
+      const counter = legs[at] as number;
+      const amount = legs[at + 1] as number;
+      const sum = (sums[counter] as number) + amount;
+      if (sum <= Number.MAX_SAFE_INTEGER) sums[counter] = sum;
+      else this.#addExactly(counter, BigInt(amount));
     }
   }
 

@@ -1,9 +1,11 @@
 // What a scoped caller may see of an `AccountOutcome` (client.proto, "Scoped callers"). It copies only the fields that
 // it knows, so a new field is hidden by default.
 import type { ByteString } from '../vocabulary/accounts.ts';
-import { ByteReader, ByteWriter } from '../vocabulary/bytes.ts';
+import { ByteWriter } from '../vocabulary/bytes.ts';
+import { varintBytes, writeHeader } from '../vocabulary/protobuf-fields.ts';
+import type { TransferOutcome, TransferRow } from '../vocabulary/transfer-row.ts';
 import type { Grant } from './grant.ts';
-import { EXPIRY_TYPE, varintBytes, writeHeader } from './outcome.ts';
+import { EXPIRY_TYPE } from './outcome.ts';
 import { accountIdsIn, fieldsIn, messagesIn, OUTCOME, type OutcomeField, positionsIn, textIn } from './outcome-fields.ts';
 
 /** The decline, the caller, its proxy, the attempted leg and the tags. */
@@ -33,7 +35,6 @@ export function isOwnTransaction(
 
 /** The outcome of a transaction that belongs to the caller. */
 export function visibleOwnOutcome(grant: Grant, outcome: Uint8Array): Uint8Array {
-  if (isFullyVisible(grant, outcome)) return outcome;
   for (const field of fieldsIn(outcome)) {
     if (field.number === OUTCOME.leg || OWN_FIELDS.includes(field.number)) writer.copy(outcome, field.at, field.end);
     else writeVisible(grant, outcome, field);
@@ -41,20 +42,23 @@ export function visibleOwnOutcome(grant: Grant, outcome: Uint8Array): Uint8Array
   return writer.take();
 }
 
-/** The fast path, for legs between readable accounts. The id is the first member of an account. */
-function isFullyVisible(grant: Grant, outcome: Uint8Array): boolean {
-  for (const reader = new ByteReader(outcome, 0, outcome.length); !reader.isAtEnd; ) {
-    const number = reader.varint() >> 3;
-    if (number !== OUTCOME.account && number !== OUTCOME.leg && !OWN_FIELDS.includes(number)) return false;
-    const end = reader.varint() + reader.at;
-    if (number === OUTCOME.account) {
-      reader.skip(1);
-      const idEnd = reader.varint() + reader.at;
-      if (!grant.allowsRange('read', outcome, reader.at, idEnd)) return false;
-    }
-    reader.at = end;
+/** Like `visibleOwnOutcome`, for a transfer row. */
+export class VisibleTransfer implements TransferOutcome {
+  readonly #grant: Grant;
+  readonly #row: TransferRow;
+
+  constructor(grant: Grant, row: TransferRow) {
+    this.#grant = grant;
+    this.#row = row;
   }
-  return true;
+
+  get outcome(): Uint8Array {
+    return visibleOwnOutcome(this.#grant, this.#row.outcome);
+  }
+
+  writeBalances(target: ByteWriter): void {
+    this.#row.writeBalances(target, (bytes, start, end) => this.#grant.allowsRange('read', bytes, start, end));
+  }
 }
 
 /** The outcome of any other transaction, or `undefined` if it touches no readable account. */

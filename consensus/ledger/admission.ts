@@ -1,5 +1,6 @@
 // The input and result types of the leader's admission check.
 import type { Decline } from '../vocabulary/accounts.ts';
+import type { TransferRow } from '../vocabulary/transfer-row.ts';
 import type { NamedKeyRecord, Refusal, Submission, SubmitResult } from '../vocabulary/types.ts';
 
 /**
@@ -30,7 +31,7 @@ type Decision =
   | {
       readonly kind: 'decided';
       readonly offset: number;
-      readonly logged: Submission & { readonly effects: Uint8Array };
+      readonly logged: (Submission & { readonly effects: Uint8Array }) | TransferRow;
       readonly decline: Decline | undefined;
     }
   /** Decided from committed state alone, so the response can be sent immediately. */

@@ -3,16 +3,16 @@
 //
 // Order of checks: grant, limits, key, `commitBefore`, `seen`, locks, account operations. The key comes early so that a
 // retry is recognized as a duplicate before it fails on its time limit, or on its first attempt's locks and balances.
+// The file exceeds 500 lines because admitting and applying must maintain the same private tables.
 
 import { AccountBook, AccountCounters, type EffectsSink } from '../accounts/account-book.ts';
 import { Draft } from '../accounts/draft.ts';
 import { GRANTS_MAX, type Grant } from '../accounts/grant.ts';
 import { checkEffects, checkRequest, forbidden } from '../accounts/grant-checks.ts';
 import { type Hold, isDue } from '../accounts/holds.ts';
-import { acceptedTransaction, declinedTransaction, plainTransaction } from '../accounts/logged.ts';
-import type { Annotations } from '../accounts/outcome.ts';
+import { acceptedTransaction, declinedTransaction, expandedTransaction } from '../accounts/logged.ts';
 import { PendingAccounts } from '../accounts/pending-accounts.ts';
-import { maybePlainTransfer } from '../accounts/plain-transfer.ts';
+import { PlainTransfer } from '../accounts/plain-transfer.ts';
 import type { RuleContext, Undecided } from '../accounts/rule-context.ts';
 import { FUTURE_DATE_MS_MAX, runOperations } from '../accounts/rules.ts';
 import { copyAccounts } from '../accounts/snapshot-records.ts';
@@ -21,6 +21,8 @@ import type { AccountRequest, EncodedTags } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
 import { type BatchRow, fitsRow } from '../vocabulary/batch.ts';
 import type { IdBounds } from '../vocabulary/key-rows.ts';
+import type { Annotations } from '../vocabulary/transfer-row.ts';
+import { maybeTransferRow, TransferRow } from '../vocabulary/transfer-row.ts';
 import type { ClusterLimits, Key, LookupResult, NamedKeyRecord, Refusal, Submission } from '../vocabulary/types.ts';
 import type { AccountLookup, RequiredLookups } from './account-lookup.ts';
 import type { AdmissionDecision, CheckedEffects, NamedKeyLookup } from './admission.ts';
@@ -90,6 +92,7 @@ export class Ledger {
   #namedKeys: NamedKeys;
   readonly #overlay: Overlay;
   readonly #pipelined = new PipelinedWrites();
+  readonly #plain = new PlainTransfer();
   #appliedOffset = 0;
 
   /** Creates an empty ledger, which applies the log from offset 1. */
@@ -266,7 +269,8 @@ export class Ledger {
     const holder = this.#holderOf(submission.key, lookup);
     if (holder === 'lookup-needed') return LOOKUP_NEEDED;
     if (holder !== undefined) {
-      return this.#isPending(holder) ? answerFromPending(submission, holder) : answerFromCommitted(submission, holder);
+      const known = this.#pendingAccounts;
+      return this.#isPending(holder) ? answerFromPending(submission, holder, known) : answerFromCommitted(submission, holder, known);
     }
     // An evicted key may have committed, so this check precedes the time limit.
     const unknownKey = this.#refusalByCreationOffset(submission);
@@ -276,7 +280,7 @@ export class Ledger {
     if (stale !== undefined) return answered(stale);
     const conflict = this.#conflictOf(submission);
     if (conflict !== undefined) return conflict;
-    if (submission.accounts === undefined) return { kind: 'admitted', offset: this.#addPending(submission) };
+    if (submission.accounts === undefined) return { kind: 'admitted', offset: this.#addPending(submission, submission.pipelining) };
     const { accounts } = submission;
     const now = defined(timestamp, 'timestamp of the entry');
     if ((accounts.annotations?.effectiveAt ?? now) > now + FUTURE_DATE_MS_MAX) return FUTURE_DATE;
@@ -311,12 +315,14 @@ export class Ledger {
   #maybeAcceptPlain(submission: Submission, request: AccountRequest): AdmissionDecision | undefined {
     const { packed, annotations } = request;
     if (annotations?.effectiveAt !== undefined && annotations.effectiveAt < this.#pendingAccounts.closedBefore) return undefined;
-    const offset = this.lastOffset + 1;
-    const transfer = packed === undefined ? undefined : maybePlainTransfer(packed, this.#pendingAccounts, offset);
-    if (transfer === undefined) return undefined;
-    const logged = plainTransaction(submission, transfer, this.#annotationsOf(request, annotations?.tags ?? ''));
-    if (!fitsRow(logged)) return UNDECIDED['too-large'];
-    this.#pendingAccounts.addPlain(transfer, offset, logged.effects);
+    if (packed === undefined || !this.#plain.maybePost(packed, this.#pendingAccounts)) return undefined;
+    const row = maybeTransferRow(submission, packed, this.#plain.posted, this.#annotationsOf(request, annotations?.tags ?? ''));
+    if (row === undefined) return undefined;
+    const isCompact =
+      submission.key.kind === 'named' && submission.locks.length === 0 && !submission.hasDeltas && this.#clusterFormat() >= 3;
+    const logged = isCompact ? row : expandedTransaction(submission, row);
+    if (!(logged instanceof TransferRow || fitsRow(logged))) return undefined;
+    this.#pendingAccounts.addPlain(this.#plain, row, this.lastOffset + 1);
     return { kind: 'decided', offset: this.#addPending(logged, submission.pipelining), logged, decline: undefined };
   }
 
@@ -352,10 +358,13 @@ export class Ledger {
   }
 
   /** Adds a pending transaction, and returns its offset. */
-  #addPending(submission: Submission, pipelining = submission.pipelining): number {
+  #addPending(logged: Submission | TransferRow, pipelining: Submission['pipelining']): number {
     const offset = this.lastOffset + 1;
-    if (submission.key.kind === 'generated') this.#generatedKeys.addPending(submission.key.id, offset, submission.isVoid);
-    this.#overlay.add(submission, offset);
+    if (logged instanceof TransferRow) this.#overlay.addTransfer(logged, offset);
+    else {
+      if (logged.key.kind === 'generated') this.#generatedKeys.addPending(logged.key.id, offset, logged.isVoid);
+      this.#overlay.add(logged, offset);
+    }
     if (pipelining !== undefined) this.#pipelined.add(pipelining.id, offset);
     return offset;
   }
@@ -417,9 +426,9 @@ export class Ledger {
     if (isOwn) this.#overlay.removeOldest(row, offset);
     if (row.keyKind === 'named') this.#namedKeys.addApplied(row, offset);
     for (const lockId of row.lockIds) this.#writers.put(lockId, offset);
-    const { effectsAt } = row;
-    if (effectsAt !== 0) {
-      this.#accounts.apply(row.payload, effectsAt, offset, this.#effectsSink);
+    if (row.hasEffects) {
+      if (row instanceof TransferRow) this.#accounts.applyTransfer(row, offset, this.#effectsSink);
+      else this.#accounts.apply(row.payload, row.effectsAt, offset, this.#effectsSink);
       if (isOwn && !row.isVoid) this.#pendingAccounts.applied(offset);
     }
     this.#appliedOffset = offset;

@@ -93,7 +93,7 @@ export class NamedKeys {
     if (offset <= this.#indexedThrough) return;
     const { payload, keyAt } = row;
     const at = this.#append(payload, keyAt, offset, row.isVoid ? KEY_FLAG_VOID : 0);
-    copyId(payload, row.contentAt, this.#view, at + KEY_CONTENT_AT);
+    copyId(row.contentBytes, row.contentAt, this.#view, at + KEY_CONTENT_AT);
   }
 
   /** Like `add`, for a record that only `orderedRows` finds. */

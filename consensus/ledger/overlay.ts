@@ -5,6 +5,7 @@ import { assert } from '../vocabulary/assert.ts';
 import type { BatchRow } from '../vocabulary/batch.ts';
 import { HashedQueue } from '../vocabulary/hashed-queue.ts';
 import { compareIds, hashId } from '../vocabulary/key-rows.ts';
+import type { TransferRow } from '../vocabulary/transfer-row.ts';
 import type { Submission } from '../vocabulary/types.ts';
 import { IdTable } from './id-table.ts';
 
@@ -15,9 +16,7 @@ export interface KeyHolder {
   readonly content: Uint8Array | undefined;
 }
 
-interface PendingKey extends KeyHolder {
-  readonly id: Uint8Array;
-}
+type PendingKey = Pick<BatchRow, 'payload' | 'keyAt' | 'isVoid' | 'content'>;
 
 /** Unbounded: the driver bounds how many transactions are pending (`PENDING_TRANSACTIONS_MAX`). */
 const NO_LIMIT = Number.POSITIVE_INFINITY;
@@ -40,7 +39,10 @@ export class Overlay {
 
   /** The pending transaction that holds this named key. */
   holderOf(id: Uint8Array): KeyHolder | undefined {
-    return this.#count === 0 ? undefined : this.#namedKeys.find(hashId(id, 0, this.#seed), id, hasId);
+    const slot = this.#count === 0 ? undefined : this.#namedKeys.find(hashId(id, 0, this.#seed), id, hasId);
+    if (slot === undefined) return undefined;
+    const { isVoid, content } = this.#namedKeys.valueAt(slot);
+    return { offset: this.#namedKeys.offsetAt(slot), isVoid, content };
   }
 
   /** Offset of the newest pending transaction that writes or appends to this lock, 0 if there is none. */
@@ -51,8 +53,14 @@ export class Overlay {
   /** Adds the submission that was admitted at `offset`, which must be the next offset. */
   add(submission: Submission, offset: number): void {
     const { key, isVoid, content } = submission;
-    if (key.kind === 'named') this.#namedKeys.push(hashId(key.id, 0, this.#seed), { id: key.id, offset, isVoid, content });
+    if (key.kind === 'named') this.#namedKeys.push(hashId(key.id, 0, this.#seed), { payload: key.id, keyAt: 0, isVoid, content }, offset);
     for (const lock of submission.locks) if (lock.mode !== 'read') this.#writers.put(lock.id, offset);
+    this.#count++;
+  }
+
+  /** Like `add`. */
+  addTransfer(row: TransferRow, offset: number): void {
+    this.#namedKeys.push(hashId(row.payload, row.keyAt, this.#seed), row, offset);
     this.#count++;
   }
 
@@ -62,10 +70,9 @@ export class Overlay {
    */
   removeOldest(row: BatchRow, offset: number): void {
     if (row.keyKind === 'named') {
-      const holder = this.#namedKeys.oldest;
-      const isAdmitted = holder?.offset === offset && compareIds(holder.id, 0, row.payload, row.keyAt) === 0;
+      const holder = this.#namedKeys.maybeShift(offset);
+      const isAdmitted = holder !== undefined && compareIds(holder.payload, holder.keyAt, row.payload, row.keyAt) === 0;
       assert(isAdmitted, 'the log holds the named key that was admitted');
-      this.#namedKeys.shift();
     }
     this.#writers.dropThrough(offset);
     this.#count--;
@@ -81,5 +88,5 @@ export class Overlay {
 }
 
 function hasId(pending: PendingKey, id: Uint8Array): boolean {
-  return compareIds(pending.id, 0, id, 0) === 0;
+  return compareIds(pending.payload, pending.keyAt, id, 0) === 0;
 }

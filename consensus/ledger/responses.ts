@@ -1,7 +1,10 @@
 // The results of admission for submissions that are not appended: refusals, and the responses for a key that is used.
 import { GRANTS_MAX } from '../accounts/grant.ts';
+import type { PlainBase } from '../accounts/plain-transfer.ts';
 import type { Undecided } from '../accounts/rule-context.ts';
 import { LOGGED_TAGS_MAX } from '../accounts/tags.ts';
+import { loggedBytesOf } from '../vocabulary/batch.ts';
+import { plainContent } from '../vocabulary/transfer-row.ts';
 import type { ClusterLimits, Refusal, Submission } from '../vocabulary/types.ts';
 import type { AdmissionDecision } from './admission.ts';
 import type { KeyHolder } from './overlay.ts';
@@ -47,29 +50,43 @@ export const ACCOUNTS_FULL = answered(
 );
 
 /** The response when an applied transaction holds the key. */
-export function answerFromCommitted(submission: Submission, holder: KeyHolder): AdmissionDecision {
-  const refusal = refusalByHolder(submission, holder);
+export function answerFromCommitted(submission: Submission, holder: KeyHolder, accounts: PlainBase): AdmissionDecision {
+  const refusal = refusalByHolder(submission, holder, accounts);
   if (refusal !== undefined) return answered(refusal);
   return { kind: 'answered', result: { kind: 'committed', offset: holder.offset, duplicate: true }, isVoid: holder.isVoid };
 }
 
 /** The response when a pending transaction holds the key. It is sent after that transaction is applied. */
-export function answerFromPending(submission: Submission, holder: KeyHolder): AdmissionDecision {
+export function answerFromPending(submission: Submission, holder: KeyHolder, accounts: PlainBase): AdmissionDecision {
   const { offset, isVoid } = holder;
-  const refusal = refusalByHolder(submission, holder);
+  const refusal = refusalByHolder(submission, holder, accounts);
   if (refusal !== undefined) return waits({ offset, result: refusal, isVoid: false, ifLost: notLeaderRefusal() });
   const ifLost: Refusal = { kind: 'refused', code: 'LEADERSHIP_LOST', outcome: 'unknown' };
   return waits({ offset, result: { kind: 'committed', offset, duplicate: true }, isVoid, ifLost });
 }
 
 /** Returns a refusal unless the submission is a duplicate of the key's holder. A void matches any holder. */
-function refusalByHolder(submission: Submission, holder: KeyHolder): Refusal | undefined {
+function refusalByHolder(submission: Submission, holder: KeyHolder, accounts: PlainBase): Refusal | undefined {
   if (submission.isVoid) return undefined;
-  const isSame = holder.content === undefined || isEqual(holder.content, submission.content);
+  const isSame =
+    holder.content === undefined || isSamePlain(holder.content, submission, accounts) || isEqual(holder.content, submission.content);
   if (!holder.isVoid) return isSame ? undefined : refused({ code: 'KEY_REUSED', offset: holder.offset });
   // The void may be the decline of this same request. The driver checks that before it responds.
   if (isSame && submission.accounts !== undefined) return refused({ code: 'VOID', offset: holder.offset, duplicate: true });
   return refused({ code: 'VOID', offset: holder.offset });
+}
+
+/**
+ * A plain transfer in a transfer row is identified by its accounts and its amount. In a general row, the same request
+ * has a content digest instead, so a retry must be compared with both.
+ */
+function isSamePlain(content: Uint8Array, submission: Submission, accounts: PlainBase): boolean {
+  const packed = submission.accounts?.packed;
+  const leg = packed?.legs[0];
+  if (packed?.isPlain !== true || leg === undefined) return false;
+  const from = accounts.numberOf(packed.bytes, leg.fromAt, leg.fromEnd);
+  const to = accounts.numberOf(packed.bytes, leg.toAt, leg.toEnd);
+  return from !== undefined && to !== undefined && isEqual(content, plainContent(from, to, leg.amount));
 }
 
 function isEqual(left: Uint8Array, right: Uint8Array): boolean {
@@ -94,7 +111,7 @@ export function waits(reply: Omit<Extract<AdmissionDecision, { kind: 'waits' }>,
 }
 
 export function refusalByLimits(submission: Submission, limits: ClusterLimits): Refusal | undefined {
-  if (submission.bytes.length > limits.transactionBytesMax) return refused({ code: 'TOO_LARGE' });
+  if (loggedBytesOf(submission) > limits.transactionBytesMax) return refused({ code: 'TOO_LARGE' });
   if (submission.locks.length > limits.locksMax) return refused({ code: 'TOO_MANY_LOCKS' });
   if (submission.seen !== undefined) return undefined;
   for (const lock of submission.locks) if (lock.mode === 'read') return refused({ code: 'READ_LOCK_WITHOUT_SEEN' });

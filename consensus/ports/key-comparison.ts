@@ -30,7 +30,7 @@ export class KeyComparison {
       const offset = firstOffset + at;
       if (offset < this.from || offset > this.#to) continue;
       if (row.keyKind === 'named') this.#expected.set(offset, Uint8Array.of(...row.keyId, ...row.content));
-      if (row.effectsAt === 0) this.#plain.add(offset);
+      if (!row.hasEffects) this.#plain.add(offset);
     }
   }
 

@@ -2,6 +2,7 @@
 
 import type { DeclineReason } from '../vocabulary/accounts.ts';
 import { STATE_READ_VALUES_BYTES_MAX } from '../vocabulary/limits.ts';
+import type { ReplyOutcome } from '../vocabulary/transfer-row.ts';
 import type {
   Committed,
   DamagedRange,
@@ -34,9 +35,9 @@ export type SubmitReply = (position: number, result: SubmitResult, isVoid: boole
 /**
  * Receives the results of `count` transactions that are consecutive in the message and in the log, represented by the
  * position and result of the first one. None is a void or a duplicate. Either all or none of them have account
- * operations. If they do, `accountOutcomes` has the encoded `AccountOutcome` of each.
+ * operations. If they do, `accountOutcomes` has the outcome of each, all in the same form.
  */
-export type CommittedReply = (position: number, first: Committed, count: number, accountOutcomes?: readonly Uint8Array[]) => void;
+export type CommittedReply = (position: number, first: Committed, count: number, accountOutcomes?: readonly ReplyOutcome[]) => void;
 
 /** One client stream. Its transactions are admitted in order. Each gets exactly one reply, in any order. */
 export interface SubmitStream {

@@ -61,13 +61,26 @@ export interface PackedLeg {
   readonly upTo: boolean;
 }
 
+/** A transaction whose operations are all simple legs, as ranges of its canonical encoding. */
 export interface PackedLegs {
   readonly bytes: Uint8Array;
   readonly legs: readonly PackedLeg[];
+  /** The type is `ledgerline.account.transfer`. */
+  readonly hasDefaultType: boolean;
+  /** The range of the fields of the logged transaction. It omits the default type. */
+  readonly fieldsAt: number;
+  readonly fieldsEnd: number;
+  /** The length of `Submission.bytes`. */
+  readonly loggedBytes: number;
+  /** All that the content digest covers is the default type and one leg without `upTo`. */
+  readonly isPlain: boolean;
 }
 
 export interface AccountRequest {
-  /** The same operations, if all are simple legs. Prefer this field, because `operations` is then decoded lazily. */
+  /**
+   * The same operations, if all are simple legs, in whichever encoding they were sent. Prefer this field, because
+   * `operations` and the submission's `bytes` and `content` are then computed on first use.
+   */
   readonly packed?: PackedLegs;
   /** At least one, unless there are annotations. */
   readonly operations: readonly AccountOperation[];

@@ -1,10 +1,13 @@
 // The payload of a `batch` entry: a fixed-width index, which lets followers apply it without parsing transactions, then
-// the encoded transactions as the clients sent them. Little-endian; see "Batch" in log/FORMAT.md.
+// the encoded transactions as the clients sent them. See "Batch" and "Transfer rows" in log/FORMAT.md.
 //   u32 size of all rows | one row per transaction | concatenated encoded transactions
 //   row: u32 size of the transaction | u8 flags | u8 high, u16 low slots | 16 B key id | 16 B content | slots
 //   slots, of 17 bytes: locks, each u8 mode (1 write, 2 append) | 16 B lock id; then any u8 3 | account effects | zeros
 import { assert } from './assert.ts';
-import { uint32At } from './bytes.ts';
+import { ByteWriter, uint16At, uint32At } from './bytes.ts';
+import { EFFECTS_HEADER_BYTES } from './posting-layout.ts';
+import { writeTransaction } from './transfer-expansion.ts';
+import { isTransferRow, TransferRow } from './transfer-row.ts';
 import type { Submission } from './types.ts';
 
 export const ID_BYTES = 16;
@@ -22,35 +25,46 @@ const MODE_EFFECTS = 3;
 const SLOTS_MAX = 0xffff;
 /** Follows the rows of a batch with effects. It makes versions up to 0.1.0 fail instead of reading effects as locks. */
 const EFFECTS_MARK = 2;
+/** Versions before 0.3.0 read the guard as a row of an impossible size, and fail. */
+const GUARD_BYTES = 8;
+const GUARD_BYTE = 0xff;
+/** After a guard, each row begins with the size of a transfer row as u16, or with 0. */
+const PREFIX_BYTES = 2;
 
-/** Effects begin with the u32 lengths of their postings and of their outcome. */
-export const EFFECTS_HEADER_BYTES = 8;
 /** The maximum size of the effects in a row without locks. */
 export const EFFECTS_BYTES_MAX = SLOTS_MAX * LOCK_BYTES - 1;
 
 const NO_IDS: readonly Uint8Array[] = [];
 const NO_OUTCOME = new Uint8Array(0);
 
+const transactionsWriter = new ByteWriter();
+
+export type BatchRow = GeneralRow | TransferRow;
+/** What a leader adds to a batch. */
+export type BatchItem = Submission | TransferRow;
+
 /**
  * The index row of one transaction in a batch. All byte arrays are subarrays of the payload. They are created on
  * demand, because every node creates a row for every transaction and most rows never need them.
  */
-export class BatchRow {
-  /** The size of the encoded transaction. */
-  readonly bytes: number;
+export class GeneralRow {
   /** The payload of the whole batch. */
   readonly payload: Uint8Array;
   readonly #at: number;
+  readonly #bodyAt: number;
   readonly #flags: number;
-  readonly #slots: number;
 
-  /** `at` is the position of the row in the payload. */
-  constructor(payload: Uint8Array, view: DataView, at: number) {
-    this.bytes = view.getUint32(at, true);
+  /** `at` and `bodyAt` are the positions of the row and of its encoded transaction. */
+  constructor(payload: Uint8Array, at: number, bodyAt: number) {
     this.payload = payload;
     this.#at = at;
-    this.#flags = view.getUint8(at + 4);
-    this.#slots = slotsAt(payload, at);
+    this.#bodyAt = bodyAt;
+    this.#flags = payload[at + 4] as number;
+  }
+
+  /** The encoded transaction, with its tag and length. */
+  get transaction(): Uint8Array {
+    return this.payload.subarray(this.#bodyAt, this.#bodyAt + uint32At(this.payload, this.#at));
   }
 
   get keyKind(): 'generated' | 'named' {
@@ -75,6 +89,11 @@ export class BatchRow {
     return idAt(this.payload, this.keyAt);
   }
 
+  /** Holds the 16 bytes of `content` at `contentAt`. */
+  get contentBytes(): Uint8Array {
+    return this.payload;
+  }
+
   get contentAt(): number {
     return this.#at + KEY_AT + ID_BYTES;
   }
@@ -95,7 +114,7 @@ export class BatchRow {
   /** The position of the account effects in the payload, or 0 if the transaction has none. */
   get effectsAt(): number {
     const at = this.#locksEnd;
-    return at === this.end ? 0 : at + 1;
+    return at === endOfRow(this.payload, this.#at) ? 0 : at + 1;
   }
 
   get effects(): Uint8Array | undefined {
@@ -103,22 +122,93 @@ export class BatchRow {
     return at === 0 ? undefined : this.payload.subarray(at, at + effectsBytesAt(this.payload, at));
   }
 
+  get hasEffects(): boolean {
+    return this.effectsAt !== 0;
+  }
+
+  /** The encoded `AccountOutcome`, which is empty if there are no effects. */
+  get outcome(): Uint8Array {
+    const { effects } = this;
+    return effects === undefined ? NO_OUTCOME : outcomeOf(effects);
+  }
+
   get #locksEnd(): number {
-    const { end, payload } = this;
+    const { payload } = this;
+    const end = endOfRow(payload, this.#at);
     let at = this.#at + ROW_BYTES;
     while (at < end && payload[at] !== MODE_EFFECTS) at += LOCK_BYTES;
     return at;
   }
-
-  /** The position of the next row. */
-  get end(): number {
-    return this.#at + ROW_BYTES + this.#slots * LOCK_BYTES;
-  }
 }
 
-/** The number of slots of the row at `at`. */
-function slotsAt(payload: Uint8Array, at: number): number {
-  return ((payload[at + 5] as number) << 16) | (payload[at + 6] as number) | ((payload[at + 7] as number) << 8);
+/** The position after the general row at `at`. */
+function endOfRow(payload: Uint8Array, at: number): number {
+  return at + ROW_BYTES + (((payload[at + 5] as number) << 16) | uint16At(payload, at + 6)) * LOCK_BYTES;
+}
+
+function hasGuard(payload: Uint8Array): boolean {
+  for (let at = HEADER_BYTES; at < HEADER_BYTES + GUARD_BYTES; at++) if (payload[at] !== GUARD_BYTE) return false;
+  return true;
+}
+
+/** Walks the rows of a batch. */
+class RowCursor {
+  /** The positions of the current row, including its prefix, and of the next encoded transaction. */
+  at: number;
+  bodyAt: number;
+  readonly rowsEnd: number;
+  readonly #payload: Uint8Array;
+  readonly #prefixBytes: number;
+
+  constructor(payload: Uint8Array) {
+    // Always use a plain `Uint8Array`: subarrays of a `Buffer` are slower to create, and its `slice` does not copy.
+    this.#payload = new Uint8Array(payload.buffer, payload.byteOffset, payload.length);
+    this.#prefixBytes = hasGuard(payload) ? PREFIX_BYTES : 0;
+    this.at = HEADER_BYTES + (this.#prefixBytes === 0 ? 0 : GUARD_BYTES);
+    this.rowsEnd = HEADER_BYTES + uint32At(payload, 0);
+    this.bodyAt = this.rowsEnd;
+  }
+
+  /** In versions up to 0.1.0, `restore --to` drops the mark when it truncates a batch, so the mark is optional. */
+  get isAtEnd(): boolean {
+    return this.at === this.rowsEnd || (this.at + 1 === this.rowsEnd && this.#payload[this.at] === EFFECTS_MARK);
+  }
+
+  /** Whether the current row is well-formed, and ends within the rows. */
+  get isValid(): boolean {
+    const payload = this.#payload;
+    const length = this.#transferBytes;
+    if (length > 0) return this.at + length <= this.rowsEnd && isTransferRow(payload, this.at, length);
+    const at = this.at + this.#prefixBytes;
+    const end = endOfRow(payload, at);
+    const hasKnownFlags = (payload[at + 4] as number) <= (FLAG_NAMED | FLAG_VOID | FLAG_DELTAS);
+    return end <= this.rowsEnd && hasKnownFlags && areValidSlots(payload, at + ROW_BYTES, end);
+  }
+
+  /** Returns the current row, and advances. */
+  take(): BatchRow {
+    const payload = this.#payload;
+    const row =
+      this.#transferBytes > 0 ? new TransferRow(payload, this.at) : new GeneralRow(payload, this.at + this.#prefixBytes, this.bodyAt);
+    this.advance();
+    return row;
+  }
+
+  advance(): void {
+    const length = this.#transferBytes;
+    if (length > 0) {
+      this.at += length;
+      return;
+    }
+    const at = this.at + this.#prefixBytes;
+    this.bodyAt += uint32At(this.#payload, at);
+    this.at = endOfRow(this.#payload, at);
+  }
+
+  /** 0 for a general row. */
+  get #transferBytes(): number {
+    return this.#prefixBytes === 0 ? 0 : uint16At(this.#payload, this.at);
+  }
 }
 
 function idAt(payload: Uint8Array, at: number): Uint8Array {
@@ -143,19 +233,25 @@ export function outcomeOf(effects: Uint8Array): Uint8Array {
  * transaction has one.
  */
 export function batchOutcomes(payload: Uint8Array, count: number): Uint8Array[] | undefined {
-  if (!hasEffects(payload, count)) return undefined;
-  return batchRows(payload, count).map(({ effects }) => (effects === undefined ? NO_OUTCOME : outcomeOf(effects)));
+  return batchHasEffects(payload, count) ? batchRows(payload, count).map(({ outcome }) => outcome) : undefined;
 }
 
-/** Allocates nothing, because every tail calls it for every batch. */
-function hasEffects(payload: Uint8Array, count: number): boolean {
-  // Rows without slots have no effects.
-  if (uint32At(payload, 0) === count * ROW_BYTES) return false;
-  for (let row = 0, at = HEADER_BYTES; row < count; row++) {
-    const end = at + ROW_BYTES + slotsAt(payload, at) * LOCK_BYTES;
-    for (at += ROW_BYTES; at < end; at += LOCK_BYTES) if (payload[at] === MODE_EFFECTS) return true;
-  }
+/** Whether any of the first `count` rows has effects. */
+export function batchHasEffects(payload: Uint8Array, count: number): boolean {
+  // Every tail calls this for every batch. General rows without slots have no effects.
+  if (uint32At(payload, 0) === count * ROW_BYTES && !hasGuard(payload)) return false;
+  const cursor = new RowCursor(payload);
+  for (let row = 0; row < count; row++) if (cursor.take().hasEffects) return true;
   return false;
+}
+
+export function itemHasEffects(item: BatchItem): boolean {
+  return item instanceof TransferRow || item.effects !== undefined;
+}
+
+/** The length of `submission.bytes`, without computing them. */
+export function loggedBytesOf(submission: Submission): number {
+  return submission.accounts?.packed?.loggedBytes ?? submission.bytes.length;
 }
 
 /** Whether the locks and the effects of the submission are within the limit of one row. */
@@ -163,9 +259,9 @@ export function fitsRow(submission: Submission): boolean {
   return slotsOf(submission, submission.annotationBytes) <= SLOTS_MAX;
 }
 
-/** The number of bytes that a submission adds to a batch. */
-export function batchBytesOf(submission: Submission): number {
-  return ROW_BYTES + slotsOf(submission) * LOCK_BYTES + submission.bytes.length;
+/** The number of bytes that an item adds to a batch, without the prefix of a general row. */
+export function batchBytesOf(item: BatchItem): number {
+  return item instanceof TransferRow ? item.length : ROW_BYTES + slotsOf(item) * LOCK_BYTES + item.bytes.length;
 }
 
 /** Read locks are checked at admission and are not stored. */
@@ -176,28 +272,43 @@ function slotsOf({ locks, effects }: Submission, ignoredBytes = 0): number {
 }
 
 /** Encodes the transactions, in this order, as the payload of a batch. */
-export function encodeBatch(submissions: readonly Submission[]): Uint8Array {
-  const hasEffects = submissions.some(({ effects }) => effects !== undefined);
-  let total = HEADER_BYTES + (hasEffects ? 1 : 0);
+export function encodeBatch(items: readonly BatchItem[]): Uint8Array {
+  const isMarked = items.some(itemHasEffects);
+  const prefixBytes = items.some((item) => item instanceof TransferRow) ? PREFIX_BYTES : 0;
+  let at = HEADER_BYTES + (prefixBytes === 0 ? 0 : GUARD_BYTES);
+  let total = at + (isMarked ? 1 : 0);
   let bodyBytes = 0;
-  for (const submission of submissions) {
-    total += batchBytesOf(submission);
-    bodyBytes += submission.bytes.length;
+  for (const item of items) {
+    total += batchBytesOf(item);
+    if (item instanceof TransferRow) continue;
+    total += prefixBytes;
+    bodyBytes += item.bytes.length;
   }
-  const payload = new Uint8Array(total);
+  const payload = new Uint8Array(total).fill(GUARD_BYTE, HEADER_BYTES, at);
   const view = new DataView(payload.buffer);
-  const rowsBytes = total - HEADER_BYTES - bodyBytes;
-  view.setUint32(0, rowsBytes, true);
-  let at = HEADER_BYTES;
-  let bodyAt = HEADER_BYTES + rowsBytes;
-  for (const submission of submissions) {
-    at = encodeRow(submission, { payload, view, at });
-    payload.set(submission.bytes, bodyAt);
-    bodyAt += submission.bytes.length;
+  let bodyAt = total - bodyBytes;
+  view.setUint32(0, bodyAt - HEADER_BYTES, true);
+  for (let next = 0; next < items.length; ) {
+    const item = items[next++] as BatchItem;
+    if (item instanceof TransferRow) {
+      // Consecutive transfers are usually adjacent in memory, and are copied together.
+      let end = item.at + item.length;
+      while (next < items.length && startsAt(items[next] as BatchItem, item.payload, end)) end += (items[next++] as TransferRow).length;
+      payload.set(item.payload.subarray(item.at, end), at);
+      at += end - item.at;
+    } else {
+      at = encodeRow(item, { payload, view, at: at + prefixBytes });
+      payload.set(item.bytes, bodyAt);
+      bodyAt += item.bytes.length;
+    }
   }
-  if (hasEffects) payload[at] = EFFECTS_MARK;
-  assert(bodyAt === total, 'an encoded batch fills its payload exactly');
+  if (isMarked) payload[at++] = EFFECTS_MARK;
+  assert(at === total - bodyBytes && bodyAt === total, 'an encoded batch fills its payload exactly');
   return payload;
+}
+
+function startsAt(item: BatchItem, bytes: Uint8Array, at: number): boolean {
+  return item instanceof TransferRow && item.payload === bytes && item.at === at;
 }
 
 function encodeRow(submission: Submission, target: { payload: Uint8Array; view: DataView; at: number }): number {
@@ -229,20 +340,10 @@ function encodeRow(submission: Submission, target: { payload: Uint8Array; view: 
 /** Validates untrusted input: whether `payload` is a well-formed batch of exactly `count` transactions. */
 export function isBatch(payload: Uint8Array, count: number): boolean {
   if (payload.length < HEADER_BYTES || count < 1) return false;
-  const view = new DataView(payload.buffer, payload.byteOffset, payload.length);
-  const rowsEnd = HEADER_BYTES + view.getUint32(0, true);
-  if (rowsEnd > payload.length) return false;
-  let at = HEADER_BYTES;
-  let bodyBytes = 0;
-  for (let row = 0; row < count; row++) {
-    if (at + ROW_BYTES > rowsEnd) return false;
-    if (view.getUint8(at + 4) > (FLAG_NAMED | FLAG_VOID | FLAG_DELTAS)) return false;
-    const end = at + ROW_BYTES + slotsAt(payload, at) * LOCK_BYTES;
-    if (end > rowsEnd || !areValidSlots(payload, at + ROW_BYTES, end)) return false;
-    bodyBytes += view.getUint32(at, true);
-    at = end;
-  }
-  return isEndOfRows(payload, at) && rowsEnd + bodyBytes === payload.length;
+  const cursor = new RowCursor(payload);
+  if (cursor.rowsEnd > payload.length) return false;
+  for (let row = 0; row < count; row++, cursor.advance()) if (!cursor.isValid) return false;
+  return cursor.isAtEnd && cursor.bodyAt === payload.length;
 }
 
 function areValidSlots(payload: Uint8Array, from: number, end: number): boolean {
@@ -257,73 +358,51 @@ function areValidSlots(payload: Uint8Array, from: number, end: number): boolean 
   return true;
 }
 
-/** In versions up to 0.1.0, `restore --to` drops the mark when it truncates a batch, so the mark is optional. */
-function isEndOfRows(payload: Uint8Array, at: number): boolean {
-  const rowsEnd = HEADER_BYTES + uint32At(payload, 0);
-  return at === rowsEnd || (at + 1 === rowsEnd && payload[at] === EFFECTS_MARK);
-}
-
 /** The rows of a batch that `isBatch` accepts. */
 export function batchRows(payload: Uint8Array, count: number): BatchRow[] {
-  const rows = firstRows(payload, count);
-  assert(isEndOfRows(payload, rows.at(-1)?.end ?? HEADER_BYTES), 'the rows of a batch end at the declared length');
-  return rows;
-}
-
-function firstRows(payload: Uint8Array, count: number): BatchRow[] {
-  const { buffer, byteOffset, length } = payload;
-  const view = new DataView(buffer, byteOffset, length);
-  // Always use a plain `Uint8Array`: subarrays of a `Buffer` are slower to create, and its `slice` does not copy.
-  const bytes = new Uint8Array(buffer, byteOffset, length);
+  const cursor = new RowCursor(payload);
   const rows: BatchRow[] = [];
-  let at = HEADER_BYTES;
-  while (rows.length < count) {
-    const row = new BatchRow(bytes, view, at);
-    rows.push(row);
-    at = row.end;
-  }
+  while (rows.length < count) rows.push(cursor.take());
+  assert(cursor.isAtEnd, 'the rows of a batch end at the declared length');
   return rows;
 }
 
 /** Random access to the transactions of a batch that `isBatch` accepts. It creates only the rows that are requested. */
 export function batchReader(payload: Uint8Array, count: number): (number: number) => { row: BatchRow; transaction: Uint8Array } {
-  const view = new DataView(payload.buffer, payload.byteOffset, payload.length);
-  const bytes = new Uint8Array(payload.buffer, payload.byteOffset, payload.length);
+  const cursor = new RowCursor(payload);
   // For each transaction, the positions of its row and of its encoding.
-  const positions = new Uint32Array(2 * count);
-  let at = HEADER_BYTES;
-  for (let row = 0, bodyAt = HEADER_BYTES + view.getUint32(0, true); row < count; row++) {
-    positions[2 * row] = at;
-    positions[2 * row + 1] = bodyAt;
-    bodyAt += view.getUint32(at, true);
-    at += ROW_BYTES + slotsAt(bytes, at) * LOCK_BYTES;
-  }
-  assert(isEndOfRows(bytes, at), 'the rows of a batch end at the declared length');
+  const positions: number[] = [];
+  for (let row = 0; row < count; row++, cursor.advance()) positions.push(cursor.at, cursor.bodyAt);
+  assert(cursor.isAtEnd, 'the rows of a batch end at the declared length');
   return (number) => {
-    const row = new BatchRow(bytes, view, positions[2 * number] as number);
-    const bodyAt = positions[2 * number + 1] as number;
-    return { row, transaction: payload.subarray(bodyAt, bodyAt + row.bytes) };
+    cursor.at = positions[2 * number] as number;
+    cursor.bodyAt = positions[2 * number + 1] as number;
+    const row = cursor.take();
+    return { row, transaction: row.transaction };
   };
 }
 
-/** Returns a subarray with the concatenated encoded transactions of a batch. */
+/** The concatenated encoded transactions of a batch. They are a subarray, unless it has transfer rows. */
 export function batchTransactions(payload: Uint8Array): Uint8Array {
-  const view = new DataView(payload.buffer, payload.byteOffset, payload.length);
-  return payload.subarray(HEADER_BYTES + view.getUint32(0, true));
+  if (!hasGuard(payload)) return payload.subarray(HEADER_BYTES + uint32At(payload, 0));
+  // A malformed row may have interrupted the previous call.
+  transactionsWriter.end();
+  for (const cursor = new RowCursor(payload); cursor.at + PREFIX_BYTES < cursor.rowsEnd; ) {
+    const { bodyAt } = cursor;
+    const row = cursor.take();
+    if (row instanceof TransferRow) writeTransaction(transactionsWriter, row.decode());
+    else transactionsWriter.copy(payload, bodyAt, cursor.bodyAt);
+  }
+  return transactionsWriter.take();
 }
 
 /** The payload of a batch that holds only the first `count` transactions of this one. */
 export function batchPrefix(payload: Uint8Array, count: number): Uint8Array {
-  const view = new DataView(payload.buffer, payload.byteOffset, payload.length);
-  const bodiesFrom = HEADER_BYTES + view.getUint32(0, true);
-  let at = HEADER_BYTES;
-  let bodyAt = bodiesFrom;
-  for (let row = 0; row < count; row++) {
-    bodyAt += view.getUint32(at, true);
-    at += ROW_BYTES + slotsAt(payload, at) * LOCK_BYTES;
-  }
+  const cursor = new RowCursor(payload);
+  for (let row = 0; row < count; row++) cursor.advance();
+  const { at, bodyAt, rowsEnd: bodiesFrom } = cursor;
   assert(at <= bodiesFrom, 'a batch prefix is no longer than the batch');
-  const rowsEnd = at + (firstRows(payload, count).some((row) => row.effectsAt !== 0) ? 1 : 0);
+  const rowsEnd = at + (batchHasEffects(payload, count) ? 1 : 0);
   const prefix = new Uint8Array(rowsEnd + bodyAt - bodiesFrom);
   new DataView(prefix.buffer).setUint32(0, rowsEnd - HEADER_BYTES, true);
   prefix.set(payload.subarray(HEADER_BYTES, at), HEADER_BYTES);
@@ -334,14 +413,10 @@ export function batchPrefix(payload: Uint8Array, count: number): Uint8Array {
 
 /** Yields, in order, a subarray with each encoded transaction that changes the state. */
 export function* transactionsWithDeltas(payload: Uint8Array, count: number): Generator<Uint8Array> {
-  const view = new DataView(payload.buffer, payload.byteOffset, payload.length);
-  let at = HEADER_BYTES;
-  let bodyAt = HEADER_BYTES + view.getUint32(0, true);
-  for (let row = 0; row < count; row++) {
-    const bytes = view.getUint32(at, true);
-    if ((view.getUint8(at + 4) & FLAG_DELTAS) !== 0) yield payload.subarray(bodyAt, bodyAt + bytes);
-    bodyAt += bytes;
-    at += ROW_BYTES + slotsAt(payload, at) * LOCK_BYTES;
+  const cursor = new RowCursor(payload);
+  for (let number = 0; number < count; number++) {
+    const row = cursor.take();
+    if (row.hasDeltas) yield row.transaction;
   }
-  assert(bodyAt === payload.length, 'the transactions of a batch end at the end of the payload');
+  assert(cursor.bodyAt === payload.length, 'the transactions of a batch end at the end of the payload');
 }

@@ -5,6 +5,9 @@ import { assert } from './assert.ts';
 const TWO_32 = 2 ** 32;
 const MINUS = 0x2d;
 const ZERO = 0x30;
+const VARINT_BYTES_MAX = 8;
+/** Up to this length, a loop copies faster than `subarray` and `set`. */
+const LOOP_BYTES_MAX = 64;
 const SAFE_MAX = BigInt(Number.MAX_SAFE_INTEGER);
 /** Records share slabs of this size, because allocating a small buffer costs more than filling it. */
 const SLAB_BYTES = 64 * 1024;
@@ -21,11 +24,21 @@ export class ByteWriter {
     return this.#at - this.#start;
   }
 
+  /** The slab that holds the current record. */
+  get buffer(): Uint8Array {
+    return this.#bytes;
+  }
+
+  /** Like `take`, but returns the position of the record in `buffer`, which allocates nothing. */
+  end(): number {
+    const start = this.#start;
+    this.#start = this.#at;
+    return start;
+  }
+
   /** Ends the current record and returns it. */
   take(): Uint8Array {
-    const record = this.#bytes.subarray(this.#start, this.#at);
-    this.#start = this.#at;
-    return record;
+    return this.#bytes.subarray(this.end(), this.#at);
   }
 
   u8(value: number): void {
@@ -41,6 +54,11 @@ export class ByteWriter {
   u32(value: number): void {
     const at = this.#advance(4);
     this.#view.setUint32(at, value, true);
+  }
+
+  /** Overwrites two bytes at this position of the current record. */
+  patchU16(position: number, value: number): void {
+    this.#view.setUint16(this.#start + position, value, true);
   }
 
   /** Overwrites four bytes at this position of the current record. */
@@ -76,10 +94,21 @@ export class ByteWriter {
     this.#view.setBigUint64(at + 8, value >> 64n, true);
   }
 
+  /** `value` is a non-negative safe integer. */
   varint(value: number): void {
+    let at = this.#advance(VARINT_BYTES_MAX);
+    const bytes = this.#bytes;
     let rest = value;
-    for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) this.u8((rest % 0x80) | 0x80);
-    this.u8(rest);
+    for (; rest > 0x7fff_ffff; rest = Math.floor(rest / 0x80)) bytes[at++] = rest | 0x80;
+    let low = rest | 0;
+    for (; low >= 0x80; low >>= 7) bytes[at++] = low | 0x80;
+    bytes[at] = low;
+    this.#at = at + 1;
+  }
+
+  /** A signed varint, like `sint64` in protobuf. The magnitude is below 2^52. */
+  zigzag(value: number): void {
+    this.varint(value < 0 ? -2 * value - 1 : 2 * value);
   }
 
   /** Writes a safe integer in decimal. `length` is its `decimalLength`. */
@@ -104,11 +133,12 @@ export class ByteWriter {
     for (let position = 0; position < text.length; position++) bytes[at + position] = text.charCodeAt(position);
   }
 
-  /** Copies the bytes from `start` up to, but not including, `end`. For a few bytes, a loop beats a subarray. */
+  /** Copies the bytes from `start` up to, but not including, `end`. */
   copy(source: Uint8Array, start: number, end: number): void {
     const at = this.#advance(end - start);
     const bytes = this.#bytes;
-    for (let from = start, to = at; from < end; from++, to++) bytes[to] = source[from] as number;
+    if (end - start > LOOP_BYTES_MAX) bytes.set(source.subarray(start, end), at);
+    else for (let from = start, to = at; from < end; from++, to++) bytes[to] = source[from] as number;
   }
 
   /** Writes a string, preceded by its length as u16. */
@@ -164,8 +194,7 @@ export class ByteReader {
   }
 
   u16(): number {
-    const at = this.#advance(2);
-    return (this.#bytes[at] as number) | ((this.#bytes[at + 1] as number) << 8);
+    return uint16At(this.#bytes, this.#advance(2));
   }
 
   u32(): number {
@@ -189,16 +218,26 @@ export class ByteReader {
   }
 
   varint(): number {
-    let value = 0;
-    for (let scale = 1; ; scale *= 0x80) {
-      const byte = this.u8();
+    const bytes = this.#bytes;
+    let { at } = this;
+    let byte = bytes[at++] as number;
+    let value = byte & 0x7f;
+    for (let scale = 0x80; byte >= 0x80; scale *= 0x80) {
+      byte = bytes[at++] as number;
       value += (byte & 0x7f) * scale;
-      if (byte < 0x80) return value;
     }
+    this.#advance(at - this.at);
+    return value;
   }
 
-  skip(count: number): void {
-    this.#advance(count);
+  zigzag(): number {
+    const value = this.varint();
+    return (value & 1) === 0 ? value / 2 : -(value + 1) / 2;
+  }
+
+  /** Returns the position of the skipped bytes. */
+  skip(count: number): number {
+    return this.#advance(count);
   }
 
   raw(length: number): ByteString {
@@ -216,6 +255,10 @@ export class ByteReader {
     this.at += count;
     return this.at - count;
   }
+}
+
+export function uint16At(bytes: Uint8Array, at: number): number {
+  return (bytes[at] as number) | ((bytes[at + 1] as number) << 8);
 }
 
 /** Reads a little-endian u32 without the cost of creating a `DataView`. */

@@ -1,83 +1,105 @@
-// A FIFO queue with lookup by hash, newest value first. It holds the leader's pending state. Each bucket is a chain of
-// sequence numbers that ends at the first number no longer in the queue, so a removal does not update any bucket.
-import { assert } from './assert.ts';
+// A queue in log order with lookup by hash, newest value first. It holds the leader's pending state. Each bucket is a
+// chain of sequence numbers that ends at the first number no longer in the queue, so a removal updates no bucket.
 
 const CAPACITY_MIN = 64;
 
+/** A _slot_ locates a value with its offset and its numbers, until the next value is added. */
 export class HashedQueue<Value> {
-  /** Ring buffers, indexed by the sequence number modulo the capacity, which is a power of two. */
+  /** `width` numbers for each slot, which the caller reads and writes. They spare it an object for each value. */
+  numbers: Float64Array;
+  readonly #width: number;
+  /** Ring buffers. The slot is the sequence number modulo the capacity, which is a power of two. */
   #values = new Array<Value | undefined>(CAPACITY_MIN).fill(undefined);
+  #offsets = new Float64Array(CAPACITY_MIN);
   #hashes = new Int32Array(CAPACITY_MIN);
   #older = new Float64Array(CAPACITY_MIN);
   /** The newest sequence number of each bucket. */
   #buckets = new Float64Array(CAPACITY_MIN);
+  #mask = CAPACITY_MIN - 1;
   /** Sequence numbers start at 1, so the 0 of an empty bucket is older than every value. */
   #head = 1;
   #tail = 1;
 
-  get oldest(): Value | undefined {
-    return this.#head === this.#tail ? undefined : this.#values[this.#head & this.#mask];
+  constructor(width = 0) {
+    this.#width = width;
+    this.numbers = new Float64Array(width * CAPACITY_MIN);
   }
 
-  get #mask(): number {
-    return this.#values.length - 1;
+  valueAt(slot: number): Value {
+    return this.#values[slot] as Value;
   }
 
-  /** The newest value with this 32-bit hash for which `matches(value, key)` is true. */
-  find<Key>(hash: number, key: Key, matches: (value: Value, key: Key) => boolean): Value | undefined {
+  offsetAt(slot: number): number {
+    return this.#offsets[slot] as number;
+  }
+
+  /** The slot of the newest value with this 32-bit hash for which `matches(value, key)`, if given, is true. */
+  find<Key>(hash: number, key?: Key, matches?: (value: Value, key: Key) => boolean): number | undefined {
     const mask = this.#mask;
     for (let number = this.#buckets[hash & mask] as number; number >= this.#head; number = this.#older[number & mask] as number) {
-      if (this.#hashes[number & mask] !== (hash | 0)) continue;
-      const value = this.#values[number & mask] as Value;
-      if (matches(value, key)) return value;
+      const slot = number & mask;
+      if (this.#hashes[slot] === (hash | 0) && (matches === undefined || matches(this.valueAt(slot), key as Key))) return slot;
     }
     return undefined;
   }
 
-  push(hash: number, value: Value): void {
-    if (this.#tail - this.#head === this.#values.length) this.#grow();
+  /** Adds a value of the transaction at `offset`, and returns its slot. */
+  push(hash: number, value: Value, offset: number): number {
+    if (this.#tail - this.#head > this.#mask) this.#grow();
     const mask = this.#mask;
-    const at = this.#tail & mask;
-    this.#values[at] = value;
-    this.#hashes[at] = hash;
-    this.#older[at] = this.#buckets[hash & mask] as number;
+    const slot = this.#tail & mask;
+    this.#values[slot] = value;
+    this.#offsets[slot] = offset;
+    this.#hashes[slot] = hash;
+    this.#older[slot] = this.#buckets[hash & mask] as number;
     this.#buckets[hash & mask] = this.#tail++;
+    return slot;
   }
 
   /**
    * Like `push`, for callers whose equal hashes imply equal keys. Unlinks the earlier value with this hash, so that a
    * frequently pushed key does not slow down the search for other keys.
    */
-  supersede(hash: number, value: Value): void {
-    this.push(hash, value);
+  supersede(hash: number, value: Value, offset: number): number {
+    const slot = this.push(hash, value, offset);
     const mask = this.#mask;
-    let newer = (this.#tail - 1) & mask;
+    let newer = slot;
     for (let number = this.#older[newer] as number; number >= this.#head; number = this.#older[newer] as number) {
       if (this.#hashes[number & mask] === (hash | 0)) {
         this.#older[newer] = this.#older[number & mask] as number;
-        return;
+        break;
       }
       newer = number & mask;
     }
+    return slot;
   }
 
-  /** Removes the oldest value. */
-  shift(): void {
-    assert(this.#head < this.#tail, 'shift requires a non-empty queue');
-    this.#values[this.#head++ & this.#mask] = undefined;
+  /** Removes and returns the oldest value, if it belongs to the transaction at `offset`. */
+  maybeShift(offset: number): Value | undefined {
+    const slot = this.#head & this.#mask;
+    if (this.#head === this.#tail || this.#offsets[slot] !== offset) return undefined;
+    const value = this.#values[slot];
+    this.#values[slot] = undefined;
+    this.#head++;
+    return value;
   }
 
   #grow(): void {
-    const values = this.#values;
-    const hashes = this.#hashes;
-    const mask = this.#mask;
-    const capacity = 2 * values.length;
+    const old = { values: this.#values, offsets: this.#offsets, hashes: this.#hashes, numbers: this.numbers, mask: this.#mask };
+    const width = this.#width;
+    const capacity = 2 * old.values.length;
     this.#values = new Array<Value | undefined>(capacity).fill(undefined);
+    this.#offsets = new Float64Array(capacity);
     this.#hashes = new Int32Array(capacity);
     this.#older = new Float64Array(capacity);
     this.#buckets = new Float64Array(capacity);
+    this.numbers = new Float64Array(width * capacity);
+    this.#mask = capacity - 1;
     const tail = this.#tail;
-    this.#tail = this.#head;
-    while (this.#tail < tail) this.push(hashes[this.#tail & mask] as number, values[this.#tail & mask] as Value);
+    for (this.#tail = this.#head; this.#tail < tail; ) {
+      const from = this.#tail & old.mask;
+      const to = this.push(old.hashes[from] as number, old.values[from] as Value, old.offsets[from] as number);
+      for (let at = 0; at < width; at++) this.numbers[to * width + at] = old.numbers[from * width + at] as number;
+    }
   }
 }

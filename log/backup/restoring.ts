@@ -5,7 +5,7 @@
 import type { PartitionStorage } from '../../consensus/ports/partition-storage.ts';
 import type { SnapshotRecord, SnapshotStore } from '../../consensus/ports/snapshot-store.ts';
 import { assert } from '../../consensus/vocabulary/assert.ts';
-import { batchRows, isBatch } from '../../consensus/vocabulary/batch.ts';
+import { batchHasEffects, isBatch } from '../../consensus/vocabulary/batch.ts';
 import type { Entry } from '../../consensus/vocabulary/types.ts';
 import { type DataDirectory, type DataDirectoryOptions, openDataDirectory } from '../data-directory.ts';
 import { asLogError } from '../format/errors.ts';
@@ -132,5 +132,5 @@ async function restoreEntries(source: HistorySource, target: PartitionTarget & {
  * and writes a manifest of version 1. See FORMAT.md ("Account effects").
  */
 function entryHasAccounts({ type, payload, count }: Entry): boolean {
-  return type === 'batch' && isBatch(payload, count) && batchRows(payload, count).some(({ effects }) => effects !== undefined);
+  return type === 'batch' && isBatch(payload, count) && batchHasEffects(payload, count);
 }

@@ -7,12 +7,14 @@ import { holdOneMessage } from '@ledgerline/client/internal';
 import type { IdentifiedResult, ServerHello, SubmitRequest } from '#protocol';
 import type { PartitionService, SubmitStream } from '../../consensus/ports/service.ts';
 import { requiredFormat } from '../../consensus/vocabulary/accounts.ts';
+import { ByteWriter } from '../../consensus/vocabulary/bytes.ts';
 import {
   CLIENT_MESSAGE_TRANSACTIONS_MAX,
   CLIENT_STREAM_BYTES_MAX,
   CLIENT_STREAM_TRANSACTIONS_MAX,
   DECODED_VALUE_BYTES,
 } from '../../consensus/vocabulary/limits.ts';
+import { encodedOutcome, type ReplyOutcome, type TransferOutcome } from '../../consensus/vocabulary/transfer-row.ts';
 import type { Refusal, Submission, SubmitResult } from '../../consensus/vocabulary/types.ts';
 import type { WriteStatistics } from '../activity/write-statistics.ts';
 import { BoundedWriter } from '../bounded-stream.ts';
@@ -43,6 +45,8 @@ interface Session {
   readonly partition: PartitionService;
   readonly stream: SubmitStream;
   readonly limits: EnvelopeLimits;
+  /** The client reads `CommittedRun`. */
+  readonly acceptsRuns: boolean;
 }
 
 interface ReceivedMessage {
@@ -73,6 +77,8 @@ const RESPONSE_OUTCOME_BYTES_MAX = 1024 * 1024;
 type Refused = Extract<IdentifiedResult['result'], { readonly kind: 'refused' }>;
 
 const OVERLOADED = { kind: 'refused', code: 'OVERLOADED', outcome: 'none' } as const;
+
+const balancesWriter = new ByteWriter();
 
 export class SubmitHandler {
   readonly #call: SubmitChannel;
@@ -158,7 +164,12 @@ export class SubmitHandler {
     const node = this.#options.node();
     const hello = negotiateProtocol(node, request.hello);
     const partition = partitionOf(node, request.partition);
-    this.#session = { partition, stream: partition.openSubmitStream(), limits: node.genesis.limits };
+    this.#session = {
+      partition,
+      stream: partition.openSubmitStream(),
+      limits: node.genesis.limits,
+      acceptsRuns: request.acceptsRuns === true,
+    };
     this.#write([], hello);
     return this.#session;
   }
@@ -423,13 +434,24 @@ function submitConsecutive(
   session.stream.submit(
     submissions,
     (position, result) => answer({ id: firstId + position, result }, 1),
-    (position, result, count, accountOutcomes) => answer({ id: firstId + position, result, count, accountOutcomes }, count),
+    (position, result, count, outcomes) => {
+      const balances = session.acceptsRuns ? maybeBalances(outcomes ?? []) : undefined;
+      const accountOutcomes = balances === undefined ? outcomes?.map(encodedOutcome) : undefined;
+      answer({ id: firstId + position, result, count, accountOutcomes, balances }, count);
+    },
     requestId,
   );
 }
 
+/** The `balances` of a `CommittedRun`, or `undefined` if the transactions need individual results. */
+function maybeBalances(outcomes: readonly ReplyOutcome[]): Uint8Array | undefined {
+  if (outcomes[0] instanceof Uint8Array) return undefined;
+  for (const outcome of outcomes as readonly TransferOutcome[]) outcome.writeBalances(balancesWriter);
+  return balancesWriter.take();
+}
+
 function outcomeBytes(run: ResultRun): number {
-  return accountOutcomesOf(run)?.reduce((bytes, { length }) => bytes + length, 0) ?? 0;
+  return run.balances?.length ?? accountOutcomesOf(run)?.reduce((bytes, { length }) => bytes + length, 0) ?? 0;
 }
 
 /** Parses a transaction for admission. Returns a refusal if it is invalid. */

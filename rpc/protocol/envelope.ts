@@ -4,12 +4,11 @@
 import { isUtf8 } from 'node:buffer';
 import {
   ACCOUNT_WRITE_TYPES,
-  AnnotationsReader,
   type ByteString,
+  COMMIT_BEFORE_TAG,
   canonicalSubmission,
   copyLoggedFields,
   creationOffsetOf,
-  encodeAnnotations,
   encodeTransaction,
   latin1,
   maybeSkipTag,
@@ -36,6 +35,7 @@ import {
   WireReader,
 } from '#protocol';
 import { type Content, contentDigest, ID_BYTES, keyDigest, shortDigest } from './digests.ts';
+import { maybeScanAnnotations } from './packed-annotations.ts';
 import { maybeScanLegs, PackedAccounts } from './packed-legs.ts';
 
 /** A linear search is used while the number of deltas times the number of locks is at most this. */
@@ -84,7 +84,7 @@ export interface EnvelopeAccounts {
 
 /**
  * A transaction parsed for admission. The server's `Submission` has the same shape. Each byte array is a digest, or a
- * subarray of `bytes` or of the submitted bytes.
+ * subarray of `bytes` or of the submitted bytes. Some fields are getters, so a spread does not copy an envelope.
  */
 export interface Envelope {
   readonly type: string;
@@ -95,7 +95,7 @@ export interface Envelope {
   readonly isVoid: boolean;
   /** Whether the transaction puts or deletes state keys. */
   readonly hasDeltas: boolean;
-  readonly commitBefore?: number;
+  commitBefore?: number;
   pipelining?: WirePipelining;
   /** Set by the receiver of the transaction, if its caller is scoped. */
   scope?: ByteString;
@@ -169,44 +169,41 @@ function maybeParseCanonical(submitted: Uint8Array, limits: EnvelopeLimits): Env
     const pipelining = maybeSkipTag(reader, PIPELINING_TAG)
       ? new PipeliningReader().read(reader.field(), limits.locksMax).finish(fields.locks, fields.seen)
       : undefined;
-    if (reader.isAtEnd) return withPipelining(checkedEnvelope(fields, submitted, copyLoggedFields(submitted, fields)), pipelining);
-    const operationsAt = reader.at;
-    const legs = maybeScanLegs(reader);
-    if (legs === undefined) return undefined;
-    const accounts = new PackedAccounts(submitted, legs, fields);
-    if (!reader.isAtEnd) accounts.annotations = readCanonicalAnnotations(reader);
-    const logged = copyLoggedFields(submitted, fields);
-    return withPipelining(accountEnvelope(fields, submitted, { accounts, operationBytes: submitted, operationsAt, logged }), pipelining);
+    const commitBefore = maybeSkipTag(reader, COMMIT_BEFORE_TAG) ? reader.minimalVarint() : undefined;
+    const envelope = reader.isAtEnd ? checkedEnvelope(fields, submitted, copyLoggedFields(submitted, fields)) : maybePacked(fields, reader);
+    return envelope && withConditions(envelope, commitBefore, pipelining);
   } catch (cause) {
     if (cause instanceof WireError) return undefined;
     throw cause;
   }
 }
 
-/** Throws WireError unless the rest of the reader's range is exactly the canonical encoding of annotations. */
-function readCanonicalAnnotations(reader: WireReader): WireAnnotations {
-  const rest = latin1(reader.bytes.subarray(reader.at, reader.end));
-  const found = new AnnotationsReader();
-  while (!reader.isAtEnd && found.maybeRead(reader, reader.varint()));
-  const annotations = found.finish();
-  if (annotations === undefined || encodeAnnotations(annotations) !== rest) throw new WireError('the annotations are not canonical');
-  return annotations;
+/** `fields` were scanned from the bytes of the reader, which is at the account operations. Throws WireError. */
+function maybePacked(fields: ScannedTransaction, reader: WireReader): Envelope | undefined {
+  const { bytes, at: operationsAt } = reader;
+  const legs = maybeScanLegs(reader);
+  if (legs === undefined) return undefined;
+  const isAnnotated = !reader.isAtEnd;
+  const annotations = isAnnotated ? maybeScanAnnotations(reader) : undefined;
+  if (isAnnotated && annotations === undefined) return undefined;
+  return new AccountEnvelope(fields, bytes, operationsAt, new PackedAccounts(bytes, fields, legs, annotations));
 }
 
 function parseAnyEncoding(submitted: Uint8Array, limits: EnvelopeLimits): Envelope {
   const { bytes, commitBefore, pipelining, operations, annotations, operationBytes } = canonicalSubmission(submitted, limits);
   const fields = scanTransaction(bytes, limits.locksMax);
-  const accounts = { operations: operations.map(envelopeOperation), annotations, keyBytes: bytes.subarray(fields.keyFrom, fields.keyTo) };
   if (operations.length === 0 && fields.type.startsWith(RESERVED_TYPE_PREFIX)) throw reservedType();
-  const envelope =
-    operationBytes.length === 0
-      ? checkedEnvelope(fields, bytes)
-      : accountEnvelope(fields, bytes, { accounts, operationBytes, operationsAt: 0, logged: bytes });
-  return withPipelining(commitBefore === undefined ? envelope : { ...envelope, commitBefore }, pipelining);
+  if (operationBytes.length === 0) return withConditions(checkedEnvelope(fields, bytes), commitBefore, pipelining);
+  const whole = Buffer.concat([bytes, operationBytes]);
+  const accounts = { operations: operations.map(envelopeOperation), annotations, keyBytes: whole.subarray(fields.keyFrom, fields.keyTo) };
+  // The ledger recognizes the retry of a plain transfer by its packed legs, so every encoding must yield them.
+  const envelope = maybePacked(fields, new WireReader(whole, bytes.length)) ?? new AccountEnvelope(fields, whole, bytes.length, accounts);
+  return withConditions(envelope, commitBefore, pipelining);
 }
 
-/** Assigns the field, because a spread of the envelope is several times slower. */
-function withPipelining(envelope: Envelope, pipelining: WirePipelining | undefined): Envelope {
+/** Assigns the fields, because a spread of the envelope is several times slower. */
+function withConditions(envelope: Envelope, commitBefore: number | undefined, pipelining: WirePipelining | undefined): Envelope {
+  if (commitBefore !== undefined) envelope.commitBefore = commitBefore;
   if (pipelining !== undefined) envelope.pipelining = pipelining;
   return envelope;
 }
@@ -222,32 +219,47 @@ function reservedType(): EnvelopeError {
   return new EnvelopeError('INVALID', `types that begin with ${RESERVED_TYPE_PREFIX} are reserved`);
 }
 
-interface AccountParts {
+/** A transaction with account operations. A transfer row needs no `bytes`, and often no `content`, so both are lazy. */
+class AccountEnvelope implements Envelope {
+  readonly type: string;
+  readonly key: EnvelopeKey;
+  readonly seen: number | undefined;
+  readonly locks: readonly EnvelopeLock[];
+  readonly isVoid = false;
+  readonly hasDeltas: boolean;
   readonly accounts: EnvelopeAccounts;
-  /** Ends with the canonical encoding of the operations and the annotations, which begins at `operationsAt`. */
-  readonly operationBytes: Uint8Array;
-  readonly operationsAt: number;
-  /** The canonical transaction without the operations. */
-  readonly logged: Uint8Array;
-}
+  readonly #fields: ScannedTransaction;
+  readonly #source: Uint8Array;
+  readonly #operationsAt: number;
+  #content: Uint8Array | undefined;
+  #bytes: Uint8Array | undefined;
 
-/** `fields` were scanned from `bytes`. */
-function accountEnvelope(fields: ScannedTransaction, bytes: Uint8Array, parts: AccountParts): Envelope {
-  const { accounts, operationBytes, operationsAt, logged } = parts;
-  const { type, keyKind, seen, locks, deltas } = fields;
-  if (!ACCOUNT_WRITE_TYPES.has(type) && type.startsWith(RESERVED_TYPE_PREFIX)) throw reservedType();
-  checkCovered(fields, bytes);
-  return {
-    type,
-    key: scannedKey(fields, bytes),
-    content: keyKind === 'generated' ? NO_CONTENT : contentDigest(contentOf(fields, bytes), operationBytes, operationsAt),
-    seen,
-    locks: locks.length === 0 ? NO_LOCKS : locks.map(envelopeLock),
-    isVoid: false,
-    hasDeltas: changesState(deltas),
-    bytes: logged,
-    accounts,
-  };
+  /** `fields` were scanned from `source`, which has the canonical operations and annotations from `operationsAt` on. */
+  constructor(fields: ScannedTransaction, source: Uint8Array, operationsAt: number, accounts: EnvelopeAccounts) {
+    const { type, locks } = fields;
+    if (!ACCOUNT_WRITE_TYPES.has(type) && type.startsWith(RESERVED_TYPE_PREFIX)) throw reservedType();
+    checkCovered(fields, source);
+    this.type = type;
+    this.key = scannedKey(fields, source);
+    this.seen = fields.seen;
+    this.locks = locks.length === 0 ? NO_LOCKS : locks.map(envelopeLock);
+    this.hasDeltas = changesState(fields.deltas);
+    this.accounts = accounts;
+    this.#fields = fields;
+    this.#source = source;
+    this.#operationsAt = operationsAt;
+  }
+
+  get content(): Uint8Array {
+    if (this.key.kind === 'generated') return NO_CONTENT;
+    this.#content ??= contentDigest(contentOf(this.#fields, this.#source), this.#source, this.#operationsAt);
+    return this.#content;
+  }
+
+  get bytes(): Uint8Array {
+    this.#bytes ??= copyLoggedFields(this.#source, this.#fields);
+    return this.#bytes;
+  }
 }
 
 function envelopeOperation(operation: WireAccountOperation): EnvelopeOperation {

@@ -1,10 +1,13 @@
 // The fast parser of account operations, for a transaction that has only canonical legs. It leaves the ids in the
 // submitted bytes, so that a leader can post the legs without creating a string or a bigint.
+import { isUtf8 } from 'node:buffer';
 import {
   ACCOUNT_ID_BYTES_MAX,
   ACCOUNT_OPERATION_TAG,
   ACCOUNT_OPERATIONS_MAX,
+  bytesField,
   latin1,
+  type ScannedTransaction,
   tag,
   WIRE_BYTES,
   WIRE_VARINT,
@@ -20,6 +23,7 @@ const AMOUNT_TAG = tag(3, WIRE_BYTES);
 const UP_TO_TAG = tag(4, WIRE_VARINT);
 /** A `number` holds this many decimal digits exactly. */
 const SAFE_DIGITS = 15;
+const DEFAULT_TYPE = 'ledgerline.account.transfer';
 
 /** The server's `PackedLeg` has the same shape. */
 export interface PackedLeg {
@@ -31,20 +35,43 @@ export interface PackedLeg {
   readonly upTo: boolean;
 }
 
+/** The server's `PackedLegs` has the same shape, and documents the fields. */
+export interface PackedLegs {
+  readonly bytes: Uint8Array;
+  readonly legs: readonly PackedLeg[];
+  readonly hasDefaultType: boolean;
+  readonly fieldsAt: number;
+  readonly fieldsEnd: number;
+  readonly loggedBytes: number;
+  readonly isPlain: boolean;
+}
+
 /** The account operations of a transaction as packed legs. `operations` unpacks them on first use. */
 export class PackedAccounts {
-  readonly packed: { readonly bytes: Uint8Array; readonly legs: readonly PackedLeg[] };
-  annotations: WireAnnotations | undefined;
+  readonly packed: PackedLegs;
+  readonly annotations: WireAnnotations | undefined;
   caller: { readonly name: string; readonly via: string } | undefined;
   readonly #keyFrom: number;
   readonly #keyTo: number;
   #operations: readonly WireLeg[] | undefined;
 
   /** All positions are in `bytes`. */
-  constructor(bytes: Uint8Array, legs: readonly PackedLeg[], key: { readonly keyFrom: number; readonly keyTo: number }) {
-    this.packed = { bytes, legs };
-    this.#keyFrom = key.keyFrom;
-    this.#keyTo = key.keyTo;
+  constructor(bytes: Uint8Array, fields: ScannedTransaction, legs: readonly PackedLeg[], annotations: WireAnnotations | undefined) {
+    const { loggedFrom, loggedTo } = fields;
+    const hasDefaultType = fields.type === DEFAULT_TYPE;
+    const hasContent = fields.header !== 0 || fields.dataFrom < fields.dataTo || fields.deltas.length > 0 || annotations !== undefined;
+    this.packed = {
+      bytes,
+      legs,
+      hasDefaultType,
+      fieldsAt: loggedFrom + (hasDefaultType ? bytesField(DEFAULT_TYPE.length) : 0),
+      fieldsEnd: loggedTo,
+      loggedBytes: bytesField(loggedTo - loggedFrom),
+      isPlain: hasDefaultType && !hasContent && legs.length === 1 && legs[0]?.upTo === false,
+    };
+    this.annotations = annotations;
+    this.#keyFrom = fields.keyFrom;
+    this.#keyTo = fields.keyTo;
   }
 
   get operations(): readonly WireLeg[] {
@@ -65,8 +92,8 @@ export class PackedAccounts {
 }
 
 /**
- * Parses the consecutive operations at the reader if all are valid legs in the canonical encoding, with ASCII ids
- * and amounts of at most 15 digits. Otherwise it returns `undefined` or throws WireError. It therefore declines a leg
+ * Parses the consecutive operations at the reader if all are valid legs in the canonical encoding, with
+ * amounts of at most 15 digits. Otherwise it returns `undefined` or throws WireError. It therefore declines a leg
  * with any other field than those of `PackedLeg`.
  */
 export function maybeScanLegs(reader: WireReader): PackedLeg[] | undefined {
@@ -77,9 +104,9 @@ export function maybeScanLegs(reader: WireReader): PackedLeg[] | undefined {
     if (legs?.length === ACCOUNT_OPERATIONS_MAX) return undefined;
     const legEnd = reader.minimalFieldEnd();
     if (bytes[reader.at++] !== LEG_TAG || reader.minimalFieldEnd() !== legEnd) return undefined;
-    const fromAt = skipAsciiId(reader, FROM_TAG);
+    const fromAt = skipText(reader, FROM_TAG, ACCOUNT_ID_BYTES_MAX);
     const fromEnd = reader.at;
-    const toAt = skipAsciiId(reader, TO_TAG);
+    const toAt = skipText(reader, TO_TAG, ACCOUNT_ID_BYTES_MAX);
     const toEnd = reader.at;
     if (fromAt < 0 || toAt < 0) return undefined;
     const amount = readShortAmount(reader);
@@ -101,16 +128,16 @@ function hasEqualIds(bytes: Uint8Array, { fromAt, fromEnd, toAt, toEnd }: Packed
   return true;
 }
 
-/** Returns where the id begins, or -1 unless the next field has this tag and holds an ASCII id. */
-function skipAsciiId(reader: WireReader, fieldTag: number): number {
+/** Returns where the text begins, or -1 unless the next field has this tag and 1 to `bytesMax` bytes of UTF-8. */
+export function skipText(reader: WireReader, fieldTag: number, bytesMax: number): number {
   if (reader.bytes[reader.at++] !== fieldTag) return -1;
   const end = reader.minimalFieldEnd();
   const { bytes, at: start } = reader;
   reader.at = end;
-  if (end === start || end - start > ACCOUNT_ID_BYTES_MAX) return -1;
+  if (end === start || end - start > bytesMax) return -1;
   let bits = 0;
   for (let at = start; at < end; at++) bits |= bytes[at] as number;
-  return bits < 0x80 ? start : -1;
+  return bits < 0x80 || isUtf8(bytes.subarray(start, end)) ? start : -1;
 }
 
 /** Returns -1 unless the next field is the amount of a leg, and a `number` holds it exactly. */

@@ -30,10 +30,12 @@ const F1_VARINT = tag(1, WIRE_VARINT);
 const F2_VARINT = tag(2, WIRE_VARINT);
 const F2_BYTES = tag(2, WIRE_BYTES);
 const F3_VARINT = tag(3, WIRE_VARINT);
+const F4_VARINT = tag(4, WIRE_VARINT);
 const F4_BYTES = tag(4, WIRE_BYTES);
 const F5_VARINT = tag(5, WIRE_VARINT);
 const F5_BYTES = tag(5, WIRE_BYTES);
 const F6_VARINT = tag(6, WIRE_VARINT);
+const F6_BYTES = tag(6, WIRE_BYTES);
 const F7_BYTES = tag(7, WIRE_BYTES);
 
 /** Decodes only the hello of a request of any call, where it is always field 1. */
@@ -59,6 +61,7 @@ export function decodeSubmitRequest(bytes: Uint8Array, transactionsMax: number =
   let traces: WireTraceContext[] | undefined;
   let partition = 0;
   let firstId = 0;
+  let acceptsRuns = false;
   while (!reader.isAtEnd) {
     const start = reader.at;
     const fieldTag = reader.varint();
@@ -70,13 +73,14 @@ export function decodeSubmitRequest(bytes: Uint8Array, transactionsMax: number =
     } else if (fieldTag === F1_BYTES) hello.read(reader);
     else if (fieldTag === F2_VARINT) partition = reader.uint32();
     else if (fieldTag === F3_VARINT) firstId = reader.varint();
+    else if (fieldTag === F5_VARINT) acceptsRuns = reader.boolean();
     else if (fieldTag === F4_BYTES) {
       traces ??= [];
       if (traces.length >= transactionsMax) throw new WireError(`more than ${transactionsMax} traces in one message`);
       traces.push(decodeTraceContext(reader.field()));
     } else reader.skip(fieldTag);
   }
-  const request = { hello: hello.decode(decodeClientHello), partition, firstId, transactions };
+  const request = { hello: hello.decode(decodeClientHello), partition, firstId, transactions, ...(acceptsRuns && { acceptsRuns }) };
   return traces === undefined ? request : { ...request, traces };
 }
 
@@ -98,6 +102,8 @@ export interface ResultRun extends IdentifiedResult {
   readonly count?: number;
   /** The encoded `AccountOutcome` of each of the `count` transactions, if they have account operations. */
   readonly accountOutcomes?: readonly Uint8Array[] | undefined;
+  /** Makes it a `CommittedRun` with this content of the field `balances`, which may be empty. */
+  readonly balances?: Uint8Array | undefined;
 }
 
 /** The results of `count` transactions with consecutive ids and offsets, prepared for encoding. */
@@ -113,6 +119,7 @@ interface PreparedRun {
   readonly entry: number;
   /** One for each result, or none. */
   readonly outcomes: readonly Uint8Array[] | undefined;
+  readonly balances?: Uint8Array | undefined;
 }
 
 /** The encoded `AccountOutcome` of each transaction of the run, or `undefined` if they have none. */
@@ -122,7 +129,7 @@ export function accountOutcomesOf({ result, accountOutcomes }: ResultRun): reado
 }
 
 function prepareRun(run: ResultRun, entry: number): PreparedRun {
-  const { id, result, count = 1 } = run;
+  const { id, result, count = 1, balances } = run;
   const outcomes = accountOutcomesOf(run);
   if (outcomes !== undefined && outcomes.length !== count) throw new RangeError(`${count} results have ${outcomes.length} outcomes`);
   checkUint(id + count - 1, 'id');
@@ -130,7 +137,7 @@ function prepareRun(run: ResultRun, entry: number): PreparedRun {
     return { id, count, offset: 0, refusal: encodeRefusal(result), duplicate: 0, accepted: 0, entry, outcomes };
   checkUint(result.offset + count - 1, 'offset');
   const accepted = result.kind === 'accepted' ? 1 : 0;
-  return { id, count, offset: result.offset, refusal: undefined, duplicate: result.duplicate ? 1 : 0, accepted, entry, outcomes };
+  return { id, count, offset: result.offset, refusal: undefined, duplicate: result.duplicate ? 1 : 0, accepted, entry, outcomes, balances };
 }
 
 /** The encoded size of the result at this position of the run. */
@@ -152,6 +159,32 @@ function writeResult(writer: WireWriter, run: PreparedRun, at: number): void {
   writer.number(F6_VARINT, run.entry);
   const outcome = run.outcomes?.[at];
   if (outcome !== undefined) writer.bytes(F7_BYTES, outcome);
+}
+
+function committedRunBytes({ id, offset, count, entry }: PreparedRun, balances: Uint8Array): number {
+  const numberBytes = numberField(id) + numberField(offset) + numberField(count) + numberField(entry);
+  return numberBytes + (balances.length === 0 ? 0 : bytesField(balances.length));
+}
+
+function runBytes(run: PreparedRun): number {
+  if (run.balances !== undefined) return bytesField(committedRunBytes(run, run.balances));
+  let bytes = 0;
+  for (let at = 0; at < run.count; at++) bytes += bytesField(resultBytes(run, at));
+  return bytes;
+}
+
+function writeRun(writer: WireWriter, run: PreparedRun): void {
+  const { id, offset, count, entry, balances } = run;
+  if (balances === undefined) {
+    for (let at = 0; at < count; at++) writeResult(writer, run, at);
+    return;
+  }
+  writer.head(F6_BYTES, committedRunBytes(run, balances));
+  writer.number(F1_VARINT, id);
+  writer.number(F2_VARINT, offset);
+  writer.number(F3_VARINT, count);
+  writer.number(F4_VARINT, entry);
+  if (balances.length > 0) writer.bytes(F5_BYTES, balances);
 }
 
 function entryBytes({ index, digest }: WireEntryRef): number {
@@ -176,7 +209,7 @@ function prepareResults(results: readonly ResultRun[]): PreparedResults {
   return { runs, entries };
 }
 
-/** Expands each run into individual results. */
+/** Expands each run without `balances` into individual results. */
 export function encodeSubmitResponse(response: Omit<SubmitResponse, 'results'> & { readonly results: readonly ResultRun[] }): Buffer {
   const hello = response.hello === undefined ? undefined : encodeServerHello(response.hello);
   const leader = Buffer.from(response.leader ?? '');
@@ -185,7 +218,7 @@ export function encodeSubmitResponse(response: Omit<SubmitResponse, 'results'> &
   bytes += numberField(checkUint32(response.partition, 'partition')) + numberField(checkUint(response.appliedOffset, 'applied_offset'));
   if (leader.length > 0) bytes += bytesField(leader.length);
   for (const entry of entries) bytes += bytesField(entryBytes(entry));
-  for (const run of runs) for (let at = 0; at < run.count; at++) bytes += bytesField(resultBytes(run, at));
+  for (const run of runs) bytes += runBytes(run);
   const writer = new WireWriter(bytes);
   if (hello !== undefined) writer.bytes(F1_BYTES, hello);
   writer.number(F2_VARINT, response.partition);
@@ -196,6 +229,6 @@ export function encodeSubmitResponse(response: Omit<SubmitResponse, 'results'> &
     writer.number(F1_VARINT, entry.index);
     writer.bytes(F2_BYTES, entry.digest);
   }
-  for (const run of runs) for (let at = 0; at < run.count; at++) writeResult(writer, run, at);
+  for (const run of runs) writeRun(writer, run);
   return writer.done();
 }

@@ -51,8 +51,8 @@ export const GRANT_BUGS = {
     also: [
       {
         file: 'consensus/node/clients/admission.js',
-        find: 'return scope === undefined ? outcome',
-        replace: 'return scope === undefined || !this.#parts.ledger.pendingGrant(scope) ? outcome',
+        find: 'if (scope === undefined)',
+        replace: 'if (scope === undefined || !this.#parts.ledger.pendingGrant(scope))',
       },
     ],
     unit: MODEL,
@@ -193,8 +193,8 @@ export const GRANT_BUGS = {
   'plain-outcome-shows-all': {
     story: 'The fast path returns the balances of unreadable accounts.',
     file: 'consensus/accounts/visible-outcome.js',
-    find: "!grant.allowsRange('read', outcome, reader.at, idEnd)",
-    replace: 'false',
+    find: "this.#grant.allowsRange('read', bytes, start, end)",
+    replace: 'true',
     unit: MODEL,
   },
   'open-needs-a-named-key': {

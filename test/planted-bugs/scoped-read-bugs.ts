@@ -163,8 +163,8 @@ export const SCOPED_READ_BUGS = {
   'receipt-has-all-balances': {
     story: 'A receipt has the balance of the payee.',
     file: 'consensus/node/clients/admission.js',
-    find: 'return scope === undefined ? outcome',
-    replace: 'return true ? outcome',
+    find: 'if (scope === undefined)',
+    replace: 'if (true)',
     unit: SECRETS,
   },
   'duplicate-has-all-balances': {

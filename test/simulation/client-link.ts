@@ -4,6 +4,7 @@
 
 import type { Random } from '../../cmd/shared/random.ts';
 import type { PartitionService, SubmitReply, SubmitStream } from '../../consensus/ports/service.ts';
+import { encodedOutcome } from '../../consensus/vocabulary/transfer-row.ts';
 import type { NodeId, SubmitResult } from '../../consensus/vocabulary/types.ts';
 import type { Attempt, Oracle } from './oracle.ts';
 import type { SimProcess } from './process.ts';
@@ -149,8 +150,12 @@ export class ClientLink {
       answer,
       (position, first, count, outcomes) => {
         for (let at = 0; at < count; at++) {
-          const accountOutcome = outcomes?.[at];
-          answer(position + at, { ...first, offset: first.offset + at, ...(accountOutcome && { accountOutcome }) }, false);
+          const outcome = outcomes?.[at];
+          answer(
+            position + at,
+            { ...first, offset: first.offset + at, ...(outcome && { accountOutcome: encodedOutcome(outcome) }) },
+            false,
+          );
         }
       },
     );

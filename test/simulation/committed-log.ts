@@ -1,10 +1,13 @@
 // The committed history of one partition. The checkers build it entry by entry, and compare every response with it.
 // Each entry is checked when it is added: offsets have no gaps, each key occurs at most once, no conflict was missed,
 // and the index of each batch is correct.
-import { parseTransaction, VOID_TYPE } from '@ledgerline/client/internal';
+import { decodeAccountOutcome, encodeTransaction, parseTransaction, VOID_TYPE } from '@ledgerline/client/internal';
 import { type BatchRow, batchRows, batchTransactions, outcomeOf } from '../../consensus/vocabulary/batch.ts';
+import { TransferRow } from '../../consensus/vocabulary/transfer-row.ts';
 import type { ClusterLimits, Entry } from '../../consensus/vocabulary/types.ts';
 import { shortDigest } from '../../rpc/protocol/digests.ts';
+import { parseEnvelope } from '../../rpc/protocol/envelope.ts';
+import { GENEROUS_LIMITS } from '../support/submissions.ts';
 import type { AccountChecker, LoggedOutcome } from './account-checker.ts';
 import type { TimeChecker } from './clocks.ts';
 import type { CommittedMemberships } from './configurations.ts';
@@ -116,8 +119,8 @@ export class CommittedLog {
     const transactions = batchTransactions(entry.payload);
     let at = 0;
     for (const row of batchRows(entry.payload, entry.count)) {
-      this.#addTransaction(entry, row, transactions.subarray(at, at + row.bytes));
-      at += row.bytes;
+      this.#addTransaction(entry, row, transactions.subarray(at, at + row.transaction.length));
+      at += row.transaction.length;
     }
   }
 
@@ -146,7 +149,7 @@ export class CommittedLog {
     if (key !== keyText(fields.key.kind, expectedId) || isVoid !== row.isVoid || row.lockIds.length !== recorded.length) {
       this.#report('answer', `the index of entry ${index} does not describe the transaction at ${offset}`);
     }
-    const content = textOf(row.content);
+    const content = textOf(requestDigestOf(row));
     const outcome = this.accounts.add({
       entry: { term, index },
       offset,
@@ -180,6 +183,16 @@ export class CommittedLog {
     this.#generatedKeys.set(committed.key, offset);
     if (this.#generatedKeys.size > this.#limits.recentKeys) this.#evictedOffset = evictOldest(this.#generatedKeys);
   }
+}
+
+/** The content digest of the request. The row of a plain transfer has none, so its request is rebuilt. */
+function requestDigestOf(row: BatchRow): Uint8Array {
+  if (!(row instanceof TransferRow && row.isPlain)) return row.content;
+  const outcome = decodeAccountOutcome(row.outcome);
+  const accountOperations = ('legs' in outcome ? outcome.legs : []).map(
+    ({ from, to, amount }) => ({ kind: 'leg', from: textOf(Buffer.from(from)), to: textOf(Buffer.from(to)), amount, upTo: false }) as const,
+  );
+  return parseEnvelope(encodeTransaction({ ...parseTransaction(row.transaction), accountOperations }), GENEROUS_LIMITS).content;
 }
 
 function evictOldest(table: Map<string, number>): number {

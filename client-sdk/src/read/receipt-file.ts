@@ -2,7 +2,6 @@
 // writes, parses and verifies it without a cluster. docs/receipts.md defines the format.
 import { createHash } from 'node:crypto';
 import { ENTRY_TYPES } from '../../protocol/codec-snapshots.ts';
-import { splitTransactions } from '../../protocol/stream-codec.ts';
 import type { LogEntry } from '../../protocol/types/storage.ts';
 import { WireError } from '../../protocol/wire.ts';
 import type { CommittedTransaction } from '../api/api.ts';
@@ -11,17 +10,8 @@ import { invalid, LedgerlineError } from '../api/errors.ts';
 import { type ParsedCursor, parseCursor, shortenedDigest } from '../input/cursor.ts';
 import { decodeJson, encodeJson } from '../payload/json.ts';
 import { Payloads } from '../payload/payloads.ts';
+import { readBatch } from './batch-payload.ts';
 import { committedTransaction } from './committed-transaction.ts';
-
-const HEADER_BYTES = 4;
-const ROW_BYTES = 40;
-/** The low 16 bits of a row's slot count, and its high 8 bits. */
-const SLOTS_AT = 6;
-const SLOTS_HIGH_AT = 5;
-const SLOT_BYTES = 17;
-/** The first byte of the slot where the account effects begin. A lock slot starts with 1 or 2. */
-const EFFECTS = 3;
-const EFFECTS_HEADER_BYTES = 9;
 
 const TITLE = 'ledgerline receipt 1';
 /** The chain digest hashes this prefix, the previous digest, and the link (log/FORMAT.md, "Chain digest"). */
@@ -216,15 +206,12 @@ function readLink(base64: string): Link {
   return { index, term, firstOffset, timestamp, count: bytes.readUInt32LE(32), payload, isBatch, bytes };
 }
 
-/** In a batch, one metadata row per transaction precedes the transactions (log/FORMAT.md, "Batch"). */
 function transactionIn(link: Link, { partition, offset }: ParsedCursor, place: string): CommittedTransaction {
   const { index, term, timestamp, firstOffset, count, payload, isBatch } = link;
   try {
-    const transactions =
-      isBatch && payload.length >= 4 ? splitTransactions(payload.subarray(4 + Buffer.from(payload).readUInt32LE(0))) : [];
-    const bytes = transactions[offset - firstOffset];
-    if (bytes === undefined || transactions.length !== count) throw corruptReceipt(`its first entry does not hold offset ${offset}`);
-    return committedTransaction(bytes, { partition, offset, place, index, term, timestamp }, outcomeInBatch(payload, offset - firstOffset));
+    const logged = isBatch ? readBatch(payload, count)?.[offset - firstOffset] : undefined;
+    if (logged === undefined) throw corruptReceipt(`its first entry does not hold offset ${offset}`);
+    return committedTransaction(logged.transaction, { partition, offset, place, index, term, timestamp }, logged.outcome);
   } catch (cause) {
     if (cause instanceof WireError) throw corruptReceipt(cause.message);
     throw cause;
@@ -239,30 +226,4 @@ function sha256(...parts: readonly (string | Uint8Array)[]): Buffer {
 
 function corruptReceipt(why: string): LedgerlineError {
   return new LedgerlineError('INVALID', `the receipt is corrupt: ${why}`, { hint: 'get a new copy of the file from its source' });
-}
-
-/**
- * Searches the payload of a log entry (log/FORMAT.md, "Batch" and "Account effects"). Returns the encoded
- * `AccountOutcome` of the row at `position`, or `undefined` if it has none. Throws WireError.
- */
-function outcomeInBatch(payload: Uint8Array, position: number): Uint8Array | undefined {
-  const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.length);
-  const rowsEnd = Math.min(HEADER_BYTES + bytes.readUInt32LE(0), bytes.length);
-  const endOfRow = (at: number): number => {
-    const slots = at + ROW_BYTES > rowsEnd ? 0 : bytes.readUInt16LE(at + SLOTS_AT) + bytes.readUInt8(at + SLOTS_HIGH_AT) * 2 ** 16;
-    const end = at + ROW_BYTES + slots * SLOT_BYTES;
-    if (end > rowsEnd) throw new WireError('a row is longer than its batch');
-    return end;
-  };
-  let at = HEADER_BYTES;
-  for (let row = 0; row < position; row++) at = endOfRow(at);
-  const end = endOfRow(at);
-  for (at += ROW_BYTES; at < end; at += SLOT_BYTES) {
-    if (bytes[at] !== EFFECTS) continue;
-    const from = at + EFFECTS_HEADER_BYTES + bytes.readUInt32LE(at + 1);
-    const to = from + bytes.readUInt32LE(at + 5);
-    if (to > end) throw new WireError('account effects are longer than their row');
-    return bytes.subarray(from, to);
-  }
-  return undefined;
 }

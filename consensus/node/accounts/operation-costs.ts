@@ -1,11 +1,12 @@
 // Estimates the cost of account operations to the leader, in bytes, for admission control. The size of a transaction
 // does not include them, and a small request can cause a lot of work.
 
-import { LEG_BYTES } from '../../accounts/effects.ts';
 import type { AdmissionDecision } from '../../ledger/ledger.ts';
 import { type AccountOperation, RIGHTS } from '../../vocabulary/accounts.ts';
-import { EFFECTS_BYTES_MAX } from '../../vocabulary/batch.ts';
+import { EFFECTS_BYTES_MAX, loggedBytesOf } from '../../vocabulary/batch.ts';
 import { PENDING_BYTES_MAX } from '../../vocabulary/limits.ts';
+import { LEG_BYTES } from '../../vocabulary/posting-layout.ts';
+import { TransferRow } from '../../vocabulary/transfer-row.ts';
 import type { Submission } from '../../vocabulary/types.ts';
 
 /** A parsed operation without its strings. */
@@ -18,7 +19,7 @@ export function waitingBytesOf(submissions: readonly Submission[]): number {
   let logged = 0;
   let operations = 0;
   for (const submission of submissions) {
-    logged += submission.bytes.length;
+    logged += loggedBytesOf(submission);
     operations += operationsBytesOf(submission);
   }
   return Math.max(logged, Math.min(logged + operations, MESSAGE_CHARGE_MAX));
@@ -26,12 +27,15 @@ export function waitingBytesOf(submissions: readonly Submission[]): number {
 
 /** The part of the per-iteration byte budget that deciding the submission has used. */
 export function iterationBytesOf(submission: Submission, decision: AdmissionDecision): number {
-  const { length } = submission.bytes;
+  const length = loggedBytesOf(submission);
   if (submission.accounts === undefined) return length;
   // The rules may have posted many legs, including those of a reversal, to a draft that was then discarded.
   const isAccepted = decision.kind === 'decided' && decision.decline === undefined;
   const discarded = isAccepted ? 0 : operationsBytesOf(submission) + (decision.postingsRead ?? 0) * LEG_BYTES;
-  if (decision.kind === 'decided') return length + decision.logged.effects.length + discarded;
+  if (decision.kind === 'decided') {
+    const { logged } = decision;
+    return logged instanceof TransferRow ? logged.length : length + logged.effects.length + discarded;
+  }
   const isTooLarge = decision.kind === 'answered' && decision.result.kind === 'refused' && decision.result.code === 'TOO_LARGE';
   return length + discarded + (isTooLarge ? EFFECTS_BYTES_MAX : 0);
 }

@@ -3,7 +3,8 @@
 // stream. Refusals happen before anything is appended.
 
 import { checkRequest } from '../../accounts/grant-checks.ts';
-import { visibleOwnOutcome } from '../../accounts/visible-outcome.ts';
+import type { Decided } from '../../accounts/logged.ts';
+import { VisibleTransfer, visibleOwnOutcome } from '../../accounts/visible-outcome.ts';
 import { AccountLookup, needsAccountLookup, type RequiredLookups } from '../../ledger/account-lookup.ts';
 import type { AdmissionDecision, NamedKeyLookup } from '../../ledger/ledger.ts';
 import type { ClusterFormat } from '../../ports/cluster-format.ts';
@@ -11,6 +12,7 @@ import type { CommittedReply, SubmitReply, SubmitStream } from '../../ports/serv
 import { requiredFormat } from '../../vocabulary/accounts.ts';
 import { assert, defined } from '../../vocabulary/assert.ts';
 import { encodeBatch, outcomeOf } from '../../vocabulary/batch.ts';
+import { type ReplyOutcome, TransferRow } from '../../vocabulary/transfer-row.ts';
 import type { Refusal, Submission, SubmitResult } from '../../vocabulary/types.ts';
 import type { AccountHistory } from '../accounts/account-history.ts';
 import { AccountReplies, declining } from '../accounts/account-replies.ts';
@@ -308,7 +310,7 @@ export class Admission {
     const { core, replies } = this.#parts;
     if (admission.kind === 'decided') {
       const { offset, logged, decline } = admission;
-      if (decline === undefined) replies.addAppended(offset, to, this.#visible(outcomeOf(logged.effects), submission));
+      if (decline === undefined) replies.addAppended(offset, to, this.#visible(logged, submission));
       else replies.addAppended(offset, { ...to, reply: declining(to.reply, decline), isVoid: true });
       batches.add(logged);
     } else if (admission.kind === 'late') {
@@ -326,8 +328,11 @@ export class Admission {
     }
   }
 
-  #visible(outcome: Uint8Array, { scope }: Submission): Uint8Array {
-    return scope === undefined ? outcome : visibleOwnOutcome(defined(this.#parts.ledger.pendingGrant(scope), 'a grant'), outcome);
+  /** The outcome as its sender may see it. */
+  #visible(logged: Decided | TransferRow, { scope }: Submission): ReplyOutcome {
+    if (scope === undefined) return logged instanceof TransferRow ? logged : outcomeOf(logged.effects);
+    const grant = defined(this.#parts.ledger.pendingGrant(scope), 'a grant');
+    return logged instanceof TransferRow ? new VisibleTransfer(grant, logged) : visibleOwnOutcome(grant, outcomeOf(logged.effects));
   }
 
   /** For a duplicate, adds the entry that holds the original transaction to the response. */

@@ -1,6 +1,6 @@
 // Splits admitted transactions into batches of bounded size, and tracks the budget of one event-loop iteration.
 
-import { batchBytesOf } from '../../vocabulary/batch.ts';
+import { type BatchItem, batchBytesOf, itemHasEffects } from '../../vocabulary/batch.ts';
 import {
   ACCOUNT_BATCH_BYTES_MAX,
   BATCH_BYTES_MAX,
@@ -10,17 +10,16 @@ import {
   ITERATION_BYTES_MAX,
   ITERATION_TRANSACTIONS_MAX,
 } from '../../vocabulary/limits.ts';
-import type { Submission } from '../../vocabulary/types.ts';
 
 export class BatchBuilder {
   #iterationTransactions = 0;
   #iterationBytes = 0;
-  readonly batches: Submission[][] = [];
+  readonly batches: BatchItem[][] = [];
   /** The timestamp of all entries of this iteration. It is fixed as soon as a transaction is checked against it. */
   timestamp: number | undefined;
   /** A transaction of this iteration has missed its `commitBefore`. */
   hasLate = false;
-  #current: Submission[] = [];
+  #current: BatchItem[] = [];
   #bytes = 0;
   #hasEffects = false;
   /**
@@ -45,10 +44,10 @@ export class BatchBuilder {
     this.#iterationBytes += bytes;
   }
 
-  add(submission: Submission): void {
+  add(submission: BatchItem): void {
     const bytes = batchBytesOf(submission);
     const count = this.#current.length;
-    const hasEffects = submission.effects !== undefined;
+    const hasEffects = itemHasEffects(submission);
     this.#hasEffects ||= hasEffects;
     if (count === 0 || count === BATCH_TRANSACTIONS_MAX || this.#bytes + bytes > this.#bytesMax) {
       this.#current = [];

@@ -4,7 +4,8 @@
 
 import type { CommittedReply, SubmitReply } from '../../ports/service.ts';
 import { assert } from '../../vocabulary/assert.ts';
-import type { Committed, Entry, EntryRef, NodeId, Refusal, Submission, SubmitResult } from '../../vocabulary/types.ts';
+import { encodedOutcome, type ReplyOutcome } from '../../vocabulary/transfer-row.ts';
+import type { Committed, Entry, EntryRef, NodeId, Refusal, SubmitResult } from '../../vocabulary/types.ts';
 import type { LogTip } from '../log/log-tip.ts';
 
 /** The destination of a reply: the client's callbacks and the position in its message. */
@@ -24,8 +25,8 @@ interface AppendedRun extends ReplyTo {
   position: number;
   offset: number;
   count: number;
-  /** The encoded `AccountOutcome` of each transaction, if the run consists of accepted account operations. */
-  readonly outcomes: Uint8Array[] | undefined;
+  /** The outcome of each transaction, if the run consists of accepted account operations. */
+  readonly outcomes: ReplyOutcome[] | undefined;
 }
 
 interface Dependent {
@@ -56,13 +57,13 @@ export class ClientReplies {
    */
   #acceptedOffset = 0;
 
-  addAppended(offset: number, to: ReplyTo, outcome?: Uint8Array): void {
+  addAppended(offset: number, to: ReplyTo, outcome?: ReplyOutcome): void {
     assert(offset > this.#acceptedOffset, 'an appended offset has not been accepted yet');
     const { reply, committed, position, isVoid } = to;
     const last = this.#appended.at(-1);
     if (last !== undefined) {
       assert(offset === last.offset + last.count, 'offsets are appended without gaps');
-      const isSameKind = !isVoid && !last.isVoid && (outcome === undefined) === (last.outcomes === undefined);
+      const isSameKind = !isVoid && !last.isVoid && formOf(outcome) === formOf(last.outcomes?.[0]);
       if (reply === last.reply && position === last.position + last.count && isSameKind) {
         last.count++;
         if (outcome !== undefined) last.outcomes?.push(outcome);
@@ -101,7 +102,7 @@ export class ClientReplies {
   }
 
   /** Records batches that are about to be appended after `tip`, to acknowledge them once a quorum has received them. */
-  addBatches(tip: LogTip, batches: readonly (readonly Submission[])[]): void {
+  addBatches(tip: LogTip, batches: readonly (readonly unknown[])[]): void {
     this.#offsets.addBatches(tip, batches);
   }
 
@@ -187,8 +188,8 @@ export class ClientReplies {
     }
     for (let at = 0; at < count; at++) {
       const result = committedIn(entry, offset + at, false);
-      const accountOutcome = outcomes?.[at];
-      reply(position + at, accountOutcome === undefined ? result : { ...result, accountOutcome }, isVoid);
+      const outcome = outcomes?.[at];
+      reply(position + at, outcome === undefined ? result : { ...result, accountOutcome: encodedOutcome(outcome) }, isVoid);
     }
   }
 
@@ -222,6 +223,11 @@ export class ClientReplies {
     for (const { to } of this.#late.splice(0))
       to.reply(to.position, { kind: 'refused', code: 'NOT_LEADER', outcome: 'none', ...hint }, false);
   }
+}
+
+function formOf(outcome: ReplyOutcome | undefined): 'none' | 'encoded' | 'transfer' {
+  if (outcome === undefined) return 'none';
+  return outcome instanceof Uint8Array ? 'encoded' : 'transfer';
 }
 
 /** The result for a committed transaction, including its entry if that is known. */

@@ -7,7 +7,7 @@ import { DamagedEntriesError } from '../../ports/errors.ts';
 import type { StateProgress } from '../../ports/state-store.ts';
 import type { Cancel } from '../../ports/timers.ts';
 import { assert, defined } from '../../vocabulary/assert.ts';
-import { batchOutcomes, batchRows } from '../../vocabulary/batch.ts';
+import { batchHasEffects, batchRows } from '../../vocabulary/batch.ts';
 import { ITERATION_BYTES_MAX, ITERATION_TRANSACTIONS_MAX, READ_BYTES_MAX } from '../../vocabulary/limits.ts';
 import type { Entry } from '../../vocabulary/types.ts';
 import type { PartitionContext, ReplicaHost } from '../background/context.ts';
@@ -195,7 +195,7 @@ export class Applier {
    */
   #hasAccountData(entries: readonly Entry[]): boolean {
     if (this.#parts.ledger.accounts.table.count > 0) return true;
-    return entries.some(({ type, payload, count }) => type === 'batch' && batchOutcomes(payload, count) !== undefined);
+    return entries.some(({ type, payload, count }) => type === 'batch' && batchHasEffects(payload, count));
   }
 
   /** Flushes the memtable now if it holds a full batch, and otherwise after the batching delay of the key index. */

@@ -162,7 +162,9 @@ function shown(value: unknown): unknown {
   if (value instanceof Uint8Array) return hex(value);
   if (Array.isArray(value)) return value.map(shown);
   if (typeof value !== 'object' || value === null) return value;
-  // The fast parser creates these fields on demand.
+  // The parser creates these fields on demand.
+  if ('content' in value && 'bytes' in value && !Object.hasOwn(value, 'bytes'))
+    return shown({ ...value, content: value.content, bytes: value.bytes });
   const fields = 'operations' in value && 'keyBytes' in value ? { operations: value.operations, keyBytes: value.keyBytes } : value;
   // In an operation, an absent field equals `undefined`, and an absent flag equals false.
   const isAbsent = (inner: unknown) => 'kind' in fields && (inner === undefined || inner === false);
@@ -227,7 +229,10 @@ describe('account operations', () => {
     const submitted = v1.SubmitRequest.encode({
       transactions: [{ type: 't', namedKey: Buffer.from('k'), commitBefore: 9, accountOperations: [messageOf(LEG)] }],
     }).finish();
-    assert.deepEqual(shown(parseEnvelope(submitted, LIMITS)), shown({ ...parseEnvelope(transactionOf([LEG]), LIMITS), commitBefore: 9 }));
+    assert.deepEqual(
+      shown(parseEnvelope(submitted, LIMITS)),
+      shown(Object.assign(parseEnvelope(transactionOf([LEG]), LIMITS), { commitBefore: 9 })),
+    );
   });
 
   test('count toward the size limit, and are at most 65,535', () => {

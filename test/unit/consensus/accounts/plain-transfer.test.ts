@@ -1,81 +1,146 @@
 // The fast path of admission must decide exactly as the rules do. Two leaders get the same submissions, one of them
-// without their packed legs, and must log the same bytes. All random tests have fixed seeds.
+// without their packed legs, and their logs must read the same. All random tests have fixed seeds.
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { describe, test } from 'node:test';
-import { encodeTransaction, type WireAccountOperation } from '@ledgerline/client/internal';
+import { encodeTags, encodeTransaction, type WireAccountOperation } from '@ledgerline/client/internal';
 import fc from 'fast-check';
+import { readBatch } from '#client-sdk/dist/src/read/batch-payload.js';
 import { AccountLookup, type RequiredLookups } from '../../../../consensus/ledger/account-lookup.ts';
-import { Ledger } from '../../../../consensus/ledger/ledger.ts';
+import { type AdmissionDecision, Ledger } from '../../../../consensus/ledger/ledger.ts';
+import { encodeTables } from '../../../../consensus/ledger/tables.ts';
 import type { AccountRequest } from '../../../../consensus/vocabulary/accounts.ts';
-import { batchRows, encodeBatch } from '../../../../consensus/vocabulary/batch.ts';
+import {
+  type BatchItem,
+  batchOutcomes,
+  batchPrefix,
+  batchReader,
+  batchRows,
+  batchTransactions,
+  encodeBatch,
+  isBatch,
+} from '../../../../consensus/vocabulary/batch.ts';
 import { ByteWriter, byteString, decimalLength } from '../../../../consensus/vocabulary/bytes.ts';
+import { KEY_ROW_BYTES } from '../../../../consensus/vocabulary/key-rows.ts';
+import { TransferRow } from '../../../../consensus/vocabulary/transfer-row.ts';
 import type { Submission } from '../../../../consensus/vocabulary/types.ts';
 import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { GENEROUS_LIMITS } from '../../../support/submissions.ts';
 
 const RUNS = { numRuns: 300, seed: 27_001 };
-const LIMITS = { ...GENEROUS_LIMITS, transactionBytesMax: 4096 };
+const LIMITS = { ...GENEROUS_LIMITS, transactionBytesMax: 128 * 1024 };
 const SAFE = BigInt(Number.MAX_SAFE_INTEGER);
-const IDS = ['bank', 'a', 'b', 'c'.repeat(200), 'late'];
+const IDS = ['bank', 'a', 'b', Buffer.from('é'.repeat(100)).toString('latin1'), 'late'];
+
+const TRANSFER = 'ledgerline.account.transfer';
+
+type Extras = Partial<Parameters<typeof encodeTransaction>[0]> & Pick<AccountRequest, 'caller'>;
+
+const hex = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? []).toString('hex');
 
 class Leader {
-  readonly #ledger = new Ledger({ limits: LIMITS, namedKeysIndexedThrough: 0 });
-  readonly #pending: Submission[] = [];
+  format = 3;
+  readonly ledger = new Ledger({ limits: LIMITS, namedKeysIndexedThrough: 0, clusterFormat: () => this.format });
+  readonly #pending: BatchItem[] = [];
 
-  /** Returns the logged bytes, or the kind of the decision if nothing is logged. */
-  admit(submission: Submission, probed: AccountRequest): string {
-    const absent = { record: undefined, appliedOffset: this.#ledger.appliedOffset };
+  admit(submission: Submission, probed = submission.accounts ?? assert.fail('it has operations')): AdmissionDecision {
+    const absent = { record: undefined, appliedOffset: this.ledger.appliedOffset };
     const lookup = new AccountLookup();
     const wanted: RequiredLookups = { ids: new Map(), offsets: new Set() };
-    this.#ledger.listRequiredLookups(probed, lookup, wanted);
+    this.ledger.listRequiredLookups(probed, lookup, wanted);
     for (const id of wanted.ids.keys()) lookup.records.set(id, absent);
-    const decision = this.#ledger.admit(submission, absent, 1000, lookup);
-    if (decision.kind !== 'decided') return decision.kind;
-    this.#pending.push(decision.logged);
-    return Buffer.from(encodeBatch([decision.logged])).toString('hex');
+    const decision = this.ledger.admit(submission, absent, 1000, lookup);
+    if (decision.kind === 'decided') this.#pending.push(decision.logged);
+    return decision;
   }
 
-  commit(count: number): void {
-    for (const logged of this.#pending.splice(0, count))
-      this.#ledger.apply({ firstOffset: this.#ledger.appliedOffset + 1, rows: batchRows(encodeBatch([logged]), 1) });
+  /** Applies one batch, and returns it. */
+  commit(countMax: number): { payload: Uint8Array; count: number } {
+    const items = this.#pending.splice(0, countMax);
+    const payload = encodeBatch(items);
+    this.ledger.apply({ firstOffset: this.ledger.appliedOffset + 1, rows: batchRows(payload, items.length) });
+    return { payload, count: items.length };
+  }
+
+  /** The snapshot, and the records of the key index. A plain transfer has other content than its general row. */
+  get state(): unknown {
+    const { rows } = this.ledger.namedKeysToIndex(Number.POSITIVE_INFINITY);
+    const records = Array.from({ length: rows.length / KEY_ROW_BYTES }, (_, at) =>
+      rows.subarray(at * KEY_ROW_BYTES, (at + 1) * KEY_ROW_BYTES),
+    );
+    return [[...encodeTables(this.ledger.dumpTables())].map(hex), records.map((row) => hex(row.at(-1) === 0 ? row.subarray(0, 24) : row))];
   }
 }
 
+/** All that the readers of a batch get from it. */
+function readingsOf({ payload, count }: ReturnType<Leader['commit']>): unknown {
+  if (count === 0) return [];
+  assert.ok(isBatch(payload, count) && !isBatch(payload, count + 1) && !isBatch(payload.subarray(0, -1), count));
+  const read = batchReader(payload, count);
+  return {
+    rows: batchRows(payload, count).map((row, at) => [row.keyId, row.effects, read(at).transaction, ...row.lockIds].map(hex)),
+    tail: [batchTransactions(payload), ...(batchOutcomes(payload, count) ?? [])].map(hex),
+    receipts: readBatch(payload, count)?.map(({ transaction, outcome }) => [hex(transaction), hex(outcome)]) ?? assert.fail('unreadable'),
+    prefix: readingsOf({ payload: batchPrefix(payload, count >> 1), count: count >> 1 }),
+  };
+}
+
+function encoded(name: string, accountOperations: readonly WireAccountOperation[], extras: Extras = {}): Buffer {
+  const key = { kind: 'named', bytes: Buffer.from(name) } as const;
+  return encodeTransaction({
+    type: TRANSFER,
+    header: 0,
+    locks: [],
+    key,
+    seen: undefined,
+    data: new Uint8Array(0),
+    accountOperations,
+    ...extras,
+  });
+}
+
 class Leaders {
-  readonly #fast = new Leader();
-  readonly #general = new Leader();
+  readonly fast = new Leader();
+  readonly general = new Leader();
+  transferRows = 0;
   #keys = 0;
 
-  constructor() {
+  constructor(format = 3) {
+    this.fast.format = this.general.format = format;
+    // The date makes both snapshots record that they have data of format 3.
+    const annotations = format === 3 ? { effectiveAt: 0, tags: '' } : undefined;
     this.admit(IDS.slice(0, -1).map((id) => open(id, id === 'bank' ? null : 0n)));
-    this.admit([leg('bank', 'a', 20n), leg('bank', 'b', 20n)]);
+    this.admit([leg('bank', 'a', 20n), leg('bank', 'b', 20n)], { annotations });
     this.commit(2);
   }
 
-  /** Asserts that both log the same. Returns whether the fast path has accepted it, without reading `operations`. */
-  admit(accountOperations: readonly WireAccountOperation[]): boolean {
-    const key = { kind: 'named', bytes: Buffer.from(`key-${this.#keys++}`) } as const;
-    const fields = { type: 't', header: 0, locks: [], key, seen: undefined, data: new Uint8Array(0), accountOperations };
-    const submission: Submission = parseEnvelope(encodeTransaction(fields), LIMITS);
-    const { operations, keyBytes, packed } = submission.accounts ?? assert.fail('it has operations');
-    const general = { operations, keyBytes };
+  /** Asserts that both decide the same. Returns whether the fast path has accepted it, without reading `operations`. */
+  admit(accountOperations: readonly WireAccountOperation[], extras: Extras = {}): boolean {
+    const parsed: Submission = parseEnvelope(encoded(`key-${this.#keys++}`, accountOperations, extras), LIMITS);
+    const submission = { ...parsed, bytes: parsed.bytes, content: parsed.content };
+    const { operations, keyBytes, annotations, packed } = submission.accounts ?? assert.fail('it has operations');
+    const general = { operations, keyBytes, annotations, caller: extras.caller };
     let isFast = true;
     const watched = {
+      ...general,
       ...(packed === undefined ? {} : { packed }),
-      keyBytes,
       get operations() {
         isFast = false;
         return operations;
       },
     };
-    const logged = this.#fast.admit({ ...submission, accounts: watched }, general);
-    assert.equal(logged, this.#general.admit({ ...submission, accounts: general }, general));
+    const decision = this.fast.admit({ ...submission, accounts: watched }, general);
+    const expected = this.general.admit({ ...submission, accounts: general });
+    const shown = (one: AdmissionDecision): unknown => (one.kind === 'decided' ? hex(one.logged.effects) : one);
+    assert.deepEqual(shown(decision), shown(expected));
+    if (decision.kind === 'decided' && decision.logged instanceof TransferRow) this.transferRows++;
     return isFast;
   }
 
   commit(count: number): void {
-    this.#fast.commit(count);
-    this.#general.commit(count);
+    const [batch, expected] = [this.fast.commit(count), this.general.commit(count)];
+    if (this.fast.format < 3) assert.deepEqual(batch, expected);
+    else assert.deepEqual(readingsOf(batch), readingsOf(expected));
   }
 }
 
@@ -83,7 +148,7 @@ function open(id: string, min: bigint | null, asset = 'EUR/2'): WireAccountOpera
   return { kind: 'open', id, asset, min, max: null, metadata: '{}' };
 }
 
-function leg(from: string, to: string, amount: bigint, upTo = false): WireAccountOperation {
+function leg(from: string, to: string, amount: bigint, upTo = false): Extract<WireAccountOperation, { kind: 'leg' }> {
   return { kind: 'leg', from, to, amount, upTo };
 }
 
@@ -96,7 +161,20 @@ const pair = fc.shuffledSubarray(IDS, { minLength: 2, maxLength: 2 }) as fc.Arbi
 const small = fc.bigInt(0n, 12n);
 const amount = fc.oneof(
   { weight: 12, arbitrary: small },
-  { weight: 1, arbitrary: fc.constantFrom(2n ** 31n, 2n ** 32n, 10n ** 9n, 10n ** 15n - 1n, SAFE / 2n, SAFE - 60n, SAFE + 2n, 2n ** 64n) },
+  {
+    weight: 1,
+    arbitrary: fc.constantFrom(
+      2n ** 31n,
+      2n ** 32n,
+      10n ** 9n,
+      10n ** 15n - 1n,
+      SAFE / 2n - 60n,
+      SAFE / 2n,
+      SAFE - 60n,
+      SAFE + 2n,
+      2n ** 64n,
+    ),
+  },
 );
 const limit = fc.oneof(fc.bigInt(-30n, 60n), fc.constantFrom(null, SAFE + 2n, -SAFE - 2n));
 const hold = fc.constantFrom('h1', 'h2', 'h3');
@@ -112,6 +190,25 @@ const other: fc.Arbitrary<WireAccountOperation> = fc.oneof(
   fc.nat(30).map((number) => ({ kind: 'reverse', of: { kind: 'named', bytes: Buffer.from(`key-${number}`) } }) as const),
 );
 const anyLeg = fc.tuple(pair, amount, fc.boolean()).map(([[from, to], moved, upTo]) => leg(from, to, moved, upTo));
+const TAGS = encodeTags([
+  { name: 'a', value: 'x' },
+  { name: 'order', value: 'v'.repeat(128) },
+]);
+const EXTRAS: readonly Extras[] = [
+  { type: 'pay.v1' },
+  { header: 7 },
+  { seen: 1 },
+  { data: Buffer.alloc(200, 1) },
+  { locks: [{ mode: 'write', name: Buffer.from('lock') }] },
+  { key: { kind: 'named', bytes: Buffer.from('reused') } },
+  { key: { kind: 'generated', bytes: Buffer.alloc(16) } },
+  { annotations: { effectiveAt: undefined, tags: TAGS } },
+  { annotations: { effectiveAt: -62_135_596_800_000, tags: TAGS } },
+  { annotations: { effectiveAt: 0, tags: '' } },
+  { caller: { name: 'checkout', via: '' } },
+  { caller: { name: 'checkout', via: 'gateway' } },
+];
+const extras = fc.subarray([...EXTRAS], { maxLength: 3 }).map((parts): Extras => Object.assign({}, ...parts));
 /** A transaction, or a number of transactions to commit. */
 const step = fc.oneof(
   { weight: 6, arbitrary: fc.array(anyLeg, { minLength: 1, maxLength: 3 }) },
@@ -120,20 +217,39 @@ const step = fc.oneof(
 );
 
 describe('the fast path of admission', () => {
-  test('logs the same bytes as the rules, whatever is pending', () => {
-    let fast = 0;
-    fc.assert(
-      fc.property(fc.array(step, { minLength: 20, maxLength: 60 }), (steps) => {
-        const leaders = new Leaders();
-        for (const one of steps) {
-          if (typeof one === 'number') leaders.commit(one);
-          else if (leaders.admit(one)) fast++;
-        }
-        leaders.commit(Number.POSITIVE_INFINITY);
-      }),
-      RUNS,
+  for (const format of [2, 3]) {
+    test(`has the effects of the rules in cluster format ${format}, whatever is pending`, () => {
+      let fast = 0;
+      let transferRows = 0;
+      fc.assert(
+        fc.property(fc.array(fc.tuple(step, extras), { minLength: 20, maxLength: 60 }), (steps) => {
+          const leaders = new Leaders(format);
+          for (const [one, more] of steps) {
+            if (typeof one === 'number') leaders.commit(one);
+            else if (leaders.admit(one, format === 3 ? more : { ...more, annotations: undefined })) fast++;
+          }
+          leaders.commit(Number.POSITIVE_INFINITY);
+          assert.deepEqual(leaders.fast.state, leaders.general.state);
+          transferRows += leaders.transferRows;
+        }),
+        RUNS,
+      );
+      assert.ok(fast > 3 * RUNS.numRuns, `only ${fast} transactions took the fast path`);
+      assert.ok(format === 3 ? transferRows > 3 * RUNS.numRuns : transferRows === 0, `${transferRows} transfer rows`);
+    });
+  }
+
+  test('leaves more than 64 legs, and a row of more than 65,535 bytes, to the rules', () => {
+    const leaders = new Leaders();
+    const pay = leg('bank', 'a', 0n);
+    assert.deepEqual(
+      [64, 65].map((length) => leaders.admit(Array.from({ length }, () => pay))),
+      [true, false],
     );
-    assert.ok(fast > 3 * RUNS.numRuns, `only ${fast} transactions took the fast path`);
+    const sizes = Array.from({ length: 20 }, (_, at) => 65_460 + at);
+    const accepted = sizes.map((size) => leaders.admit([pay], { data: Buffer.alloc(size) }));
+    assert.ok(accepted[0] === true && accepted.at(-1) === false);
+    leaders.commit(Number.POSITIVE_INFINITY);
   });
 
   test('accepts up to each limit, and counts held amounts', () => {
@@ -143,15 +259,95 @@ describe('the fast path of admission', () => {
     assert.deepEqual([leaders.admit([leg('bank', 'b', 6n)]), leaders.admit([leg('bank', 'b', 5n)])], [false, true]);
   });
 
-  test('leaves counters above 2^53 - 1 to the rules', () => {
+  test('leaves counters above 2^52 - 1 to the rules', () => {
     for (const pending of [0, 1]) {
       const leaders = new Leaders();
-      leaders.admit([leg('bank', 'a', SAFE - 41n)]);
+      leaders.admit([leg('bank', 'a', SAFE / 2n - 41n)]);
       leaders.commit(1 - pending);
       assert.deepEqual(
         [1, 2, 3].map(() => leaders.admit([leg('bank', 'b', 1n)])),
         [true, false, false],
       );
+    }
+  });
+});
+
+describe('the key of a plain transfer', () => {
+  const pay = leg('bank', 'a', 2n ** 32n + 5n);
+  const canonical = encoded('k', [pay]);
+  /** The same transaction with an explicit header of 0. */
+  const unusual = Buffer.concat([Buffer.of(0x7a, canonical.length), canonical.subarray(2), Buffer.of(0x10, 0)]);
+  const locked = encoded('k', [pay], { seen: 1, locks: [{ mode: 'write', name: Buffer.from('lock') }] });
+  const others = [
+    ...[leg('bank', 'a', 5n), leg('bank', 'a', 2n ** 32n), { ...pay, to: 'b' }, { ...pay, from: 'b' }, { ...pay, to: 'late' }].map((one) =>
+      encoded('k', [one]),
+    ),
+    ...[[{ ...pay, upTo: true }], [{ ...pay, force: true }], [pay, pay]].map((operations) => encoded('k', operations)),
+    ...EXTRAS.filter(({ type, header, data, annotations }) => type ?? header ?? data ?? annotations).map((more) =>
+      encoded('k', [pay], more),
+    ),
+    encoded('k', [pay], { deltas: [{ kind: 'record', data: Buffer.from('x') }] }),
+  ];
+  const resultOf = (leader: Leader, bytes: Buffer): string => {
+    const decision = leader.admit(parseEnvelope(bytes, LIMITS));
+    if (!('result' in decision)) return decision.kind;
+    return decision.result.kind === 'refused' ? decision.result.code : `duplicate of ${decision.result.offset}`;
+  };
+
+  for (const [name, first] of Object.entries({ canonical, unusual, locked })) {
+    for (const format of [2, 3]) {
+      test(`matches every retry and nothing else, after the ${name} request in format ${format}`, () => {
+        const { fast: leader } = new Leaders(format);
+        assert.equal(resultOf(leader, first), 'decided');
+        leader.format = 3;
+        for (const committed of [0, 1]) {
+          leader.commit(committed);
+          for (const retry of [canonical, unusual, locked]) assert.equal(resultOf(leader, retry), 'duplicate of 3');
+          for (const other of others) assert.equal(resultOf(leader, other), 'KEY_REUSED');
+        }
+      });
+    }
+  }
+});
+
+describe('a transfer row', () => {
+  const logged = (): Uint8Array => {
+    const leaders = new Leaders();
+    leaders.admit([leg('bank', 'a', 3n)]);
+    return leaders.fast.commit(1).payload;
+  };
+
+  test('has the layout of FORMAT.md', () => {
+    const keyId = createHash('sha256').update('key-2').digest('hex').slice(0, 32);
+    const row = `2800 03 ${keyId} 00 02 55 04 62616e6b 01 02 2e 01 61 03 2a 05 6b65792d32`;
+    assert.equal(hex(logged()), `31000000 ffffffffffffffff ${row} 02`.replaceAll(' ', ''));
+  });
+
+  test('halts a follower that computes another balance or link', () => {
+    for (const [at, message] of [
+      [33, /the same balances/],
+      [32, /links to the previous transaction/],
+    ] as const) {
+      const payload = logged();
+      payload[at] = 1;
+      assert.throws(() => new Leaders().fast.ledger.apply({ firstOffset: 3, rows: batchRows(payload, 1) }), message);
+    }
+  });
+
+  test('is data of format 3 on a node that has not adopted it', () => {
+    const { ledger } = new Leaders(2).fast;
+    ledger.apply({ firstOffset: 3, rows: batchRows(logged(), 1) });
+    assert.equal(ledger.accounts.hasFormat3Data, true);
+  });
+
+  test('with any flipped bit is either read from a receipt file or rejected with WireError', () => {
+    const payload = logged();
+    for (let bit = 0; bit < 8 * payload.length; bit++) {
+      try {
+        readBatch(payload.with(bit >> 3, (payload[bit >> 3] as number) ^ (1 << (bit % 8))), 1);
+      } catch (error) {
+        assert.equal((error as Error).name, 'WireError');
+      }
     }
   });
 });

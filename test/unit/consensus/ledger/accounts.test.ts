@@ -9,7 +9,15 @@ import { AccountLookup, type RequiredLookups } from '../../../../consensus/ledge
 import { Ledger, type LedgerOptions } from '../../../../consensus/ledger/ledger.ts';
 import type { AccountOperation } from '../../../../consensus/vocabulary/accounts.ts';
 import { defined } from '../../../../consensus/vocabulary/assert.ts';
-import { batchOutcomes, batchPrefix, batchRows, encodeBatch, isBatch, outcomeOf } from '../../../../consensus/vocabulary/batch.ts';
+import {
+  batchOutcomes,
+  batchPrefix,
+  batchRows,
+  encodeBatch,
+  type GeneralRow,
+  isBatch,
+  outcomeOf,
+} from '../../../../consensus/vocabulary/batch.ts';
 import { byteString } from '../../../../consensus/vocabulary/bytes.ts';
 import type { Submission } from '../../../../consensus/vocabulary/types.ts';
 import { unpackKeys } from '../../../support/key-rows.ts';
@@ -46,7 +54,7 @@ class Leader {
     const decision = this.ledger.admit(one, undefined, timestamp, this.lookup);
     if (decision.kind === 'answered' && decision.result.kind === 'refused') return decision.result.code;
     if (decision.kind !== 'decided') return decision.kind;
-    this.pending.push(decision.logged);
+    this.pending.push(decision.logged as Submission);
     return decision.decline?.reason ?? 'accepted';
   }
 
@@ -236,7 +244,7 @@ test('a batch keeps locks and effects apart, also when it is cut', () => {
   ]);
   for (const count of [1, 2, 3]) assert.deepEqual(batchPrefix(payload, count), encodeBatch(all.slice(0, count)));
   assert.equal(batchOutcomes(batchPrefix(payload, 1), 1), undefined);
-  payload[(batchRows(payload, 3)[1]?.effectsAt ?? 0) + 1] = 1;
+  payload[(batchRows(payload, 3)[1] as GeneralRow).effectsAt + 1] = 1;
   assert.ok(!isBatch(payload, 3));
 });
 

@@ -44,8 +44,8 @@ function expectedRow(from: Submission): unknown {
   };
 }
 
-function fieldsOf({ keyKind, keyId, content, isVoid, hasDeltas, lockIds, bytes }: BatchRow): unknown {
-  return { keyKind, keyId, content, isVoid, hasDeltas, lockIds, bytes };
+function fieldsOf({ keyKind, keyId, content, isVoid, hasDeltas, lockIds, transaction }: BatchRow): unknown {
+  return { keyKind, keyId, content, isVoid, hasDeltas, lockIds, bytes: transaction.length };
 }
 
 /** The same bytes inside a larger buffer, as they arrive in a message. */

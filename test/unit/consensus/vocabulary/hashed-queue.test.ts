@@ -5,6 +5,7 @@ import { HashedQueue } from '../../../../consensus/vocabulary/hashed-queue.ts';
 
 interface Value {
   readonly key: number;
+  readonly offset: number;
 }
 
 const hasKey = (value: Value, key: number): boolean => value.key === key;
@@ -16,7 +17,7 @@ const CASES = [
 
 for (const { name, method, hashOf } of CASES) {
   test(`finds the newest queued value of ${name} while the queue grows, wraps and drains`, () => {
-    const queue = new HashedQueue<Value>();
+    const queue = new HashedQueue<Value>(2);
     const model: Value[] = [];
     let state = 1;
     const below = (limit: number): number => {
@@ -26,18 +27,28 @@ for (const { name, method, hashOf } of CASES) {
     for (let step = 0; step < 20_000; step++) {
       const pushPercent = Math.floor(step / 2000) % 2 === 0 ? 60 : 35;
       if (below(100) < pushPercent) {
-        const value = { key: below(200) };
-        queue[method](hashOf(value.key), value);
+        const value = { key: below(200), offset: step };
+        const slot = queue[method](hashOf(value.key), value, step);
+        queue.numbers.set([value.key, step], 2 * slot);
         model.push(value);
-      } else if (model.shift() !== undefined) queue.shift();
+      } else assert.equal(queue.maybeShift(model[0]?.offset ?? step), model.shift());
       const key = below(200);
       const newest = model.findLast((value) => value.key === key);
-      assert.equal(queue.find(hashOf(key), key, hasKey), newest);
-      assert.equal(queue.oldest, model[0]);
+      const slot = queue.find(hashOf(key), key, hasKey);
+      const found =
+        slot === undefined ? undefined : [queue.valueAt(slot), queue.offsetAt(slot), ...queue.numbers.subarray(2 * slot, 2 * slot + 2)];
+      assert.deepEqual(found, newest && [newest, newest.offset, key, newest.offset]);
     }
   });
 }
 
-test('removing from an empty queue is a programmer error', () => {
-  assert.throws(() => new HashedQueue().shift(), /shift requires a non-empty queue/);
+test('removes the oldest value only for its own offset', () => {
+  const queue = new HashedQueue<string>();
+  assert.equal(queue.maybeShift(0), undefined);
+  queue.push(1, 'first', 5);
+  queue.push(1, 'second', 6);
+  assert.deepEqual(
+    [6, 4, 5, 5, 6].map((offset) => queue.maybeShift(offset)),
+    [undefined, undefined, 'first', undefined, 'second'],
+  );
 });
