@@ -164,8 +164,8 @@ bench-peers: build
 	@$(NODE) build/test/bench/peers/main.js $(if $(SHORT),--short) $(if $(JSON),--json '$(JSON)')
 
 # Runs the same payments on Ledgerline and replicated PostgreSQL: docs/performance.md. SHORT=1 is a smoke test.
-# ONLY is a list of rows or their prefixes: many, pairs, merchant, treasury, checkout, annotated, transact, http-256,
-# http-batches, partitions, log-bytes, scoped. The last three need no PostgreSQL.
+# ONLY is a list of rows or their prefixes: many, receipts, pairs, merchant, treasury, checkout, annotated, transact,
+# http-256, http-batches, partitions, log-bytes, scoped. The last three need no PostgreSQL.
 # QUICK=1 is for tuning. It omits PostgreSQL, halves the rounds' duration, and prints the CPU time of each transfer:
 # make bench-transfers QUICK=1 ONLY=pairs-1024,http
 bench-transfers: build

@@ -14,6 +14,8 @@ export interface Load {
   readonly inFlight: number;
   /** If set, each call is a `payMany` of this many payments. */
   readonly listLength?: number;
+  /** Whether `payMany` asks for receipts. Default: true. */
+  readonly receipts?: boolean;
 }
 
 export interface Round {
@@ -81,7 +83,7 @@ export class Driver {
     };
   }
 
-  #callOf({ workload, listLength }: Load, seed: number): () => Promise<number> {
+  #callOf({ workload, listLength, receipts = true }: Load, seed: number): () => Promise<number> {
     const { system } = this;
     const pick = picker(seed);
     const legsOf = WORKLOADS[workload];
@@ -94,7 +96,7 @@ export class Driver {
     }
     return async () => {
       const payments = Array.from({ length: listLength }, () => ({ key: `payment-${++this.#keys}`, legs: legsOf(pick) }));
-      const answers = await system.payMany?.(payments);
+      const answers = await system.payMany?.(payments, { receipts });
       assert(answers?.length === listLength, `${system.name} must answer each payment of a list`);
       return payments.reduce((sum, { key, legs }, at) => sum + this.#record(answers[at] as Answer, key, legs), 0);
     };

@@ -43,8 +43,13 @@ export function accountPayments(ledger: Ledgerline, pids: readonly number[], key
     description: 'three nodes and one client with default settings; a majority syncs before each acknowledgement',
     pids,
     pay: (key, legs) => accounts.transfer(transferOf(keyPrefix + key, legs)).then(answerOfReceipt, answerOfError),
-    async payMany(payments) {
-      const results = await accounts.transferMany(payments.map(({ key, legs }) => transferOf(keyPrefix + key, legs)));
+    async payMany(payments, { receipts }) {
+      const list = payments.map(({ key, legs }) => transferOf(keyPrefix + key, legs));
+      if (!receipts) {
+        const statuses = await accounts.transferMany(list, { receipts });
+        return statuses.map((status) => (status.ok ? answerOfReceipt(status) : answerOfError(status.error)));
+      }
+      const results = await accounts.transferMany(list);
       return results.map((result) => (result.ok ? answerOfReceipt(result.receipt) : answerOfError(result.error)));
     },
     hasPaid: (key) => isCommitted(ledger, keyPrefix + key),

@@ -91,7 +91,7 @@ function costsTable(comparisons: readonly Comparison[], headings: Headings): str
 
 function addFindings(findings: Findings, cells: readonly Cell[]): void {
   for (const cell of cells) {
-    const what = `${cell.driver.system.name}: ${cell.load.workload}, ${inFlightText(cell.load)} in flight`;
+    const what = `${cell.driver.system.name}: ${cell.load.workload}, ${inFlightText(cell.load)} in flight${cell.load.receipts === false ? ', without receipts' : ''}`;
     findings.add(what, cell.median('perSecond'), 'transfers/s');
     findings.add(`${what}: p99`, cell.median('p99Ms'), 'ms');
     findings.add(`${what}: server CPU`, cell.median('serversMicroseconds'), 'µs');

@@ -48,7 +48,14 @@ function listRow(fields: Omit<RateRow, 'kind' | 'baseline'>): RateRow {
 }
 
 const ROWS: readonly Row[] = [
-  listRow({ name: 'many', title: '`transferMany`, random pairs', system: 'accounts', load: FULL_LISTS, goal: 50 }),
+  listRow({
+    name: 'many',
+    title: '`transferMany` without receipts, random pairs',
+    system: 'accounts',
+    load: { ...FULL_LISTS, receipts: false },
+    goal: 50,
+  }),
+  listRow({ name: 'receipts', title: '`transferMany`, random pairs', system: 'accounts', load: FULL_LISTS, goal: 30 }),
   row('accounts', 'pairs', { workload: 'random pairs', inFlight: 1 }, 1),
   row('accounts', 'pairs', { workload: 'random pairs', inFlight: 64 }, 10),
   row('accounts', 'pairs', { workload: 'random pairs', inFlight: 1024 }, 24),

@@ -62,7 +62,7 @@ export interface PaymentSystem {
   /** Applies all legs or none, at most once for each key. */
   pay(key: string, legs: readonly Leg[]): Promise<Answer>;
   /** Sends many payments in one call, and returns an answer for each. */
-  payMany?(payments: readonly Payment[]): Promise<Answer[]>;
+  payMany?(payments: readonly Payment[], options: { readonly receipts: boolean }): Promise<Answer[]>;
   /** Returns the final outcome of a failed call. A system that answers `failed` must have this. */
   hasPaid?(key: string): Promise<boolean>;
   /** By account number. */

@@ -20,7 +20,8 @@ test('a round counts failed calls, and detects an acknowledged payment that was 
   });
   const timing = { leadInSeconds: 0, seconds: 0.01 };
   assert.equal((await driver.round({ workload: 'random pairs', inFlight: 4 }, timing, 1)).failed, 2);
-  assert.equal((await driver.round({ workload: 'one merchant', inFlight: 2, listLength: 10 }, timing, 2)).failed, 0);
+  for (const receipts of [true, false])
+    assert.equal((await driver.round({ workload: 'one merchant', inFlight: 2, listLength: 10, receipts }, timing, 2)).failed, 0);
   await assert.rejects(driver.round({ workload: 'checkout, three legs', inFlight: 1 }, timing, 3), /balances of Ledgerline differ/);
 });
 
