@@ -6,7 +6,7 @@ import { zigzag } from './account-tags.ts';
 import type { WireKey } from './messages.ts';
 import type { ByteString, WireAccountOperation, WireLeg } from './messages-accounts.ts';
 import type { AmountBounds } from './types/account-operations.gen.ts';
-import { bytesField, latin1, tag, varintBytes, WIRE_BYTES, WIRE_VARINT, writeVarint } from './wire.ts';
+import { bytesField, latin1, tag, varintBytes, WIRE_BYTES, WIRE_VARINT, writeLatin1, writeVarint } from './wire.ts';
 
 /** Field 10 of a Transaction. */
 export const ACCOUNT_OPERATION_TAG = 0x52;
@@ -16,8 +16,6 @@ export const ACCOUNT_OPERATIONS_MAX = 65_535;
 const F1_BYTES = tag(1, WIRE_BYTES);
 const F2_BYTES = tag(2, WIRE_BYTES);
 const F3_BYTES = tag(3, WIRE_BYTES);
-/** Up to this length, a loop copies a string faster than `Buffer.write`. */
-const LOOP_BYTES_MAX = 48;
 
 /** A length-delimited field, which may be repeated, or a varint. `undefined` and the empty string are not written. */
 type Encoded = ByteString | readonly ByteString[] | number | undefined;
@@ -150,8 +148,5 @@ function writeText(target: Buffer, start: number, fieldTag: number, text: ByteSt
   const { length } = text;
   if (length === 0) return start;
   target[start] = fieldTag;
-  const at = writeVarint(target, start + 1, length);
-  if (length > LOOP_BYTES_MAX) target.write(text, at, 'latin1');
-  else for (let position = 0; position < length; position++) target[at + position] = text.charCodeAt(position);
-  return at + length;
+  return writeLatin1(target, writeVarint(target, start + 1, length), text);
 }

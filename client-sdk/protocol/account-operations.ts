@@ -369,11 +369,10 @@ export function byOperation<T>(derive: (operation: OperationDescription, kind: O
 
 export const OPERATION_FIELDS: Readonly<Record<OperationKind, readonly Field[]>> = byOperation(fieldsOf);
 
-/** The fields of a leg that the hand-written fast paths do not handle. They must decline a leg that has one of them. */
-const OTHER_LEG_FIELDS = Object.keys(LEG.fields).filter((name) => !['from', 'to', 'amount', 'upTo'].includes(name));
-
-/** Whether the fast paths can handle this leg, which is either the SDK's input or an operation. */
-export function isPlainLeg(leg: object): boolean {
-  for (const name of OTHER_LEG_FIELDS) if (isSet(Reflect.get(leg, name))) return false;
-  return true;
+/**
+ * Whether the hand-written fast paths can handle this leg, which is either the SDK's input or an operation. It must
+ * test every field of `LEG` other than `from`, `to`, `amount` and `upTo`.
+ */
+export function isPlainLeg(leg: { readonly force?: boolean | undefined }): boolean {
+  return !isSet(leg.force);
 }

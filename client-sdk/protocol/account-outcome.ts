@@ -241,7 +241,7 @@ function readInteger(reader: WireReader): bigint {
 }
 
 /** V8 inlines 64-bit arithmetic and the conversion of 32-bit integers. Any other `BigInt(value)` is a runtime call. */
-function bigintOf(value: number): bigint {
-  const high = Math.floor(value / 1e9);
-  return BigInt.asUintN(64, BigInt(high | 0) * 1_000_000_000n + BigInt((value - high * 1e9) | 0));
+export function bigintOf(value: number): bigint {
+  const high = Math.trunc(value / 1e9);
+  return BigInt.asIntN(64, BigInt(high | 0) * 1_000_000_000n + BigInt((value - high * 1e9) | 0));
 }

@@ -16,6 +16,7 @@ export const EFFECTIVE_AT_TAG = tag(12, WIRE_VARINT);
 export const TAGS_TAG = tag(13, WIRE_BYTES);
 const NAME_TAG = tag(1, WIRE_BYTES);
 const VALUE_TAG = tag(2, WIRE_BYTES);
+const SEPARATOR = /[:=]/;
 
 export interface WireTag {
   readonly name: ByteString;
@@ -34,21 +35,41 @@ export interface WireAnnotations {
 /** Validates the tags that a caller has given, in any order, and encodes them. Throws WireError. */
 export function checkedTags(tags: readonly WireTag[]): EncodedTags {
   if (tags.length > TAGS_MAX) throw new WireError(`there are more than ${TAGS_MAX} tags`);
-  for (const [at, { name, value }] of tags.entries()) {
-    const fail = (problem: string): WireError => new WireError(`the tag ${JSON.stringify(textOfBytes(name.slice(0, 48)))} ${problem}`);
-    if (name.length < 1 || name.length > TAG_NAME_BYTES_MAX || /[:=]/.test(name))
-      throw fail(`needs a name of 1 to ${TAG_NAME_BYTES_MAX} bytes, without ':' or '='`);
+  // An insertion sort is several times as fast as `toSorted` for so few items.
+  const sorted = tags.slice();
+  for (let count = 0; count < tags.length; count++) {
+    const next = tags[count] as WireTag;
+    const { name, value } = next;
+    if (name.length < 1 || name.length > TAG_NAME_BYTES_MAX || SEPARATOR.test(name))
+      throw tagError(name, `needs a name of 1 to ${TAG_NAME_BYTES_MAX} bytes, without ':' or '='`);
     if (value.length < 1 || value.length > TAG_VALUE_BYTES_MAX)
-      throw fail(`has a value of ${value.length} bytes: expected 1 to ${TAG_VALUE_BYTES_MAX}`);
-    if (tags.findIndex((other) => other.name === name) < at) throw fail('occurs twice');
+      throw tagError(name, `has a value of ${value.length} bytes: expected 1 to ${TAG_VALUE_BYTES_MAX}`);
+    let at = count;
+    for (; at > 0; at--) {
+      const previous = sorted[at - 1] as WireTag;
+      if (previous.name < name) break;
+      if (previous.name === name) throw tagError(name, 'occurs twice');
+      sorted[at] = previous;
+    }
+    sorted[at] = next;
   }
-  return encodeTags(tags.toSorted((left, right) => (left.name < right.name ? -1 : 1)));
+  return encodeTags(sorted);
+}
+
+function tagError(name: ByteString, problem: string): WireError {
+  return new WireError(`the tag ${JSON.stringify(textOfBytes(name.slice(0, 48)))} ${problem}`);
 }
 
 /** The tags must be valid and sorted by name. */
 export function encodeTags(tags: readonly WireTag[]): EncodedTags {
   let encoded = '';
-  for (const { name, value } of tags) encoded += fieldOf(TAGS_TAG, fieldOf(NAME_TAG, name) + fieldOf(VALUE_TAG, value));
+  for (const { name, value } of tags) {
+    const bytes = 4 + name.length + value.length;
+    // If every length is one byte, fewer concatenations are needed.
+    if (bytes < 0x80)
+      encoded += String.fromCharCode(TAGS_TAG, bytes, NAME_TAG, name.length) + name + String.fromCharCode(VALUE_TAG, value.length) + value;
+    else encoded += fieldOf(TAGS_TAG, fieldOf(NAME_TAG, name) + fieldOf(VALUE_TAG, value));
+  }
   return encoded;
 }
 

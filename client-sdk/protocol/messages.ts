@@ -62,6 +62,15 @@ export interface IdentifiedResult {
   readonly result: WireResult;
 }
 
+export interface CommittedRun {
+  readonly firstId: number;
+  readonly firstOffset: number;
+  readonly count: number;
+  readonly entry: WireEntryRef | undefined;
+  /** The values as they are on the wire. Either empty, or exactly `count` groups that each start with their length. */
+  readonly balances: readonly number[];
+}
+
 /** A response without results is a heartbeat. */
 export interface SubmitResponse {
   readonly hello: ServerHello | undefined;

@@ -2,7 +2,7 @@
 // the tail stream, and rpc/protocol the node's side of both. Property tests compare them with the generated code.
 import { decodeRefusal, decodeServerHello, encodeClientHello, helloParts } from './codec-parts.ts';
 import { digestOf } from './fields.ts';
-import type { IdentifiedResult, SubmitRequest, SubmitResponse, WireEntryRef, WireTraceContext } from './messages.ts';
+import type { CommittedRun, IdentifiedResult, SubmitRequest, SubmitResponse, WireEntryRef, WireTraceContext } from './messages.ts';
 import {
   bytesField,
   checkUint,
@@ -30,10 +30,12 @@ const F1_VARINT = tag(1, WIRE_VARINT);
 const F2_VARINT = tag(2, WIRE_VARINT);
 const F2_BYTES = tag(2, WIRE_BYTES);
 const F3_VARINT = tag(3, WIRE_VARINT);
+const F4_VARINT = tag(4, WIRE_VARINT);
 const F4_BYTES = tag(4, WIRE_BYTES);
 const F5_VARINT = tag(5, WIRE_VARINT);
 const F5_BYTES = tag(5, WIRE_BYTES);
 const F6_VARINT = tag(6, WIRE_VARINT);
+const F6_BYTES = tag(6, WIRE_BYTES);
 const F7_BYTES = tag(7, WIRE_BYTES);
 
 export function encodeSubmitRequest(request: SubmitRequest): Buffer {
@@ -109,20 +111,24 @@ export function transactionEnd(reader: WireReader): number {
   return reader.at;
 }
 
-/** A response whose results are left for `decodeResult`, because they can precede `entries` on the wire. */
+/** A response whose results are not decoded yet, because they can precede `entries` on the wire. */
 export interface ScannedResponse extends Omit<SubmitResponse, 'results'> {
-  readonly results: readonly WireReader[];
+  /** In wire order, for `decodeResult` and `decodeRun`. */
+  readonly results: readonly (WireReader | { readonly run: WireReader })[];
   readonly entries: readonly WireEntryRef[];
 }
 
-export function decodeSubmitResponse(bytes: Uint8Array): SubmitResponse {
-  const { results, entries, ...head } = scanSubmitResponse(bytes);
-  return { ...head, results: results.map((result) => decodeResult(result, entries)) };
+/** `runs` is absent if there are none. */
+export function decodeSubmitResponse(bytes: Uint8Array): SubmitResponse & { readonly runs?: readonly CommittedRun[] } {
+  const { results: scanned, entries, ...head } = scanSubmitResponse(bytes);
+  const results = scanned.flatMap((one) => ('run' in one ? [] : decodeResult(one, entries)));
+  const runs = scanned.flatMap((one) => ('run' in one ? decodeRun(one.run, entries) : []));
+  return runs.length === 0 ? { ...head, results } : { ...head, results, runs };
 }
 
 export function scanSubmitResponse(bytes: Uint8Array): ScannedResponse {
   const reader = new WireReader(bytes);
-  const results: WireReader[] = [];
+  const results: ScannedResponse['results'][number][] = [];
   const entries: WireEntryRef[] = [];
   const hello = helloParts();
   let partition = 0;
@@ -131,6 +137,7 @@ export function scanSubmitResponse(bytes: Uint8Array): ScannedResponse {
   while (!reader.isAtEnd) {
     const fieldTag = reader.varint();
     if (fieldTag === REPEATED_TAG) results.push(reader.field());
+    else if (fieldTag === F6_BYTES) results.push({ run: reader.field() });
     else if (fieldTag === F1_BYTES) hello.read(reader);
     else if (fieldTag === F2_VARINT) partition = reader.uint32();
     else if (fieldTag === F3_VARINT) appliedOffset = reader.varint();
@@ -151,6 +158,37 @@ function decodeEntryRef(reader: WireReader): WireEntryRef {
     else reader.skip(fieldTag);
   }
   return { index, digest: digestOf(digest, 'the digest of an entry') };
+}
+
+function entryAt(entries: readonly WireEntryRef[], number: number): WireEntryRef | undefined {
+  if (number > entries.length) throw new WireError(`a result names entry ${number} of ${entries.length}`);
+  return number === 0 ? undefined : entries[number - 1];
+}
+
+/** `entries` are all entries of the message. Throws WireError. */
+export function decodeRun(reader: WireReader, entries: readonly WireEntryRef[]): CommittedRun {
+  let firstId = 0;
+  let firstOffset = 0;
+  let count = 0;
+  let entryNumber = 0;
+  const balances: number[] = [];
+  while (!reader.isAtEnd) {
+    const fieldTag = reader.varint();
+    if (fieldTag === F1_VARINT) firstId = reader.varint();
+    else if (fieldTag === F2_VARINT) firstOffset = reader.varint();
+    else if (fieldTag === F3_VARINT) count = reader.uint32();
+    else if (fieldTag === F4_VARINT) entryNumber = reader.varint();
+    else if (fieldTag === F5_VARINT) balances.push(reader.varint());
+    else if (fieldTag === F5_BYTES) for (const packed = reader.field(); !packed.isAtEnd; ) balances.push(packed.varint());
+    else reader.skip(fieldTag);
+  }
+  if (count === 0 || firstOffset === 0 || !Number.isSafeInteger(firstOffset - 1 + count))
+    throw new WireError(`a run has ${count} transactions from offset ${firstOffset}`);
+  let groups = 0;
+  let at = 0;
+  for (; at < balances.length; groups++) at += 1 + (balances[at] as number);
+  if (at > balances.length || (groups > 0 && groups !== count)) throw new WireError('the balances of a run do not match its count');
+  return { firstId, firstOffset, count, entry: entryAt(entries, entryNumber), balances };
 }
 
 /** `entries` are all entries of the message. */
@@ -186,8 +224,7 @@ export function decodeResult(reader: WireReader, entries: readonly WireEntryRef[
   if (refusal !== undefined) return { id, result: refusal };
   if (offset === 0) throw new WireError('a result has neither an offset nor a refusal');
   if (accepted) return { id, result: { kind: 'accepted', offset, duplicate } };
-  const entry = entries[entryNumber - 1];
-  if (entry === undefined && entryNumber > 0) throw new WireError(`a result names entry ${entryNumber} of ${entries.length}`);
+  const entry = entryAt(entries, entryNumber);
   const kind = 'committed';
   if (accountOutcome === undefined)
     return { id, result: entry === undefined ? { kind, offset, duplicate } : { kind, offset, duplicate, entry } };

@@ -21,6 +21,8 @@ const WIRE_GROUP_END = 4;
 export const WIRE_FIXED32 = 5;
 
 const UINT32_MAX = 0xffff_ffff;
+/** Up to this length, a loop copies a string faster than `Buffer.write`. */
+const LOOP_BYTES_MAX = 40;
 /** Nesting depth of unknown groups: the recursion limit of the reference implementation. */
 const GROUP_DEPTH_MAX = 100;
 
@@ -72,8 +74,17 @@ export interface MeasuredText {
 /** Writes bytes or a string at `at`, and returns the position after it. */
 export function writeContent(target: Buffer, at: number, content: Uint8Array | MeasuredText): number {
   if (content instanceof Uint8Array) target.set(content, at);
+  else if (content.length === content.text.length) writeLatin1(target, at, content.text);
   else target.write(content.text, at);
   return at + content.length;
+}
+
+/** Writes one byte for each character at `at`, and returns the position after them. */
+export function writeLatin1(target: Buffer, at: number, text: string): number {
+  const { length } = text;
+  if (length > LOOP_BYTES_MAX) target.write(text, at, 'latin1');
+  else for (let position = 0; position < length; position++) target[at + position] = text.charCodeAt(position);
+  return at + length;
 }
 
 /** Fills a Buffer of a precomputed size. */

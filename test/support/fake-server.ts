@@ -346,19 +346,24 @@ export class FakeNode {
     for (const event of ['cancelled', 'error', 'close', 'finish']) call.on(event, stop);
   }
 
+  /** Replaces the encoded response that carries these results. */
+  responseScript: (results: readonly IdentifiedResult[]) => Buffer | undefined = () => undefined;
+
   #submit(call: ServerDuplexStream<Buffer, Buffer>): void {
     let isFirst = true;
     /** The partition of this stream. */
     let partition = 1;
     const send = (results: IdentifiedResult[]): void => {
+      const scripted = results.length === 0 ? undefined : this.responseScript(results);
       call.write(
-        encodeSubmitResponse({
-          hello: isFirst ? this.hello : undefined,
-          partition,
-          appliedOffset: this.applied(partition),
-          leader: this.cluster.leader || undefined,
-          results,
-        }),
+        scripted ??
+          encodeSubmitResponse({
+            hello: isFirst ? this.hello : undefined,
+            partition,
+            appliedOffset: this.applied(partition),
+            leader: this.cluster.leader || undefined,
+            results,
+          }),
       );
       isFirst = false;
     };

@@ -26,16 +26,16 @@ import type {
   AccountTransferResult,
   AccountTransferStatus,
 } from '../api/api-accounts.ts';
-import { invalid, LedgerlineError } from '../api/errors.ts';
+import { invalid } from '../api/errors.ts';
 import { type ClientContext, checkDeadline } from '../cluster/call-scope.ts';
 import { checkAnnotations } from '../input/annotations.ts';
 import { checkOptions, checkRecord, NO_OPTIONS, shown } from '../input/arguments.ts';
-import { ACCOUNT_OPERATIONS, ANNOTATIONS, copyInput } from '../input/copy-input.ts';
+import { ACCOUNT_OPERATIONS, ANNOTATIONS } from '../input/copy-input.ts';
 import { isKeyHandle } from '../input/keys.ts';
 import { routed } from '../input/route.ts';
 import { checkCommitBefore, checkPartition, checkType } from '../input/transaction-input.ts';
 import { checkFields, openOperations, singleOperation, transferOperations } from '../submit/account-input.ts';
-import { itemError, type OrderedItem, OrderedSubmit } from '../submit/submit-in-order.ts';
+import { OrderedSubmit } from '../submit/submit-in-order.ts';
 import type { Submits } from '../submit/submits.ts';
 import { AccountReader } from './account-reader.ts';
 
@@ -189,25 +189,21 @@ export class LedgerAccounts implements AccountReads {
     const shared = checkCallOptions(checkFields(options, 'the options', OPTION_FIELDS, ['receipts']));
     const { receipts = true } = options;
     if (typeof receipts !== 'boolean') throw invalid(`transferMany: \`receipts\` is ${shown(receipts)}: expected true or false`);
-    // Unlike `list.map`, this visits the holes of a sparse array.
-    const items = [...list].map((input) => this.#item(input, shared));
-    const ordered = new OrderedSubmit(this.#submits, this.#context.buffers, items);
-    // A closed client has no submitter, so request one only if there are valid items.
-    const isSending = items.some((item) => !(item instanceof LedgerlineError));
-    const results = isSending ? this.#submits.submitter(this.partition).during(() => ordered.run()) : ordered.run();
-    if (receipts) return results as Promise<AccountTransferResult[]>;
-    return (await results).map((one) => (one.ok ? { ok: true, offset: one.receipt.offset, duplicate: one.receipt.duplicate } : one));
+    // A getter of an item could modify the list.
+    const items = [...list];
+    const ordered = new OrderedSubmit(this.#submits, this.#context, { partition: this.partition, length: items.length, receipts });
+    for (let position = 0; position < items.length; position++) this.#addItem(ordered, position, items[position], shared);
+    return ordered.run() as Promise<AccountTransferResult[]>;
   }
 
-  /** `options` are already validated. The item shares no buffer with the caller, because it may be encoded later. */
-  #item(input: AccountTransfer & WriteFields, options: CallOptions): OrderedItem {
+  /** `options` are already validated. */
+  #addItem(ordered: OrderedSubmit, position: number, input: TransferList[number], options: CallOptions): void {
     try {
-      const { input: prepared, payload } = this.#submits.prepareOwn(this.#keyedTransaction(TRANSFER, input));
+      const prepared = this.#submits.prepareOwn(this.#keyedTransaction(TRANSFER, input));
       const own = callOptions(input, options);
-      const isShared = typeof prepared.key !== 'string' || (prepared.data !== NO_DATA && typeof prepared.data !== 'string');
-      return { input: isShared ? copyInput(prepared) : prepared, payload, options: own === options ? own : checkCallOptions(own) };
+      ordered.add(position, prepared, own === options ? own : checkCallOptions(own));
     } catch (error) {
-      return itemError(this.#unsent(error, input));
+      ordered.addInvalid(position, input?.key, error);
     }
   }
 

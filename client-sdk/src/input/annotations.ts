@@ -26,7 +26,8 @@ export function checkTags(tags: unknown, what: string): EncodedTags {
   if (Object.prototype.toString.call(tags) !== '[object Object]')
     throw invalid(`${what}: \`tags\` is ${shown(tags)}: expected an object of strings, such as { order: '17' }`);
   const bytes = (text: string): string => (isAscii(text) ? text : latin1(bytesOf(text, `${what}: the tag text ${shown(text)}`)));
-  const list = Object.entries(tags as object).map(([name, value]) => {
+  const list = Object.keys(tags as object).map((name) => {
+    const value = (tags as Record<string, unknown>)[name];
     if (typeof value === 'string') return { name: bytes(name), value: bytes(value) };
     const advice = typeof value === 'number' || typeof value === 'bigint' ? 'convert it with `String(value)`' : 'or omit the tag';
     throw invalid(`${what}: the tag ${JSON.stringify(name)} is ${shown(value)}: expected a string; ${advice}`);

@@ -4,14 +4,11 @@
 import type { BufferPool } from '../../protocol/buffer-pool.ts';
 import type { ErrorCode } from '../api/api.ts';
 import { isOutOfScope, type LedgerlineError } from '../api/errors.ts';
-import { OutgoingMessage, TRANSACTIONS_MAX } from './outgoing-message.ts';
+import { OutgoingMessage } from './outgoing-message.ts';
 import type { OrderedCalls, SubmitCall } from './submit-call.ts';
 
 /** The same request would fail again with these codes, so later calls gain nothing by waiting for it. */
 const FINAL_CODES: readonly ErrorCode[] = ['DECLINED', 'KEY_REUSED', 'VOID', 'INVALID', 'TOO_LARGE', 'TOO_LATE'];
-
-/** The size of a transfer with one leg and typical ids. A message grows if it needs more. */
-const CALL_BYTES = 128;
 
 /** Whether the calls after a failed one must not be sent, because a retry of the failed call could still commit. */
 export function stopsSequence(error: LedgerlineError): boolean {
@@ -24,23 +21,26 @@ export function stoppedText(cause: LedgerlineError): string {
 }
 
 export class CallSequence implements OrderedCalls {
-  /** All calls, in order. This is also the message of the first attempt, unless a call has completed before then. */
-  readonly staging: OutgoingMessage;
+  readonly #calls: SubmitCall[] = [];
+  #bytes = 0;
   readonly #buffers: BufferPool;
   /** True until the first send, while every call is waiting. Afterwards, `#waiting` lists the waiting calls. */
   #isNew = true;
   readonly #waiting = new Set<SubmitCall>();
   readonly #failures = new Map<SubmitCall, LedgerlineError>();
 
-  /** `count` is the expected number of calls. All must be added synchronously. */
-  constructor(count: number, buffers: BufferPool) {
+  constructor(buffers: BufferPool) {
     this.#buffers = buffers;
-    this.staging = new OutgoingMessage(Math.min(count, TRANSACTIONS_MAX) * CALL_BYTES, buffers);
   }
 
-  /** Marks the call as needing an attempt. */
-  addWaiting(call: SubmitCall): void {
-    if (!this.#isNew) this.#waiting.add(call);
+  /** New calls must be added synchronously, and their transactions must be adjacent in one buffer. */
+  addWaiting(call: SubmitCall): boolean {
+    if (this.#isNew) {
+      this.#bytes += call.length;
+      return this.#calls.push(call) === 1;
+    }
+    this.#waiting.add(call);
+    return true;
   }
 
   noteFailure(call: SubmitCall, error: LedgerlineError): void {
@@ -48,22 +48,25 @@ export class CallSequence implements OrderedCalls {
   }
 
   get hasWaiting(): boolean {
-    for (const call of this.#isNew ? this.staging.calls : this.#waiting) if (!call.isDone) return true;
+    for (const call of this.#isNew ? this.#calls : this.#waiting) if (!call.isDone) return true;
     return false;
   }
 
   get isInFlight(): boolean {
-    return this.staging.calls.some((call) => call.isInFlight);
+    return this.#calls.some((call) => call.isInFlight);
   }
 
   /** Returns the waiting calls in order, as a message. Those that follow a failed call are failed instead. */
   takeMessage(): OutgoingMessage | undefined {
     const isNew = this.#isNew;
     this.#isNew = false;
-    if (isNew && !this.staging.calls.some((call) => call.isDone)) return this.staging;
-    const message = new OutgoingMessage(this.staging.bytes, this.#buffers);
+    const message = new OutgoingMessage(this.#bytes, this.#buffers);
+    if (isNew && !this.#calls.some((call) => call.isDone)) {
+      message.copyAdjacent(this.#calls, this.#bytes);
+      return message;
+    }
     let failure: LedgerlineError | undefined;
-    for (const call of this.staging.calls) {
+    for (const call of this.#calls) {
       failure ??= this.#failures.get(call);
       if (!(isNew || this.#waiting.delete(call)) || call.isDone) continue;
       if (failure === undefined) message.copy(call);

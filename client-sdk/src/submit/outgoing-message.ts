@@ -11,7 +11,7 @@ import type { BufferLocation, SubmitCall, SubmitMessage, TransactionHolder } fro
 
 /** The maximum transactions and bytes of one message. Batches of 64 to 256 KiB performed best in measurements. */
 export const TRANSACTIONS_MAX = 1_024;
-const BYTES_MAX = 256 * 1024;
+export const BYTES_MAX = 256 * 1024;
 
 const NOTHING = Buffer.alloc(0);
 
@@ -56,6 +56,14 @@ export class OutgoingMessage implements SubmitMessage, TransactionHolder {
     this.#ensureCapacity(end);
     this.#buffer.set(bytes, start);
     this.#add(call, { start, end, keyAt: start + keyAt });
+  }
+
+  /** Copies calls whose transactions are adjacent in one buffer, and have `bytes` bytes together. */
+  copyAdjacent(calls: readonly SubmitCall[], bytes: number): void {
+    const first = calls[0]?.location;
+    this.#ensureCapacity(this.#end + bytes);
+    first?.buffer.copy(this.#buffer, this.#end, first.start, first.start + bytes);
+    for (const call of calls) this.#add(call, { start: this.#end, end: this.#end + call.length, keyAt: this.#end + call.keyAt });
   }
 
   /**

@@ -1,9 +1,10 @@
 // Builds the receipt of a committed transaction, with the effects of its account operations if it has any.
 
-import { withJsonAmounts } from '../../protocol/account-json.ts';
-import { decodeAccountOutcome } from '../../protocol/account-outcome.ts';
-import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
-import type { AccountEffects } from '../../protocol/types/account-effects.ts';
+import { emptyBalances, setBalance, withJsonAmounts } from '../../protocol/account-json.ts';
+import { bigintOf, decodeAccountOutcome } from '../../protocol/account-outcome.ts';
+import { unzigzag } from '../../protocol/account-tags.ts';
+import { textOfBytes, type WireAccountOperation } from '../../protocol/messages-accounts.ts';
+import type { AccountEffects, AccountLeg } from '../../protocol/types/account-effects.ts';
 import { WireError } from '../../protocol/wire.ts';
 import type { SubmitReceipt } from '../api/api.ts';
 
@@ -16,6 +17,35 @@ export function maybeEffects(outcome: Uint8Array, operations: readonly WireAccou
     if (error instanceof WireError) return undefined;
     throw error;
   }
+}
+
+/**
+ * The effects of a transaction of a run, whose group in the run's balances starts at `values[start]`. Returns
+ * `undefined` if the group does not match the operations.
+ */
+export function maybeRunEffects(
+  operations: readonly WireAccountOperation[],
+  values: readonly number[],
+  start: number,
+): AccountEffects | undefined {
+  if (!operations.every((operation) => operation.kind === 'leg')) return undefined;
+  const legs = operations.map(({ from, to, amount }) => {
+    const leg = { from: textOfBytes(from), to: textOfBytes(to), amount };
+    return { ...leg };
+  });
+  const balances = emptyBalances();
+  let unreadable: Set<string> | undefined;
+  let at = start;
+  for (let use = 0; use < 2 * legs.length; use++) {
+    const leg = legs[use >> 1] as AccountLeg;
+    const id = use % 2 === 0 ? leg.from : leg.to;
+    // The two accounts of the first leg are always distinct.
+    if (use > 1 && (typeof balances[id] === 'bigint' || unreadable?.has(id))) continue;
+    const value = values[++at] ?? 0;
+    if (value > 0) setBalance(balances, id, bigintOf(unzigzag(value - 1)));
+    else unreadable = (unreadable ?? new Set<string>()).add(id);
+  }
+  return at - start === values[start] ? { legs, balances, holds: [], created: [] } : undefined;
 }
 
 /**

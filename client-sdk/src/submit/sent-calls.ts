@@ -1,7 +1,7 @@
 // The in-flight calls of one stream, by id.
 import type { SubmitCall } from './submit-call.ts';
 
-/** The initial capacity of the ring. */
+/** The initial capacity of the ring, a power of two. */
 const SLOTS_MIN = 64;
 
 /**
@@ -34,6 +34,10 @@ export class SentCalls {
     this.#size++;
   }
 
+  has(id: number): boolean {
+    return this.#slots[this.#slotOf(id)]?.sentId === id || this.#overflow.has(id);
+  }
+
   /** Removes and returns the call with this id, if there is one. */
   take(id: number): SubmitCall | undefined {
     const slot = this.#slotOf(id);
@@ -60,7 +64,7 @@ export class SentCalls {
   }
 
   #slotOf(id: number): number {
-    return id % this.#slots.length;
+    return id & (this.#slots.length - 1);
   }
 
   #grow(): void {

@@ -2,8 +2,10 @@
 // errors that it can fail with. The submitter moves it between the queue and the streams.
 
 import { AsyncResource } from 'node:async_hooks';
+import { parseAccountOperation } from '../../protocol/account-operation-parser.ts';
+import { ACCOUNT_OPERATION_TAG } from '../../protocol/account-operation-writer.ts';
 import { publicDecline } from '../../protocol/account-outcome.ts';
-import type { WireAnnotations } from '../../protocol/account-tags.ts';
+import { AnnotationsReader, type WireAnnotations } from '../../protocol/account-tags.ts';
 import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import { GENERATED_KEY_BYTES } from '../../protocol/codec-parts.ts';
 import type { KeyGenerator } from '../../protocol/generated-key.ts';
@@ -11,6 +13,7 @@ import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import { type ParsedTransaction, parseLoggedFields } from '../../protocol/transaction.ts';
 import type { AccountDecline, AccountEffects } from '../../protocol/types/account-effects.ts';
 import type { Outcome } from '../../protocol/types/common.ts';
+import { WireReader } from '../../protocol/wire.ts';
 import type { ErrorCode, KeyInput, SubmitReceipt } from '../api/api.ts';
 import { hasSubscribers, type LedgerlineEvents, publishEvent } from '../api/api-events.ts';
 import { LedgerlineError } from '../api/errors.ts';
@@ -18,7 +21,6 @@ import type { Abortable } from '../cluster/abort-hub.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import type { Timed } from '../cluster/ticker.ts';
 import { copyKey } from '../input/keys.ts';
-import type { CheckedInput } from '../input/transaction-input.ts';
 import { declinedError, declinedKeyError, maybeAccountRefusal } from './account-errors.ts';
 import type { InDoubtKeys } from './in-doubt-keys.ts';
 import { receiptOf } from './receipts.ts';
@@ -54,28 +56,30 @@ export interface SubmitCallOptions {
   readonly span: SubmitSpan | undefined;
   /** If absent, KEY_REUSED ends the call without a comparison. */
   readonly retry?: RetryCheck | undefined;
+  /** Absent in a sequence without receipts, to save memory. The annotations are absent in every sequence. */
   readonly accountOperations?: readonly WireAccountOperation[] | undefined;
   readonly annotations?: WireAnnotations | undefined;
   /** Set if the call must commit in order with others. */
   readonly sequence?: OrderedCalls | undefined;
-  readonly resolve: (receipt: SubmitReceipt) => void;
-  readonly reject: (error: unknown) => void;
+  /** Passed to `resolve` and `reject`, so that the calls of a list can share them. */
+  readonly position?: number;
+  readonly resolve: (receipt: SubmitReceipt, position: number) => void;
+  readonly reject: (error: unknown, position: number) => void;
 }
 
 /** The calls that are sent in one request. Implemented by `OutgoingMessage`. */
 export interface SubmitMessage {
   readonly calls: readonly SubmitCall[];
   readonly bytes: number;
-  write(call: SubmitCall, input: CheckedInput): void;
   encode(head: { readonly partition: number; readonly firstId: number }): Buffer;
 }
 
-/** Calls that must commit in order. Implemented by `CallSequence`. */
+/** Calls with account operations that must commit in order. Implemented by `CallSequence`. */
 export interface OrderedCalls {
-  readonly staging: SubmitMessage;
   readonly hasWaiting: boolean;
   readonly isInFlight: boolean;
-  addWaiting(call: SubmitCall): void;
+  /** Marks the call as needing an attempt. Returns false if the sequence is certainly queued already. */
+  addWaiting(call: SubmitCall): boolean;
   noteFailure(call: SubmitCall, error: LedgerlineError): void;
   takeMessage(): SubmitMessage | undefined;
 }
@@ -138,13 +142,14 @@ export class SubmitCall implements Timed, Abortable {
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
   readonly retry: RetryCheck | undefined;
-  readonly accountOperations: readonly WireAccountOperation[] | undefined;
-  readonly annotations: WireAnnotations | undefined;
+  readonly #operations: readonly WireAccountOperation[] | undefined;
+  readonly #annotations: WireAnnotations | undefined;
+  readonly #position: number;
   readonly sequence: OrderedCalls | undefined;
   readonly #owner: SubmitCallOwner;
   readonly #span: SubmitSpan | undefined;
-  readonly #resolve: (receipt: SubmitReceipt) => void;
-  readonly #reject: (error: unknown) => void;
+  readonly #resolve: SubmitCallOptions['resolve'];
+  readonly #reject: SubmitCallOptions['reject'];
   /** Set only if the `ledgerline:submit` channel has a subscriber. */
   readonly #publishEnd: ((end: SubmitEnd) => void) | undefined;
 
@@ -157,8 +162,9 @@ export class SubmitCall implements Timed, Abortable {
     this.deadlineMs = options.deadlineMs;
     this.signal = options.signal;
     this.retry = options.retry;
-    this.accountOperations = options.accountOperations;
-    this.annotations = options.annotations;
+    this.#operations = options.accountOperations;
+    this.#annotations = options.annotations;
+    this.#position = options.position ?? 0;
     this.sequence = options.sequence;
     this.#span = options.span;
     this.#resolve = options.resolve;
@@ -173,6 +179,10 @@ export class SubmitCall implements Timed, Abortable {
     this.#startsAt = start;
     this.#endsAt = end;
     this.#keyAt = keyAt;
+  }
+
+  get location(): BufferLocation {
+    return { holder: this.#holder, buffer: this.#buffer, start: this.#startsAt, end: this.#endsAt, keyAt: this.#keyAt };
   }
 
   /** Releases the encoded transaction after the call has completed and the transaction is in the log. */
@@ -190,6 +200,23 @@ export class SubmitCall implements Timed, Abortable {
   /** The transaction as the leader logs it. */
   get transaction(): ParsedTransaction {
     return parseLoggedFields(this.bytes);
+  }
+
+  /** If false, the receipt needs neither a cursor nor effects. */
+  get wantsReceipt(): boolean {
+    return this.sequence === undefined || this.#operations !== undefined;
+  }
+
+  get hasOperations(): boolean {
+    return this.sequence !== undefined || (this.#operations !== undefined && this.#operations.length > 0);
+  }
+
+  get accountOperations(): readonly WireAccountOperation[] | undefined {
+    return this.wantsReceipt ? this.#operations : parseAccountFields(this.bytes).operations;
+  }
+
+  get annotations(): WireAnnotations | undefined {
+    return this.sequence === undefined ? this.#annotations : parseAccountFields(this.bytes).annotations;
   }
 
   /** The size of the encoded transaction. */
@@ -255,7 +282,7 @@ export class SubmitCall implements Timed, Abortable {
 
   /** The leader applies the account rules to the transaction, and logs an outcome with it. */
   get usesAccounts(): boolean {
-    return this.accountOperations !== undefined || this.annotations !== undefined;
+    return this.hasOperations || this.annotations !== undefined;
   }
 
   get isGenerated(): boolean {
@@ -288,14 +315,14 @@ export class SubmitCall implements Timed, Abortable {
     this.isDone = true;
     const { partition, key } = this;
     this.#end({ outcome: 'committed', code: undefined, offset });
-    this.#resolve(receiptOf({ partition, offset, place, duplicate, durable, key }, effects));
+    this.#resolve(receiptOf({ partition, offset, place, duplicate, durable, key }, effects), this.#position);
   }
 
   fail(error: LedgerlineError): void {
     this.isDone = true;
     this.#end({ outcome: error.outcome, code: error.code, offset: undefined });
     this.sequence?.noteFailure(this, error);
-    this.#reject(error);
+    this.#reject(error, this.#position);
   }
 
   /**
@@ -334,6 +361,18 @@ export class SubmitCall implements Timed, Abortable {
   error(code: ErrorCode, message: string, cause?: unknown, hint?: string): LedgerlineError {
     return new LedgerlineError(code, message, { outcome: this.outcome, attempts: this.attempts, key: this.key, cause, hint });
   }
+}
+
+/** Reads the operations and annotations back from an encoded transaction. Only a rejected call needs this. */
+function parseAccountFields(transaction: Uint8Array): { operations: WireAccountOperation[]; annotations: WireAnnotations | undefined } {
+  const operations: WireAccountOperation[] = [];
+  const annotations = new AnnotationsReader();
+  for (const reader = new WireReader(transaction, 1).field(); !reader.isAtEnd; ) {
+    const fieldTag = reader.varint();
+    if (fieldTag === ACCOUNT_OPERATION_TAG) operations.push(parseAccountOperation(reader.field(), operations.length));
+    else if (!annotations.maybeRead(reader, fieldTag)) reader.skip(fieldTag);
+  }
+  return { operations, annotations: annotations.finish() };
 }
 
 /** The error for a rejection that ends a call other than a submit. */

@@ -1,115 +1,239 @@
 // Commits a list of transactions in list order, one message at a time. If an item fails but a retry of it could still
 // commit, nothing more is sent: a later transfer could overtake the deposit that funds it and be declined permanently.
 
-import type { BufferPool } from '../../protocol/buffer-pool.ts';
+import type { Writable } from '../../protocol/transaction.ts';
 import type { CallOptions, SubmitReceipt } from '../api/api.ts';
+import type { AccountTransferStatus } from '../api/api-accounts.ts';
 import { LedgerlineError } from '../api/errors.ts';
-import { NO_OPTIONS } from '../input/arguments.ts';
-import { ACCOUNT_OPERATIONS, ANNOTATIONS, type WithAccountOperations } from '../input/copy-input.ts';
+import type { ClientContext } from '../cluster/call-scope.ts';
+import { copyBytes, copyInput } from '../input/copy-input.ts';
+import { isKeyHandle, type SubmittedKey, submittedKey } from '../input/keys.ts';
 import { CallSequence, stoppedText, stopsSequence } from './call-sequence.ts';
-import type { PreparedInput, Submits } from './submits.ts';
+import { type BatchItem, EncodedBatch } from './encoded-batch.ts';
+import { SubmitCall } from './submit-call.ts';
+import { SubmitSpan } from './submit-span.ts';
+import { NO_PAYLOAD, type PreparedInput, type Submits } from './submits.ts';
 
-export type OrderedResult =
-  | { readonly ok: true; readonly receipt: SubmitReceipt }
-  | { readonly ok: false; readonly error: LedgerlineError };
+export type OrderedResult = { readonly ok: true; readonly receipt: SubmitReceipt } | AccountTransferStatus;
 
-/** A private copy of the caller's transaction, or the reason why it is invalid. */
-export type OrderedItem = (PreparedInput & { readonly options: CallOptions }) | LedgerlineError;
+export interface OrderedList {
+  readonly partition: number;
+  readonly length: number;
+  readonly receipts: boolean;
+}
+
+type Key = BatchItem['key'] | undefined;
+
+/** A payload that readers would parse differently needs a key lookup first, so it cannot share a message. */
+interface LoneItem extends PreparedInput {
+  readonly position: number;
+  readonly options: CallOptions;
+}
 
 export class OrderedSubmit {
   readonly #submits: Submits;
-  readonly #buffers: BufferPool;
-  readonly #items: readonly OrderedItem[];
-  readonly #results: (OrderedResult | undefined)[];
-  readonly #startedAt = performance.now();
-  /** The first item that has not been started. */
-  #next = 0;
-  /** The first failure that stops the list. */
-  #failure: LedgerlineError | undefined;
-  /** The highest `requirementOf` an item that has committed. */
+  readonly #context: ClientContext;
+  readonly #list: OrderedList;
+  /** The valid items, in order. */
+  readonly #parts: (EncodedBatch | LoneItem)[] = [];
+  /** The last part, if it is a batch. */
+  #batch: EncodedBatch | undefined;
+  readonly #invalid: { readonly position: number; readonly key: Key; readonly error: LedgerlineError }[] = [];
+  readonly #results: OrderedResult[];
+  #startedAt = 0;
+  /** The first failure that stops the list, and its position. */
+  #failure: { readonly error: LedgerlineError; readonly position: number } | undefined;
+  /** The highest requirement of an item that has committed. */
   #metRequirement = 0;
+  /** The number of started items without a result, and the callback for when none is left. */
+  #open = 0;
+  #onSettled: (() => void) | undefined;
 
-  constructor(submits: Submits, buffers: BufferPool, items: readonly OrderedItem[]) {
+  constructor(submits: Submits, context: ClientContext, list: OrderedList) {
     this.#submits = submits;
-    this.#buffers = buffers;
-    this.#items = items;
-    this.#results = items.map(() => undefined);
+    this.#context = context;
+    this.#list = list;
+    this.#results = new Array(list.length);
   }
 
-  /** Never rejects. */
-  async run(): Promise<OrderedResult[]> {
-    while (this.#next < this.#items.length && this.#failure === undefined) await this.#submitMessage();
-    return this.#items.map((item, at) => this.#results[at] ?? { ok: false, error: this.#notSent(item) });
-  }
-
-  /** Submits the items that fit into one message, and resolves when all of them have a result. */
-  #submitMessage(): Promise<void> {
-    return new Promise((done) => {
-      const sequence = new CallSequence(this.#items.length - this.#next, this.#buffers);
-      const elapsedMs = performance.now() - this.#startedAt;
-      let open = 1;
-      let requirement = 0;
-      const settle = (at: number, result: OrderedResult): void => {
-        this.#results[at] = result;
-        if (result.ok) this.#metRequirement = Math.max(this.#metRequirement, requirementOf(this.#items[at]));
-        else if (stopsSequence(result.error)) this.#failure ??= result.error;
-        if (--open === 0) done();
-      };
-      while (!sequence.staging.isFull && this.#failure === undefined) {
-        const item = this.#items[this.#next];
-        // A payload that readers would parse differently needs a key lookup first, so it cannot share a message.
-        const isAlone = !(item instanceof LedgerlineError) && item?.payload?.unstable !== undefined;
-        if (item === undefined || (isAlone && open > 1)) break;
-        if (requirementOf(item) < requirement && requirement > this.#metRequirement) break;
-        requirement = Math.max(requirement, requirementOf(item));
-        const at = this.#next++;
-        open++;
-        const resolve = (receipt: SubmitReceipt): void => settle(at, { ok: true, receipt });
-        const reject = (error: unknown): void => settle(at, { ok: false, error: itemError(error) });
-        if (item instanceof LedgerlineError) reject(item);
-        else this.#start(item, elapsedMs, { resolve, reject, sequence });
-        if (isAlone) break;
-      }
-      if (--open === 0) done();
+  /**
+   * Validates and encodes the next item, which has a named key and account operations. `options` are already validated.
+   * Nothing refers to the caller's objects afterwards. If this throws, pass the error to `addInvalid`.
+   */
+  add(position: number, { input, payload }: PreparedInput, options: CallOptions): void {
+    if (payload?.unstable !== undefined) {
+      this.#parts.push({ position, input: copyInput(input), payload, options });
+      this.#batch = undefined;
+      return;
+    }
+    const { wire, handle } = submittedKey(input, this.#context.cluster.partitions) as SubmittedKey;
+    const checked = this.#submits.check(input, wire);
+    if (this.#batch === undefined || this.#batch.isFull) {
+      this.#batch = new EncodedBatch(this.#list.length - position, this.#context.buffers);
+      this.#parts.push(this.#batch);
+    }
+    const { commitBefore, accountOperations } = checked.fields;
+    this.#batch.add(checked, {
+      position,
+      key: isKeyHandle(input.key) ? handle : copyBytes(input.key as string | Uint8Array),
+      settings: { type: input.type, commitBefore, options, retry: payload ?? NO_PAYLOAD, requirement: requirementOf(checked.fields) },
+      // Copies, to avoid pretenuring: see `receiptOf` in receipts.ts.
+      operations: this.#list.receipts ? accountOperations?.map((operation) => ({ ...operation })) : undefined,
     });
   }
 
-  /** A given `deadlineMs` counts from the start of the list. The client's default applies to each message. */
-  #start(item: Exclude<OrderedItem, LedgerlineError>, elapsedMs: number, completion: Parameters<Submits['start']>[2]): void {
-    const { deadlineMs, signal } = item.options;
-    try {
-      if (deadlineMs !== undefined && elapsedMs >= deadlineMs)
-        throw new LedgerlineError('DEADLINE', `the list was not completed within ${deadlineMs} ms`, {
-          key: this.#submits.handleOf(item.input),
-        });
-      const remainingMs = deadlineMs === undefined ? undefined : Math.max(1, Math.ceil(deadlineMs - elapsedMs));
-      const options = remainingMs === undefined && signal === undefined ? NO_OPTIONS : { deadlineMs: remainingMs, signal };
-      this.#submits.start(item, options, completion);
-    } catch (error) {
-      completion.reject(this.#submits.unsent(error, item.input));
+  addInvalid(position: number, key: Key, cause: unknown): void {
+    const error = this.#unsent(cause, key);
+    this.#invalid.push({ position, key: isKeyHandle(key) ? undefined : copyBytes(key), error });
+    this.#noteFailure(error, position);
+  }
+
+  /** Sends the items. Rejects only if the client is closed. */
+  async run(): Promise<OrderedResult[]> {
+    // A closed client has no submitter, so request one only if there are valid items.
+    if (this.#parts.length > 0) await this.#submits.submitter(this.#list.partition).during(() => this.#submitParts());
+    // Another item under the same key may have become in doubt since the validation.
+    for (const { position, key, error } of this.#invalid)
+      this.#results[position] = { ok: false, error: error.outcome === 'unknown' ? error : this.#unsent(error, key) };
+    return this.#results;
+  }
+
+  async #submitParts(): Promise<void> {
+    this.#startedAt = performance.now();
+    for (const part of this.#parts) {
+      if (part instanceof EncodedBatch) await this.#submitBatch(part);
+      else await this.#submitAlone(part);
     }
   }
 
-  #notSent(item: OrderedItem): LedgerlineError {
-    if (item instanceof LedgerlineError) return item;
-    const cause = itemError(this.#failure);
+  async #submitBatch(batch: EncodedBatch): Promise<void> {
+    for (let next = 0; next < batch.length; ) {
+      const first = next;
+      next = this.#startMessage(batch, first);
+      if (this.#open > 0)
+        await new Promise<void>((resolve) => {
+          this.#onSettled = resolve;
+        });
+      for (let at = first; at < next; at++) {
+        const { position, settings } = batch.item(at);
+        if (settings.requirement > this.#metRequirement && this.#results[position]?.ok) this.#metRequirement = settings.requirement;
+      }
+    }
+    batch.release();
+  }
+
+  /** Starts the items from `first` that may share a message, and returns the index after them. */
+  #startMessage(batch: EncodedBatch, first: number): number {
+    const { buffers, tracer, defaultDeadlineMs } = this.#context;
+    const { partition } = this.#list;
+    const sequence = new CallSequence(buffers);
+    const elapsedMs = performance.now() - this.#startedAt;
+    let requirement = 0;
+    for (let at = first; at < batch.length; at++) {
+      const { position, key, settings, operations } = batch.item(at);
+      if (settings.requirement < requirement && requirement > this.#metRequirement) return at;
+      // The outcome of an unsent item depends on the results of earlier items with the same key.
+      if (this.#open > 0 && this.#isStoppedAt(position)) return at;
+      requirement = Math.max(requirement, settings.requirement);
+      this.#open++;
+      try {
+        this.#checkNotStopped(position, key);
+        const deadlineMs = this.#remainingMs(settings.options, elapsedMs, key) ?? defaultDeadlineMs;
+        const owner = this.#submits.submitter(partition);
+        const call = new SubmitCall({
+          owner,
+          partition,
+          givenKey: isKeyHandle(key) ? key : { named: key, partition },
+          isInDoubt: isKeyHandle(key),
+          seen: undefined,
+          deadlineMs,
+          signal: settings.options.signal,
+          span: tracer === undefined ? undefined : new SubmitSpan(tracer, { partition, type: settings.type }),
+          retry: settings.retry,
+          accountOperations: operations,
+          sequence,
+          position,
+          resolve: this.#resolve,
+          reject: this.#reject,
+        });
+        call.setLocation(batch.location(at));
+        owner.submitEncoded(call, settings.commitBefore);
+        if (call.isDone) return at + 1;
+      } catch (error) {
+        this.#reject(this.#unsent(error, key), position);
+        // The transactions of a sequence must be adjacent.
+        return at + 1;
+      }
+    }
+    return batch.length;
+  }
+
+  async #submitAlone(item: LoneItem): Promise<void> {
+    const { position, options, input } = item;
+    this.#open++;
+    try {
+      this.#checkNotStopped(position, input.key);
+      const deadlineMs = this.#remainingMs(options, performance.now() - this.#startedAt, input.key);
+      await this.#submits.submitPrepared(item, { deadlineMs, signal: options.signal }).then(
+        (receipt) => this.#resolve(receipt, position),
+        (error: unknown) => this.#reject(error, position),
+      );
+    } catch (error) {
+      this.#reject(this.#unsent(error, input.key), position);
+    }
+  }
+
+  readonly #resolve = (receipt: SubmitReceipt, position: number): void => {
+    this.#results[position] = this.#list.receipts
+      ? { ok: true, receipt }
+      : { ok: true, offset: receipt.offset, duplicate: receipt.duplicate };
+    if (--this.#open === 0) this.#onSettled?.();
+  };
+
+  readonly #reject = (cause: unknown, position: number): void => {
+    const error = itemError(cause);
+    this.#results[position] = { ok: false, error };
+    this.#noteFailure(error, position);
+    if (--this.#open === 0) this.#onSettled?.();
+  };
+
+  #noteFailure(error: LedgerlineError, position: number): void {
+    if (!this.#isStoppedAt(position) && stopsSequence(error)) this.#failure = { error, position };
+  }
+
+  #isStoppedAt(position: number): boolean {
+    return this.#failure !== undefined && this.#failure.position < position;
+  }
+
+  #checkNotStopped(position: number, key: Key): void {
+    if (!this.#isStoppedAt(position)) return;
+    const cause = itemError(this.#failure?.error);
     const hint = 'retry the list from its first failed item, with the same keys';
-    const error = new LedgerlineError(cause.code, stoppedText(cause), { key: this.#submits.handleOf(item.input), hint, cause });
-    return itemError(this.#submits.unsent(error, item.input));
+    throw new LedgerlineError(cause.code, stoppedText(cause), { key: this.#handleOf(key), hint, cause });
+  }
+
+  /** A given `deadlineMs` counts from the start of the list. The client's default applies to each message. */
+  #remainingMs({ deadlineMs }: CallOptions, elapsedMs: number, key: Key): number | undefined {
+    if (deadlineMs === undefined) return undefined;
+    if (elapsedMs < deadlineMs) return Math.ceil(deadlineMs - elapsedMs);
+    throw new LedgerlineError('DEADLINE', `the list was not completed within ${deadlineMs} ms`, { key: this.#handleOf(key) });
+  }
+
+  #handleOf(key: Key): LedgerlineError['key'] {
+    return this.#submits.handleOf({ key, partition: this.#list.partition });
+  }
+
+  #unsent(error: unknown, key: Key): LedgerlineError {
+    return itemError(this.#submits.unsent(error, { key, partition: this.#list.partition }));
   }
 }
 
-/**
- * 1 if the item needs cluster format 3, and 2 if it also needs the role for `force`. A leader that rejects it for that
- * reason still admits later items with a lower requirement, so those wait until it has succeeded.
- */
-function requirementOf(item: OrderedItem | undefined): number {
-  if (item === undefined || item instanceof LedgerlineError) return 0;
-  const { [ACCOUNT_OPERATIONS]: operations, [ANNOTATIONS]: annotations } = item.input as WithAccountOperations;
-  return operations?.some((one) => one.kind === 'leg' && one.force) ? 2 : Number(annotations !== undefined);
+function requirementOf({ accountOperations, annotations }: Writable): number {
+  if (accountOperations?.some((one) => one.kind === 'leg' && one.force)) return 2;
+  return annotations === undefined ? 0 : 1;
 }
 
 /** Any error other than a LedgerlineError comes from the caller's objects, such as a getter that throws. */
-export function itemError(error: unknown): LedgerlineError {
+function itemError(error: unknown): LedgerlineError {
   return LedgerlineError.is(error) ? error : new LedgerlineError('INVALID', 'the item could not be read', { cause: error });
 }

@@ -37,10 +37,7 @@ export class SubmitQueue {
   add(call: SubmitCall): void {
     const { sequence } = call;
     if (sequence === undefined) this.#retries.push(call);
-    else {
-      sequence.addWaiting(call);
-      this.#sequences.add(sequence);
-    }
+    else if (sequence.addWaiting(call)) this.#sequences.add(sequence);
   }
 
   /** Requeues calls that were sent before any of those now waiting. */

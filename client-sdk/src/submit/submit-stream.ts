@@ -1,8 +1,8 @@
 // One submit stream to one node. It sends the hello and the messages, matches results to calls, and detects timeouts.
 // The submitter decides how to handle a result or a broken stream.
 import type { ClientDuplexStream } from '@grpc/grpc-js';
-import type { WireResult } from '../../protocol/messages.ts';
-import { decodeResult, encodeSubmitRequest, scanSubmitResponse } from '../../protocol/stream-codec.ts';
+import type { CommittedRun, WireResult } from '../../protocol/messages.ts';
+import { decodeResult, decodeRun, encodeSubmitRequest, scanSubmitResponse } from '../../protocol/stream-codec.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { type NodeConnection, TransportError, transportError } from '../cluster/connection.ts';
 import { TICK_MS, type Ticker } from '../cluster/ticker.ts';
@@ -26,6 +26,8 @@ export interface SubmitStreamEvents {
   /** The node's hello has arrived, so calls may be sent. */
   onReady(stream: SubmitStream): void;
   onResult(stream: SubmitStream, call: SubmitCall, result: WireResult): void;
+  /** The call is part of a run. Its group in `run.balances` starts at `balancesAt`. */
+  onRunResult(call: SubmitCall, run: CommittedRun, balancesAt: number): void;
   /** All results of one message were delivered. */
   onResultsEnd(stream: SubmitStream): void;
   /** The stream has drained, and accepts more messages. */
@@ -82,6 +84,7 @@ export class SubmitStream {
         partition: options.partition,
         firstId: this.#outstanding.nextId,
         transactions: [],
+        acceptsRuns: true,
       }),
     );
   }
@@ -136,15 +139,39 @@ export class SubmitStream {
     this.#resultlessTicks = 0;
     // Decode the results one at a time, so that each can be garbage collected before the next is allocated.
     for (const encoded of response.results) {
-      const { id, result } = decodeResult(encoded, response.entries);
-      const call = this.#outstanding.take(id);
-      if (call === undefined) throw new TransportError(this.connection.address, `a result for id ${id}, which is not outstanding`);
-      this.#outstandingBytes -= call.length;
-      call.isInFlight = false;
-      if (result.kind === 'committed' && result.offset > response.appliedOffset) this.#cluster.learnApplied(this.#partition, result.offset);
-      this.#events.onResult(this, call, result);
+      if ('run' in encoded) this.#handleRun(decodeRun(encoded.run, response.entries));
+      else {
+        const { id, result } = decodeResult(encoded, response.entries);
+        const call = this.#take(id);
+        if (result.kind === 'committed' && result.offset > response.appliedOffset)
+          this.#cluster.learnApplied(this.#partition, result.offset);
+        this.#events.onResult(this, call, result);
+      }
     }
     this.#events.onResultsEnd(this);
+  }
+
+  #handleRun(run: CommittedRun): void {
+    const { firstId, firstOffset, count, balances } = run;
+    // A run with a wrong range must not acknowledge any of its calls.
+    for (let at = 0; at < count; at++) if (!this.#outstanding.has(firstId + at)) throw this.#notOutstanding(firstId + at);
+    this.#cluster.learnApplied(this.#partition, firstOffset - 1 + count);
+    for (let at = 0, balancesAt = 0; at < count; at++) {
+      this.#events.onRunResult(this.#take(firstId + at), run, balancesAt);
+      if (balances.length > 0) balancesAt += 1 + (balances[balancesAt] as number);
+    }
+  }
+
+  #take(id: number): SubmitCall {
+    const call = this.#outstanding.take(id);
+    if (call === undefined) throw this.#notOutstanding(id);
+    this.#outstandingBytes -= call.length;
+    call.isInFlight = false;
+    return call;
+  }
+
+  #notOutstanding(id: number): TransportError {
+    return new TransportError(this.connection.address, `a result for id ${id}, which is not outstanding`);
   }
 
   #onDrain(): void {

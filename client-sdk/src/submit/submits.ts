@@ -2,6 +2,7 @@
 // the submitter of its partition.
 
 import { KeyGenerator } from '../../protocol/generated-key.ts';
+import type { WritableKey } from '../../protocol/transaction.ts';
 import type { CallOptions, KeyInput, RetryInput, SubmitReceipt, TransactionInput } from '../api/api.ts';
 import type { TransactOptions } from '../api/api-transact.ts';
 import { asUnknown, LedgerlineError } from '../api/errors.ts';
@@ -9,16 +10,16 @@ import { type ClientContext, checkDeadline } from '../cluster/call-scope.ts';
 import { checkOptions, checkSubmitOptions, checkTransactionRecord } from '../input/arguments.ts';
 import { copyInput } from '../input/copy-input.ts';
 import { isKeyHandle, keyOfFailed, submittedKey } from '../input/keys.ts';
-import { checkInput, checkPartition, KnownTypes } from '../input/transaction-input.ts';
+import { type CheckedInput, checkInput, checkPartition, KnownTypes } from '../input/transaction-input.ts';
 import { type EncodedPayload, withPayloadText } from '../payload/payloads.ts';
 import type { KeySearch } from './expired-key.ts';
 import type { InDoubtKeys } from './in-doubt-keys.ts';
 import { type RetryCalls, submitIfKeyTaken } from './retries.ts';
-import { type RetryCheck, SubmitCall, type SubmitCallOptions } from './submit-call.ts';
+import { type RetryCheck, SubmitCall } from './submit-call.ts';
 import { SubmitSpan } from './submit-span.ts';
 import { Submitter } from './submitter.ts';
 
-const NO_PAYLOAD: RetryCheck = { original: undefined };
+export const NO_PAYLOAD: RetryCheck = { original: undefined };
 /** These errors mean that the leader has checked the key, so they resolve all calls under it. */
 const RESOLVING_CODES: readonly string[] = ['KEY_REUSED', 'VOID', 'DECLINED'];
 
@@ -28,7 +29,11 @@ export interface PreparedInput {
   readonly payload: EncodedPayload | undefined;
 }
 
-type Completion = Pick<SubmitCallOptions, 'resolve' | 'reject' | 'sequence'>;
+interface Completion {
+  resolve(receipt: SubmitReceipt): void;
+  reject(error: unknown): void;
+}
+
 type Keyed = Pick<TransactOptions, 'key' | 'partition' | 'route'>;
 
 /** The dependencies that the client provides to `Submits`. */
@@ -75,7 +80,7 @@ export class Submits {
   submitPrepared(prepared: PreparedInput, options: CallOptions): Promise<SubmitReceipt> {
     return new Promise((resolve, reject) => {
       try {
-        this.start(prepared, options, { resolve, reject });
+        this.#start(prepared, options, { resolve, reject });
       } catch (error) {
         reject(this.unsent(error, prepared.input));
       }
@@ -96,7 +101,7 @@ export class Submits {
   }
 
   /** Submits the transaction. Throws if it is rejected before it is queued: pass that error through `unsent`. */
-  start({ input, payload }: PreparedInput, options: CallOptions, completion: Completion): void {
+  #start({ input, payload }: PreparedInput, options: CallOptions, completion: Completion): void {
     if (payload?.unstable === undefined) this.#send(input, options, completion, payload ?? NO_PAYLOAD);
     else this.#sendUnstable(copyInput(input), options, payload).then(completion.resolve, completion.reject);
   }
@@ -114,6 +119,11 @@ export class Submits {
     }
   }
 
+  /** Validates and measures a prepared transaction. */
+  check(input: TransactionInput | RetryInput, key: WritableKey | undefined): CheckedInput {
+    return checkInput(input, key, { limits: this.#context.cluster.limits ?? this.#parts.limits(), types: this.#types });
+  }
+
   #send(input: TransactionInput | RetryInput, options: CallOptions, completion: Completion, retry: RetryCheck | undefined): void {
     this.#parts.checkOpen();
     checkSubmitOptions(input, options);
@@ -121,7 +131,7 @@ export class Submits {
     const own = submittedKey(input, cluster.partitions);
     const partition = own?.partition ?? checkPartition(input.partition, cluster.partitions);
     const submitter = this.submitter(partition);
-    const checked = checkInput(input, own?.wire, { limits: cluster.limits ?? this.#parts.limits(), types: this.#types });
+    const checked = this.check(input, own?.wire);
     const call = new SubmitCall({
       owner: submitter,
       partition,
@@ -134,7 +144,6 @@ export class Submits {
       retry,
       accountOperations: checked.fields.accountOperations,
       annotations: checked.fields.annotations,
-      sequence: completion.sequence,
       resolve: completion.resolve,
       reject: completion.reject,
     });

@@ -5,7 +5,7 @@
 
 import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import type { KeyGenerator } from '../../protocol/generated-key.ts';
-import type { WireResult } from '../../protocol/messages.ts';
+import type { CommittedRun, WireResult } from '../../protocol/messages.ts';
 import type { AccountEffects } from '../../protocol/types/account-effects.ts';
 import { bytesField } from '../../protocol/wire.ts';
 import type { CommittedTransaction, ErrorCode } from '../api/api.ts';
@@ -18,9 +18,9 @@ import type { CheckedInput } from '../input/transaction-input.ts';
 import type { KeySearch } from './expired-key.ts';
 import { InDoubtKeys } from './in-doubt-keys.ts';
 import { OutgoingMessage } from './outgoing-message.ts';
-import { maybeEffects } from './receipts.ts';
+import { maybeEffects, maybeRunEffects } from './receipts.ts';
 import { firstAttempt, type RetryCalls } from './retries.ts';
-import { type CallResult, SubmitCall, type SubmitCallOwner, type SubmitMessage } from './submit-call.ts';
+import { type CallResult, SubmitCall, type SubmitCallOwner } from './submit-call.ts';
 import { SubmitQueue } from './submit-queue.ts';
 import { RESULT_TIMEOUT_MS, SubmitStream, type SubmitStreamEvents } from './submit-stream.ts';
 
@@ -107,35 +107,43 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
   submit(call: SubmitCall, input: CheckedInput): void {
     const { commitBefore, pipelining } = input.fields;
     call.hasPredecessors = pipelining !== undefined && pipelining.predecessors.length > 0;
+    const error = this.#admit(call, commitBefore);
+    // A refused transaction is encoded too, because the error needs its key. Its message is never sent.
+    const bytes = bytesField(input.body);
+    const message = error === undefined ? this.#queue.messageFor(bytes) : new OutgoingMessage(bytes, this.#context.buffers);
+    message.write(call, input);
+    if (input.fields.key === undefined) call.generateKey(this.#keys, this.#context.cluster.appliedOffset(this.partition));
+    if (error === undefined) this.#open(call);
+    else call.fail(call.error(...error));
+  }
+
+  /** Queues a call of a sequence, whose transaction is already encoded. */
+  submitEncoded(call: SubmitCall, commitBefore: number | undefined): void {
+    const error = this.#admit(call, commitBefore);
+    if (error !== undefined) call.fail(call.error(...error));
+    else {
+      this.#queue.add(call);
+      this.#open(call);
+    }
+  }
+
+  /** Returns the reason if the call cannot be accepted. Otherwise none of the caller's code may run until `#open`. */
+  #admit(call: SubmitCall, commitBefore: number | undefined): [code: ErrorCode, message: string, cause?: unknown] | undefined {
+    const { signal } = call;
     if (commitBefore !== undefined)
       call.timeLimit = { commitBefore, mayBeExceeded: call.isInDoubt || this.inDoubtKeys.mayCommitAt(call.givenKey, commitBefore) };
     call.isInDoubt ||= this.inDoubtKeys.has(call.givenKey);
-    const error = this.#refusal(call);
-    if (error !== undefined) {
-      // Encode the transaction, because the error needs its key. This message is never sent.
-      this.#write(call, input, new OutgoingMessage(bytesField(input.body), this.#context.buffers));
-      call.fail(call.error(...error));
-      return;
-    }
-    if (call.signal !== undefined) this.#context.aborts.watch(call.signal, call);
-    // The call will now be sent, so none of the caller's code may run until it is encoded into its message.
-    this.#write(call, input, call.sequence?.staging ?? this.#queue.messageFor(bytesField(input.body)));
-    if (call.sequence !== undefined) this.#queue.add(call);
+    if (this.#isClosed) return ['CLOSED', 'the client was closed'];
+    if (signal?.aborted) return ['ABORTED', 'the call was aborted by its signal', signal.reason];
+    if (this.#openCalls >= QUEUE_MAX) return ['OVERLOADED', `${QUEUE_MAX} submits are already queued`];
+    if (signal !== undefined) this.#context.aborts.watch(signal, call);
+    return undefined;
+  }
+
+  #open(call: SubmitCall): void {
     this.#openCalls++;
     this.#context.ticker.add(call, call.deadlineMs);
     this.#scheduleFlush();
-  }
-
-  #write(call: SubmitCall, input: CheckedInput, message: SubmitMessage): void {
-    message.write(call, input);
-    if (input.fields.key === undefined) call.generateKey(this.#keys, this.#context.cluster.appliedOffset(this.partition));
-  }
-
-  /** Returns the reason if a call cannot be accepted. */
-  #refusal({ signal }: SubmitCall): [code: ErrorCode, message: string, cause?: unknown] | undefined {
-    if (this.#isClosed) return ['CLOSED', 'the client was closed'];
-    if (signal?.aborted) return ['ABORTED', 'the call was aborted by its signal', signal.reason];
-    return this.#openCalls >= QUEUE_MAX ? ['OVERLOADED', `${QUEUE_MAX} submits are already queued`] : undefined;
   }
 
   expire(call: SubmitCall): void {
@@ -349,7 +357,8 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
       const { offset, duplicate } = result;
       const durable = result.kind === 'committed';
       const place = durable ? this.#cursors.cursorAt(offset, result.entry) : undefined;
-      if (!call.isDone) this.#onCommitted(call, { offset, place, duplicate, durable }, durable ? result.accountOutcome : undefined);
+      const outcome = durable && call.wantsReceipt ? result.accountOutcome : undefined;
+      if (!call.isDone) this.#onCommitted(call, { offset, place, duplicate, durable }, outcome);
       call.releaseBuffer();
       return;
     }
@@ -360,10 +369,26 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
   #onCommitted(call: SubmitCall, result: CallResult, outcome: Uint8Array | undefined): void {
     const effects = outcome === undefined ? undefined : maybeEffects(outcome, call.accountOperations);
     if (outcome === undefined || effects !== undefined) this.#succeed(call, result, effects);
-    else {
-      call.isInDoubt = true;
-      this.#fail(call, call.error('PROTOCOL', `the result at offset ${result.offset} has an invalid account outcome`));
+    else this.#onInvalidOutcome(call, result.offset);
+  }
+
+  onRunResult(call: SubmitCall, { firstId, firstOffset, entry, balances }: CommittedRun, balancesAt: number): void {
+    this.#onProgress();
+    if (!call.isDone) {
+      const offset = firstOffset + (call.sentId - firstId);
+      const needsEffects = call.wantsReceipt && call.hasOperations;
+      const effects = needsEffects ? maybeRunEffects(call.accountOperations ?? [], balances, balancesAt) : undefined;
+      const place = call.wantsReceipt ? this.#cursors.cursorAt(offset, entry) : undefined;
+      const isValid = needsEffects ? effects !== undefined : call.hasOperations === balances.length > 0;
+      if (isValid) this.#succeed(call, { offset, place, duplicate: false, durable: true }, effects);
+      else this.#onInvalidOutcome(call, offset);
     }
+    call.releaseBuffer();
+  }
+
+  #onInvalidOutcome(call: SubmitCall, offset: number): void {
+    call.isInDoubt = true;
+    this.#fail(call, call.error('PROTOCOL', `the result at offset ${offset} has an invalid account outcome`));
   }
 
   #onProgress(): void {

@@ -50,9 +50,9 @@ test('an unsent message keeps its buffer', () => {
   assert.notEqual(messageOf([someCall()], buffers), memory);
 });
 
-test('the pool keeps few buffers, and none that is small or very large', () => {
+test('the pool keeps 4 MiB of buffers, and none that is small or very large', () => {
   const buffers = new BufferPool();
-  const given: Buffer[] = [1_000, 600_000, ...Array.from({ length: 9 }, () => 20_000)].map((bytes) => Buffer.allocUnsafeSlow(bytes));
+  const given: Buffer[] = [1_000, 600_000, ...Array.from({ length: 9 }, () => 512 * 1024)].map((bytes) => Buffer.allocUnsafeSlow(bytes));
   for (const buffer of given) buffers.release(buffer);
   const taken = Array.from({ length: 9 }, () => buffers.take(16_384));
   assert.deepEqual(

@@ -1,0 +1,114 @@
+// Consecutive items of a list, encoded into one buffer of at most the size of a message. The other fields of an item
+// are stored in columns, so a long list gives the garbage collector no objects to copy.
+
+import type { BufferPool } from '../../protocol/buffer-pool.ts';
+import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
+import { writeTransaction } from '../../protocol/transaction.ts';
+import { bytesField } from '../../protocol/wire.ts';
+import type { CallOptions, KeyInput } from '../api/api.ts';
+import type { CheckedInput } from '../input/transaction-input.ts';
+import { BYTES_MAX, TRANSACTIONS_MAX } from './outgoing-message.ts';
+import type { BufferLocation, RetryCheck } from './submit-call.ts';
+
+/** The fields that rarely differ within a list. Consecutive items with equal settings share one object. */
+export interface ItemSettings {
+  readonly type: string;
+  readonly commitBefore: number | undefined;
+  readonly options: CallOptions;
+  readonly retry: RetryCheck;
+  /**
+   * 1 if the item needs cluster format 3, and 2 if it also needs the role for `force`. A leader that rejects it for
+   * that reason still admits later items with a lower requirement, so those wait until it has succeeded.
+   */
+  readonly requirement: number;
+}
+
+export interface BatchItem {
+  /** The index in the caller's list. */
+  readonly position: number;
+  /** A private copy, in the form that the caller gave. */
+  readonly key: string | Uint8Array | KeyInput;
+  readonly settings: ItemSettings;
+  /** Kept only for a receipt. */
+  readonly operations: readonly WireAccountOperation[] | undefined;
+}
+
+export class EncodedBatch {
+  length = 0;
+  readonly #positions: number[];
+  readonly #keys: BatchItem['key'][];
+  readonly #settings: ItemSettings[];
+  readonly #operations: BatchItem['operations'][];
+  readonly #ends: number[];
+  readonly #buffers: BufferPool;
+  #buffer: Buffer = Buffer.alloc(0);
+  #bytes = 0;
+
+  /** `count` is the number of items that the list has left. */
+  constructor(count: number, buffers: BufferPool) {
+    const capacity = Math.min(count, TRANSACTIONS_MAX);
+    this.#positions = new Array(capacity);
+    this.#keys = new Array(capacity);
+    this.#settings = new Array(capacity);
+    this.#operations = new Array(capacity);
+    this.#ends = new Array(capacity);
+    this.#buffers = buffers;
+  }
+
+  get isFull(): boolean {
+    return this.length === this.#ends.length || this.#bytes >= BYTES_MAX;
+  }
+
+  add(input: CheckedInput, { position, key, settings, operations }: BatchItem): void {
+    const at = this.length;
+    const end = this.#bytes + bytesField(input.body);
+    if (end > this.#buffer.length) this.#grow(end);
+    writeTransaction(this.#buffer, this.#bytes, input);
+    const previous = at === 0 ? settings : (this.#settings[at - 1] as ItemSettings);
+    this.#settings[at] = isSame(previous, settings) ? previous : settings;
+    this.#positions[at] = position;
+    this.#keys[at] = key;
+    this.#operations[at] = operations;
+    this.#ends[at] = end;
+    this.#bytes = end;
+    this.length++;
+  }
+
+  /** Reserves space for the remaining items, assuming that they are a quarter larger than the average so far. */
+  #grow(end: number): void {
+    const estimate = Math.min((end / (this.length + 1)) * this.#ends.length, BYTES_MAX);
+    const larger = this.#buffers.take(Math.max(end, Math.ceil(1.25 * estimate)));
+    this.#buffer.copy(larger, 0, 0, this.#bytes);
+    this.#buffer = larger;
+  }
+
+  item(at: number): BatchItem {
+    return {
+      position: this.#positions[at],
+      key: this.#keys[at],
+      settings: this.#settings[at],
+      operations: this.#operations[at],
+    } as BatchItem;
+  }
+
+  /** `keyAt` is only used for generated keys, which a list does not have. */
+  location(at: number): BufferLocation {
+    const start = at === 0 ? 0 : (this.#ends[at - 1] as number);
+    return { holder: undefined, buffer: this.#buffer, start, end: this.#ends[at] as number, keyAt: start };
+  }
+
+  /** Call this once every item has a result. Messages contain copies, so no stream refers to the buffer. */
+  release(): void {
+    this.#buffers.release(this.#buffer);
+  }
+}
+
+function isSame(one: ItemSettings, other: ItemSettings): boolean {
+  return (
+    one.type === other.type &&
+    one.commitBefore === other.commitBefore &&
+    one.options === other.options &&
+    one.retry === other.retry &&
+    one.requirement === other.requirement
+  );
+}
