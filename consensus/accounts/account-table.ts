@@ -24,12 +24,14 @@ import {
 } from './account-row.ts';
 import { type HoldTable, NOTHING_HELD } from './holds.ts';
 import { IdIndex, type IndexedAccounts } from './id-index.ts';
+import { KEY_BYTES } from './id-sort.ts';
+import { ORDERED_ID_BYTES, type OrderedAccounts, OrderedIds } from './ordered-ids.ts';
 import type { PlainAccount } from './plain-transfer.ts';
-import { decodeSettings, type Settings } from './settings.ts';
+import { assetOf, decodeSettings, type Settings } from './settings.ts';
 import { type Account, TableView, type ViewedTable } from './table-view.ts';
 
-/** Bytes per account: its row, and up to three slots of the index. */
-const ACCOUNT_BYTES = 4 * ROW_WORDS + 12;
+/** Bytes per account: its row, up to three slots of the hash index, and its share of the ordered index. */
+const ACCOUNT_BYTES = 4 * ROW_WORDS + 12 + ORDERED_ID_BYTES;
 /** The memory overhead of unshared settings: the string header and the reference to the string. */
 const OWN_SETTINGS_BYTES = 32;
 /** Limits on the number and the length of interned settings, which all accounts with equal settings share. */
@@ -95,7 +97,9 @@ class Page {
   }
 }
 
-export class AccountTable implements IndexedAccounts, ViewedTable {
+export class AccountTable implements IndexedAccounts, OrderedAccounts, ViewedTable {
+  /** Loading a snapshot leaves it empty. Once it has been completed, `add` keeps it complete. */
+  readonly order: OrderedIds = new OrderedIds(this);
   readonly #pages: Page[] = [];
   readonly #index: IdIndex;
   readonly #holds: HoldTable;
@@ -174,6 +178,11 @@ export class AccountTable implements IndexedAccounts, ViewedTable {
     return code === OWN_SETTINGS ? decodeSettings(this.encodedSettingsOf(account)) : (this.#shared[code] as Settings);
   }
 
+  assetOf(account: number): ByteString {
+    const code = this.#pageOf(account).settingsCode(account % PAGE_ROWS);
+    return code === OWN_SETTINGS ? assetOf(this.encodedSettingsOf(account)) : (this.#shared[code] as Settings).asset;
+  }
+
   copyRow(account: number, row: Uint32Array): void {
     const { words } = this.#pageOf(account);
     const at = (account % PAGE_ROWS) * ROW_WORDS;
@@ -215,6 +224,7 @@ export class AccountTable implements IndexedAccounts, ViewedTable {
     setNumber(words, TRANSACTIONS, account.transactions);
     setNumber(words, OPENED_AT, account.openedAt);
     this.addRow({ words, idBytes: bytesOf(account.id), idStart: 0, idEnd: account.id.length, settings: account.settings });
+    this.order.handleAdded(this.count - 1);
   }
 
   /** Throws if the id already exists. The table is unusable after that. */
@@ -320,6 +330,41 @@ export class AccountTable implements IndexedAccounts, ViewedTable {
     const { ids } = page;
     for (let at = start, idAt = idStart; at < end; at++, idAt++) if (ids[idAt] !== bytes[at]) return false;
     return true;
+  }
+
+  isIdBefore(account: number, bound: string): boolean {
+    const page = this.#pageOf(account);
+    const row = account % PAGE_ROWS;
+    const start = page.idStart(row);
+    const length = page.idEnd(row) - start;
+    const { ids } = page;
+    for (let at = 0; at < length && at < bound.length; at++) {
+      const difference = (ids[start + at] as number) - bound.charCodeAt(at);
+      if (difference !== 0) return difference < 0;
+    }
+    return length < bound.length;
+  }
+
+  sortKeyOf(account: number, depth: number): number {
+    const page = this.#pageOf(account);
+    const row = account % PAGE_ROWS;
+    const start = page.idStart(row) + depth;
+    const end = page.idEnd(row);
+    let key = 0;
+    for (let at = start; at < start + KEY_BYTES; at++) key = 257 * key + (at < end ? (page.ids[at] as number) + 1 : 0);
+    return key;
+  }
+
+  /** Loads the rows into the CPU cache. In this short loop the misses overlap. A row may span two cache lines. */
+  prefetch(accounts: readonly number[]): void {
+    let bits = 0;
+    for (const account of accounts) {
+      const { words } = this.#pages[account >>> PAGE_BITS] as Page;
+      const at = (account & (PAGE_ROWS - 1)) * ROW_WORDS;
+      bits ^= (words[at] as number) ^ (words[at + HASH] as number);
+    }
+    // Without a use of the result, the compiler would remove the loads.
+    this.#newWords[HASH] = bits;
   }
 
   /** Interns the settings if possible, and returns their code. */

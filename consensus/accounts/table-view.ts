@@ -15,7 +15,7 @@ import {
   ROW_WORDS,
   TRANSACTIONS,
 } from './account-row.ts';
-import { assetOf, type Settings } from './settings.ts';
+import type { Settings } from './settings.ts';
 
 /** A copy of one account. */
 export interface Account {
@@ -46,6 +46,7 @@ export interface Posted {
 export interface ViewedTable {
   readonly count: number;
   read(account: number): Account;
+  assetOf(account: number): ByteString;
   copyRow(account: number, row: Uint32Array): void;
   encodedSettingsOf(account: number): ByteString;
 }
@@ -123,7 +124,12 @@ export class TableView {
   readPosted(account: number): Posted {
     const row = this.#row;
     this.copyRow(account, row);
-    return { asset: assetOf(this.encodedSettingsOf(account)), debits: counterAt(row, DEBITS), credits: counterAt(row, CREDITS) };
+    return { asset: this.assetOf(account), debits: counterAt(row, DEBITS), credits: counterAt(row, CREDITS) };
+  }
+
+  /** The asset of an account never changes. */
+  assetOf(account: number): ByteString {
+    return this.#table.assetOf(account);
   }
 
   /** Fills `row` with the numeric fields of the account (account-row.ts), and allocates nothing. */

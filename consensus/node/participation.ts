@@ -7,6 +7,7 @@ import { defined } from '../vocabulary/assert.ts';
 import { SNAPSHOT_CHECK_MS } from '../vocabulary/limits.ts';
 import type { SnapshotInfo } from '../vocabulary/types.ts';
 import { AccountReads } from './accounts/account-reads.ts';
+import { buildIdOrder } from './accounts/order-builder.ts';
 import { AppliedReads } from './applied-reads.ts';
 import { ClosableTimers } from './background/closable-timers.ts';
 import type { PartitionContext, ReplicaHost } from './background/context.ts';
@@ -89,6 +90,7 @@ export class Participation implements ReplicaHost {
     // The corruption may have been repaired during startup.
     usable.checkRestart();
     this.#partition.completeIfDue();
+    background(() => buildIdOrder(closableTimers, this.replica));
     background(() => scrubSnapshots(this.#context, () => this.#partition.completeIfDue()));
     if (reliesOnArchive(this.#context)) background(() => this.#watchArchive());
   }
@@ -135,6 +137,7 @@ export class Participation implements ReplicaHost {
   }
 
   handleInstalled(): void {
+    this.#context.background(() => buildIdOrder(this.#context.closableTimers, this.replica));
     this.#partition.compactor.runInBackground();
   }
 

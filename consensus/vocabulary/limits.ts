@@ -489,8 +489,6 @@ export const ACCOUNT_READ_ITERATION_MS = 4;
 /** Accounts examined per scan step, and items per scan message. Processing either takes a few milliseconds. */
 export const ACCOUNT_SCAN_STEP_ROWS = 4 * KiB;
 export const ACCOUNT_SCAN_PART_ITEMS = 512;
-/** The largest limit of a listing that uses top-k selection, which sorts up to twice as many ids in one step. */
-export const ACCOUNT_LIST_SELECTION_MAX = 2 * KiB;
 /** Maximum open scans per partition, and their maximum memory. Each open view also adds work to every transfer. */
 export const ACCOUNT_SCANS_MAX = 16;
 export const ACCOUNT_SCANS_BYTES_MAX = 256 * MiB;

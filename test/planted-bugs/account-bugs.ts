@@ -12,6 +12,7 @@ const ADMISSION = 'consensus/node/clients/admission.js';
 export const LOADING = 'consensus/node/snapshots/snapshot-loading.js';
 export const LOAD_KEYS = "namedKeys(sections.take('named-keys')), offset);";
 const FAST_PATH = 'unit/consensus/accounts/plain-transfer';
+const SCAN_MODEL = 'unit/consensus/node/accounts/scan-steps: the list, totals and the tree match the model at their offset (3 assets)';
 const TRIAL_BALANCE = 'unit/consensus/accounts/trial-balance';
 
 /** Loads the key index from a snapshot without the records for which `isDropped`, an expression of `key`, is true. */
@@ -277,6 +278,48 @@ export const ACCOUNT_BUGS = {
     find: 'this.#maybeRestore(account, row);',
     replace: '',
     simulator: ['state', 'accounts', 'node-failed'],
+  },
+  'scan-uses-incomplete-index': {
+    story: 'A report omits accounts that were opened while the ordered index was being built.',
+    file: 'consensus/node/accounts/scan-steps.js',
+    find: 'yield* this.#extendOrder(opened.view.count);',
+    replace: '',
+    unit: SCAN_MODEL,
+  },
+  'sort-confuses-end-of-id': {
+    story: 'After a restart, an id is listed after the longer ids that start with it.',
+    file: 'consensus/accounts/account-table.js',
+    find: '+ 1 : 0);',
+    replace: ': 256);',
+    unit: SCAN_MODEL,
+  },
+  'overlapping-patterns-counted-twice': {
+    story: 'A report has an account twice if two patterns of the grant match it.',
+    file: 'consensus/node/accounts/scoped-reads.js',
+    find: 'ranges.at(-1)?.before ?? range.from',
+    replace: 'range.from',
+    unit: SCAN_MODEL,
+  },
+  'granted-id-read-as-prefix': {
+    story: 'A grant for one account also lists those whose ids start with its id.',
+    file: 'consensus/node/accounts/scoped-reads.js',
+    find: 'before: successorOf(pattern)',
+    replace: 'before: prefixRange(pattern).before',
+    unit: SCAN_MODEL,
+  },
+  'tree-repeats-group': {
+    story: 'A page of the tree repeats the last group of the previous page.',
+    file: 'consensus/node/accounts/tree-level.js',
+    find: 'this.#childOf(after).before',
+    replace: 'successorOf(after)',
+    unit: SCAN_MODEL,
+  },
+  'totals-are-rounded': {
+    story: 'Totals above 2^53 lose their last digits.',
+    file: 'consensus/node/accounts/asset-sums.js',
+    find: '> Number.MAX_SAFE_INTEGER',
+    replace: '> 2 ** 54',
+    unit: SCAN_MODEL,
   },
   'unbalanced-snapshot-written': {
     story: 'A node writes a snapshot in which debits and credits differ.',

@@ -35,7 +35,7 @@ export function SearchView({ text, partitions, route }: Pick<Search, 'text' | 'p
     (signal) => findTransactions({ ...search, signal }),
     (found) => (hasKey(found) ? retryMs(found) : repeatMs(found)),
   ).value;
-  // This scans all accounts, so the verdict does not wait for it, and only a failure repeats it.
+  // This can be slow after a restart, so the verdict does not wait for it, and only a failure repeats it.
   const accounts = useResource(key, (signal) => findAccounts({ ...search, signal }), retryMs).value;
   const tagged = useResource(`${key} ${route.query}`, (signal) => findTagged({ ...search, signal }, route.query), repeatMs).value;
   const holds = useResource(key, (signal) => findHolds({ ...search, signal }), repeatMs).value;

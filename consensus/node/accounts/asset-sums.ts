@@ -1,43 +1,81 @@
 // Adds up the debits and credits of accounts by asset, for totals and for each child in the account tree.
-import type { Posted } from '../../accounts/table-view.ts';
+import { CREDITS, DEBITS, ROW_WORDS, roundedCounterAt } from '../../accounts/account-row.ts';
+import { TableView } from '../../accounts/table-view.ts';
 import type { AssetTotal } from '../../ports/account-reads.ts';
 import type { ByteString } from '../../vocabulary/accounts.ts';
 
 /** The estimated heap usage of one asset's totals. */
-const TOTAL_BYTES = 160;
+const TOTAL_BYTES = 208;
+/** Sorting more assets than this would block the event loop. */
+const SORTED_ASSETS_MAX = 8_192;
 
+export type SummedView = Pick<TableView, 'readPosted'>;
+
+/** Each total is a bigint plus a safe integer, to which most accounts can be added without allocating. */
 interface Sum {
   readonly asset: ByteString;
+  /** The lowest number among its accounts. */
+  firstAccount: number;
   debits: bigint;
   credits: bigint;
+  smallDebits: number;
+  smallCredits: number;
 }
 
 export class AssetSums {
-  /** Most groups have one asset, so the map is allocated only for a second one. */
-  #first: Sum | undefined;
-  #others: Map<ByteString, Sum> | undefined;
+  readonly #sums = new Map<ByteString, Sum>();
+  #latest: Sum | undefined;
   accounts = 0;
-  memoryBytes = 0;
 
-  add({ asset, debits, credits }: Posted): void {
-    this.accounts++;
-    const sum = this.#first?.asset === asset ? this.#first : this.#others?.get(asset);
-    if (sum !== undefined) {
-      sum.debits += debits;
-      sum.credits += credits;
-      return;
-    }
-    this.memoryBytes += TOTAL_BYTES;
-    if (this.#first === undefined) this.#first = { asset, debits, credits };
-    else {
-      this.#others ??= new Map();
-      this.#others.set(asset, { asset, debits, credits });
+  get memoryBytes(): number {
+    return this.#sums.size * TOTAL_BYTES;
+  }
+
+  add(view: SummedView, accounts: readonly number[]): void {
+    this.accounts += accounts.length;
+    // The counters of a past report are computed, so it has no rows.
+    if (view instanceof TableView) this.#addRows(view, accounts);
+    else for (const account of accounts) this.#addExactly(view, account);
+  }
+
+  /** In the order in which their first accounts were opened, unless there are too many to sort. */
+  *totals(): Generator<AssetTotal, void> {
+    const all = this.#sums.values();
+    const sums = this.#sums.size > SORTED_ASSETS_MAX ? all : [...all].sort((left, right) => left.firstAccount - right.firstAccount);
+    for (const { asset, debits, credits, smallDebits, smallCredits } of sums)
+      yield { asset, debits: debits + BigInt(smallDebits), credits: credits + BigInt(smallCredits) };
+  }
+
+  #addRows(view: TableView, accounts: readonly number[]): void {
+    const row = new Uint32Array(ROW_WORDS);
+    for (const account of accounts) {
+      const sum = this.#sumOf(view.assetOf(account), account);
+      view.copyRow(account, row);
+      const debits = sum.smallDebits + roundedCounterAt(row, DEBITS);
+      const credits = sum.smallCredits + roundedCounterAt(row, CREDITS);
+      if (Math.max(debits, credits) > Number.MAX_SAFE_INTEGER) this.#addExactly(view, account);
+      else {
+        sum.smallDebits = debits;
+        sum.smallCredits = credits;
+      }
     }
   }
 
-  /** In the order in which the assets first occurred. */
-  *totals(): Generator<AssetTotal, void> {
-    if (this.#first !== undefined) yield this.#first;
-    yield* this.#others?.values() ?? [];
+  #addExactly(view: SummedView, account: number): void {
+    const { asset, debits, credits } = view.readPosted(account);
+    const sum = this.#sumOf(asset, account);
+    sum.debits += debits;
+    sum.credits += credits;
+  }
+
+  #sumOf(asset: ByteString, account: number): Sum {
+    let sum = this.#latest?.asset === asset ? this.#latest : this.#sums.get(asset);
+    if (sum === undefined) {
+      sum = { asset, firstAccount: account, debits: 0n, credits: 0n, smallDebits: 0, smallCredits: 0 };
+      this.#sums.set(asset, sum);
+    }
+    sum.firstAccount = Math.min(sum.firstAccount, account);
+    this.#latest = sum;
+    return sum;
   }
 }

@@ -4,20 +4,18 @@
 import type { AccountBook } from '../../accounts/account-book.ts';
 import type { Grant } from '../../accounts/grant.ts';
 import type { Hold } from '../../accounts/holds.ts';
-import type { Account, TableView } from '../../accounts/table-view.ts';
+import { type IdRange, prefixRange, successorOf } from '../../accounts/ordered-ids.ts';
+import { type Account, TableView } from '../../accounts/table-view.ts';
 import type { AccountState, CurrentScanQuery, ScanPart } from '../../ports/account-reads.ts';
-import type { ByteString } from '../../vocabulary/accounts.ts';
-import { ACCOUNT_LIST_SELECTION_MAX, ACCOUNT_SCAN_PART_ITEMS, ACCOUNT_SCAN_STEP_ROWS } from '../../vocabulary/limits.ts';
+import { ACCOUNT_SCAN_PART_ITEMS, ACCOUNT_SCAN_STEP_ROWS } from '../../vocabulary/limits.ts';
 import { AssetSums } from './asset-sums.ts';
-import { IdOrder } from './id-order.ts';
-import { LowestNames } from './lowest-names.ts';
+import { readableRanges } from './scoped-reads.ts';
 import { TreeLevel } from './tree-level.ts';
 
-/** The estimated heap usage of the longest id in a map, and of one hold in a copied list. */
-const SELECTED_ID_BYTES = 320;
+/** The estimated heap usage of one hold in a copied list. */
 const LISTED_HOLD_BYTES = 64;
-/** The tree first samples one account in this many. */
-const TREE_SAMPLE_STRIDE = 64;
+/** Summing current counters is at least this many times as fast as summing past ones, so a step covers more. */
+const CURRENT_STEP_FACTOR = 4;
 
 export const PROGRESS: ScanPart = {
   kind: 'part',
@@ -35,6 +33,11 @@ export type ScannedView = Pick<TableView, 'count' | 'memoryBytes' | 'read' | 're
 type Query<Kind> = Extract<CurrentScanQuery, { readonly kind: Kind }>;
 type Steps = Generator<ScanPart, void>;
 
+interface OpenedView {
+  readonly view: ScannedView;
+  readonly offset: number;
+}
+
 export interface ScanOptions {
   /** The scan reads this view instead of the present, and closes it. */
   readonly view?: ScannedView;
@@ -49,6 +52,8 @@ export class ScanSteps {
   readonly #steps: Steps;
   #view: ScannedView | undefined;
   #ownBytes: () => number = () => 0;
+  /** The number of accounts that the current step has examined. */
+  #examined = 0;
 
   /** The result is consistent as of the applied offset at one of the steps, so it is never older than this call. */
   constructor(query: CurrentScanQuery, book: AccountBook, appliedOffset: () => number, { view, grant }: ScanOptions = {}) {
@@ -65,6 +70,7 @@ export class ScanSteps {
 
   /** Must not be called after the last part, or after `close`. */
   next(): ScanPart {
+    this.#examined = 0;
     return this.#steps.next().value as ScanPart;
   }
 
@@ -80,7 +86,7 @@ export class ScanSteps {
       case 'get':
         return this.#get(query);
       case 'list':
-        return query.limit !== undefined && query.limit <= ACCOUNT_LIST_SELECTION_MAX ? this.#page(query, query.limit) : this.#list(query);
+        return this.#list(query);
       case 'holds':
         return this.#holds(query);
       case 'totals':
@@ -90,17 +96,52 @@ export class ScanSteps {
     }
   }
 
-  get #accountCount(): number {
-    return (this.#view ?? this.#book.table).count;
+  get #isStepOver(): boolean {
+    return this.#examined >= ACCOUNT_SCAN_STEP_ROWS * (this.#view instanceof TableView ? CURRENT_STEP_FACTOR : 1);
   }
 
-  #isReadable(id: ByteString): boolean {
-    return this.#grant === undefined || this.#grant.allows('read', id);
-  }
-
-  #openView(): { readonly view: ScannedView; readonly offset: number } {
+  #openView(): OpenedView {
     this.#view ??= this.#book.table.openView();
     return { view: this.#view, offset: this.#appliedOffset() };
+  }
+
+  /** Opens a view whose accounts are all in the ordered index. It takes steps only while the index is being built. */
+  *#openOrderedView(): Generator<ScanPart, OpenedView> {
+    // Most of the work precedes the view, so that it keeps few before-images.
+    yield* this.#extendOrder((this.#view ?? this.#book.table).count);
+    const opened = this.#openView();
+    yield* this.#extendOrder(opened.view.count);
+    return opened;
+  }
+
+  *#extendOrder(count: number): Steps {
+    const { order } = this.#book.table;
+    while (order.count < count) {
+      order.buildStep();
+      yield PROGRESS;
+    }
+  }
+
+  /** Yields the view's readable accounts of the range in batches, which may be empty. */
+  *#inIdOrder({ count }: ScannedView, range: IdRange): Generator<number[], void> {
+    for (const readable of this.#grant === undefined ? [range] : readableRanges(this.#grant, range)) {
+      for (const batch of this.#book.table.order.batches(readable)) {
+        this.#examined += batch.length;
+        const accounts = numbersBelow(batch, count);
+        this.#book.table.prefetch(accounts);
+        yield accounts;
+      }
+    }
+  }
+
+  /** Yields all accounts of the view in batches, and releases the before-images of each batch afterwards. */
+  *#inTableOrder(view: ScannedView): Generator<number[], void> {
+    for (let number = 0; number < view.count; view.releaseBelow(number)) {
+      const batch: number[] = [];
+      while (number < view.count && batch.length < ACCOUNT_SCAN_STEP_ROWS) batch.push(number++);
+      this.#examined += batch.length;
+      yield batch;
+    }
   }
 
   *#get({ ids }: Query<'get'>): Steps {
@@ -114,36 +155,24 @@ export class ScanSteps {
     }
   }
 
-  *#page({ prefix, after }: Query<'list'>, limit: number): Steps {
-    const { table } = this.#book;
-    const lowest = new LowestNames<number>(limit);
-    this.#ownBytes = () => lowest.size * SELECTED_ID_BYTES;
-    // Ids never change, so the view opens only after the pass, which includes the accounts that are opened meanwhile.
-    for (let number = 0; number < this.#accountCount; number++) {
-      if (number > 0 && number % ACCOUNT_SCAN_STEP_ROWS === 0) yield PROGRESS;
-      const id = table.idOf(number);
-      if (lowest.isCandidate(id) && id > after && id.startsWith(prefix) && this.#isReadable(id)) lowest.add(id, number);
-    }
-    const { view, offset } = this.#openView();
-    for (const { items, isLast } of partsOf(lowest.sorted()))
-      yield { ...PROGRESS, offset, accounts: items.map((number) => stateOf(view.read(number))), isLast };
-  }
-
   *#list({ prefix, after, limit = Number.POSITIVE_INFINITY }: Query<'list'>): Steps {
-    const { table } = this.#book;
-    const order = new IdOrder(table, (id) => id.startsWith(prefix) && id > after && this.#isReadable(id));
-    this.#ownBytes = () => order.memoryBytes;
-    // The view opens only once the sort has covered the whole table, so it keeps no before-images during the sort.
-    const addRun = (): void => order.addRun(Math.min(ACCOUNT_SCAN_STEP_ROWS, this.#accountCount - order.examined));
-    for (addRun(); order.examined < this.#accountCount; addRun()) yield PROGRESS;
-    const { view, offset } = this.#openView();
-    for (let left = limit, isLast = false; !isLast; ) {
-      const accounts: AccountState[] = [];
-      for (; accounts.length < ACCOUNT_SCAN_PART_ITEMS && left > 0 && !order.isEmpty; left--)
-        accounts.push(stateOf(view.read(order.take())));
-      isLast = left === 0 || order.isEmpty;
-      yield { ...PROGRESS, offset, accounts, isLast };
+    const { view, offset } = yield* this.#openOrderedView();
+    const range = { ...prefixRange(prefix), from: after < prefix ? prefix : successorOf(after) };
+    let accounts: AccountState[] = [];
+    let left = limit;
+    for (const batch of this.#inIdOrder(view, range)) {
+      for (const number of batch.slice(0, left)) {
+        if (accounts.length === ACCOUNT_SCAN_PART_ITEMS) {
+          yield { ...PROGRESS, offset, accounts };
+          accounts = [];
+        }
+        accounts.push(stateOf(view.read(number)));
+        left--;
+      }
+      if (left === 0) break;
+      if (this.#isStepOver) yield PROGRESS;
     }
+    yield { ...PROGRESS, offset, accounts, isLast: true };
   }
 
   *#holds({ account, afterOffset }: Query<'holds'>): Steps {
@@ -176,42 +205,36 @@ export class ScanSteps {
   *#totals({ prefix }: Query<'totals'>): Steps {
     const sums = new AssetSums();
     this.#ownBytes = () => sums.memoryBytes;
-    const { view, offset } = this.#openView();
-    yield* this.#visitAll(view, (number, id) => {
-      if (id.startsWith(prefix)) sums.add(view.readPosted(number));
-    });
+    // The trial balance needs no index, and reads memory sequentially.
+    const isWholeTable = prefix === '' && this.#grant === undefined;
+    const { view, offset } = isWholeTable ? this.#openView() : yield* this.#openOrderedView();
+    for (const batch of isWholeTable ? this.#inTableOrder(view) : this.#inIdOrder(view, prefixRange(prefix))) {
+      sums.add(view, batch);
+      if (this.#isStepOver) yield PROGRESS;
+    }
+    view.close();
     for (const { items, isLast } of partsOf(sums.totals())) yield { ...PROGRESS, offset, totals: items, isLast };
   }
 
   *#tree(query: Query<'tree'>): Steps {
-    const level = new TreeLevel(query);
+    const level = new TreeLevel(query, this.#book.table);
     this.#ownBytes = () => level.memoryBytes;
-    const { view, offset } = this.#openView();
-    // The sample bounds the names of the page. Without it, if the accounts were opened in descending order of id, each
-    // one would become a child and then be displaced.
-    for (let number = 0; number < view.count; number += TREE_SAMPLE_STRIDE) {
-      if (number > 0 && number % (TREE_SAMPLE_STRIDE * ACCOUNT_SCAN_STEP_ROWS) === 0) yield PROGRESS;
-      const id = this.#book.table.idOf(number);
-      if (this.#isReadable(id)) level.add(view, number, id);
-    }
-    level.restart();
-    yield* this.#visitAll(view, (number, id) => level.add(view, number, id));
-    for (const { children, isLast } of level.parts()) yield { ...PROGRESS, offset, children, isLast };
-  }
-
-  /** Visits every readable account of the view, and closes it. */
-  *#visitAll(view: ScannedView, visit: (number: number, id: ByteString) => void): Steps {
-    const { table } = this.#book;
-    for (let number = 0; number < view.count; number++) {
-      if (number > 0 && number % ACCOUNT_SCAN_STEP_ROWS === 0) {
-        view.releaseBelow(number);
-        yield PROGRESS;
-      }
-      const id = table.idOf(number);
-      if (this.#isReadable(id)) visit(number, id);
+    const { view, offset } = yield* this.#openOrderedView();
+    for (const batch of this.#inIdOrder(view, level.range)) {
+      level.add(view, batch);
+      if (level.isComplete) break;
+      if (this.#isStepOver) yield PROGRESS;
     }
     view.close();
+    for (const { children, isLast } of level.parts()) yield { ...PROGRESS, offset, children, isLast };
   }
+}
+
+/** Several times as fast as the `filter` of a typed array. */
+function numbersBelow(numbers: Uint32Array, end: number): number[] {
+  const below: number[] = [];
+  for (const number of numbers) if (number < end) below.push(number);
+  return below;
 }
 
 export function stateOf({ id, settings, debits, credits, heldDebits, heldCredits }: Account): AccountState {

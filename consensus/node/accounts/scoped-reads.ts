@@ -1,8 +1,8 @@
 // What a scoped caller may read (client.proto, "Scoped callers"): the check of each query, and what is removed from its
-// result. Reports filter their accounts while they scan, in scan-steps.ts.
-
+// result. Reports scan only the ranges of ids that the caller may read.
 import type { Grant } from '../../accounts/grant.ts';
 import { checkHoldId, checkKey, checkMovement, checkRight, type Violation } from '../../accounts/grant-checks.ts';
+import { type IdRange, prefixRange, successorOf } from '../../accounts/ordered-ids.ts';
 import { writeBareTransaction } from '../../accounts/outcome.ts';
 import { isOwnTransaction, visibleForeignOutcome, visibleOwnOutcome } from '../../accounts/visible-outcome.ts';
 import type {
@@ -58,6 +58,21 @@ export const SCOPED_QUERIES: { readonly [Kind in Query['kind']]: (query: QueryOf
 export function checkQuery(grant: Grant, query: Query): Violation {
   const check = SCOPED_QUERIES[query.kind] as (query: Query, grant: Grant) => Violation;
   return check(query, grant);
+}
+
+/** The parts of `range` that the grant may read. They are disjoint, and in ascending order. */
+export function readableRanges(grant: Grant, range: IdRange): IdRange[] {
+  const granted = grant.fields.read
+    .map((pattern) => (pattern.endsWith('*') ? prefixRange(pattern.slice(0, -1)) : { from: pattern, before: successorOf(pattern) }))
+    .sort((left, right) => (left.from < right.from ? -1 : 1));
+  const ranges: IdRange[] = [];
+  for (let { from, before } of granted) {
+    const lowest = ranges.at(-1)?.before ?? range.from;
+    if (from < lowest) from = lowest;
+    if (before > range.before) before = range.before;
+    if (from < before) ranges.push({ from, before });
+  }
+  return ranges;
 }
 
 /** A hold can be read by a caller that may read one of its accounts, or that may change it. */

@@ -1,67 +1,79 @@
-// Computes one page of one level of the account hierarchy, from accounts in any order. scan-steps.ts supplies the
+// Computes one page of one level of the account hierarchy, from accounts in id order. scan-steps.ts supplies the
 // accounts and paces the work.
-import type { TableView } from '../../accounts/table-view.ts';
+import { type IdRange, type OrderedAccounts, prefixRange, successorOf } from '../../accounts/ordered-ids.ts';
 import type { AssetTotal, TreeChild, TreeQuery } from '../../ports/account-reads.ts';
 import type { ByteString } from '../../vocabulary/accounts.ts';
 import { ACCOUNT_SCAN_PART_ITEMS } from '../../vocabulary/limits.ts';
-import { AssetSums } from './asset-sums.ts';
-import { LowestNames } from './lowest-names.ts';
+import { AssetSums, type SummedView } from './asset-sums.ts';
 
 /** The estimated heap usage of a child with the longest name, without its totals. */
-const CHILD_BYTES = 448;
+const CHILD_BYTES = 960;
 
 interface Child {
   readonly name: ByteString;
   readonly isGroup: boolean;
+  /** The exclusive upper bound of its ids. */
+  readonly before: string;
   readonly sums: AssetSums;
 }
 
 export class TreeLevel {
   readonly #query: TreeQuery;
-  /** Indexed by byte: 1 for a delimiter. Delimiters are ASCII, so they never match within a UTF-8 sequence. */
-  readonly #delimiters = new Uint8Array(256);
-  /** Names are unique, because only the name of a group has a delimiter after the prefix. */
-  readonly #children: LowestNames<Child>;
-  #sumsBytes = 0;
+  readonly #table: OrderedAccounts;
+  readonly #children: Child[] = [];
+  /** Whether an account beyond the last child of the page has been reached. */
+  isComplete = false;
 
-  constructor(query: TreeQuery) {
+  constructor(query: TreeQuery, table: OrderedAccounts) {
     this.#query = query;
-    for (const delimiter of query.delimiters) this.#delimiters[delimiter.charCodeAt(0)] = 1;
-    this.#children = new LowestNames(query.limit, ({ sums }) => {
-      this.#sumsBytes -= sums.memoryBytes;
-    });
+    this.#table = table;
   }
 
   get memoryBytes(): number {
-    return this.#children.size * CHILD_BYTES + this.#sumsBytes;
+    return this.#children.reduce((bytes, { sums }) => bytes + CHILD_BYTES + sums.memoryBytes, 0);
   }
 
-  /** Reads the account from `view` only if it can belong to the page. */
-  add(view: Pick<TableView, 'readPosted'>, number: number, id: ByteString): void {
+  /** The ids of all children whose names are above `after`. It excludes the whole group that contains `after`. */
+  get range(): IdRange {
     const { prefix, after } = this.#query;
-    if (!id.startsWith(prefix)) return;
-    let at = prefix.length;
-    while (at < id.length && this.#delimiters[id.charCodeAt(at)] === 0) at++;
-    const name = id.slice(0, at + 1);
-    if (name <= after || !this.#children.isCandidate(name)) return;
-    const known = this.#children.get(name);
-    const sums = known?.sums ?? new AssetSums();
-    const bytesBefore = sums.memoryBytes;
-    sums.add(view.readPosted(number));
-    this.#sumsBytes += sums.memoryBytes - bytesBefore;
-    if (known === undefined) this.#children.add(name, { name, isGroup: at < id.length, sums });
+    const all = prefixRange(prefix);
+    return after < prefix ? all : { ...all, from: this.#childOf(after).before };
   }
 
-  /** Forgets the accounts that were added, but not which names are too high for the page. They must be added again. */
-  restart(): void {
-    this.#children.restart();
+  /** Adds the next accounts of `range`. */
+  add(view: SummedView, accounts: readonly number[]): void {
+    const isIn = (child: Child, at: number): boolean => this.#table.isIdBefore(accounts[at] as number, child.before);
+    for (let start = 0; start < accounts.length; ) {
+      let child = this.#children.at(-1);
+      if (child === undefined || !isIn(child, start)) {
+        this.isComplete = this.#children.length === this.#query.limit;
+        if (this.isComplete) return;
+        child = this.#childOf(this.#table.idOf(accounts[start] as number));
+        this.#children.push(child);
+      }
+      // Within a large group, only the first and the last id of a batch are read.
+      let end = isIn(child, accounts.length - 1) ? accounts.length : start + 1;
+      while (end < accounts.length && isIn(child, end)) end++;
+      child.sums.add(view, accounts.slice(start, end));
+      start = end;
+    }
+  }
+
+  #childOf(id: ByteString): Child {
+    const { prefix, delimiters } = this.#query;
+    let at = prefix.length;
+    // Delimiters are ASCII, so they never match within a UTF-8 sequence.
+    while (at < id.length && !delimiters.includes(id.charAt(at))) at++;
+    const name = id.slice(0, at + 1);
+    const isGroup = at < id.length;
+    return { name, isGroup, before: isGroup ? prefixRange(name).before : successorOf(name), sums: new AssetSums() };
   }
 
   /** Yields at least one part, each with a bounded number of totals. A child can continue in the next part. */
   *parts(): Generator<{ readonly children: TreeChild[]; readonly isLast: boolean }, void> {
     let children: TreeChild[] = [];
     let count = 0;
-    for (const { name, isGroup, sums } of this.#children.sorted()) {
+    for (const { name, isGroup, sums } of this.#children) {
       let totals: AssetTotal[] = [];
       for (const total of sums.totals()) {
         if (count === ACCOUNT_SCAN_PART_ITEMS) {
