@@ -3,7 +3,7 @@
 
 import type { ClusterLimits } from '../protocol/types/common.ts';
 import type { LogEntry } from '../protocol/types/storage.ts';
-import { accountsPartition, LedgerAccounts } from './accounts/accounts.ts';
+import { type AccountReaders, accountsPartition, LedgerAccounts } from './accounts/accounts.ts';
 import { clusterActivity } from './admin/activity.ts';
 import { transferLeadership } from './admin/leadership.ts';
 import { changeMembers, clusterMembers } from './admin/members.ts';
@@ -50,7 +50,6 @@ import { checkNoAsOf } from './input/as-of.ts';
 import { partitionOf } from './input/route.ts';
 import { checkOffset, checkPartition } from './input/transaction-input.ts';
 import { Payloads } from './payload/payloads.ts';
-import { BatchedReads } from './read/batched-reads.ts';
 import { clusterTime, endOfLog } from './read/end-of-log.ts';
 import { KeyCalls } from './read/key-calls.ts';
 import { KeyResolver } from './read/key-resolver.ts';
@@ -66,6 +65,7 @@ import { Submits } from './submit/submits.ts';
 import { DecisionClock } from './transact/decision-clock.ts';
 import { KeyQueues } from './transact/key-queues.ts';
 import { ReadOnlyTypes } from './transact/read-only-types.ts';
+import { StateReads } from './transact/state-reads.ts';
 import { type Decide, RETRY, Transact, type TransactCalls } from './transact/transact.ts';
 import { planOf, type TransactPlan, warnOfMissingKey } from './transact/transact-plan.ts';
 import { LedgerTransfers } from './transfers/transfers.ts';
@@ -82,6 +82,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   readonly #keyCalls: KeyCalls;
   readonly #clock: DecisionClock;
   /** By partition. */
+  readonly #accountReaders: AccountReaders = new Map();
   readonly #transactCalls = new Map<number, TransactCalls>();
   readonly #submits: Submits;
   /** Aborted at the start of `close`, before a graceful shutdown waits for the calls in flight. */
@@ -182,7 +183,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
    */
   accounts(options: AccountsOptions = {}): Accounts<Types> {
     this.#checkOpen();
-    return new LedgerAccounts(this.#context, this.#submits, accountsPartition(options, this.partitions));
+    return new LedgerAccounts(this.#context, this.#submits, accountsPartition(options, this.partitions), this.#accountReaders);
   }
 
   /**
@@ -215,7 +216,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
       inDoubtKeys: this.#submits.submitter(partition).inDoubtKeys,
       resolve: (key, options) => this.resolve(key, options),
       clock: this.#clock,
-      reads: new BatchedReads(this.#context, partition),
+      reads: new StateReads(this.#context, partition),
       queues: new KeyQueues(),
       readOnlyTypes: new ReadOnlyTypes(),
       committedOffset: () => this.#context.cluster.appliedOffset(partition),

@@ -47,6 +47,7 @@ import {
   type WireKey,
   type WireMembersChange,
   type WireMembership,
+  type WireRefusal,
   type WireResult,
   type WireTraceContext,
 } from '@ledgerline/client/internal';
@@ -119,7 +120,7 @@ export class FakeNode {
   /** If set, unary calls fail as if their request could not be decoded. */
   invalidReason: string | undefined;
   resolveScript: ((key: WireKey) => ResolveAnswer) | undefined;
-  accountReadScript: ((query: WireAccountQuery) => WireAccountAnswer) | undefined;
+  accountReadScript: ((query: WireAccountQuery) => WireAccountAnswer | WireRefusal) | undefined;
   /** Returns the content of each message of the scan. */
   accountScanScript: ((query: WireAccountScan) => readonly ScanAccountsMessage['content'][]) | undefined;
   committedScript: (() => CommittedOffsetAnswer) | undefined;

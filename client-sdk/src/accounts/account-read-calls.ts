@@ -44,14 +44,27 @@ export interface Answered<Kind> {
   readonly node: NodeConnection | undefined;
 }
 
+interface QueryCall<Kind> {
+  readonly query: WireAccountQuery;
+  readonly kind: Kind;
+  readonly node?: NodeConnection | undefined;
+}
+
 /** Runs one query, which expects a response of type `kind`. Rejects with LedgerlineError. */
 export function queryAccounts<Kind extends WireAccountAnswer['kind']>(
   context: ClientContext,
-  what: { readonly query: WireAccountQuery; readonly kind: Kind; readonly node?: NodeConnection | undefined },
+  what: QueryCall<Kind>,
   options: AccountReadOptions,
 ): Promise<Answered<Kind>> {
-  const { cluster } = context;
-  const { partition } = options;
+  return withScope(context, options, (scope) => queryInScope(context, what, scope));
+}
+
+export async function queryInScope<Kind extends WireAccountAnswer['kind']>(
+  { cluster }: ClientContext,
+  what: QueryCall<Kind>,
+  scope: CallScope,
+): Promise<Answered<Kind>> {
+  const { partition } = scope;
   const { query, kind } = what;
   const call = {
     method: 'readAccounts',
@@ -62,15 +75,13 @@ export function queryAccounts<Kind extends WireAccountAnswer['kind']>(
     unimplemented: EARLIER_RELEASE,
     ...(query.kind === 'get' ? {} : { attemptMs: HISTORY_ATTEMPT_MS }),
   } as const;
-  return withScope(context, options, async (scope) => {
-    const nodes = new AccountNodes(cluster, { partition, kind: query.kind, preferred: what.node });
-    for (;;) {
-      const answer = await callNode(cluster, scope, call, () => nodes.next());
-      if (isKind(answer, kind)) return { answer, node: nodes.latest };
-      if (answer.kind !== 'refused') throw unexpectedAnswer();
-      if (!nodes.maybeTryOthers(answer)) throw refusalError(scope, answer);
-    }
-  });
+  const nodes = new AccountNodes(cluster, { partition, kind: query.kind, preferred: what.node });
+  for (;;) {
+    const answer = await callNode(cluster, scope, call, () => nodes.next());
+    if (isKind(answer, kind)) return { answer, node: nodes.latest };
+    if (answer.kind !== 'refused') throw unexpectedAnswer();
+    if (!nodes.maybeTryOthers(answer)) throw refusalError(scope, answer);
+  }
 }
 
 /** Rejects with OTHER_HISTORY unless the log contains the transaction of the cursor. */

@@ -2,6 +2,7 @@
 import { withJson } from '../../protocol/account-json.ts';
 import type {
   WireAccountScan,
+  WireAccountState,
   WireAssetTotal,
   WireOpenHold,
   WireReport,
@@ -33,14 +34,22 @@ import type {
   AccountTreeOptions,
 } from '../api/api-account-reads.ts';
 import { invalid, LedgerlineError, unexpectedAnswer } from '../api/errors.ts';
-import type { ClientContext } from '../cluster/call-scope.ts';
+import { type ClientContext, withScope } from '../cluster/call-scope.ts';
 import type { NodeConnection } from '../cluster/connection.ts';
 import { checkAnnotationNames } from '../input/annotations.ts';
 import { checkNoAsOf } from '../input/as-of.ts';
 import { CursorFormatter } from '../input/cursor.ts';
 import { isKeyHandle, partitionedKey } from '../input/keys.ts';
 import { namedKey } from '../input/transaction-input.ts';
-import { type AccountReadOptions, type Answered, checkCursorHistory, queryAccounts, scanAccounts } from './account-read-calls.ts';
+import { BatchedReads } from '../read/batched-reads.ts';
+import {
+  type AccountReadOptions,
+  type Answered,
+  checkCursorHistory,
+  queryAccounts,
+  queryInScope,
+  scanAccounts,
+} from './account-read-calls.ts';
 import {
   checkAccountId,
   checkAccountIds,
@@ -78,10 +87,16 @@ interface Page<Position> {
 export class AccountReader {
   readonly #context: ClientContext;
   readonly #partition: number;
+  readonly #gets: BatchedReads<ByteString, WireAccountState | undefined>;
 
   constructor(context: ClientContext, partition: number) {
     this.#context = context;
     this.#partition = partition;
+    this.#gets = new BatchedReads(context, partition, async ({ keys: ids, scope }) => {
+      const { answer } = await queryInScope(context, { query: { kind: 'get', ids }, kind: 'accounts' }, scope);
+      if (answer.accounts.length !== ids.length) throw unexpectedAnswer();
+      return { values: answer.accounts, offset: answer.offset };
+    });
   }
 
   async get(idOrIds: string | readonly string[], options: AccountGetOptions = {}): Promise<Found | Found[]> {
@@ -199,16 +214,17 @@ export class AccountReader {
   }
 
   async #accounts(ids: readonly ByteString[], call: AccountReadOptions): Promise<(Account | undefined)[]> {
-    const query = { kind: 'get', ids } as const;
     if (ids.length <= ACCOUNT_READ_IDS_MAX) {
-      const { answer } = await queryAccounts(this.#context, { query, kind: 'accounts' }, call);
-      return answer.accounts.map((account) => account && accountOf(account, answer.offset));
+      const { values, offset } = await withScope(this.#context, call, (scope) =>
+        this.#gets.read({ keys: ids, isLinearizable: true, scope }),
+      );
+      return values.map((account) => account && accountOf(account, offset));
     }
     let accounts: (Account | undefined)[] = [];
     // A retry reads at a different offset, so it starts from the beginning.
     const restart = () => {
       accounts = [];
-      return query;
+      return { kind: 'get', ids } as const;
     };
     for await (const part of scanAccounts(this.#context, restart, call))
       for (const account of part.accounts) accounts.push(account && accountOf(account, part.offset));

@@ -94,6 +94,9 @@ function singleWrite(kind: OperationKind, others = WRITE_FIELDS): Write<object> 
   };
 }
 
+/** By partition. All handles of a client use the same reader, so that their reads can share requests. */
+export type AccountReaders = Map<number, AccountReader>;
+
 export class LedgerAccounts implements AccountReads {
   readonly partition: number;
   readonly get: AccountReads['get'];
@@ -109,11 +112,12 @@ export class LedgerAccounts implements AccountReads {
   readonly #context: ClientContext;
   readonly #submits: Submits;
 
-  constructor(context: ClientContext, submits: Submits, partition: number) {
+  constructor(context: ClientContext, submits: Submits, partition: number, readers: AccountReaders) {
     this.partition = partition;
     this.#context = context;
     this.#submits = submits;
-    const reader = new AccountReader(context, partition);
+    const reader = readers.get(partition) ?? new AccountReader(context, partition);
+    readers.set(partition, reader);
     this.get = reader.get.bind(reader) as AccountReads['get'];
     this.list = reader.list.bind(reader) as AccountReads['list'];
     this.holds = reader.holds.bind(reader);

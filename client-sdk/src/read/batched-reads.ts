@@ -1,22 +1,32 @@
-// Batches the state reads of concurrent transaction functions in a partition. Reads that start in the same event-loop
-// iteration share a request, and each keeps its own deadline and signal.
-import type { StateValues } from '../api/api-storage.ts';
+// Batches concurrent reads of state keys or of accounts in a partition. Reads that start in the same event-loop
+// iteration share a request, and each keeps its own deadline and signal. A read never joins a request that has been
+// sent, because its response could predate the read.
+import type { ErrorCode } from '../api/api.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { CallScope, type ClientContext } from '../cluster/call-scope.ts';
-import { checkKeyCount, readState, valuesOf } from './state.ts';
 
 /** The maximum number of keys in a shared request. With 100 or more, a node would audit it as a bulk read. */
 const SHARED_KEYS_MAX = 99;
+/** The errors that one member, or the combined size, can cause. Each member is then sent again on its own. */
+const MEMBER_ERRORS: readonly ErrorCode[] = ['TOO_LARGE', 'FORBIDDEN', 'INVALID'];
 
-export interface KeysRead {
-  readonly keys: readonly Uint8Array[];
+export interface KeysRead<Key> {
+  readonly keys: readonly Key[];
   /** If false, the leader responds without ReadIndex, from a state that includes all commits known to this client. */
   readonly isLinearizable: boolean;
   readonly scope: CallScope;
 }
 
-interface Member extends KeysRead {
-  readonly resolve: (values: StateValues) => void;
+/** One value for each key, all at one offset. */
+export interface ReadValues<Value> {
+  readonly values: readonly Value[];
+  readonly offset: number;
+}
+
+type Fetch<Key, Value> = (read: KeysRead<Key>) => Promise<ReadValues<Value>>;
+
+interface Member<Key, Value> extends KeysRead<Key> {
+  readonly resolve: (values: ReadValues<Value>) => void;
   readonly reject: (error: unknown) => void;
   request: SharedRequest | undefined;
   isSettled: boolean;
@@ -28,25 +38,23 @@ interface SharedRequest {
   waiting: number;
 }
 
-export class BatchedReads {
-  /** Set once a node reports that the cluster accepts `Transaction.pipelining`. A cluster never loses that support. */
-  supportsPipelining = false;
+export class BatchedReads<Key, Value> {
   readonly #context: ClientContext;
   readonly #partition: number;
-  #unsent: Member[] = [];
+  readonly #fetch: Fetch<Key, Value>;
+  #unsent: Member<Key, Value>[] = [];
   #requestsInFlight = 0;
 
-  constructor(context: ClientContext, partition: number) {
+  constructor(context: ClientContext, partition: number, fetch: Fetch<Key, Value>) {
     this.#context = context;
     this.#partition = partition;
+    this.#fetch = fetch;
   }
 
-  /** Returns the values of the keys, all at one offset. Rejects as `multiGet` does. */
-  read({ keys, isLinearizable, scope }: KeysRead): Promise<StateValues> {
+  read({ keys, isLinearizable, scope }: KeysRead<Key>): Promise<ReadValues<Value>> {
     return new Promise((resolve, reject) => {
-      checkKeyCount(keys.length);
       scope.check();
-      const member: Member = { keys, isLinearizable, scope, resolve, reject, request: undefined, isSettled: false };
+      const member: Member<Key, Value> = { keys, isLinearizable, scope, resolve, reject, request: undefined, isSettled: false };
       scope.onEnd(() => leave(member));
       if (this.#unsent.push(member) > 1) return;
       // An idle client waits only for the pending promise callbacks.
@@ -59,7 +67,7 @@ export class BatchedReads {
     const unsent = this.#unsent;
     this.#unsent = [];
     for (const isLinearizable of [false, true]) {
-      let members: Member[] = [];
+      let members: Member<Key, Value>[] = [];
       let keyCount = 0;
       for (const member of unsent) {
         if (member.isLinearizable !== isLinearizable || member.isSettled) continue;
@@ -76,9 +84,9 @@ export class BatchedReads {
   }
 
   /** Settles every member, and never rejects. */
-  async #send(members: readonly Member[], isLinearizable: boolean): Promise<void> {
+  async #send(members: readonly Member<Key, Value>[], isLinearizable: boolean): Promise<void> {
     const partition = this.#partition;
-    const keys: Uint8Array[] = [];
+    const keys: Key[] = [];
     // The request ends with the last read that shares it, so its own deadline only sets the timeouts of its attempts.
     let deadlineMs = 1;
     for (const member of members) {
@@ -88,12 +96,9 @@ export class BatchedReads {
     const scope = new CallScope(this.#context, { deadlineMs }, { partition });
     const request = { scope, waiting: members.length };
     for (const member of members) member.request = request;
-    const offset = this.#context.cluster.appliedOffset(partition);
-    const at = isLinearizable ? ({ kind: 'linearizable' } as const) : ({ kind: 'at-least', offset } as const);
     this.#requestsInFlight++;
     try {
-      const answer = valuesOf(await readState(this.#context, scope, { query: { kind: 'get-many', keys }, at, from: 'leader' }), keys);
-      this.supportsPipelining ||= answer.supportsPipelining === true;
+      const answer = await this.#fetch({ keys, isLinearizable, scope });
       let from = 0;
       for (const member of members) {
         member.isSettled = true;
@@ -101,8 +106,7 @@ export class BatchedReads {
         from += member.keys.length;
       }
     } catch (error) {
-      // The combined values may exceed the limit even if each member's values fit.
-      const retriesSeparately = members.length > 1 && LedgerlineError.is(error) && error.code === 'TOO_LARGE';
+      const retriesSeparately = members.length > 1 && LedgerlineError.is(error) && MEMBER_ERRORS.includes(error.code);
       for (const member of members) {
         if (member.isSettled) continue;
         if (retriesSeparately) void this.#send([member], isLinearizable);
@@ -119,7 +123,7 @@ export class BatchedReads {
 }
 
 /** Removes a member whose call has timed out or was cancelled. Its error reports what delayed the shared request. */
-function leave(member: Member): void {
+function leave<Key, Value>(member: Member<Key, Value>): void {
   const { request, scope } = member;
   if (member.isSettled) return;
   member.isSettled = true;

@@ -8,9 +8,9 @@ import type { StateValues } from '../api/api-storage.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { sleep } from '../cluster/backoff.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
-import type { BatchedReads } from '../read/batched-reads.ts';
 import type { Contender, KeyQueues, KeyState } from './key-queues.ts';
 import { PendingWrite } from './pending-write.ts';
+import type { StateReads } from './state-reads.ts';
 import type { TimeSpent } from './time-spent.ts';
 
 /** With this many calls queued for a key, blocking them for a round trip costs more than rerunning the function. */
@@ -43,7 +43,7 @@ export interface ReadMode {
 
 /** The state that all runs of one `transact` call share. */
 export interface CallParts {
-  readonly reads: BatchedReads;
+  readonly reads: StateReads;
   readonly queues: KeyQueues;
   readonly contender: Contender;
   readonly scope: CallScope;

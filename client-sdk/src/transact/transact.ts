@@ -11,7 +11,6 @@ import { backoffMs, sleep } from '../cluster/backoff.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import { ACCOUNT_OPERATIONS, ANNOTATIONS, CHECKED_CHANGES, PIPELINING } from '../input/copy-input.ts';
 import { checkDelta } from '../input/transaction-input.ts';
-import type { BatchedReads } from '../read/batched-reads.ts';
 import { declinedError } from '../submit/account-errors.ts';
 import type { InDoubtKeys } from '../submit/in-doubt-keys.ts';
 import { receiptOf } from '../submit/receipts.ts';
@@ -22,6 +21,7 @@ import { Contender, type KeyQueues } from './key-queues.ts';
 import type { ReadOnlyTypes } from './read-only-types.ts';
 import { RunContext } from './run-context.ts';
 import { type CallParts, type ReadMode, RunReads } from './run-reads.ts';
+import type { StateReads } from './state-reads.ts';
 import { type Conflict, TimeSpent } from './time-spent.ts';
 import type { TransactPlan } from './transact-plan.ts';
 
@@ -55,7 +55,7 @@ export interface TransactCalls extends RetryCalls {
   readonly inDoubtKeys: InDoubtKeys;
   resolve(key: KeyInput, options: CallOptions): Promise<ResolveAnswer>;
   readonly clock: DecisionClock;
-  readonly reads: BatchedReads;
+  readonly reads: StateReads;
   readonly queues: KeyQueues;
   readonly readOnlyTypes: ReadOnlyTypes;
   /** The highest offset that the client knows to be committed. */

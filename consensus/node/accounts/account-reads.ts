@@ -51,6 +51,8 @@ const RESTORING: Refusal = { ...OVERLOADED, detail: 'the node is restoring a sna
 const GRANT_CHANGED: Refusal = { ...OVERLOADED, detail: "the caller's grant changed during the read" };
 const UNREADABLE: Refusal = { ...OVERLOADED, detail: 'the node currently cannot read part of the log' };
 
+/** The SDK combines single reads into a `get` of up to this many ids, which must not wait behind long reads. */
+const UNPACED_IDS_MAX = 99;
 /** How long a call waits once it needs the archive. With the wait for the leader, it fits in a client's attempt. */
 const ARCHIVE_CALL_MS = 1_200;
 /** How long the read behind such a call waits for one request. */
@@ -90,7 +92,7 @@ export class AccountReads {
     if (query.kind === 'keyAccess') return NO_TRANSACTIONS;
     if (query.kind === 'grants') return this.#unavailability() ?? { kind: 'grants', grants: this.#replica.ledger.accounts.sortedGrants() };
     if (query.kind === 'get') {
-      if (query.ids.length === 1) return this.#unavailability() ?? this.#get(query.ids);
+      if (query.ids.length <= UNPACED_IDS_MAX) return this.#unavailability() ?? this.#get(query.ids);
       return this.#pacer.run(() => this.#interruption(grant) ?? this.#get(query.ids));
     }
     try {
