@@ -224,10 +224,11 @@ export class AccountTable implements IndexedAccounts, OrderedAccounts, ViewedTab
     setNumber(words, TRANSACTIONS, account.transactions);
     setNumber(words, OPENED_AT, account.openedAt);
     this.addRow({ words, idBytes: bytesOf(account.id), idStart: 0, idEnd: account.id.length, settings: account.settings });
+    this.indexRows();
     this.order.handleAdded(this.count - 1);
   }
 
-  /** Throws if the id already exists. The table is unusable after that. */
+  /** `find` returns the account only after `indexRows`. */
   addRow(added: NewRow): void {
     const account = this.count++;
     const row = account % PAGE_ROWS;
@@ -240,7 +241,11 @@ export class AccountTable implements IndexedAccounts, OrderedAccounts, ViewedTab
     const code = this.#intern(added.settings);
     page.setSettings(row, code, added.settings);
     this.memoryBytes += ACCOUNT_BYTES + added.idEnd - added.idStart + (code === OWN_SETTINGS ? this.settingsBytesOf(added.settings) : 0);
-    this.#index.add(account);
+  }
+
+  /** Adds the new rows to the hash index. Throws if an id already exists. The table is unusable after that. */
+  indexRows(): void {
+    this.#index.extend(this.count);
   }
 
   update(account: number, settings: ByteString): void {

@@ -21,6 +21,8 @@ export class IdIndex {
   /** A slot holds an account's number plus 1, or 0 if it is empty. */
   readonly #shards: Uint32Array[] = new Array(2 ** SHARD_BITS).fill(NO_SLOTS);
   readonly #counts = new Uint32Array(2 ** SHARD_BITS);
+  /** The index contains the accounts whose numbers are below this count. */
+  #count = 0;
 
   /** The seed differs between nodes, so that a client cannot choose ids that collide. */
   constructor(accounts: IndexedAccounts, seed: number) {
@@ -67,31 +69,56 @@ export class IdIndex {
     if (slots > FIRST_SLOTS) for (const shard of this.#shards.keys()) this.#shards[shard] = new Uint32Array(slots);
   }
 
-  /** The account must already be in the table. Throws if the index has an account with the same id. */
-  add(account: number): void {
-    const shard = this.#accounts.hashOf(account) >>> (32 - SHARD_BITS);
-    const count = (this.#counts[shard] as number) + 1;
-    this.#counts[shard] = count;
-    let slots = this.#shards[shard] as Uint32Array;
-    if (isOverfull(count, slots.length)) {
-      const larger = new Uint32Array(Math.max(FIRST_SLOTS, 2 * slots.length));
-      for (const slot of slots) if (slot !== 0) this.#insert(larger, slot - 1);
-      slots = larger;
-      this.#shards[shard] = larger;
+  /**
+   * Adds the table's accounts below `count` that the index lacks. Throws if two have the same id. Nearly every access
+   * is a cache miss, so the work is split into short loops in which the misses overlap.
+   */
+  extend(count: number): void {
+    const accounts = this.#accounts;
+    const first = this.#count;
+    const hashes: number[] = [];
+    for (; this.#count < count; this.#count++) hashes.push(accounts.hashOf(this.#count));
+    for (const hash of hashes) this.#makeRoom(hash >>> (32 - SHARD_BITS));
+    const occupants = hashes.map((hash) => {
+      const slots = this.#shards[hash >>> (32 - SHARD_BITS)] as Uint32Array;
+      return slots[hash & (slots.length - 1)] as number;
+    });
+    // Pairs of a new account and one that its probe has passed.
+    const collisions: number[] = [];
+    for (let account = first; account < count; account++) {
+      const hash = hashes[account - first] as number;
+      const slots = this.#shards[hash >>> (32 - SHARD_BITS)] as Uint32Array;
+      const mask = slots.length - 1;
+      let at = hash & mask;
+      for (let slot = occupants[account - first] || slots[at]; slot !== 0; slot = slots[at]) {
+        collisions.push(account, (slot as number) - 1);
+        at = (at + 1) & mask;
+      }
+      slots[at] = account + 1;
     }
-    this.#insert(slots, account);
+    for (let at = 0; at < collisions.length; at += 2) {
+      const account = collisions[at] as number;
+      const other = collisions[at + 1] as number;
+      if (accounts.hashOf(other) === hashes[account - first])
+        assert(!accounts.hasId(other, accounts.idOf(account)), 'an account is opened once');
+    }
   }
 
-  #insert(slots: Uint32Array, account: number): void {
-    const accounts = this.#accounts;
-    const hash = accounts.hashOf(account);
-    const mask = slots.length - 1;
-    let at = hash & mask;
-    for (; slots[at] !== 0; at = (at + 1) & mask) {
-      const other = (slots[at] as number) - 1;
-      assert(accounts.hashOf(other) !== hash || !accounts.hasId(other, accounts.idOf(account)), 'an account is opened once');
+  /** Counts one more account in the shard, and doubles the shard if necessary. */
+  #makeRoom(shard: number): void {
+    const count = (this.#counts[shard] as number) + 1;
+    this.#counts[shard] = count;
+    const slots = this.#shards[shard] as Uint32Array;
+    if (!isOverfull(count, slots.length)) return;
+    const larger = new Uint32Array(Math.max(FIRST_SLOTS, 2 * slots.length));
+    const mask = larger.length - 1;
+    for (const slot of slots) {
+      if (slot === 0) continue;
+      let at = this.#accounts.hashOf(slot - 1) & mask;
+      while (larger[at] !== 0) at = (at + 1) & mask;
+      larger[at] = slot;
     }
-    slots[at] = account + 1;
+    this.#shards[shard] = larger;
   }
 }
 

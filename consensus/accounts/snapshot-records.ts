@@ -174,6 +174,7 @@ export class AccountsReader {
       row.settings = group.settings;
       this.#book.table.addRow(row);
     }
+    this.#book.table.indexRows();
     this.#balance.add(groups);
   }
 

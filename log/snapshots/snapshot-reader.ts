@@ -161,14 +161,8 @@ class SequentialReader {
 
   /** Returns the next `length` bytes, or fewer at the end of the file. The result is never overwritten. */
   async take(length: number): Promise<Uint8Array> {
-    if (this.#bytes.length < length) {
-      const wanted = Math.max(SNAPSHOT_IO_BYTES, length) - this.#bytes.length;
-      const read = await this.#source.file.read(this.position + this.#bytes.length, wanted);
-      const joined = new Uint8Array(this.#bytes.length + read.length);
-      joined.set(this.#bytes);
-      joined.set(read, this.#bytes.length);
-      this.#bytes = joined;
-    }
+    // Reading the buffered remainder again costs less than copying both parts into a new buffer.
+    if (this.#bytes.length < length) this.#bytes = await this.#source.file.read(this.position, Math.max(SNAPSHOT_IO_BYTES, length));
     const taken = this.#bytes.subarray(0, length);
     this.#bytes = this.#bytes.subarray(taken.length);
     this.position += taken.length;
