@@ -3,22 +3,17 @@
 import { Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { CERTIFICATE_IDS } from '@ledgerline/client/internal';
 import type { HttpCaller } from '../../rpc/http/api-context.ts';
+import type { Admission } from '../../rpc/http/in-flight.ts';
 import type { ClusterSettings } from './settings.ts';
 
 /** A client is closed after it has been unused for one to two of these intervals. */
 const IDLE_MS = 120_000;
 
-/** A request that uses a client. */
-export interface Use {
-  /** Polled, because Node.js emits no event for a pipelined response whose connection closes. */
-  isOpen(): boolean;
-  onEnd(listener: () => void): void;
-}
-
 interface Pooled {
   ledger: Ledgerline | Promise<Ledgerline>;
-  readonly uses: Set<Use>;
-  /** `performance.now()` at the start or end of the latest use. */
+  /** The number of requests whose responses have not ended. */
+  uses: number;
+  /** `performance.now()` at the end of the latest use. */
   usedAt: number;
 }
 
@@ -36,19 +31,16 @@ export class ClientPool {
     this.#timer = setInterval(() => this.#closeUnusedSince(performance.now() - idleMs), idleMs).unref();
   }
 
-  /** The caller's client, which stays open during `use`. Throws OVERLOADED, or rejects as `connect` does. */
-  clientFor(caller: HttpCaller, use: Use): Ledgerline | Promise<Ledgerline> {
+  /** The caller's client, which stays open until `request` ends. Throws OVERLOADED, or rejects as `connect` does. */
+  clientFor(caller: HttpCaller, request: Pick<Admission, 'onEnd'>): Ledgerline | Promise<Ledgerline> {
     // A revoked certificate must not share a client with its replacement, or with a token of the same name.
     const key = `${caller.role} ${caller.certificateIds?.toString('base64') ?? ''} ${caller.name ?? ''}`;
     const pooled = this.#pooled.get(key) ?? this.#add(key, caller);
-    pooled.usedAt = performance.now();
-    if (use.isOpen()) {
-      pooled.uses.add(use);
-      use.onEnd(() => {
-        pooled.uses.delete(use);
-        pooled.usedAt = performance.now();
-      });
-    }
+    pooled.uses++;
+    request.onEnd(() => {
+      pooled.uses--;
+      pooled.usedAt = performance.now();
+    });
     return pooled.ledger;
   }
 
@@ -78,7 +70,7 @@ export class ClientPool {
   #add(key: string, caller: HttpCaller): Pooled {
     if (this.#pooled.size >= this.#callersMax) this.#evictOne();
     const connecting = this.connect(caller);
-    const pooled: Pooled = { ledger: connecting, uses: new Set(), usedAt: 0 };
+    const pooled: Pooled = { ledger: connecting, uses: 0, usedAt: 0 };
     this.#pooled.set(key, pooled);
     // The waiting requests report a failure, and the next request connects again.
     connecting.then(
@@ -102,8 +94,7 @@ export class ClientPool {
   }
 
   #unused(): [string, Pooled][] {
-    for (const { uses } of this.#pooled.values()) for (const use of uses) if (!use.isOpen()) uses.delete(use);
-    return [...this.#pooled].filter(([, { uses }]) => uses.size === 0);
+    return [...this.#pooled].filter(([, { uses }]) => uses === 0);
   }
 
   #remove(key: string, pooled: Pooled): void {

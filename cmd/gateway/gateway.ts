@@ -4,18 +4,19 @@ import { setMaxListeners } from 'node:events';
 import type { Server } from 'node:https';
 import { type AddressInfo, isIPv6 } from 'node:net';
 import { loadTls, parseTarget } from '@ledgerline/client/internal';
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyInstance } from 'fastify';
 import type { Logger } from 'pino';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { createApi } from '../../rpc/http/api.ts';
 import type { ApiContext } from '../../rpc/http/api-context.ts';
+import { admissionOf } from '../../rpc/http/in-flight.ts';
 import { addPlainRoute } from '../../rpc/http/route.ts';
 import { VERSION } from '../../rpc/version.ts';
 import { AUDIT_CLOSE_MS, type AuditLog } from '../shared/audit/audit-log.ts';
 import { closeWithTimeout } from '../shared/close-with-timeout.ts';
 import { CommandError } from '../shared/exit.ts';
 import { authenticate } from './authentication.ts';
-import { ClientPool, type Use } from './client-pool.ts';
+import { ClientPool } from './client-pool.ts';
 import { addConsoleFiles } from './console-files.ts';
 import { gatewayAudit } from './gateway-log.ts';
 import { addMetrics } from './gateway-metrics.ts';
@@ -103,18 +104,12 @@ export async function startGateway(settings: GatewaySettings, log: Logger): Prom
   }
 }
 
-declare module 'fastify' {
-  interface FastifyRequest {
-    response: FastifyReply['raw'] | null;
-  }
-}
-
 function createApp({ settings, log, audit, tokens, https, pool, readiness, connections, closing }: Parts): FastifyInstance {
   const { limits, isBehindProxy } = settings;
   const credentials = { tokens, certificates: settings.https?.clientCa === undefined ? undefined : https };
   const context: ApiContext = {
     authenticate: (request) => authenticate(request, credentials),
-    ledgerFor: (caller, request) => pool.clientFor(caller, useOf(request)),
+    ledgerFor: (caller, request) => pool.clientFor(caller, admissionOf(request)),
     handleAmbiguity: ambiguityHandler(settings, log),
     deadlineMs: settings.cluster.deadlineMs,
     requestsMax: limits.requestsMax,
@@ -148,11 +143,6 @@ function createApp({ settings, log, audit, tokens, https, pool, readiness, conne
     loggerInstance: log.child({}, { level: 'warn' }),
     childLoggerFactory: (logger) => logger,
     extend: (server, usage) => {
-      server.decorateRequest('response', null);
-      server.addHook('onRequest', (request, reply, done) => {
-        request.response = reply.raw;
-        done();
-      });
       addGuards(server, { hosts, scheme, limits, authenticate: context.authenticate, log, audit });
       addMetrics(server, async () => ({ isReady: (await state()) === 'READY', connections: connections.count, ...usage() }));
     },
@@ -163,13 +153,6 @@ function createApp({ settings, log, audit, tokens, https, pool, readiness, conne
   connections.attachTo(app.server);
   https?.attachTo(app.server as Server);
   return app;
-}
-
-function useOf({ response, raw: { socket } }: FastifyRequest): Use {
-  return {
-    isOpen: () => !socket.destroyed && response?.writableFinished === false,
-    onEnd: (listener) => response?.once('close', listener),
-  };
 }
 
 function addProbes(app: FastifyInstance, readState: () => Promise<string>): void {

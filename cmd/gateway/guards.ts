@@ -1,6 +1,6 @@
 // The checks that precede every route: `Host`, `Origin`, authentication and rates. Also sets the security headers, and
 // logs and audits refused requests.
-import { fastifyRateLimit } from '@fastify/rate-limit';
+import { normalizeIP } from '@fastify/rate-limit';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Logger } from 'pino';
 import type { HttpCaller } from '../../rpc/http/api-context.ts';
@@ -8,6 +8,7 @@ import { Problem } from '../../rpc/http/problem.ts';
 import type { AuditLog } from '../shared/audit/audit-log.ts';
 import { RepeatSuppressor } from '../shared/repeat-suppressor.ts';
 import { type HostRules, isAllowedHost, isSameOrigin } from './hosts.ts';
+import { RateLimit } from './rate-limit.ts';
 import type { GatewayLimits } from './settings.ts';
 import { withoutTokens } from './token-file.ts';
 
@@ -35,26 +36,15 @@ export interface GuardOptions {
   readonly audit: AuditLog;
 }
 
-declare module 'fastify' {
-  interface FastifyRequest {
-    /** Set once the guards have authenticated the request. */
-    authenticated: HttpCaller | null;
-  }
-}
-
 export function addGuards(app: FastifyInstance, options: GuardOptions): void {
-  app.decorateRequest('authenticated', null);
-  let limitRate: (request: FastifyRequest) => Promise<void>;
-  app.register(fastifyRateLimit, { global: false }).after(() => {
-    limitRate = rateLimiter(app, options);
-  });
-  app.addHook('onRequest', async (request, reply) => {
-    // Set on the raw response, so that streams have them too.
-    for (const [name, value] of Object.entries(SECURITY_HEADERS)) reply.raw.setHeader(name, value);
-    const route = request.routeOptions.url ?? '';
-    if (!PROBES.includes(route)) checkHost(request, options);
+  const limitRate = rateLimiter(options);
+  app.addHook('onRequest', (request, reply, done) => {
+    reply.headers(SECURITY_HEADERS);
+    const { url = '', config } = request.routeOptions;
+    if (!PROBES.includes(url)) checkHost(request, options);
     checkOrigin(request, options);
-    if (!request.is404 && request.routeOptions.config.permission !== 'public') await limitRate(request);
+    if (!request.is404 && config.permission !== 'public') limitRate(request);
+    done();
   });
   logRefusals(app, options);
 }
@@ -77,29 +67,29 @@ function checkOrigin({ headers: { origin, host = '' } }: FastifyRequest, { schem
  * Authenticates a request, and counts it for its caller, or a failure for its address. Valid credentials are accepted
  * from a throttled address: tokens cannot be guessed, and one broken client must not lock out its neighbors.
  */
-function rateLimiter(app: FastifyInstance, { limits, authenticate }: GuardOptions): (request: FastifyRequest) => Promise<void> {
-  const { requestsPerSecondMax, failuresPerMinuteMax } = limits;
-  const countFailure = app.createRateLimit({ max: failuresPerMinuteMax, timeWindow: 60_000 });
-  const countRequest = app.createRateLimit({
-    max: requestsPerSecondMax,
-    timeWindow: 1_000,
-    keyGenerator: ({ authenticated }) => authenticated?.name ?? '',
+function rateLimiter({ limits, authenticate }: GuardOptions): (request: FastifyRequest) => void {
+  const failures = new RateLimit({
+    max: limits.failuresPerMinuteMax,
+    windowMs: 60_000,
+    detail: `more than ${limits.failuresPerMinuteMax} authentications from this address failed within a minute`,
+    hint: 'correct the credentials: valid ones are accepted at once',
   });
-  const check = (count: Awaited<ReturnType<typeof countRequest>>, detail: string, hint: string): void => {
-    if (count.isAllowed || !count.isExceeded) return;
-    throw new Problem('RATE_LIMITED', detail, { hint, headers: { 'retry-after': String(Math.max(1, count.ttlInSeconds)) } });
-  };
-  const tooManyFailures = `more than ${failuresPerMinuteMax} authentications from this address failed within a minute`;
-  const tooManyRequests = `this caller sent more than ${requestsPerSecondMax} requests within a second`;
-  return async (request) => {
+  const requests = new RateLimit({
+    max: limits.requestsPerSecondMax,
+    windowMs: 1_000,
+    detail: `this caller sent more than ${limits.requestsPerSecondMax} requests within a second`,
+    hint: 'wait for Retry-After and retry under the same key, or raise --max-rate',
+  });
+  return (request) => {
     try {
       request.authenticated = authenticate(request);
     } catch (error) {
       const isCallersFault = error instanceof Problem && error.code === 'UNAUTHENTICATED';
-      if (isCallersFault) check(await countFailure(request), tooManyFailures, 'correct the credentials: valid ones are accepted at once');
+      // The IPv6 addresses of one /64 network count as one.
+      if (isCallersFault) failures.count(normalizeIP(request.ip));
       throw error;
     }
-    check(await countRequest(request), tooManyRequests, 'wait for Retry-After and retry under the same key, or raise --max-rate');
+    requests.count(request.authenticated.name ?? '');
   };
 }
 

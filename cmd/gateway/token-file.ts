@@ -1,6 +1,6 @@
 // The format of the tokens file: one line per token, with its name, role, SHA-256 hash and creation time. A token has
 // 256 random bits, so a fast hash without a salt is enough. token-edits.ts writes the file.
-import { createHash, randomBytes } from 'node:crypto';
+import { hash, randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { CallerRole } from '../../rpc/http/api-context.ts';
@@ -38,7 +38,7 @@ export function withoutTokens(text: string): string {
 }
 
 export function hashOf(token: string): string {
-  return createHash('sha256').update(token).digest('hex');
+  return hash('sha256', token);
 }
 
 /** Throws a `CommandError` if the file cannot be read, or if any line is invalid. Messages never quote a line. */

@@ -18,6 +18,8 @@ export interface HttpCaller {
 
 declare module 'fastify' {
   interface FastifyRequest {
+    /** Set by a host that authenticates the request in a hook of its own, so that the API need not repeat that. */
+    authenticated: HttpCaller | null;
     /** Set once the caller is authorized for the route. */
     caller: HttpCaller | null;
   }

@@ -16,7 +16,7 @@ import { badUrl, handleClientError, notFound, sendProblem } from './error-handle
 import { checked } from './fields.ts';
 import { GRANT_ROUTES } from './grant-routes.ts';
 import { idempotencyKey } from './idempotency-key.ts';
-import { type Admission, InFlight } from './in-flight.ts';
+import { admissionOf, InFlight } from './in-flight.ts';
 import { parseBody } from './json-body.ts';
 import { LOG_ROUTES } from './log-routes.ts';
 import { LOOKUP_ROUTES } from './lookup-routes.ts';
@@ -41,8 +41,12 @@ export const ROUTES: readonly Route[] = [
 const JSON_TYPE = 'application/json; charset=utf-8';
 /** Above the 768 characters of a percent-encoded id, so that an id that is slightly too long gets a precise error. */
 const SEGMENT_LENGTH_MAX = 2_048;
-const BODY_BYTES = 'apiBodyBytes';
-const ADMISSION = 'apiAdmission';
+
+declare module 'fastify' {
+  interface FastifyRequest {
+    bodyBytes: Buffer | null;
+  }
+}
 
 /** What the requests of all callers currently hold. */
 export interface ApiUsage {
@@ -75,19 +79,17 @@ export function createApi(context: ApiContext, { extend, streamTiming, ...server
   app.addHook('preParsing', (request, _, payload, done) => (request.is404 ? done(notFound(request)) : done(null, payload)));
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('application/json', { parseAs: 'buffer' }, (request, bytes: Buffer, done) => {
-    request.getDecorator<Admission | null>(ADMISSION)?.body?.shrink(bytes.length);
+    request.admission?.body?.shrink(bytes.length);
     let body: unknown;
     try {
       body = parseBody(bytes);
-      request.setDecorator(BODY_BYTES, bytes);
+      request.bodyBytes = bytes;
     } catch (error) {
       return done(error as Error);
     }
     done(null, body);
   });
-  app.decorateRequest('caller', null);
-  app.decorateRequest(BODY_BYTES, null);
-  app.decorateRequest(ADMISSION, null);
+  for (const name of ['authenticated', 'caller', 'admission', 'bodyBytes']) app.decorateRequest(name, null);
   const timing = { ...STREAM_TIMING, ...streamTiming };
   const streams = new Streams(context, timing);
   const inFlight = new InFlight({ requestsMax: context.requestsMax, stallMs: timing.stallMs });
@@ -120,7 +122,7 @@ export function createApi(context: ApiContext, { extend, streamTiming, ...server
 function authorize(request: FastifyRequest, context: ApiContext): void {
   const { permission = NODES_ONLY, url } = request.routeOptions.config;
   if (request.is404 || permission === 'public') return;
-  const caller = context.authenticate(request);
+  const caller = request.authenticated ?? context.authenticate(request);
   if (!isPermitted(caller.role, permission)) {
     const call = `${request.method} ${url.replace(/:(\w+)/, '{$1}')}`;
     const hint =
@@ -170,17 +172,17 @@ function addRoute(
     onRequest: (request, reply, done) => {
       const admission = inFlight.admit(callerOf(request), reply);
       if (admission === undefined) reply.hijack();
-      else request.setDecorator(ADMISSION, admission);
+      else request.admission = admission;
       if (admission?.body === undefined) done();
       else void admission.body.granted.then(() => done());
     },
     onSend: EVENTS_TYPE in route.responses ? [sendRetryableProblemAsEvent] : [],
     handler: async (request, reply) => {
       const call = callOf(request, reply);
-      const ambiguity = call.body === undefined ? undefined : findAmbiguity(request.getDecorator<Buffer>(BODY_BYTES).toString());
+      const ambiguity = call.body === undefined ? undefined : findAmbiguity(request.bodyBytes?.toString() ?? '');
       if (ambiguity !== undefined) context.handleAmbiguity(ambiguity, call.caller, request);
       let body: string | undefined;
-      const release = request.getDecorator<Admission>(ADMISSION).hold();
+      const release = admissionOf(request).hold();
       try {
         if ('handle' in route) {
           const ledger = context.ledgerFor(call.caller, request);

@@ -3,6 +3,7 @@
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import { defined } from '../../consensus/vocabulary/assert.ts';
 import type { HttpCaller } from './api-context.ts';
 import { MemoryBudget, type Reservation } from './memory-budget.ts';
 import { Problem } from './problem.ts';
@@ -21,18 +22,31 @@ export interface Admission {
   readonly body: Reservation | undefined;
   /** Keeps the slot until the returned function is called, even if the caller disconnects. */
   hold(): () => void;
+  /** Calls `listener` when the response is finished or its connection closes, or at once if that has happened. */
+  onEnd(listener: () => void): void;
+}
+
+declare module 'fastify' {
+  interface FastifyRequest {
+    admission: Admission | null;
+  }
+}
+
+export function admissionOf({ admission }: FastifyRequest): Admission {
+  return defined(admission ?? undefined, 'the admission of a request to the API');
 }
 
 interface Unfinished {
+  readonly response: ServerResponse;
   /** When a sweep first found the response complete, and first in the queue of its connection. */
   stalledAt: number | undefined;
-  onFinish: (() => void) | undefined;
+  readonly listeners: (() => void)[];
 }
 
 export class InFlight {
   readonly #requestsMax: number;
   /** The responses of each connection are in the order in which they are sent. */
-  readonly #connections = new Map<Socket, Map<ServerResponse, Unfinished>>();
+  readonly #connections = new Map<Socket, Unfinished[]>();
   readonly #counts = new Map<string | undefined, number>();
   readonly #bodies = new MemoryBudget(BODIES_BYTES_MAX);
   readonly #timer: NodeJS.Timeout;
@@ -55,14 +69,15 @@ export class InFlight {
     const { socket } = request.raw;
     if (socket.destroyed) return false;
     const responses = this.#connections.get(socket) ?? this.#watch(socket);
-    if (responses.size >= PIPELINE_MAX) {
+    if (responses.length >= PIPELINE_MAX) {
       socket.destroy();
       return false;
     }
-    responses.set(response, { stalledAt: undefined, onFinish: undefined });
+    const unfinished: Unfinished = { response, stalledAt: undefined, listeners: [] };
+    responses.push(unfinished);
     response.on('finish', () => {
-      responses.get(response)?.onFinish?.();
-      responses.delete(response);
+      const at = responses.indexOf(unfinished);
+      if (at >= 0) notify(responses.splice(at, 1));
     });
     return true;
   }
@@ -72,7 +87,8 @@ export class InFlight {
    * Throws RATE_LIMITED.
    */
   admit({ name }: HttpCaller, { raw: response, request }: FastifyReply): Admission | undefined {
-    const unfinished = this.#connections.get(request.raw.socket)?.get(response);
+    const responses = this.#connections.get(request.raw.socket) ?? [];
+    const unfinished = responses.find((one) => one.response === response);
     if (unfinished === undefined) return undefined;
     if ((this.#counts.get(name) ?? 0) >= this.#requestsMax)
       throw new Problem('RATE_LIMITED', `a caller can have at most ${this.#requestsMax} requests in flight`);
@@ -88,8 +104,12 @@ export class InFlight {
       if (holders++ === 0) this.#count(name, 1);
       return release;
     };
-    unfinished.onFinish = hold();
-    return { body, hold };
+    const onEnd = (listener: () => void): void => {
+      if (responses.includes(unfinished)) unfinished.listeners.push(listener);
+      else listener();
+    };
+    onEnd(hold());
+    return { body, hold, onEnd };
   }
 
   close(): void {
@@ -102,16 +122,15 @@ export class InFlight {
     else this.#counts.set(name, count);
   }
 
-  #watch(socket: Socket): Map<ServerResponse, Unfinished> {
-    const responses = new Map<ServerResponse, Unfinished>();
+  #watch(socket: Socket): Unfinished[] {
+    const responses: Unfinished[] = [];
     this.#connections.set(socket, responses);
     // Each pipelined stream adds a listener.
     socket.setMaxListeners(socket.getMaxListeners() + PIPELINE_MAX);
     // A queued response emits no event when its connection closes.
     socket.once('close', () => {
       this.#connections.delete(socket);
-      for (const { onFinish } of responses.values()) onFinish?.();
-      responses.clear();
+      notify(responses.splice(0));
     });
     return responses;
   }
@@ -119,13 +138,15 @@ export class InFlight {
   #closeStalled(stallMs: number): void {
     const now = performance.now();
     for (const [socket, [first]] of this.#connections) {
-      if (first === undefined) continue;
-      const [response, unfinished] = first;
-      if (!response.writableEnded) continue;
-      unfinished.stalledAt ??= now;
-      if (now - unfinished.stalledAt >= stallMs) socket.destroy();
+      if (!first?.response.writableEnded) continue;
+      first.stalledAt ??= now;
+      if (now - first.stalledAt >= stallMs) socket.destroy();
     }
   }
+}
+
+function notify(ended: readonly Unfinished[]): void {
+  for (const { listeners } of ended) for (const listener of listeners) listener();
 }
 
 /** The bytes to reserve. A chunked body can reach the limit, and one that declares more is refused unread. */

@@ -8,17 +8,17 @@ import { Problem } from './problem.ts';
 const DEPTH_MAX = 64;
 /** Far more than any valid object has, including `metadata`. */
 const MEMBERS_MAX = 1_024;
-const [QUOTE, BACKSLASH, COLON, OPEN_OBJECT, CLOSE_OBJECT, OPEN_ARRAY, CLOSE_ARRAY] = Buffer.from('"\\:{}[]');
+const [QUOTE, BACKSLASH, COLON, OPEN_OBJECT, CLOSE_OBJECT, OPEN_ARRAY, CLOSE_ARRAY, ZERO = 0] = Buffer.from('"\\:{}[]0');
 /** A double holds every integer with this many digits. */
 const EXACT_DIGITS = 15;
 export const JSON_STRING = /"[^"\\]*(?:\\.[^"\\]*)*"/;
-const TOKENS = new RegExp(String.raw`${JSON_STRING.source}|-?\d[\d.eE+-]*|:`, 'g');
+const TOKENS = new RegExp(String.raw`${JSON_STRING.source}|-?\d[\d.eE+-]*`, 'g');
 
 /** Returns `undefined` for an empty body. Throws INVALID. */
 export function parseBody(bytes: Buffer): unknown {
   if (bytes.length === 0) return undefined;
   if (!isUtf8(bytes)) throw new Problem('INVALID', 'the body is not UTF-8', { hint: 'encode the JSON as UTF-8' });
-  checkShape(bytes);
+  const shape = checkShape(bytes);
   const text = bytes.toString();
   let value: unknown;
   try {
@@ -26,36 +26,43 @@ export function parseBody(bytes: Buffer): unknown {
   } catch (cause) {
     throw new Problem('INVALID', `the body is not JSON: ${messageOf(cause)}`);
   }
-  if (checkTokens(text) !== memberCount(value))
+  if (shape.hasNumbers) for (const token of text.match(TOKENS) ?? []) if (!token.startsWith('"')) checkExact(token);
+  if (shape.members !== memberCount(value))
     throw new Problem('INVALID', 'an object in the body has two members with the same name', { hint: 'send each field once' });
   return value;
 }
 
+interface Shape {
+  /** The members of all objects, including repeated ones. */
+  members: number;
+  hasNumbers: boolean;
+}
+
 /** Precedes parsing, because a huge object takes long to parse and to validate, and blocks all other requests. */
-function checkShape(bytes: Buffer): void {
+function checkShape(bytes: Buffer): Shape {
+  const shape = { members: 0, hasNumbers: false };
   const enclosing: number[] = [];
   let members = 0;
   for (let at = 0; at < bytes.length; at++) {
-    const byte = bytes[at];
+    const byte = bytes[at] as number;
     if (byte === QUOTE) {
-      for (at++; at < bytes.length && bytes[at] !== QUOTE; at++) if (bytes[at] === BACKSLASH) at++;
+      at = closingQuote(bytes, at);
     } else if (byte === OPEN_OBJECT || byte === OPEN_ARRAY) {
       if (enclosing.push(members) > DEPTH_MAX) throw new Problem('INVALID', `the body is nested more than ${DEPTH_MAX} levels deep`);
       members = 0;
     } else if (byte === CLOSE_OBJECT || byte === CLOSE_ARRAY) members = enclosing.pop() ?? 0;
-    else if (byte === COLON && ++members > MEMBERS_MAX)
-      throw new Problem('INVALID', `an object in the body has more than ${MEMBERS_MAX} fields`);
+    else if (byte === COLON) {
+      if (++members > MEMBERS_MAX) throw new Problem('INVALID', `an object in the body has more than ${MEMBERS_MAX} fields`);
+      shape.members++;
+    } else if (byte >= ZERO && byte <= ZERO + 9) shape.hasNumbers = true;
   }
+  return shape;
 }
 
-/** Checks the numbers of valid JSON, and returns how many members its objects have. */
-function checkTokens(text: string): number {
-  let members = 0;
-  for (const token of text.match(TOKENS) ?? []) {
-    if (token === ':') members++;
-    else if (!token.startsWith('"')) checkExact(token);
-  }
-  return members;
+function closingQuote(bytes: Buffer, opening: number): number {
+  let at = opening + 1;
+  while (at < bytes.length && bytes[at] !== QUOTE) at += bytes[at] === BACKSLASH ? 2 : 1;
+  return at;
 }
 
 function checkExact(token: string): void {
@@ -79,8 +86,8 @@ function normalized(number: string): string {
 
 function memberCount(value: unknown): number {
   if (typeof value !== 'object' || value === null) return 0;
-  const children = Object.values(value);
-  let count = Array.isArray(value) ? 0 : children.length;
-  for (const child of children) count += memberCount(child);
+  let count = 0;
+  if (Array.isArray(value)) for (const element of value) count += memberCount(element);
+  else for (const name in value) count += 1 + memberCount(value[name as keyof object]);
   return count;
 }

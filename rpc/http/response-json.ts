@@ -1,5 +1,5 @@
 // Serializes the results of the SDK for responses, and collects the items of a list into a bounded page.
-import type { CommittedTransaction, LookupAnswer, ResolveAnswer, SubmitReceipt } from '@ledgerline/client';
+import type { AccountLeg, CommittedTransaction, LookupAnswer, ResolveAnswer, SubmitReceipt } from '@ledgerline/client';
 import type { FastifyRequest } from 'fastify';
 import { bytesMember } from '../formats/bytes-text.ts';
 import { deltaJson } from '../formats/delta-json.ts';
@@ -12,20 +12,35 @@ const PAGE_BYTES = 1024 * 1024;
 /** A page ends with the first item after this time, so that a slow scan does not run into the timeouts of proxies. */
 const PAGE_MS = 2_000;
 
-/** Avoids the replacer of `jsonText`, which is several times slower, because every payment passes through here. */
+/** Printable ASCII that JSON does not escape. */
+const PLAIN = /^[ !#-[\]-~]*$/;
+
+/** Equivalent to `JSON.stringify`, which is slower for a short string. */
+function quoted(text: string): string {
+  return PLAIN.test(text) ? `"${text}"` : JSON.stringify(text);
+}
+
+function listText<Item>(items: readonly Item[], textOf: (item: Item) => string): string {
+  let text = '';
+  for (const item of items) text += text === '' ? textOf(item) : `,${textOf(item)}`;
+  return text;
+}
+
+function legText({ from, to, amount }: AccountLeg): string {
+  return `{"from":${quoted(from)},"to":${quoted(to)},"amount":"${amount}"}`;
+}
+
+/** Every payment passes through here. A copy for `JSON.stringify` would create a hidden class for each set of ids. */
 export function receiptText({ partition, offset, duplicate, durable, key, place, legs, balances, holds, created }: SubmitReceipt): string {
-  return JSON.stringify({
-    partition,
-    offset,
-    duplicate,
-    durable,
-    key: keyJson(key),
-    place,
-    legs: legs?.map(({ from, to, amount }) => ({ from, to, amount: String(amount) })),
-    balances: balances && Object.fromEntries(Object.entries(balances).map(([id, balance]) => [id, String(balance)])),
-    holds: holds?.map((hold) => ({ ...hold, amount: String(hold.amount) })),
-    created,
-  });
+  const name = keyJson(key);
+  let text = `{"partition":${partition},"offset":${offset},"duplicate":${duplicate},"durable":${durable}`;
+  text += `,"key":${typeof name === 'string' ? quoted(name) : JSON.stringify(name)}`;
+  if (place !== undefined) text += `,"place":"${place}"`;
+  if (legs !== undefined) text += `,"legs":[${listText(legs, legText)}]`;
+  if (balances !== undefined) text += `,"balances":{${listText(Object.keys(balances), (id) => `${quoted(id)}:"${balances[id]}"`)}}`;
+  if (holds !== undefined) text += `,"holds":[${listText(holds, (hold) => JSON.stringify({ ...hold, amount: String(hold.amount) }))}]`;
+  if (created !== undefined) text += `,"created":[${listText(created, quoted)}]`;
+  return `${text}}`;
 }
 
 /** Unlike the CLI's form, `data` is always a string, so that it has one type and is returned exactly as submitted. */

@@ -136,12 +136,22 @@ function partitionOf(query: Partitioned, body: Partitioned): Partitioned {
   return { partition: body.partition ?? query.partition };
 }
 
+/** The handles of each client, by partition. Creating one costs about as much as validating a transfer. */
+const HANDLES = new WeakMap<Ledgerline, Accounts[]>();
+
 export function accountsOf(ledger: Ledgerline, { query, body }: Call<unknown, Partitioned, Partitioned>): Accounts {
-  return ledger.accounts(partitionOf(query, body));
+  const { partition = 1 } = partitionOf(query, body);
+  const handles = HANDLES.get(ledger) ?? [];
+  if (handles.length === 0) HANDLES.set(ledger, handles);
+  handles[partition] ??= ledger.accounts({ partition });
+  return handles[partition];
 }
 
 /** Every field of the body is passed on, so none can be dropped silently: the SDK rejects one that it does not know. */
-function fieldsOf<Body extends Content>(body: Body) {
+function fieldsOf<Body extends Content>(
+  body: Body,
+): Omit<Body, 'partition' | 'dataBase64' | 'data'> & { data?: string | Buffer | undefined } {
+  if (body.partition === undefined && body.dataBase64 === undefined) return body;
   const { partition: _partition, dataBase64: _dataBase64, data: _data, ...fields } = body;
   return Object.assign(fields, { data: bytesField<'data'>(body, 'data') });
 }

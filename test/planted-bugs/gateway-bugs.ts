@@ -21,8 +21,8 @@ export const GATEWAY_BUGS = {
   'gateway-receipt-drops-the-sign': {
     story: 'A receipt shows an overdrawn balance as a credit.',
     file: 'rpc/http/response-json.js',
-    find: '[id, String(balance)]',
-    replace: "[id, String(balance).replace('-', '')]",
+    find: 'balances[id]',
+    replace: "String(balances[id]).replace('-', '')",
     chaos: { anomalies: ['wrong-receipt'], flags: { gateway: true, faults: 'kill-gateway' } },
   },
   'gateway-caches-accounts': {

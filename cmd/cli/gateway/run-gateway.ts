@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { startGateway } from '../../gateway/gateway.ts';
 import { openGatewayLog } from '../../gateway/gateway-log.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
+import { tuneGc } from '../../shared/gc-tuning.ts';
 import { clientSettings } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
@@ -14,6 +15,7 @@ export async function runGateway(flags: ArgumentsOf<typeof GATEWAY>, { env, stre
   const { url, tls, timeoutMs, output } = await clientSettings(flags, env);
   const settings = gatewaySettings(flags, env, { url, tls, deadlineMs: timeoutMs });
   const gateway = await startGateway(settings, openGatewayLog(process.stderr.fd));
+  tuneGc();
   // Log rotation sends SIGHUP, which would otherwise interrupt the command.
   if (settings.auditFile !== undefined) process.removeAllListeners('SIGHUP').on('SIGHUP', gateway.reopenAudit);
   try {

@@ -143,10 +143,17 @@ test('streams are limited per caller, and a caller keeps its client while it has
 test('an idle client is closed, and one in use is not', async (t) => {
   const pool = new ClientPool({ url: cluster.url, deadlineMs: READY_MS }, { callersMax: 2, idleMs: 20 });
   t.after(() => pool.close());
-  let isOpen = true;
-  const busy = await pool.clientFor({ name: 'busy', role: 'reader' }, { isOpen: () => true, onEnd: () => undefined });
-  const idle = await pool.clientFor({ name: 'idle', role: 'reader' }, { isOpen: () => isOpen, onEnd: () => undefined });
-  isOpen = false;
+  let end = (): void => undefined;
+  const busy = await pool.clientFor({ name: 'busy', role: 'reader' }, { onEnd: () => undefined });
+  const idle = await pool.clientFor(
+    { name: 'idle', role: 'reader' },
+    {
+      onEnd: (listener) => {
+        end = listener;
+      },
+    },
+  );
+  end();
   await until('the idle client is closed', async () => (await idle.committedOffset().catch((error) => error.code)) === 'CLOSED');
   assert.equal(typeof (await busy.committedOffset()), 'number');
 });

@@ -1,4 +1,4 @@
-// Tunes how often V8 runs a major garbage collection in a node.
+// Tunes how often V8 runs a major garbage collection in a node or a gateway.
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 
 /**

@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
-import { gcOptions } from '../../../../cmd/server/gc-tuning.ts';
+import { gcOptions } from '../../../../cmd/shared/gc-tuning.ts';
 
 const GROWTH = '--heap-growing-percent=300';
 const BUFFERS = '--external-memory-accounted-in-global-limit';
 
 test('V8 accepts the options that make garbage collection less frequent', () => {
-  const file = new URL('../../../../cmd/server/gc-tuning.js', import.meta.url).href;
+  const file = new URL('../../../../cmd/shared/gc-tuning.js', import.meta.url).href;
   const program = `import { tuneGc } from '${file}'; tuneGc();`;
   const { status, stderr, stdout } = spawnSync(process.execPath, ['--input-type=module', '--eval', program], { encoding: 'utf8' });
   assert.deepEqual({ status, stderr, stdout }, { status: 0, stderr: '', stdout: '' });
