@@ -69,7 +69,9 @@ export async function startGateway(settings: GatewaySettings, log: Logger): Prom
   // Every open stream listens.
   setMaxListeners(0, closing.signal);
   const pool = new ClientPool(settings.cluster, settings.limits);
-  const readiness = new Readiness(() => pool.connect({ name: undefined, role: 'admin' }), log);
+  // With authentication, every call is made on behalf of a caller, which the nodes refuse for a scoped certificate.
+  const probeName = hasAuthentication(settings) ? 'readiness check' : undefined;
+  const readiness = new Readiness(() => pool.connect({ name: probeName, role: 'reader' }), log);
   const audit = gatewayAudit(settings.auditFile, log);
   audit.handleEvent('starting', { version: VERSION });
   let tokens: TokenStore | undefined;

@@ -276,6 +276,22 @@ test('while the leader is killed, every payment succeeds and is made once', { ti
   assert.equal((await client.get('/v1/accounts/bob')).json.balance, String(sent));
 });
 
+test('a gateway whose own certificate is scoped is ready only if it does not authenticate callers', async (t) => {
+  await issue(at('certs'), { name: 'restricted', role: 'scoped', days: 1 }, { isNew: true });
+  const tokens = at('restricted-tokens.txt');
+  await createToken(tokens, { name: 'service', role: 'writer' });
+  const args = ['--tls-ca', at('certs/ca.crt'), '--tls-certificate', at('certs/restricted.crt'), '--tls-key', at('certs/restricted.key')];
+  const readinessOf = async ({ http }: { readonly http: string }): Promise<string> => {
+    const probe = async () => (await fetch(`${http}/readyz`)).text();
+    await until('the first check', async () => !(await probe()).includes('CONNECTING'));
+    return probe();
+  };
+  const proxy = await startGateway(t, cluster.url, { args: [...args, '--tokens', tokens] });
+  assert.equal(await readinessOf(proxy), 'not ready: FORBIDDEN\n');
+  await until('the cause is logged', () => proxy.log().includes("'restricted' cannot act on behalf of another"));
+  assert.equal(await readinessOf(await startGateway(t, cluster.url, { args })), 'ok\n');
+});
+
 test("after the gateway's own certificate is revoked, its callers get 503", async (t) => {
   await issue(at('certs'), { name: 'retired', role: 'admin', days: 1 }, { isNew: true });
   const args = ['--tls-ca', at('certs/ca.crt'), '--tls-certificate', at('certs/retired.crt'), '--tls-key', at('certs/retired.key')];
