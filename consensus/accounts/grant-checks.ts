@@ -47,12 +47,13 @@ export const SCOPED_OPERATIONS: { readonly [Kind in AccountOperation['kind']]: (
     expire: () => 'only the leader expires a hold',
   };
 
-/** Without a `violation`, the caller has no grant. */
-export function forbidden(
-  scope: ByteString,
-  violation = 'it has no grant in this partition: set one with `ledgerline grants set`',
-): Refusal {
+/** Without a `violation`, the caller has no grant. Use `noGrant` instead where the partition is known. */
+export function forbidden(scope: ByteString, violation = 'it has no grant'): Refusal {
   return { kind: 'refused', code: 'FORBIDDEN', outcome: 'none', detail: `the scoped caller '${textOf(scope)}' is refused: ${violation}` };
+}
+
+export function noGrant(scope: ByteString, partition: number): Refusal {
+  return forbidden(scope, `it has no grant in partition ${partition}: set one with \`ledgerline grants set --partition ${partition}\``);
 }
 
 export function checkRequest(grant: Grant, submission: Submission): Violation {

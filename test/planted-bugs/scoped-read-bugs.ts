@@ -15,8 +15,8 @@ export const SCOPED_READ_BUGS = {
   'caller-without-grant-reads': {
     story: 'A scoped caller without a grant is treated as a reader.',
     file: READS,
-    find: 'grant !== undefined && violation === undefined ? grant',
-    replace: 'violation === undefined ? grant',
+    find: 'noGrant(scope, this.#context.partition)',
+    replace: 'undefined',
     unit: MODEL,
   },
   'unreadable-account-returned': {

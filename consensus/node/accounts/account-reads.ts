@@ -3,7 +3,7 @@
 
 import type { AccountBook } from '../../accounts/account-book.ts';
 import { Grant } from '../../accounts/grant.ts';
-import { forbidden } from '../../accounts/grant-checks.ts';
+import { forbidden, noGrant } from '../../accounts/grant-checks.ts';
 import type { UndonePostings } from '../../accounts/undone-postings.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
 import type { AccountAnswer, AccountQuery, AccountScan, AccountScanQuery, HistoryQuery, PastQuery } from '../../ports/account-reads.ts';
@@ -130,8 +130,9 @@ export class AccountReads {
   #authorize(query: AccountQuery | AccountScanQuery, scope: string | undefined): Grant | Refusal | undefined {
     if (scope === undefined) return undefined;
     const grant = this.#replica.ledger.accounts.grants.get(scope);
-    const violation = grant && checkQuery(grant, query);
-    return this.#unavailability() ?? (grant !== undefined && violation === undefined ? grant : forbidden(scope, violation));
+    if (grant === undefined) return this.#unavailability() ?? noGrant(scope, this.#context.partition);
+    const violation = checkQuery(grant, query);
+    return this.#unavailability() ?? (violation === undefined ? grant : forbidden(scope, violation));
   }
 
   close(): void {

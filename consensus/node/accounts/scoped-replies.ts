@@ -1,12 +1,11 @@
 // The replies to a scoped caller for submissions that are not appended. A deposed leader may not know of a newer grant
 // or revocation, so FORBIDDEN and the result for a used key wait until a quorum has confirmed the leader.
-import { checkKey, checkOutcome, checkRequest, forbidden } from '../../accounts/grant-checks.ts';
+import { checkKey, checkOutcome, checkRequest, forbidden, noGrant } from '../../accounts/grant-checks.ts';
 import { isOwnTransaction, visibleOwnOutcome } from '../../accounts/visible-outcome.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
 import type { SubmitReply } from '../../ports/service.ts';
-import type { Timers } from '../../ports/timers.ts';
 import type { Refusal, RefusalCode, Submission, SubmitResult } from '../../vocabulary/types.ts';
-import type { ReadResult } from '../background/context.ts';
+import type { PartitionContext, ReadResult } from '../background/context.ts';
 
 const CONFIRMED_CODES: readonly RefusalCode[] = ['FORBIDDEN', 'DECLINED', 'VOID', 'KEY_REUSED'];
 const UNCONFIRMED: Readonly<Record<Exclude<ReadResult, 'applied'>, Refusal>> = {
@@ -21,13 +20,13 @@ export interface ScopedRepliesParts {
 }
 
 export class ScopedReplies {
-  readonly #timers: Timers;
+  readonly #context: PartitionContext;
   readonly #parts: ScopedRepliesParts;
   /** The replies of one event-loop iteration share a confirmation. */
   #waiting: ((result: ReadResult) => void)[] = [];
 
-  constructor(timers: Timers, parts: ScopedRepliesParts) {
-    this.#timers = timers;
+  constructor(context: PartitionContext, parts: ScopedRepliesParts) {
+    this.#context = context;
     this.#parts = parts;
   }
 
@@ -44,7 +43,7 @@ export class ScopedReplies {
 
   #confirm(done: (result: ReadResult) => void): void {
     if (this.#waiting.push(done) > 1) return;
-    this.#timers.endOfIteration(() => {
+    this.#context.timers.endOfIteration(() => {
       const waiting = this.#waiting;
       this.#waiting = [];
       this.#parts.read((result) => {
@@ -55,9 +54,9 @@ export class ScopedReplies {
 
   /** Uses the committed grant, which may differ from the one that admission saw. */
   #visible(result: SubmitResult, submission: Submission, scope: string): SubmitResult {
-    if (result.kind === 'refused' && result.code === 'FORBIDDEN') return result;
     const grant = this.#parts.ledger.accounts.grants.get(scope);
-    if (grant === undefined) return forbidden(scope);
+    if (grant === undefined) return noGrant(scope, this.#context.partition);
+    if (result.kind === 'refused' && result.code === 'FORBIDDEN') return result;
     const outcome = result.kind === 'committed' ? result.accountOutcome : undefined;
     const key = { kind: submission.key.kind, bytes: submission.accounts?.keyBytes ?? submission.keyBytes ?? submission.key.id };
     const violation =

@@ -89,7 +89,7 @@ export class Admission {
     const { core, ledger, replies } = parts;
     this.expiry = new HoldExpiry(context, { core, ledger, onDue: () => this.schedule() });
     this.#accountReplies = new AccountReplies(parts.history, context);
-    this.#scopedReplies = new ScopedReplies(context.timers, parts);
+    this.#scopedReplies = new ScopedReplies(context, parts);
     budget.pendingTransactions.track(partition, () => this.#waitingTransactions + ledger.pendingCount + replies.lateCount);
     budget.pendingBytes.track(partition, () => this.#waitingBytes + (core.leadership === 'none' ? 0 : core.appendedBytes));
   }

@@ -585,7 +585,7 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
       ['accounts/treasury?partition=3', 'lacks the right `read`'],
       ['log', 'may not read the whole log'],
       ['cluster', "may not read the cluster's activity"],
-      ['', 'no grant in this partition'],
+      ['', 'no grant in partition 1'],
     ] as const) {
       await page.goto(`${gateway.http}/#/${fragment}`);
       await page.getByText(text).waitFor();

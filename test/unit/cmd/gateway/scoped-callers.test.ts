@@ -157,7 +157,9 @@ test('a grant belongs to one partition, which a call for a key must then name', 
   await ok('finance', 'DELETE /v1/grants/second?partition=2', { key: 'revoke-second' });
   assert.deepEqual(await ok('finance', 'GET /v1/grants?partition=2'), { grants: [] });
   for (const call of ['GET /v1/totals?partition=2', 'GET /v1/keys/card:lost', 'POST /v1/keys/card:lost/resolve'])
-    assertProblem(await send('cards', call), FORBIDDEN, /no grant in this partition.*name its `partition`/);
+    assertProblem(await send('cards', call), FORBIDDEN, /no grant in partition 2: .*grants set --partition 2`.*name its `partition`/);
+  const payment = { key: 'card:elsewhere', body: { from: 'wallets:ann', to: 'network', amount: '1' } };
+  assertProblem(await send('cards', 'POST /v1/transfers?partition=2', payment), FORBIDDEN, /no grant in partition 2/);
   for (const query of ['', '?partition=1'])
     assertProblem(await send('cards', `POST /v1/keys/grant/resolve${query}`), FORBIDDEN, /keyPrefix/);
   assert.equal((await ok('cards', 'POST /v1/keys/card:lost/resolve?partition=1')).kind, 'void');
