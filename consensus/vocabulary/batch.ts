@@ -104,7 +104,7 @@ export class GeneralRow {
 
   /** Ids of the locks to record: those of mode `write` and `append`. */
   get lockIds(): readonly Uint8Array[] {
-    const end = this.#locksEnd;
+    const end = this.#locksEnd();
     if (end === this.#at + ROW_BYTES) return NO_IDS;
     const ids: Uint8Array[] = [];
     for (let at = this.#at + ROW_BYTES; at < end; at += LOCK_BYTES) ids.push(idAt(this.payload, at + 1));
@@ -113,7 +113,7 @@ export class GeneralRow {
 
   /** The position of the account effects in the payload, or 0 if the transaction has none. */
   get effectsAt(): number {
-    const at = this.#locksEnd;
+    const at = this.#locksEnd();
     return at === endOfRow(this.payload, this.#at) ? 0 : at + 1;
   }
 
@@ -132,7 +132,7 @@ export class GeneralRow {
     return effects === undefined ? NO_OUTCOME : outcomeOf(effects);
   }
 
-  get #locksEnd(): number {
+  #locksEnd(): number {
     const { payload } = this;
     const end = endOfRow(payload, this.#at);
     let at = this.#at + ROW_BYTES;
@@ -177,7 +177,7 @@ class RowCursor {
   /** Whether the current row is well-formed, and ends within the rows. */
   get isValid(): boolean {
     const payload = this.#payload;
-    const length = this.#transferBytes;
+    const length = this.#transferBytes();
     if (length > 0) return this.at + length <= this.rowsEnd && isTransferRow(payload, this.at, length);
     const at = this.at + this.#prefixBytes;
     const end = endOfRow(payload, at);
@@ -189,13 +189,13 @@ class RowCursor {
   take(): BatchRow {
     const payload = this.#payload;
     const row =
-      this.#transferBytes > 0 ? new TransferRow(payload, this.at) : new GeneralRow(payload, this.at + this.#prefixBytes, this.bodyAt);
+      this.#transferBytes() > 0 ? new TransferRow(payload, this.at) : new GeneralRow(payload, this.at + this.#prefixBytes, this.bodyAt);
     this.advance();
     return row;
   }
 
   advance(): void {
-    const length = this.#transferBytes;
+    const length = this.#transferBytes();
     if (length > 0) {
       this.at += length;
       return;
@@ -206,7 +206,7 @@ class RowCursor {
   }
 
   /** 0 for a general row. */
-  get #transferBytes(): number {
+  #transferBytes(): number {
     return this.#prefixBytes === 0 ? 0 : uint16At(this.#payload, this.at);
   }
 }

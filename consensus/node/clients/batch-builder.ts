@@ -49,7 +49,7 @@ export class BatchBuilder {
     const count = this.#current.length;
     const hasEffects = itemHasEffects(submission);
     this.#hasEffects ||= hasEffects;
-    if (count === 0 || count === BATCH_TRANSACTIONS_MAX || this.#bytes + bytes > this.#bytesMax) {
+    if (count === 0 || count === BATCH_TRANSACTIONS_MAX || this.#bytes + bytes > this.#bytesMax()) {
       this.#current = [];
       this.batches.push(this.#current);
       this.#bytes = 0;
@@ -63,7 +63,7 @@ export class BatchBuilder {
     }
   }
 
-  get #bytesMax(): number {
+  #bytesMax(): number {
     if (this.#hasEffects) return ACCOUNT_BATCH_BYTES_MAX;
     return this.#current.length < FEW_TRANSACTIONS ? FEW_TRANSACTIONS_BYTES_MAX : BATCH_BYTES_MAX;
   }
