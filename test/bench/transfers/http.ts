@@ -15,14 +15,13 @@ export const HTTP_BATCHES = { inFlight: 10, listLength: 100 };
 /** Higher than any rate of the benchmark, so that the rate limiter runs but rejects nothing. */
 const REQUESTS_PER_SECOND_MAX = 1_000_000;
 
+/** Receipts are searched instead of parsed, because the client of PostgreSQL also reads only the outcome. */
+const DUPLICATE = '"duplicate":true';
+
 interface Response {
   readonly status: number;
   readonly text: string;
 }
-
-type BatchResult =
-  | { readonly ok: true; readonly receipt: { readonly duplicate: boolean } }
-  | { readonly ok: false; readonly error: { readonly status: number } };
 
 /** Pays between the accounts of `direct`, which is a client of the cluster at `url` and also verifies the result. */
 export async function withGateway(scope: CleanupScope, url: string, direct: PaymentSystem): Promise<PaymentSystem> {
@@ -72,7 +71,7 @@ export async function withGateway(scope: CleanupScope, url: string, direct: Paym
     pay: (name, legs) => post('/v1/transfers', bodyOf(legs), `http-${name}`).then(answerOf),
     async payMany(payments) {
       const response = await post('/v1/transfer-batches', { transfers: payments.map(({ key, legs }) => bodyOf(legs, `http-${key}`)) });
-      return response.status === 200 ? JSON.parse(response.text).results.map(answerOfResult) : payments.map(() => answerOf(response));
+      return response.status === 200 ? response.text.split('{"ok":').slice(1).map(answerOfResult) : payments.map(() => answerOf(response));
     },
     hasPaid: (name) => hasPaid(`http-${name}`),
     balances: () => direct.balances(),
@@ -85,15 +84,15 @@ function bodyOf(legs: readonly Leg[], key?: string): object {
   return { key, from: idOf(leg[0]), to: idOf(leg[1]), amount: `${leg[2]}` };
 }
 
-function answerOfResult(result: BatchResult): Answer {
-  if (!result.ok) return answerOf({ status: result.error.status, text: JSON.stringify(result.error) });
-  return result.receipt.duplicate ? 'repeat' : 'paid';
+/** `text` is one result of a batch, from the value of `ok` on. */
+function answerOfResult(text: string): Answer {
+  return answerOf({ status: text.startsWith('true') ? 200 : Number(/"status":(\d+)/.exec(text)?.[1]), text });
 }
 
 /** Throws if the gateway rejects the request itself, which is a mistake of the benchmark. */
 function answerOf({ status, text }: Response): Answer {
   if (status === 429 || status >= 500) return 'failed';
   if (status !== 200 && status !== 422) throw new Error(`the gateway returned ${status}: ${text}`);
-  if (JSON.parse(text).duplicate === true) return 'repeat';
+  if (text.includes(DUPLICATE)) return 'repeat';
   return status === 200 ? 'paid' : 'declined';
 }

@@ -17,8 +17,8 @@ const FLAG = { type: 'boolean', default: false } as const;
 const { values } = parseArgs({ options: { short: FLAG, quick: FLAG, only: { type: 'string' }, json: { type: 'string' } } });
 const ROUNDS = values.short ? 1 : 3;
 const TIMING = values.short ? { leadInSeconds: 0.1, seconds: 0.2 } : { leadInSeconds: 0.4, seconds: values.quick ? 1 : 2 };
-/** Seconds of warm-up for each system, divided among its loads. */
-const WARM_UP_SECONDS = values.short ? 0.1 : 3 * TIMING.seconds;
+/** Seconds of warm-up for each system, divided among its loads. V8 needs about 7 s to optimize a gateway. */
+const WARM_UP_SECONDS = values.short ? 0.1 : values.quick ? 4 : 14;
 /** With one call at a time, the code that runs once for each entry needs this many calls to be optimized. */
 const WARM_UP_CALLS = values.short ? 10 : 10_000;
 
