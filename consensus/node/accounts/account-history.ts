@@ -44,7 +44,7 @@ interface ParsedEntry {
 }
 
 /** Consecutive lines of a statement, and consecutive duplicates, are often in the same entry. */
-const PARSED_ENTRIES_MAX = 2;
+const PARSED_ENTRIES_MAX = 4;
 /** Enough for 500 concurrent statements, each between two checkpoints. About 1 MiB. */
 const ARCHIVED_LINKS_MAX = 16 * 1024;
 /** A slice has about this number squared of the records in the memtable, which take a few milliseconds to sort. */

@@ -47,6 +47,18 @@ export interface Link {
   readonly previous: number;
 }
 
+/** The links from the offset `from` to the link at `to`. It is empty if `to` is below `from`. */
+export interface LinkRange {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** `from` is at least 1 and inclusive, and `end` is exclusive. */
+export interface Bounds {
+  readonly from: number;
+  readonly end: number;
+}
+
 /**
  * An account's chain as of the time when `account` was read. Any method may reject with `HistoryError` or
  * `ArchiveUnavailableError`.
@@ -72,31 +84,56 @@ export class LegChain {
     return new LegChain({ ...this.account, ...head }, this.history, this.#pacer, this.#wait);
   }
 
-  /** The offsets of the checkpoints at or after `from`, ascending, and then that of the newest link. */
-  async *entryPoints(from: number): AsyncGenerator<number, void> {
+  /**
+   * Splits the links from `from` to `end`, exclusive, at the checkpoints. Each group has as many ranges as the `wanted`
+   * number of further links need, and as may be read concurrently. The newest range may include links from `end` on.
+   */
+  async *rangesUp({ from, end }: Bounds, wanted: () => number): AsyncGenerator<LinkRange[], void> {
     if (this.account.lastOffset < from) return;
-    let [low, high] = [1, this.#head];
-    while (low < high && from > this.account.openedAt) {
-      // The newest checkpoint is tried first, because many reads are of recent links.
-      const middle = high === this.#head ? high - 1 : Math.floor((low + high) / 2);
-      if ((await this.#offsetOf(middle)) >= from) high = middle;
-      else low = middle + 1;
+    let next = from;
+    for (let checkpoint = await this.#checkpointFrom(from); checkpoint <= this.#head && next < end; ) {
+      const length = Math.min(rangeCountFor(wanted()), this.#head + 1 - checkpoint);
+      const ranges: LinkRange[] = [];
+      for (const to of await this.#offsetsOf(Array.from({ length }, () => checkpoint++))) {
+        if (next < end) ranges.push({ from: next, to });
+        next = to + 1;
+      }
+      yield ranges;
     }
-    for (; low <= this.#head; low++) yield await this.#offsetOf(low);
+  }
+
+  /** Like `rangesUp`, the newest first. Links point in this direction, so the last range may span many checkpoints. */
+  async *rangesDown({ from, end }: Bounds, wanted: () => number): AsyncGenerator<LinkRange[], void> {
+    let checkpoint = await this.#checkpointFrom(end);
+    let to = await this.#offsetOf(checkpoint);
+    while (to >= from && checkpoint > 1 && wanted() > CHECKPOINT_TRANSACTIONS) {
+      const length = Math.min(rangeCountFor(wanted()), checkpoint - 1);
+      const ranges: LinkRange[] = [];
+      for (const below of await this.#offsetsOf(Array.from({ length }, () => --checkpoint))) {
+        ranges.push({ from: Math.max(from, below + 1), to });
+        to = below;
+      }
+      yield ranges;
+    }
+    yield [{ from, to }];
+  }
+
+  /** Whether a range is in the local log, and so wide that it shares few entries with its neighbours. */
+  canReadConcurrently({ from, to }: LinkRange): boolean {
+    return from >= this.history.firstOffset && !this.history.isArchived(from) && to - from >= BATCH_TRANSACTIONS_MAX / 2;
   }
 
   /** The oldest link at or after `from`, which is at least 1. */
   async firstFrom(from: number): Promise<Link | undefined> {
-    for await (const offset of this.entryPoints(from)) {
-      let link = await this.linkAt(this.#skipKnown({ from, to: offset }));
-      while (link.previous >= from) link = await this.linkAt(this.#skipKnown({ from, to: link.previous }));
-      return link;
-    }
-    return undefined;
+    if (this.account.lastOffset < from) return undefined;
+    const to = await this.#offsetOf(await this.#checkpointFrom(from));
+    let link = await this.linkAt(this.#skipKnown({ from, to }));
+    while (link.previous >= from) link = await this.linkAt(this.#skipKnown({ from, to: link.previous }));
+    return link;
   }
 
   /** Follows remembered links back from the one at `to`, without a read, and returns the last offset reached. */
-  #skipKnown({ from, to }: { readonly from: number; readonly to: number }): number {
+  #skipKnown({ from, to }: LinkRange): number {
     for (let offset = to; ; ) {
       const previous = this.history.knownPrevious({ account: this.account.number, offset });
       if (previous === undefined || previous < from) return offset;
@@ -111,8 +148,8 @@ export class LegChain {
 
   /** The offsets of the first links in the range, up to a checkpoint, ascending. */
   async oldestOffsets({ since, until }: OffsetRange): Promise<number[]> {
-    for await (const to of this.entryPoints(since)) return (await this.offsetsIn({ from: since, to })).filter((offset) => offset < until);
-    return [];
+    const to = await this.#offsetOf(await this.#checkpointFrom(since));
+    return (await this.offsetsIn({ from: since, to })).filter((offset) => offset < until);
   }
 
   /** The offsets of the last links in the range, as many as two checkpoints are apart, ascending. */
@@ -121,13 +158,18 @@ export class LegChain {
   }
 
   /** The offsets of the links from `from` to the link at `to`, or of the last `countMax` of them, ascending. */
-  async offsetsIn({ from, to }: { readonly from: number; readonly to: number }, countMax = Number.POSITIVE_INFINITY): Promise<number[]> {
+  async offsetsIn({ from, to }: LinkRange, countMax = Number.POSITIVE_INFINITY): Promise<number[]> {
     const offsets: number[] = [];
     for (let offset = to; offset >= from && offsets.length < countMax; ) {
       offsets.unshift(offset);
-      offset = this.history.knownPrevious({ account: this.account.number, offset }) ?? (await this.linkAt(offset)).previous;
+      offset = await this.previousOf(offset);
     }
     return offsets;
+  }
+
+  /** The offset of the link before the one at `offset`, or 0. */
+  async previousOf(offset: number): Promise<number> {
+    return this.history.knownPrevious({ account: this.account.number, offset }) ?? (await this.linkAt(offset)).previous;
   }
 
   /** The offset of the newest link before `end`, or 0. That link may have been compacted. */
@@ -167,12 +209,33 @@ export class LegChain {
     return !this.history.isArchived(offset) && offsets.slice(0, at).every((other) => Math.abs(offset - other) >= BATCH_TRANSACTIONS_MAX);
   }
 
+  /** The number of the first checkpoint at or after `from`, or else that of the newest link. */
+  async #checkpointFrom(from: number): Promise<number> {
+    if (this.account.lastOffset < from) return this.#head;
+    let [low, high] = [1, this.#head];
+    while (low < high && from > this.account.openedAt) {
+      // The newest checkpoint is tried first, because many reads are of recent links.
+      const middle = high === this.#head ? high - 1 : Math.floor((low + high) / 2);
+      if ((await this.#offsetOf(middle)) >= from) high = middle;
+      else low = middle + 1;
+    }
+    return low;
+  }
+
   async #offsetOf(checkpoint: number): Promise<number> {
     if (checkpoint === this.#head) return this.account.lastOffset;
     const records = await this.history.records([checkpointId(this.account.number, checkpoint)]);
     if (records === UNAVAILABLE) throw new HistoryError(records);
     return defined(records[0], 'a statement checkpoint').offset;
   }
+
+  #offsetsOf(checkpoints: readonly number[]): Promise<number[]> {
+    return Promise.all(checkpoints.map((checkpoint) => this.#offsetOf(checkpoint)));
+  }
+}
+
+function rangeCountFor(links: number): number {
+  return Math.min(Math.ceil(links / CHECKPOINT_TRANSACTIONS), CONCURRENT_READS_MAX);
 }
 
 /** Skips the legs of other accounts without decoding them: a transaction can have tens of thousands. */

@@ -4,7 +4,7 @@ import type { AccountTable } from '../../accounts/account-table.ts';
 import { LEG_AFTER_ALL, type LoggedDecoder, type StatementLine, type StatementQuery } from '../../ports/account-reads.ts';
 import { outcomeOf } from '../../vocabulary/batch.ts';
 import { STATEMENT_PAGE_LINES_MAX } from '../../vocabulary/limits.ts';
-import { HistoryError, type LegChain, type Link } from './leg-chain.ts';
+import { type Bounds, HistoryError, type LegChain, type Link, type LinkRange } from './leg-chain.ts';
 
 export interface StatementSource {
   readonly chain: LegChain;
@@ -14,11 +14,8 @@ export interface StatementSource {
   readonly isTimeUp: () => boolean;
 }
 
-/** A statement query whose bounds are offsets: `from` is at least 1 and inclusive, and `end` is exclusive. */
-export interface PageQuery extends Pick<StatementQuery, 'after' | 'limit' | 'newestFirst'> {
-  readonly from: number;
-  readonly end: number;
-}
+/** A statement query whose bounds are offsets. */
+export type PageQuery = Bounds & Pick<StatementQuery, 'after' | 'limit' | 'newestFirst'>;
 
 export interface Page {
   readonly lines: readonly StatementLine[];
@@ -34,7 +31,11 @@ export async function statementPage(source: StatementSource, query: PageQuery): 
   if (after !== undefined && !newestFirst) from = Math.max(from, after.leg === LEG_AFTER_ALL ? after.offset + 1 : after.offset);
   from = Math.max(from, source.chain.account.openedAt);
   if (from >= end) return EMPTY_PAGE;
-  return (newestFirst ? newestFirstPage : oldestFirstPage)(source, { ...query, from, end });
+  const { firstOffset } = source.chain.history;
+  // Without a limit, the reader would eventually reach compacted lines, so fail before returning any line.
+  const mayReachCompacted = newestFirst && query.limit === undefined && from < firstOffset;
+  if (mayReachCompacted && (await source.chain.lastBefore(Math.min(firstOffset, end))) >= from) throw new HistoryError('compacted');
+  return readPage(source, { ...query, from, end });
 }
 
 /** The balance right after the transaction at `offset`. The log after it must be retained. */
@@ -45,54 +46,64 @@ export async function balanceAt(chain: LegChain, offset: number, decoder: Logged
   return later.legs.reduce((balance, { amount }) => balance - amount, decoder.balanceOf(outcomeOf(later.effects), id));
 }
 
-async function newestFirstPage(source: StatementSource, query: PageQuery): Promise<Page> {
-  const { chain, isTimeUp } = source;
-  const { firstOffset } = chain.history;
-  const { from, end, limit } = query;
-  // Without a limit, the reader would eventually reach compacted lines, so fail before returning any line.
-  if (limit === undefined && from < firstOffset && (await chain.lastBefore(Math.min(firstOffset, end))) >= from)
-    throw new HistoryError('compacted');
-  const linesMax = Math.min(limit ?? STATEMENT_PAGE_LINES_MAX, STATEMENT_PAGE_LINES_MAX);
-  const lines: StatementLine[] = [];
-  for (let offset = await chain.lastBefore(end); offset >= from; ) {
-    const link = await chain.linkAt(offset);
-    lines.push(...linesOf(source, link, query, linesMax - lines.length));
-    if (lines.length === linesMax || (lines.length > 0 && isTimeUp())) return { lines, more: true };
-    offset = link.previous;
-  }
-  return { lines, more: false };
-}
-
-/** Links point backward, so each range between two checkpoints is read from its end. */
-async function oldestFirstPage(source: StatementSource, query: PageQuery): Promise<Page> {
+/** Each link leads only to the previous one, so a page reads several ranges between checkpoints concurrently. */
+async function readPage(source: StatementSource, query: PageQuery): Promise<Page> {
   const { chain, isTimeUp } = source;
   const linesMax = Math.min(query.limit ?? STATEMENT_PAGE_LINES_MAX, STATEMENT_PAGE_LINES_MAX);
   const lines: StatementLine[] = [];
-  let { from } = query;
-  for await (const last of chain.entryPoints(from)) {
-    if (chain.reachesArchive(from)) {
-      // Reading a whole range may take seconds, so its offsets are found first, and a page can end at any of them.
-      for (const offset of await chain.offsetsIn({ from, to: last })) {
-        if (offset >= query.end) break;
-        lines.push(...linesOf(source, await chain.linkAt(offset), query, linesMax - lines.length));
-        if (lines.length === linesMax || (lines.length > 0 && isTimeUp())) return { lines, more: true };
+  let isDone = false;
+  // This only decreases, so a range that is read ahead has enough lines, and its read stops when the page is done.
+  const wanted = (): number => (isDone ? 0 : linesMax - lines.length);
+  const read = (range: LinkRange) => (query.newestFirst ? newestLinesIn : oldestLinesIn)(source, query, range, wanted);
+  try {
+    for await (const ranges of query.newestFirst ? chain.rangesDown(query, wanted) : chain.rangesUp(query, wanted)) {
+      const reads = ranges.map((range) => (chain.canReadConcurrently(range) ? read(range) : undefined));
+      // A failure matters only if the page reaches that range.
+      for (const started of reads) started?.catch(() => undefined);
+      for (const [at, range] of ranges.entries()) {
+        lines.push(...(await (reads[at] ?? read(range))).slice(0, wanted()));
+        if (wanted() === 0 || (lines.length > 0 && isTimeUp())) return { lines, more: true };
       }
-    } else {
-      const remaining = linesMax - lines.length;
-      let range: StatementLine[] = [];
-      for (let offset = last; offset >= from; ) {
-        const link = await chain.linkAt(offset);
-        if (offset < query.end) range = [...linesOf(source, link, query, remaining), ...range].slice(0, remaining);
-        offset = link.previous;
-      }
-      lines.push(...range);
     }
-    from = last + 1;
-    if (lines.length === linesMax) return { lines, more: true };
-    if (from >= query.end) break;
-    if (lines.length > 0 && isTimeUp()) return { lines, more: true };
+    return { lines, more: false };
+  } finally {
+    isDone = true;
   }
-  return { lines, more: false };
+}
+
+/** At least the `wanted` number of lines, unless the range has fewer or the time is up. */
+async function newestLinesIn(source: StatementSource, query: PageQuery, range: LinkRange, wanted: () => number): Promise<StatementLine[]> {
+  const { chain, isTimeUp } = source;
+  const lines: StatementLine[] = [];
+  let offset = range.to;
+  while (offset >= query.end) offset = await chain.previousOf(offset);
+  while (offset >= range.from && lines.length < wanted() && (lines.length === 0 || !isTimeUp())) {
+    const link = await chain.linkAt(offset);
+    lines.push(...linesOf(source, link, query, wanted() - lines.length));
+    offset = link.previous;
+  }
+  return lines;
+}
+
+/** Like `newestLinesIn`. Links point backward, so the range is read from its end. */
+async function oldestLinesIn(source: StatementSource, query: PageQuery, range: LinkRange, wanted: () => number): Promise<StatementLine[]> {
+  const { chain, isTimeUp } = source;
+  const lines: StatementLine[] = [];
+  if (chain.reachesArchive(range.from)) {
+    // Reading a whole range may take seconds, so its offsets are found first, and a page can end at any of them.
+    for (const offset of await chain.offsetsIn(range)) {
+      if (offset >= query.end || lines.length >= wanted() || (lines.length > 0 && isTimeUp())) break;
+      lines.push(...linesOf(source, await chain.linkAt(offset), query, wanted() - lines.length));
+    }
+    return lines;
+  }
+  for (let offset = range.to; offset >= range.from && wanted() > 0; ) {
+    const link = await chain.linkAt(offset);
+    if (offset < query.end) lines.unshift(...linesOf(source, link, query, wanted()));
+    lines.length = Math.min(lines.length, wanted());
+    offset = link.previous;
+  }
+  return lines;
 }
 
 /** The first `linesMax` lines of one transaction that follow the cursor, in the direction of the statement. */
@@ -104,10 +115,11 @@ export function linesOf(
 ): StatementLine[] {
   const { after, newestFirst } = query;
   const { offset, entry, bytes } = link.transaction;
-  const common = { ...decoder.labelOf(bytes, outcomeOf(link.effects)), offset, timestamp: entry.timestamp };
+  const outcome = outcomeOf(link.effects);
+  const { key, type, effectiveAt, tags, reverses } = decoder.labelOf(bytes, outcome);
   // A copy, because the digest may be a subarray of a large buffer.
-  const entryPosition = { index: entry.index, digest: Uint8Array.from(entry.digest) };
-  let running = decoder.balanceOf(outcomeOf(link.effects), chain.account.id);
+  const entryPosition = { index: entry.index, digest: new Uint8Array(entry.digest) };
+  let running = decoder.balanceOf(outcome, chain.account.id);
   if (!newestFirst) for (const { amount } of link.legs) running -= amount;
   const lines: StatementLine[] = [];
   for (const { leg, counterparty, amount } of newestFirst ? [...link.legs].reverse() : link.legs) {
@@ -115,8 +127,22 @@ export function linesOf(
     running = newestFirst ? running - amount : balance;
     if (after?.offset === offset && (newestFirst ? leg >= after.leg : leg <= after.leg)) continue;
     const isLastOfTransaction = leg === link.legs.at(-1)?.leg;
-    lines.push({ ...common, entry: entryPosition, leg, isLastOfTransaction, counterparty: table.idOf(counterparty), amount, balance });
-    if (lines.length === linesMax) break;
+    lines.push({
+      key,
+      type,
+      effectiveAt,
+      tags,
+      reverses,
+      offset,
+      timestamp: entry.timestamp,
+      entry: entryPosition,
+      leg,
+      isLastOfTransaction,
+      counterparty: table.idOf(counterparty),
+      amount,
+      balance,
+    });
+    if (lines.length >= linesMax) break;
   }
   return lines;
 }
