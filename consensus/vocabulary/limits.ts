@@ -505,10 +505,10 @@ export const ACCOUNT_PAGE_BYTES_MAX = 512 * KiB;
  */
 export const ACCOUNT_HISTORY_CALL_MS = 250;
 /**
- * Minimum spacing of the locations in the index of a segment. It is below `ACCOUNT_BATCH_BYTES_MAX`, so that a full
- * batch is read without its neighbours. A location takes 16 bytes of memory: at most 1.5 MiB for each GiB of log.
+ * Maximum bytes of frames between two locations in the index of a segment, unless they are a single frame. A location
+ * takes 16 bytes of memory: 1 to 2 MiB for each GiB of log, or less if the entries are large.
  */
-export const SEAL_INDEX_STEP_BYTES = 12 * KiB;
+export const SEAL_INDEX_STEP_BYTES = 16 * KiB;
 /** Size of one read that searches for a frame. The seals of earlier versions have their locations this far apart. */
 export const FRAME_SEARCH_BYTES = 64 * KiB;
 /** Maximum segments that a node keeps open for reading, divided among its partitions. */

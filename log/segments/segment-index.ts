@@ -1,4 +1,4 @@
-// The in-memory sparse index of one segment: a frame location about every 12 KiB, the term runs, the membership
+// The in-memory sparse index of one segment: a frame location about every 16 KiB, the term runs, the membership
 // entries, and the state of the log before and after the segment. A sealed segment stores its index in its seal
 // (seal.ts). The index of the newest segment grows with each append.
 import { assert, defined } from '../../consensus/vocabulary/assert.ts';
@@ -104,16 +104,16 @@ export class SegmentIndex {
 
   /** Appends an entry. Its index may leave a gap if the entries in between are damaged. */
   add(entry: LocatedEntry): void {
-    const { index, position, end } = entry;
+    const { index, endPosition, end } = entry;
     assert(index > this.#end.lastIndex && end.lastIndex === index, 'entries are added in order');
     const isAfterGap = index !== this.#end.lastIndex + 1;
     const lastPosition = this.#count === 0 ? 0 : defined(this.#positions[this.#count - 1], 'a position');
-    if (this.#count === 0 || isAfterGap || position - lastPosition >= SEAL_INDEX_STEP_BYTES) this.#pushLocation(entry);
+    if (this.#count === 0 || isAfterGap || endPosition - lastPosition > SEAL_INDEX_STEP_BYTES) this.#pushLocation(entry);
     if (isAfterGap) this.#ensureFirstTermRun(end.lastTerm);
     if (this.#termRuns.at(-1)?.term !== end.lastTerm) this.#termRuns.push({ firstIndex: index, term: end.lastTerm });
     if (entry.type === 'membership') this.#memberships.push(index);
     this.#end = end;
-    this.#endPosition = entry.endPosition;
+    this.#endPosition = endPosition;
     this.#lastTimestamp = entry.timestamp;
   }
 

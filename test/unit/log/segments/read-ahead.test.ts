@@ -284,7 +284,7 @@ describe('a read', () => {
     look: (log: PartitionStorage, entry: Entry) => Promise<unknown>,
     change: (scene: Scene) => Promise<void>,
   ): Promise<unknown> {
-    const scene = await sceneOf(alike(40, 8 * KiB), { firstSegmentBytes: 160 * KiB, segmentBytes: 32 * MiB });
+    const scene = await sceneOf(alike(40, 5 * KiB), { firstSegmentBytes: 100 * KiB, segmentBytes: 32 * MiB });
     const { log, memory, entries } = scene;
     const { cache } = memory.file(FIRST_SEGMENT);
     const entry = entries[11] ?? assert.fail();

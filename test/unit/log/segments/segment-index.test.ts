@@ -27,11 +27,11 @@ function entry(index: number, term = 1): LocatedEntry {
 }
 
 describe('a sparse index', () => {
-  test('has a position about every 12 KiB, and locates any entry and offset of a large segment', () => {
+  test('has a position about every 16 KiB, and locates any entry and offset of a large segment', () => {
     const index = new SegmentIndex(end(0, 0));
     const count = 4000;
     for (let at = 1; at <= count; at++) index.add(entry(at));
-    const step = Math.ceil(SEAL_INDEX_STEP_BYTES / 1000);
+    const step = Math.floor(SEAL_INDEX_STEP_BYTES / 1000);
     assert.equal(index.locations.length, Math.ceil(count / step));
     assert.deepEqual(
       index.locations,
