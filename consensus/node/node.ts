@@ -24,6 +24,7 @@ import { FreeSpace } from './background/free-space.ts';
 import { FullDisks } from './background/full-disks.ts';
 import { MemoryBudget } from './background/memory-budget.ts';
 import { OutageWatch } from './background/outage-watch.ts';
+import { ReadThrottle } from './background/read-throttle.ts';
 import { Ticker } from './background/ticker.ts';
 import { ClockWatch, type LedPartition } from './clock/clock-watch.ts';
 import { Clocks } from './clock/clocks.ts';
@@ -146,6 +147,7 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
     const { genesis, openPartition, openSnapshots, seed, storage: storageOptions, trace: sink, transport, ...shared } = options;
     const trace = sink === undefined ? undefined : traceTo(sink);
     const budget = new MemoryBudget(genesis.partitions);
+    const readThrottle = new ReadThrottle(options.timers, () => budget.entryCaches.entriesAdded);
     await this.#acknowledgementStore.open();
     for (let partition = 1; partition <= genesis.partitions; partition++) {
       const storage = await openPartition(partition);
@@ -163,6 +165,7 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
         genesis,
         space: this.#space,
         budget,
+        readThrottle,
         fullDisks: this.#fullDisks,
         fitness: this.#fitness,
         storageOptions,

@@ -9,6 +9,7 @@ import { Fitness } from '../../consensus/node/background/fitness.ts';
 import type { FreeSpace } from '../../consensus/node/background/free-space.ts';
 import { FullDisks } from '../../consensus/node/background/full-disks.ts';
 import { MemoryBudget } from '../../consensus/node/background/memory-budget.ts';
+import { ReadThrottle } from '../../consensus/node/background/read-throttle.ts';
 import { StorageLock } from '../../consensus/node/background/storage-lock.ts';
 import { NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import type { Genesis, NodeId } from '../../consensus/vocabulary/types.ts';
@@ -34,6 +35,7 @@ export function partitionContext(named: Partial<PartitionContext>, node: Partial
     fullDisks: new FullDisks(named.id ?? ('n1' as NodeId), named.space ?? { isFull: false }),
     fitness: new Fitness({ isFull: () => false, isClockSkewed: () => false }),
     budget: new MemoryBudget(1),
+    readThrottle: new ReadThrottle(timers, () => 0),
     lock: new StorageLock(),
     scheduler: new CoalescingScheduler(timers),
     closableTimers: new ClosableTimers(timers),

@@ -95,8 +95,13 @@ export class AccountReads {
       if (query.ids.length <= UNPACED_IDS_MAX) return this.#unavailability() ?? this.#get(query.ids);
       return this.#pacer.run(() => this.#interruption(grant) ?? this.#get(query.ids));
     }
+    // A payment may be waiting for one of these lookups.
+    const isThrottled = query.kind !== 'transaction' && query.kind !== 'hold';
+    if (isThrottled) await this.#pacer.throttle();
     try {
-      return await schedule(async (release) => this.#interruption(grant) ?? this.#readHistory(query, { decoder, grant }, release));
+      const answer = await schedule(async (release) => this.#interruption(grant) ?? this.#readHistory(query, { decoder, grant }, release));
+      if (isThrottled) this.#charge(answer);
+      return answer;
     } catch (error) {
       return this.#refusalOf(error, query.kind);
     }
@@ -118,6 +123,13 @@ export class AccountReads {
       if (ledger.accounts !== book) return this.#unavailability() ?? RESTORING;
       return this.#interruption(grant);
     });
+  }
+
+  #charge(answer: AccountAnswer | Refusal): void {
+    this.#pacer.charge('call');
+    if (answer.kind === 'statement') this.#pacer.charge('loggedItem', answer.lines.length);
+    if (answer.kind === 'transactions') this.#pacer.charge('loggedItem', answer.transactions.length);
+    if (answer.kind === 'balances') this.#pacer.charge('loggedItem', answer.balances.length);
   }
 
   /** Checked after every wait. A client can delay its reads, and they must not see what follows its revocation. */
@@ -154,7 +166,8 @@ export class AccountReads {
     const isFinal = (): boolean => resolved.isFinal || (asOf === undefined ? effectiveBefore <= book.closedBefore : wasClosed);
     const earlier = this.#kept?.undone.maybeReuseFor(bounds) ? this.#kept.undone : undefined;
     if (earlier !== undefined) this.#keep(undefined);
-    const steps = new PastSteps(report, bounds, { book, grant, appliedLog, isFinal, earlier, keep: (undone) => this.#keep(undone) });
+    const keep = (undone: UndonePostings): void => this.#keep(undone);
+    const steps = new PastSteps(report, bounds, { book, grant, pacer: this.#pacer, appliedLog, isFinal, earlier, keep });
     return {
       get memoryBytes() {
         return steps.memoryBytes;

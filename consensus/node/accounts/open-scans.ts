@@ -40,9 +40,13 @@ export class OpenScans {
   /** `checkRefusal` is called before each step, and aborts the scan if it returns a refusal. */
   open(steps: Steps, checkRefusal: () => Refusal | undefined): AccountScan {
     const scan: Scan = { steps, steppedAt: 0, end: undefined };
+    this.#pacer.charge('call');
     return {
       kind: 'scan',
-      next: () => this.#pacer.run(() => this.#step(scan, checkRefusal())),
+      next: async () => {
+        await this.#pacer.throttle();
+        return this.#pacer.run(() => this.#step(scan, checkRefusal()));
+      },
       close: () => this.#end(scan, SHUTTING_DOWN),
     };
   }
@@ -54,9 +58,11 @@ export class OpenScans {
   async #step(scan: Scan, checkRefusal: Refusal | undefined): Promise<ScanPart | Refusal> {
     if (checkRefusal !== undefined) this.#end(scan, checkRefusal);
     if (scan.end !== undefined) return scan.end;
-    const part = await scan.steps.next();
+    const part = await this.#pacer.timed(() => scan.steps.next());
     if (part.kind === 'refused') this.#end(scan, part);
     if (part.kind === 'refused' || scan.end !== undefined) return scan.end ?? part;
+    this.#pacer.charge('message');
+    this.#pacer.charge('scannedItem', part.accounts.length + part.holds.length + part.children.length);
     scan.steppedAt = this.#context.timers.monotonic();
     if (part.isLast) this.#end(scan, SHUTTING_DOWN);
     else if (!this.#open.has(scan) && !this.#maybeAdmit(scan)) return TOO_MANY;

@@ -8,11 +8,13 @@ import { type PastBounds, UndonePostings } from '../../accounts/undone-postings.
 import type { ReportQuery, ScanPart } from '../../ports/account-reads.ts';
 import { entriesFrom } from './log-scan.ts';
 import { type AppliedLog, firstOffsetAt } from './offset-at-time.ts';
+import type { ReadPacer } from './read-pacer.ts';
 import { PROGRESS, type ScannedView, ScanSteps } from './scan-steps.ts';
 
 export interface PastParts {
   readonly book: AccountBook;
   readonly grant?: Grant | undefined;
+  readonly pacer: ReadPacer;
   readonly appliedLog: () => AppliedLog;
   /** Whether the result can never change. Called when the view opens. */
   readonly isFinal: () => boolean;
@@ -49,7 +51,7 @@ export class PastSteps {
   /** Rejects with `HistoryError` or `ArchiveUnavailableError`. The result is meaningless once the scan is closed. */
   async next(): Promise<ScanPart> {
     if (this.#steps !== undefined) return { ...this.#steps.next(), final: this.#final };
-    const { book, grant, appliedLog, isFinal } = this.#parts;
+    const { book, grant, pacer, appliedLog, isFinal } = this.#parts;
     const log = appliedLog();
     const undone = this.#undone;
     if (undone === undefined) this.#undone = new UndonePostings(this.#bounds, await this.#firstOffset(log));
@@ -57,7 +59,11 @@ export class PastSteps {
       const entries = await entriesFrom(log, undone.nextOffset);
       // Another scan may own the sums by now.
       if (this.#isClosed) return PROGRESS;
-      for (const entry of entries) undone.add(entry, { lastOffset: this.#lastOffset, accountCount: book.table.count });
+      const bytes = entries.reduce((sum, { payload }) => sum + payload.length, 0);
+      pacer.charge('logByte', bytes);
+      pacer.timed(() => {
+        for (const entry of entries) undone.add(entry, { lastOffset: this.#lastOffset, accountCount: book.table.count });
+      });
     } else if (this.#view === undefined) {
       this.#view = book.table.openView();
       this.#lastOffset = log.lastOffset;

@@ -1,28 +1,53 @@
 // Spreads the steps of all long account reads of a partition over event-loop iterations, so that together they delay
-// transfers and heartbeats by only a few milliseconds.
+// transfers and heartbeats by only a few milliseconds. It also charges their time to the node's `ReadThrottle`.
 import { ACCOUNT_READ_ITERATION_MS } from '../../vocabulary/limits.ts';
 import type { PartitionContext } from '../background/context.ts';
 
-export class ReadPacer {
-  readonly #context: Pick<PartitionContext, 'timers' | 'closableTimers'>;
-  /** The current event-loop iteration, if a step has run in it. */
-  #iteration: { readonly startedAt: number; readonly end: Promise<void> } | undefined;
+/** Estimates of the work that cannot be timed, because it is spread over I/O callbacks, other threads and gRPC. */
+const COSTS_MS = { call: 0.8, message: 0.05, scannedItem: 0.01, loggedItem: 0.1, logByte: 0.7e-6 };
 
-  constructor(context: Pick<PartitionContext, 'timers' | 'closableTimers'>) {
+type PacerContext = Pick<PartitionContext, 'timers' | 'closableTimers' | 'readThrottle'>;
+
+export class ReadPacer {
+  readonly #context: PacerContext;
+  /** When the steps last yielded to the event loop. Noticing each iteration instead would slow down every disk read. */
+  #resumedAt: number;
+  #yielding: Promise<void> | undefined;
+
+  constructor(context: PacerContext) {
     this.#context = context;
+    this.#resumedAt = context.timers.monotonic();
   }
 
-  /** Runs `step` in this event-loop iteration if its time budget allows, and otherwise in a later one. */
+  /** Runs `step` at once if the time budget allows, and otherwise after pending I/O has been handled. */
   async run<T>(step: () => T | Promise<T>): Promise<T> {
     const { timers, closableTimers } = this.#context;
-    while (this.#iteration !== undefined && timers.monotonic() - this.#iteration.startedAt >= ACCOUNT_READ_ITERATION_MS)
-      await this.#iteration.end;
-    this.#iteration ??= {
-      startedAt: timers.monotonic(),
-      end: closableTimers.yieldToEventLoop().then(() => {
-        this.#iteration = undefined;
-      }),
-    };
+    while (timers.monotonic() - this.#resumedAt >= ACCOUNT_READ_ITERATION_MS) {
+      this.#yielding ??= closableTimers.yieldToEventLoop().then(() => {
+        this.#yielding = undefined;
+        this.#resumedAt = timers.monotonic();
+      });
+      await this.#yielding;
+    }
     return step();
+  }
+
+  /** Waits for the charges so far. Later ones do not extend the wait, so no reader starves. */
+  async throttle(): Promise<void> {
+    const ms = Math.floor(this.#context.readThrottle.delayMs());
+    if (ms > 0) await this.#context.closableTimers.wait(ms);
+  }
+
+  charge(unit: keyof typeof COSTS_MS, count = 1): void {
+    this.#context.readThrottle.charge(COSTS_MS[unit] * count);
+  }
+
+  /** Runs `work`, and charges the time of its synchronous part. */
+  timed<T>(work: () => T): T {
+    const { timers, readThrottle } = this.#context;
+    const startedAt = timers.monotonic();
+    const result = work();
+    readThrottle.charge(timers.monotonic() - startedAt);
+    return result;
   }
 }

@@ -26,6 +26,11 @@ export class CachePool {
     this.#caches.delete(cache);
   }
 
+  /** The number of entries that were ever added to the caches. */
+  get entriesAdded(): number {
+    return this.#stamp;
+  }
+
   /** A number that increases with each call. */
   stamp(): number {
     return ++this.#stamp;

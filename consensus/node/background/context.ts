@@ -24,6 +24,7 @@ import type { Fitness } from './fitness.ts';
 import type { FreeSpace } from './free-space.ts';
 import type { FullDisks } from './full-disks.ts';
 import type { MemoryBudget } from './memory-budget.ts';
+import type { ReadThrottle } from './read-throttle.ts';
 import type { StorageLock } from './storage-lock.ts';
 import type { Ticker } from './ticker.ts';
 
@@ -79,6 +80,7 @@ export interface PartitionOptions extends NodeContext {
   readonly scheduler: CoalescingScheduler;
   readonly space: FreeSpace;
   readonly budget: MemoryBudget;
+  readonly readThrottle: ReadThrottle;
   readonly fullDisks: FullDisks;
   readonly fitness: Fitness;
   /**

@@ -7,6 +7,7 @@ import { OpenScans, type Steps } from '../../../../../consensus/node/accounts/op
 import { ReadPacer } from '../../../../../consensus/node/accounts/read-pacer.ts';
 import { ScanSteps } from '../../../../../consensus/node/accounts/scan-steps.ts';
 import { ClosableTimers } from '../../../../../consensus/node/background/closable-timers.ts';
+import { READ_DELAY_MS_MAX, ReadThrottle } from '../../../../../consensus/node/background/read-throttle.ts';
 import type { AccountScan } from '../../../../../consensus/ports/account-reads.ts';
 import {
   ACCOUNT_READ_ITERATION_MS,
@@ -19,9 +20,9 @@ import { VirtualTime } from '../../../../support/virtual-time.ts';
 
 const FIELDS = { asset: 'X', status: 'open', min: null, max: null, minAtOpening: null, maxAtOpening: null, metadata: '' } as const;
 
-function world() {
+function world(countEntries = () => 0) {
   const time = new VirtualTime();
-  const context = { timers: time, closableTimers: new ClosableTimers(time) };
+  const context = { timers: time, closableTimers: new ClosableTimers(time), readThrottle: new ReadThrottle(time, countEntries) };
   const pacer = new ReadPacer(context);
   const scans = new OpenScans(context, pacer);
   const book = new AccountBook();
@@ -50,6 +51,27 @@ test('once scans have used the time budget of an event-loop iteration, further s
   await time.pass(0);
   await all;
   assert.deepEqual([...stepsByTurn, steps], [2, 3]);
+});
+
+test('the step after a slow one waits only if the node has writes', async () => {
+  for (const hasWrites of [false, true]) {
+    let entries = 0;
+    const { time, listing, open } = world(() => (hasWrites ? ++entries : 0));
+    const steps = listing();
+    let count = 0;
+    const next = () => {
+      count++;
+      time.now += 100;
+      return steps.next();
+    };
+    const scan = open({ next, memoryBytes: 0, close: () => steps.close() });
+    await scan.next();
+    const second = scan.next();
+    await time.pass(10);
+    assert.equal(count, hasWrites ? 1 : 2);
+    await time.pass(READ_DELAY_MS_MAX);
+    assert.equal((await second).kind, 'part');
+  }
 });
 
 test('a scan beyond the limit is refused, unless it is short or another has ended or is idle', async () => {
