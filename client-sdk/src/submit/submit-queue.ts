@@ -22,6 +22,12 @@ export class SubmitQueue {
     this.#buffers = buffers;
   }
 
+  /** The number of queued calls if they are all new and do not fill a message, and otherwise 0. */
+  get partialCount(): number {
+    const hasOthers = this.#full.size + this.#retries.size + this.#sequences.size > 0;
+    return hasOthers || this.#newest === undefined || this.#newest.isFull ? 0 : this.#newest.calls.length;
+  }
+
   /** Returns the message to which a new transaction of this size is appended. */
   messageFor(bytes: number): OutgoingMessage {
     if (this.#newest?.isFull) {

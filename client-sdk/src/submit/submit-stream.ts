@@ -93,6 +93,11 @@ export class SubmitStream {
     return this.#outstanding.size;
   }
 
+  /** Whether the call that was sent last has no result yet. */
+  get awaitsLastCall(): boolean {
+    return this.#outstanding.has(this.#outstanding.nextId - 1);
+  }
+
   get outstandingBytes(): number {
     return this.#outstandingBytes;
   }

@@ -51,6 +51,10 @@ const TIMEOUT_DOUBLINGS_MAX = 3;
  * outcome would be unknown.
  */
 const GRACE_PERIOD_MS = 500;
+/** The longest time that a partial message waits for the results of the previous one. */
+const LINGER_MS = 20;
+/** With fewer calls in flight, the client is not busy, and latency matters more than the size of a message. */
+const LINGER_OUTSTANDING_MIN = 8;
 /** About 24.8 days, the maximum delay of a Node.js timer. */
 const LONGEST_TIMEOUT_MS = 2 ** 31 - 1;
 
@@ -83,6 +87,7 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
   #stream: SubmitStream | undefined;
   readonly #queue: SubmitQueue;
   #isFlushScheduled = false;
+  #lingerTimer: NodeJS.Timeout | undefined;
   #isEstablishing = false;
   /** The rejection that has paused sending, during a backoff. */
   #pause: WireRefusal | undefined;
@@ -205,6 +210,7 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
     this.#isClosed = true;
     for (const call of this.#listOpenCalls()) this.#fail(call, call.error('CLOSED', 'the client was closed'));
     clearTimeout(this.#keepAliveTimer);
+    clearTimeout(this.#lingerTimer);
     for (const timer of this.#timers) clearTimeout(timer);
     for (const stream of this.#streams) stream.close(new LedgerlineError('CLOSED', 'the client was closed'));
   }
@@ -251,6 +257,24 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
   }
 
   #flush(): void {
+    if (this.#shouldLinger()) this.#lingerTimer ??= setTimeout(() => this.#sendQueued(), LINGER_MS);
+    else this.#sendQueued();
+  }
+
+  /**
+   * Each message can cost the nodes an entry and an fsync, so a busy client lets a partial one grow until the previous
+   * one is answered. Once it has as many calls as are in flight, it is sent, so that client and nodes work in parallel.
+   */
+  #shouldLinger(): boolean {
+    const stream = this.#stream;
+    if (stream === undefined || stream.outstanding < LINGER_OUTSTANDING_MIN || !stream.awaitsLastCall) return false;
+    const { partialCount } = this.#queue;
+    return partialCount > 0 && partialCount < stream.outstanding;
+  }
+
+  #sendQueued(): void {
+    clearTimeout(this.#lingerTimer);
+    this.#lingerTimer = undefined;
     if (this.#pause !== undefined || this.#isClosed) return;
     const stream = this.#stream;
     if (stream === undefined || !stream.isReady) {
@@ -348,7 +372,9 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
 
   onResultsEnd(stream: SubmitStream): void {
     if (stream.isDraining && stream.outstanding === 0) stream.close(undefined);
-    this.#flush();
+    // The callers that have just got their results may add to a lingering message.
+    if (this.#lingerTimer === undefined) this.#flush();
+    else this.#scheduleFlush();
   }
 
   onResult(stream: SubmitStream, call: SubmitCall, result: WireResult): void {
