@@ -56,11 +56,22 @@ export function compareRows(left: KeyRows, leftAt: number, right: KeyRows, right
   return compareIds(left, leftAt, right, rightAt) || Number(isOrderedRow(right, rightAt)) - Number(isOrderedRow(left, leftAt));
 }
 
+/** Whether `compareRows` is negative. It compares four bytes at a time. */
+export function precedes(left: DataView, leftAt: number, right: DataView, rightAt: number): boolean {
+  for (let word = 0; word < ID_BYTES; word += 4) {
+    const one = left.getInt32(leftAt + word);
+    const other = right.getInt32(rightAt + word);
+    if (one !== other) return one >>> 0 < other >>> 0;
+  }
+  return (left.getUint8(leftAt + KEY_FLAGS_AT) & KEY_FLAG_ORDERED) > (right.getUint8(rightAt + KEY_FLAGS_AT) & KEY_FLAG_ORDERED);
+}
+
 /** Whether the rows are in strictly ascending order, and follow the row `after` if it is given. */
 export function isAscending(rows: KeyRows, after: Uint8Array | undefined): boolean {
-  if (after !== undefined && rows.length > 0 && compareRows(after, 0, rows, 0) >= 0) return false;
-  for (let at = KEY_ROW_BYTES; at < rows.length; at += KEY_ROW_BYTES)
-    if (compareRows(rows, at - KEY_ROW_BYTES, rows, at) >= 0) return false;
+  const { buffer, byteOffset, length } = rows;
+  if (after !== undefined && length > 0 && compareRows(after, 0, rows, 0) >= 0) return false;
+  const view = new DataView(buffer, byteOffset, length);
+  for (let at = KEY_ROW_BYTES; at < length; at += KEY_ROW_BYTES) if (!precedes(view, at - KEY_ROW_BYTES, view, at)) return false;
   return true;
 }
 

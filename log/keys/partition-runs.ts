@@ -4,7 +4,7 @@
 import { NoSpaceError } from '../../consensus/ports/errors.ts';
 import type { NamedKeysView, RangeRead, RangeRows } from '../../consensus/ports/key-index.ts';
 import { assert } from '../../consensus/vocabulary/assert.ts';
-import type { KeyRows } from '../../consensus/vocabulary/key-rows.ts';
+import { type KeyRows, keyCountOf } from '../../consensus/vocabulary/key-rows.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
 import { mergeRows, sortRows } from './row-order.ts';
 import { Run, withRuns } from './run.ts';
@@ -116,11 +116,8 @@ export class PartitionRuns {
 
   mayContain(id: Uint8Array): boolean {
     this.#probe.select(id, 0);
-    // Each large filter costs a cache miss. In this short loop without branches the misses overlap.
-    let passed = 0;
-    for (const run of this.#runs) passed |= run.pretest(this.#probe);
-    if (passed === 0) return false;
-    for (const run of this.#runs) if (run.mayContain(this.#probe)) return true;
+    if (!this.#probe.pretest(this.#runs)) return false;
+    for (const run of this.#runs) if (run.mayContain(this.#probe, id)) return true;
     return false;
   }
 
@@ -133,7 +130,7 @@ export class PartitionRuns {
     const read = async (): Promise<void> => {
       for (const [at, id] of remaining) {
         this.#probe.select(id, 0);
-        for (const run of runs.filter((each) => each.mayContain(this.#probe))) records[at] ??= await run.get(id);
+        for (const run of runs.filter((each) => each.mayContain(this.#probe, id))) records[at] ??= await run.get(id);
       }
     };
     await withRuns(runs, () => Promise.all(Array.from({ length: Math.min(READS_MAX, ids.length) }, read)));
@@ -150,7 +147,7 @@ export class PartitionRuns {
 
   async put(rows: KeyRows, appliedOffset: number): Promise<void> {
     assert(appliedOffset >= this.#appliedOffset, 'the applied offset of the index never decreases');
-    const added = rows.length === 0 ? undefined : await this.#write(sortRows(rows), this.#foreground);
+    const added = rows.length === 0 ? undefined : await this.#write(sortRows(rows), this.#foreground, keyCountOf(rows));
     await this.#commit({ added, appliedOffset }, this.#foreground);
     this.#startMerges();
   }
@@ -171,7 +168,7 @@ export class PartitionRuns {
     return {
       appliedOffset: this.#appliedOffset,
       levelOffset: this.#levelOffset,
-      count: runs.reduce((count, { file }) => count + file.keys, 0),
+      count: keysIn(runs),
       async *[Symbol.asyncIterator]() {
         for await (const rows of mergeRows(runs.map(({ file }) => file.chunks()))) yield rows.slice();
       },
@@ -257,7 +254,7 @@ export class PartitionRuns {
     await withRuns(removed, async () => {
       const bytes = removed.reduce((sum, { file }) => sum + file.summaryAt + file.summaryBytes, 0);
       await this.#checkSpace(bytes);
-      const added = await this.#write(mergeRows(removed.map(({ file }) => file.chunks())), policy);
+      const added = await this.#write(mergeRows(removed.map(({ file }) => file.chunks())), policy, keysIn(removed));
       await this.#commit({ added, removed }, policy);
     });
   }
@@ -280,8 +277,8 @@ export class PartitionRuns {
     };
   }
 
-  #write(chunks: Chunks, policy: WritePolicy): Promise<Run | undefined> {
-    return writeRun(this.#locationOf(this.#nextNumber++), chunks, policy);
+  #write(chunks: Chunks, policy: WritePolicy, keys?: number): Promise<Run | undefined> {
+    return writeRun(this.#locationOf(this.#nextNumber++), chunks, policy, keys);
   }
 
   #commit(change: Change, policy: WritePolicy): Promise<void> {
@@ -311,6 +308,10 @@ export class PartitionRuns {
   #locationOf(number: number) {
     return { directory: this.#directory, partition: this.#partition, number, seed: this.#seed };
   }
+}
+
+function keysIn(runs: readonly Run[]): number {
+  return runs.reduce((count, { file }) => count + file.keys, 0);
 }
 
 function tierOf({ info }: Run): number {

@@ -2,14 +2,18 @@
 // no step blocks for long. A chunk is valid only until the next one is requested.
 import { assert } from '../../consensus/vocabulary/assert.ts';
 import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
-import { compareRows, KEY_ROW_BYTES, type KeyRows, keyCountOf } from '../../consensus/vocabulary/key-rows.ts';
+import { KEY_ROW_BYTES, type KeyRows, keyCountOf, precedes } from '../../consensus/vocabulary/key-rows.ts';
 import { viewOf } from '../format/bytes.ts';
 
 const CHUNK_ROWS = 4096;
+const PREFETCH_ROWS = 128;
 /** Up to this many rows, insertion sort is faster than another radix pass. */
 const INSERTION_ROWS_MAX = 24;
+/** The counters of a wider digit would not fit into the CPU cache. */
+const DIGIT_BITS_MAX = 16;
+const ID_BITS = 8 * ID_BYTES;
 
-/** A range of the sort order, with `to` exclusive. The ids in it share the first `depth` bytes. */
+/** A range of the sort order, with `to` exclusive. The ids in it share the first `depth` bits. */
 interface Bucket {
   readonly from: number;
   readonly to: number;
@@ -19,8 +23,8 @@ interface Bucket {
 /** Most-significant-digit radix sort, which takes linear time whatever ids clients choose. The rows must differ. */
 export function* sortRows(rows: KeyRows): Generator<KeyRows, void, undefined> {
   const count = keyCountOf(rows);
-  const sorter = new RadixSorter(rows, count);
   const source = viewOf(rows);
+  const sorter = new RadixSorter(source, count);
   const chunk = new Uint8Array(Math.min(count, CHUNK_ROWS) * KEY_ROW_BYTES);
   const target = viewOf(chunk);
   for (let from = 0; from < count; from += CHUNK_ROWS) {
@@ -31,83 +35,121 @@ export function* sortRows(rows: KeyRows): Generator<KeyRows, void, undefined> {
   }
 }
 
-function gather(source: DataView, order: Uint32Array, target: DataView): void {
-  for (let row = 0; row < order.length; row++) copyRow(source, order[row] as number, target, row * KEY_ROW_BYTES);
+function gather(source: DataView, order: Int32Array, target: DataView): void {
+  const bytes = KEY_ROW_BYTES;
+  for (let from = 0; from < order.length; from += PREFETCH_ROWS) {
+    const to = Math.min(order.length, from + PREFETCH_ROWS);
+    // Reads both ends of each row first, because the cache misses of a short loop overlap. The result is overwritten.
+    for (let row = from; row < to; row++) {
+      const at = (order[row] as number) * bytes;
+      target.setUint8(from * bytes, source.getUint8(at) ^ source.getUint8(at + bytes - 1));
+    }
+    for (let row = from; row < to; row++) copyRow(source, (order[row] as number) * bytes, target, row * bytes);
+  }
 }
 
+/** Splits the rows into small buckets by radix passes, and orders those by insertion. */
 class RadixSorter {
-  /** The byte position of each row. */
-  readonly order: Uint32Array;
-  readonly #rows: KeyRows;
-  readonly #scratch: Uint32Array;
-  readonly #starts = new Uint32Array(257);
-  /** Unsorted buckets, the leftmost on top. */
-  readonly #stack: Bucket[];
+  /** Row numbers. */
+  readonly order: Int32Array;
+  readonly #rows: DataView;
+  /** The `prefixAt` of each row. Unlike the rows, these fit into the CPU cache. */
+  readonly #prefixes: Int32Array;
+  readonly #scratch: Int32Array;
+  readonly #digits: Uint16Array;
+  readonly #starts: Int32Array;
+  /** Buckets that are too large for insertion sort, the leftmost on top. */
+  readonly #stack: Bucket[] = [];
+  /** The number of elements of `order` that insertion sort has processed. */
+  #inserted = 0;
 
-  constructor(rows: KeyRows, count: number) {
+  constructor(rows: DataView, count: number) {
     this.#rows = rows;
-    this.order = new Uint32Array(count);
-    for (let row = 0; row < count; row++) this.order[row] = row * KEY_ROW_BYTES;
-    this.#scratch = new Uint32Array(count);
-    this.#stack = [{ from: 0, to: count, depth: 0 }];
+    this.order = new Int32Array(count);
+    this.#prefixes = new Int32Array(count);
+    for (let row = 0; row < count; row++) {
+      this.order[row] = row;
+      this.#prefixes[row] = prefixAt(rows, row * KEY_ROW_BYTES);
+    }
+    this.#scratch = new Int32Array(count);
+    this.#digits = new Uint16Array(count);
+    this.#starts = new Int32Array(Math.min(count, 2 ** DIGIT_BITS_MAX));
+    if (count > INSERTION_ROWS_MAX) this.#stack.push({ from: 0, to: count, depth: 0 });
   }
 
   /** Sorts until the first `count` elements of `order` are in their final positions. */
   sortUpTo(count: number): void {
-    for (let top = this.#stack.at(-1); top !== undefined && top.from < count; top = this.#stack.at(-1)) {
+    // A small bucket may extend beyond `count`.
+    const end = Math.min(this.order.length, count + INSERTION_ROWS_MAX);
+    for (let top = this.#stack.at(-1); top !== undefined && top.from < end; top = this.#stack.at(-1)) {
       this.#stack.pop();
-      this.#split(top);
+      if (!this.#isSorted(top)) this.#split(top);
     }
+    this.#insertUpTo(end);
+  }
+
+  /** The records of one tag share a long prefix, but they arrive in order, and a radix pass is stable. */
+  #isSorted({ from, to }: Bucket): boolean {
+    for (let at = from + 1; at < to; at++) if (!this.#precedes(this.order[at - 1] as number, this.order[at] as number)) return false;
+    return true;
   }
 
   #split({ from, to, depth }: Bucket): void {
-    assert(depth < ID_BYTES, 'each key is put once');
+    assert(depth < ID_BITS, 'each key is put once');
     const { order } = this;
-    const rows = this.#rows;
-    const scratch = this.#scratch;
-    const starts = this.#starts.fill(0);
+    const [rows, scratch, digits] = [this.#rows, this.#scratch, this.#digits];
+    const bits = Math.min(31 - Math.clz32(to - from), DIGIT_BITS_MAX, ID_BITS - depth);
+    const starts = this.#starts.fill(0, 0, 1 << bits);
     for (let at = from; at < to; at++) {
-      const digit = rows[(order[at] as number) + depth] as number;
+      const row = order[at] as number;
+      const digit = (rows.getInt32(row * KEY_ROW_BYTES + (depth >> 3)) << (depth & 7)) >>> (32 - bits);
       starts[digit] = (starts[digit] as number) + 1;
-      scratch[at] = order[at] as number;
+      digits[at] = digit;
+      scratch[at] = row;
     }
-    // Each counter starts at the end of its bucket, and counts down to the start as the bucket is filled.
-    for (let digit = 0, end = from; digit <= 256; digit++) {
-      end += starts[digit] as number;
-      starts[digit] = end;
+    for (let digit = (1 << bits) - 1, end = to; digit >= 0; digit--) {
+      const start = end - (starts[digit] as number);
+      if (end - start > INSERTION_ROWS_MAX) this.#stack.push({ from: start, to: end, depth: depth + bits });
+      starts[digit] = start;
+      end = start;
     }
     for (let at = from; at < to; at++) {
-      const digit = rows[(scratch[at] as number) + depth] as number;
-      const slot = (starts[digit] as number) - 1;
-      starts[digit] = slot;
+      const digit = digits[at] as number;
+      const slot = starts[digit] as number;
+      starts[digit] = slot + 1;
       order[slot] = scratch[at] as number;
-    }
-    for (let digit = 255; digit >= 0; digit--) {
-      const start = starts[digit] as number;
-      const end = starts[digit + 1] as number;
-      if (end - start > INSERTION_ROWS_MAX) this.#stack.push({ from: start, to: end, depth: depth + 1 });
-      else this.#insertionSort(start, end);
     }
   }
 
-  #insertionSort(from: number, to: number): void {
+  #insertUpTo(end: number): void {
     const { order } = this;
-    for (let next = from + 1; next < to; next++) {
+    for (let next = this.#inserted; next < end; next++) {
       const row = order[next] as number;
       let at = next;
-      for (; at > from && compareRows(this.#rows, order[at - 1] as number, this.#rows, row) > 0; at--) order[at] = order[at - 1] as number;
+      for (; at > 0 && this.#precedes(row, order[at - 1] as number); at--) order[at] = order[at - 1] as number;
       order[at] = row;
     }
+    this.#inserted = end;
   }
+
+  #precedes(left: number, right: number): boolean {
+    const difference = (this.#prefixes[left] as number) - (this.#prefixes[right] as number);
+    return difference === 0 ? precedes(this.#rows, left * KEY_ROW_BYTES, this.#rows, right * KEY_ROW_BYTES) : difference < 0;
+  }
+}
+
+/** The first 30 bits of an id. They decide most comparisons, and V8 stores them without allocating. */
+function prefixAt(rows: DataView, at: number): number {
+  return rows.getInt32(at) >>> 2;
 }
 
 /** The read position in one sorted stream. */
 class Cursor {
   readonly chunks: AsyncIterator<KeyRows>;
-  rows: KeyRows = new Uint8Array(0);
-  view = viewOf(this.rows);
+  view = viewOf(new Uint8Array(0));
   at = 0;
-  /** The first 30 bits of the current id. They decide most comparisons, and V8 stores them without allocating. */
+  end = 0;
+  /** The `prefixAt` of the current row. */
   prefix = 0;
 
   constructor(source: AsyncIterable<KeyRows>) {
@@ -116,14 +158,14 @@ class Cursor {
 
   /** Fetches the next chunk if the current one is exhausted. Returns whether there is a current row. */
   async refill(): Promise<boolean> {
-    while (this.at === this.rows.length) {
+    while (this.at === this.end) {
       const { done, value } = await this.chunks.next();
       if (done === true) return false;
-      this.rows = value;
+      this.end = value.length;
       this.view = viewOf(value);
       this.at = 0;
     }
-    this.prefix = this.view.getUint32(this.at) >>> 2;
+    this.prefix = prefixAt(this.view, this.at);
     return true;
   }
 }
@@ -152,18 +194,31 @@ async function refilled(cursors: readonly Cursor[]): Promise<Cursor[]> {
 function mergeStep(cursors: readonly Cursor[], target: DataView): number {
   const { byteLength } = target;
   for (let length = 0; ; ) {
-    let least = cursors[0] as Cursor;
-    for (let next = 1; next < cursors.length; next++) {
-      const cursor = cursors[next] as Cursor;
-      if ((cursor.prefix - least.prefix || compareRows(cursor.rows, cursor.at, least.rows, least.at)) < 0) least = cursor;
-    }
+    const least = leastOf(cursors);
     copyRow(least.view, least.at, target, length);
     length += KEY_ROW_BYTES;
     least.at += KEY_ROW_BYTES;
-    if (least.at === least.rows.length || length === byteLength) return length;
-    least.prefix = least.view.getUint32(least.at) >>> 2;
+    if (least.at === least.end || length === byteLength) return length;
+    least.prefix = prefixAt(least.view, least.at);
   }
   /* c8 ignore next: the loop never falls through */
+}
+
+/** Selects with a mask instead of a branch, which the CPU could not predict. */
+function leastOf(cursors: readonly Cursor[]): Cursor {
+  let position = 0;
+  let { prefix } = cursors[0] as Cursor;
+  for (let next = 1; next < cursors.length; next++) {
+    const cursor = cursors[next] as Cursor;
+    const difference = cursor.prefix - prefix;
+    const mask = difference >> 31;
+    prefix += difference & mask;
+    position += (next - position) & mask;
+    if (difference !== 0) continue;
+    const least = cursors[position] as Cursor;
+    if (precedes(cursor.view, cursor.at, least.view, least.at)) position = next;
+  }
+  return cursors[position] as Cursor;
 }
 
 /** Copies a row as ten 32-bit words and one byte, because `subarray` would allocate an object for each row. */

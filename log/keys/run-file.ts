@@ -11,7 +11,7 @@ import { filterBytesFor } from './run-filter.ts';
 /** One page, so that a lookup costs one disk read. */
 export const BLOCK_BYTES = 4096;
 const CRC_AT = BLOCK_BYTES - 4;
-const BLOCK_ROWS = Math.floor(CRC_AT / KEY_ROW_BYTES);
+export const BLOCK_ROWS = Math.floor(CRC_AT / KEY_ROW_BYTES);
 export const BLOCK_ROW_BYTES = BLOCK_ROWS * KEY_ROW_BYTES;
 /** Blocks per step of a sequential read or write. One step takes well under a millisecond of CPU time. */
 export const STEP_BLOCKS = 64;
@@ -28,6 +28,8 @@ export interface RunLocation {
 export interface RunSummary {
   readonly fences: Uint8Array;
   readonly filter: Uint8Array;
+  /** The `FilterProbe.fingerprint` of each row. They are not stored, so only a run that this process wrote may have them. */
+  readonly fingerprints?: Uint16Array | undefined;
 }
 
 export function pathOf({ directory, partition, number }: RunLocation): string {

@@ -1,7 +1,10 @@
 // The blocked Bloom filter of a run (Putze, Sanders and Singler 2007). An id sets one bit in each of the eight 64-bit
 // lanes of one 64-byte block, so a probe touches one block of memory. It is stored verbatim: see log/FORMAT.md.
 
-import { hashId } from '../../consensus/vocabulary/key-rows.ts';
+import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
+import { int32At } from '../../consensus/vocabulary/bytes.ts';
+import { hashWord, isOrderedRow, KEY_ROW_BYTES, type KeyRows, keyCountOf } from '../../consensus/vocabulary/key-rows.ts';
+import { viewOf } from '../format/bytes.ts';
 
 /** Gives about two false positives in a thousand. */
 const BITS_PER_KEY = 14;
@@ -15,6 +18,8 @@ const FILTER_BLOCK_BYTES = 64;
 const LANES = 8;
 /** The odd multipliers of Parquet's split block Bloom filter. */
 const LANE_SALTS = Int32Array.of(0x47b6137b, 0x44974d91, 0x8824ad5b, 0xa2b7289d, 0x705495c7, 0x2df1424b, 0x9efc4947, 0x5c6bfb31);
+/** The filter blocks of this many keys are fetched from memory together, and stay in the CPU cache. */
+const GROUP_KEYS = 128;
 
 export function filterBytesFor(keys: number): number {
   const bitsPerKey = keys >= LARGE_RUN_KEYS ? LARGE_RUN_BITS_PER_KEY : BITS_PER_KEY;
@@ -31,43 +36,115 @@ export class FilterProbe {
     this.#seed = seed | 0;
   }
 
-  /** Hashes the id at byte `at`. The other methods then operate on that id. */
-  select(bytes: Uint8Array, at: number): void {
-    this.#blockHash = hashId(bytes, at, this.#seed);
-    this.#bitsHash = hashId(bytes, at, ~this.#seed);
+  /** 16 bits of the hash that hardly affect the filter. */
+  get fingerprint(): number {
+    return this.#blockHash & 0xffff;
   }
 
-  addTo(filter: Uint8Array): void {
-    const start = this.#blockStart(filter);
-    for (let lane = 0; lane < LANES; lane++) {
-      const bit = Math.imul(this.#bitsHash, LANE_SALTS[lane] as number) >>> 26;
-      const at = start + 8 * lane + (bit >>> 3);
-      filter[at] = (filter[at] as number) | (1 << (bit & 7));
+  /** Computes both `hashId`s of the id at byte `at` in one pass. The other methods then operate on that id. */
+  select(bytes: Uint8Array, at: number): void {
+    let blockHash = this.#seed;
+    let bitsHash = ~this.#seed;
+    for (let next = 0; next < ID_BYTES; next += 4) {
+      const word = int32At(bytes, at + next);
+      blockHash = hashWord(blockHash, word);
+      bitsHash = hashWord(bitsHash, word);
     }
+    this.#blockHash = blockHash;
+    this.#bitsHash = bitsHash;
   }
 
   /** Returns false only if the id is definitely absent. */
   mayBeIn(filter: Uint8Array): boolean {
-    const start = this.#blockStart(filter);
-    for (let lane = 0; lane < LANES; lane++) if (this.#bitOf(filter, start, lane) === 0) return false;
+    const start = blockStart(this.#blockHash, filter.length);
+    for (let lane = 0; lane < LANES; lane++) {
+      const bit = bitIn(lane, this.#bitsHash);
+      if (((filter[start + (bit >> 3)] as number) & (1 << (bit & 7))) === 0) return false;
+    }
     return true;
   }
 
   /**
-   * Returns 0 only if the id is definitely absent. Tests the first and last lane without a branch, which prefetches the
-   * block.
+   * Returns false only if the id is definitely absent from all runs. Each large filter costs a cache miss. The loop
+   * tests only half of the lanes, without a branch, so that the misses overlap.
    */
-  pretest(filter: Uint8Array): number {
-    const start = this.#blockStart(filter);
-    return this.#bitOf(filter, start, 0) & this.#bitOf(filter, start, LANES - 1);
+  pretest(runs: readonly { readonly filter: Uint8Array | undefined }[]): boolean {
+    const first = bitIn(0, this.#bitsHash);
+    const second = bitIn(1, this.#bitsHash);
+    const third = bitIn(2, this.#bitsHash);
+    const fourth = bitIn(3, this.#bitsHash);
+    let passed = 0;
+    for (const { filter } of runs) {
+      if (filter === undefined) return true;
+      const start = blockStart(this.#blockHash, filter.length);
+      passed |=
+        ((filter[start + (first >> 3)] as number) >> (first & 7)) &
+        ((filter[start + (second >> 3)] as number) >> (second & 7)) &
+        ((filter[start + (third >> 3)] as number) >> (third & 7)) &
+        ((filter[start + (fourth >> 3)] as number) >> (fourth & 7));
+    }
+    return (passed & 1) === 1;
+  }
+}
+
+/** Adds rows to a filter. It omits ordered records, because lookups by id ignore them. */
+export class FilterBuilder {
+  readonly #filter: Uint8Array;
+  readonly #seed: number;
+  /** The block and the second hash of each key in the current group. */
+  readonly #starts = new Uint32Array(GROUP_KEYS);
+  readonly #hashes = new Int32Array(GROUP_KEYS);
+
+  constructor(filter: Uint8Array, seed: number) {
+    this.#filter = filter;
+    this.#seed = seed | 0;
   }
 
-  #bitOf(filter: Uint8Array, start: number, lane: number): number {
-    const bit = Math.imul(this.#bitsHash, LANE_SALTS[lane] as number) >>> 26;
-    return ((filter[start + 8 * lane + (bit >>> 3)] as number) >>> (bit & 7)) & 1;
+  /** `fingerprints` receives the `FilterProbe.fingerprint` of each row. */
+  add(rows: KeyRows, fingerprints?: Uint16Array): void {
+    const view = viewOf(rows);
+    const { length } = this.#filter;
+    let keys = 0;
+    for (let row = 0, count = keyCountOf(rows); row < count; row++) {
+      const at = row * KEY_ROW_BYTES;
+      if (isOrderedRow(rows, at)) continue;
+      let blockHash = this.#seed;
+      let bitsHash = ~blockHash;
+      for (let next = 0; next < ID_BYTES; next += 4) {
+        const word = view.getInt32(at + next, true);
+        blockHash = hashWord(blockHash, word);
+        bitsHash = hashWord(bitsHash, word);
+      }
+      if (fingerprints !== undefined) fingerprints[row] = blockHash;
+      this.#starts[keys] = blockStart(blockHash, length);
+      this.#hashes[keys] = bitsHash;
+      if (++keys < GROUP_KEYS) continue;
+      this.#setBits(keys);
+      keys = 0;
+    }
+    this.#setBits(keys);
   }
 
-  #blockStart(filter: Uint8Array): number {
-    return Math.floor(((this.#blockHash >>> 0) / 2 ** 32) * (filter.length / FILTER_BLOCK_BYTES)) * FILTER_BLOCK_BYTES;
+  /** Proceeds lane by lane, so that the cache misses of different keys overlap. */
+  #setBits(keys: number): void {
+    const [filter, starts, hashes] = [this.#filter, this.#starts, this.#hashes];
+    for (let lane = 0; lane < LANES; lane++) {
+      const salt = LANE_SALTS[lane] as number;
+      for (let key = 0; key < keys; key++) {
+        const bit = Math.imul(hashes[key] as number, salt) >>> 26;
+        const at = (starts[key] as number) + (lane << 3) + (bit >> 3);
+        filter[at] = (filter[at] as number) | (1 << (bit & 7));
+      }
+    }
   }
+}
+
+/** The bit that an id sets in a lane, numbered from the start of the block. */
+function bitIn(lane: number, bitsHash: number): number {
+  return (lane << 6) | (Math.imul(bitsHash, LANE_SALTS[lane] as number) >>> 26);
+}
+
+/** The shifts convert between bytes and blocks. A filter is smaller than 4 GiB. */
+function blockStart(blockHash: number, filterBytes: number): number {
+  return ((((blockHash >>> 0) / 2 ** 32) * (filterBytes >>> 6)) << 6) >>> 0;
 }

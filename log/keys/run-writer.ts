@@ -1,16 +1,29 @@
-// Writes a stream of sorted rows as a new run, in short steps. The size of the filter depends on the number of keys,
-// which is known only at the end, so a second pass reads the blocks back to build it. That pass also verifies them.
+// Writes a stream of sorted rows as a new run, in short steps. The size of the filter depends on the number of keys. If
+// that is not known in advance, a second pass reads the blocks back to build the summary.
 import type { DiskFile } from '../../consensus/ports/disk.ts';
 import { assert } from '../../consensus/vocabulary/assert.ts';
 import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
 import { isAscending, KEY_ROW_BYTES, type KeyRows, keyCountOf, lastRowOf } from '../../consensus/vocabulary/key-rows.ts';
 import { checksum } from '../format/bytes.ts';
 import { Run } from './run.ts';
-import { BLOCK_BYTES, BLOCK_ROW_BYTES, pathOf, RunFile, type RunLocation, STEP_BLOCKS, STEP_BYTES, sealBlock } from './run-file.ts';
-import { FilterProbe } from './run-filter.ts';
+import {
+  BLOCK_BYTES,
+  BLOCK_ROW_BYTES,
+  BLOCK_ROWS,
+  pathOf,
+  RunFile,
+  type RunLocation,
+  type RunSummary,
+  STEP_BLOCKS,
+  STEP_BYTES,
+  sealBlock,
+} from './run-file.ts';
+import { FilterBuilder } from './run-filter.ts';
 
 /** A large run is fsynced every 8 MiB, so that its dirty pages never delay an fsync of the log for long. */
 const STEPS_PER_SYNC = 32;
+/** Runs up to this size get fingerprints. They cause most false positives of a large index, but hold few of its keys. */
+const FINGERPRINT_KEYS_MAX = 2 ** 22;
 
 export interface WritePolicy {
   /** Runs each call that needs disk space, and decides whether to retry it if the disk is full. */
@@ -22,7 +35,7 @@ export interface WritePolicy {
 export type Chunks = AsyncIterable<KeyRows> | Iterable<KeyRows>;
 
 /** The file and its name are durable when this resolves. Leaves no file if it rejects, or if there are no rows. */
-export async function writeRun(location: RunLocation, chunks: Chunks, policy: WritePolicy): Promise<Run | undefined> {
+export async function writeRun(location: RunLocation, chunks: Chunks, policy: WritePolicy, knownKeys?: number): Promise<Run | undefined> {
   const { disk, path } = location.directory;
   const handle = await policy.attempt(() => disk.open(pathOf(location), { create: true }));
   const remove = async (): Promise<void> => {
@@ -31,9 +44,11 @@ export async function writeRun(location: RunLocation, chunks: Chunks, policy: Wr
   };
   try {
     const writer = new RunWriter(location, handle, policy);
-    const keys = await writer.writeBlocks(chunks);
+    const summary = knownKeys === undefined ? undefined : new SummaryBuilder(new RunFile(location, handle, knownKeys));
+    const keys = await writer.writeBlocks(chunks, summary);
+    assert(keys === (knownKeys ?? keys), 'a run has the expected number of keys');
     if (keys > 0) {
-      const run = await writer.writeSummary(new RunFile(location, handle, keys));
+      const run = await writer.writeSummary(summary ?? (await writer.summarize(keys)));
       await handle.sync();
       await disk.syncDirectory(path);
       return run;
@@ -61,7 +76,7 @@ class RunWriter {
   }
 
   /** Returns the number of keys. */
-  async writeBlocks(chunks: Chunks): Promise<number> {
+  async writeBlocks(chunks: Chunks, summary: SummaryBuilder | undefined): Promise<number> {
     const buffer = new Uint8Array(STEP_BYTES);
     let rowBytes = 0;
     let keys = 0;
@@ -70,6 +85,7 @@ class RunWriter {
       keys += keyCountOf(rows);
       assert(isAscending(rows, previous), 'the ids of a run ascend');
       previous = lastRowOf(rows) ?? previous;
+      summary?.add(rows);
       for (let from = 0; from < rows.length; ) {
         const inBlock = rowBytes % BLOCK_ROW_BYTES;
         const part = rows.subarray(from, from + BLOCK_ROW_BYTES - inBlock);
@@ -85,16 +101,17 @@ class RunWriter {
     return keys;
   }
 
-  async writeSummary(file: RunFile): Promise<Run> {
-    const bytes = new Uint8Array(file.summaryBytes);
-    const summary = file.split(bytes);
-    const probe = new FilterProbe(this.#location.seed);
-    let block = 0;
-    for await (const rows of file.chunks()) {
-      for (let at = 0; at < rows.length; at += BLOCK_ROW_BYTES) summary.fences.set(rows.subarray(at, at + ID_BYTES), ID_BYTES * block++);
-      addAll(rows, probe, summary.filter);
+  /** Builds the summary from the written blocks. */
+  async summarize(keys: number): Promise<SummaryBuilder> {
+    const builder = new SummaryBuilder(new RunFile(this.#location, this.#handle, keys));
+    for await (const rows of builder.file.chunks()) {
+      builder.add(rows);
       await this.#policy.pace();
     }
+    return builder;
+  }
+
+  async writeSummary({ file, bytes, summary }: SummaryBuilder): Promise<Run> {
     let summaryCrc = 0;
     for (let at = 0; at < bytes.length; at += STEP_BYTES) {
       const piece = bytes.subarray(at, at + STEP_BYTES);
@@ -121,9 +138,30 @@ class RunWriter {
   }
 }
 
-function addAll(rows: KeyRows, probe: FilterProbe, filter: Uint8Array): void {
-  for (let at = 0; at < rows.length; at += KEY_ROW_BYTES) {
-    probe.select(rows, at);
-    probe.addTo(filter);
+class SummaryBuilder {
+  readonly file: RunFile;
+  /** The stored form of `summary`. */
+  readonly bytes: Uint8Array;
+  readonly summary: RunSummary;
+  readonly #filter: FilterBuilder;
+  #count = 0;
+
+  constructor(file: RunFile) {
+    this.file = file;
+    this.bytes = new Uint8Array(file.summaryBytes);
+    this.summary = { ...file.split(this.bytes), fingerprints: file.keys <= FINGERPRINT_KEYS_MAX ? new Uint16Array(file.keys) : undefined };
+    this.#filter = new FilterBuilder(this.summary.filter, file.location.seed);
+  }
+
+  /** Adds the next rows of the run. */
+  add(rows: KeyRows): void {
+    const { fences, fingerprints } = this.summary;
+    const first = this.#count;
+    this.#count += keyCountOf(rows);
+    this.#filter.add(rows, fingerprints?.subarray(first));
+    for (let block = Math.ceil(first / BLOCK_ROWS); block * BLOCK_ROWS < this.#count; block++) {
+      const at = (block * BLOCK_ROWS - first) * KEY_ROW_BYTES;
+      fences.set(rows.subarray(at, at + ID_BYTES), block * ID_BYTES);
+    }
   }
 }

@@ -15,7 +15,7 @@ import {
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
 import { hasCode } from '../format/errors.ts';
 import { runName } from './run-directory.ts';
-import { pathOf, RunFile, type RunLocation, type RunSummary } from './run-file.ts';
+import { BLOCK_ROWS, pathOf, RunFile, type RunLocation, type RunSummary } from './run-file.ts';
 import type { FilterProbe } from './run-filter.ts';
 import type { RunInfo } from './run-manifest.ts';
 
@@ -57,13 +57,19 @@ export class Run {
     this.#summary = this.file.split(bytes);
   }
 
-  /** See `FilterProbe.pretest`. */
-  pretest(probe: FilterProbe): number {
-    return this.#summary === undefined ? 1 : probe.pretest(this.#summary.filter);
+  /** Undefined until the summary is loaded. */
+  get filter(): Uint8Array | undefined {
+    return this.#summary?.filter;
   }
 
-  mayContain(probe: FilterProbe): boolean {
-    return this.#summary === undefined || probe.mayBeIn(this.#summary.filter);
+  /** `probe` must have selected `id`. */
+  mayContain(probe: FilterProbe, id: Uint8Array): boolean {
+    if (this.#summary === undefined) return true;
+    const { filter, fences, fingerprints } = this.#summary;
+    if (!probe.mayBeIn(filter)) return false;
+    if (fingerprints === undefined) return true;
+    const first = floorIndex(fences, ID_BYTES, id) * BLOCK_ROWS;
+    return first >= 0 && fingerprints.subarray(first, first + BLOCK_ROWS).includes(probe.fingerprint);
   }
 
   /** Reads at most one block. The summary must be loaded. */

@@ -27,6 +27,13 @@ export const KEY_INDEX_BUGS = {
     replace: 'if (crc < 0)',
     unit: `${FAULTS}: a flipped bit in a manifest, a block, a fence or a filter is detected`,
   },
+  'fingerprints-misplaced': {
+    story: 'Each chunk of a run overwrites the fingerprints of the first, so a lookup denies a key that is in the run.',
+    file: 'log/keys/run-writer.js',
+    find: 'fingerprints?.subarray(first)',
+    replace: 'fingerprints',
+    unit: 'unit/log/keys/run-key-index: the fingerprints of a new run rule out the false positives of its filter, and none of its keys',
+  },
   'block-not-bound-to-position': {
     story: 'A misdirected write replaces one valid block with another, and its checksum still matches.',
     file: 'log/keys/run-file.js',

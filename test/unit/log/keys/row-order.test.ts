@@ -19,6 +19,12 @@ for (const prefixBytes of [0, 3, 11]) {
   });
 }
 
+test('sorted groups that share a prefix are sorted among other rows', () => {
+  const group = sortedById(withPrefix(hashedKeys(1, 5000), 10));
+  const keys = hashedKeys(5001, 10_000).flatMap((key, at) => [key, group[at] as NamedKey]);
+  assert.deepEqual(packKeys(sorted(keys)), packKeys(sortedById(keys)));
+});
+
 test('no rows sort and merge to none', async () => {
   assert.deepEqual([sorted([]), await keysOf(mergeRows([]))], [[], []]);
 });

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { ID_BYTES } from '../../../../consensus/vocabulary/batch.ts';
-import { FilterProbe, filterBytesFor } from '../../../../log/keys/run-filter.ts';
+import { KEY_ROW_BYTES } from '../../../../consensus/vocabulary/key-rows.ts';
+import { FilterBuilder, FilterProbe, filterBytesFor } from '../../../../log/keys/run-filter.ts';
 
 const LARGE_RUN_KEYS = 2 ** 24;
 const SAMPLE_KEYS = 2 ** 16;
@@ -12,12 +13,14 @@ const SAMPLE_KEYS = 2 ** 16;
 function falsePositives(bitsPerKey: number): number {
   const ids = createHash('shake128', { outputLength: 2 * SAMPLE_KEYS * ID_BYTES }).digest();
   const filter = new Uint8Array((SAMPLE_KEYS * bitsPerKey) / 8);
+  const rows = new Uint8Array(SAMPLE_KEYS * KEY_ROW_BYTES);
+  for (let key = 0; key < SAMPLE_KEYS; key++) ids.copy(rows, key * KEY_ROW_BYTES, key * ID_BYTES, (key + 1) * ID_BYTES);
+  new FilterBuilder(filter, 1).add(rows);
   const probe = new FilterProbe(1);
   let matches = 0;
   for (let key = 0; key < 2 * SAMPLE_KEYS; key++) {
     probe.select(ids, key * ID_BYTES);
-    if (key < SAMPLE_KEYS) probe.addTo(filter);
-    if (probe.mayBeIn(filter)) matches++;
+    if (probe.pretest([{ filter }]) && probe.mayBeIn(filter)) matches++;
   }
   return matches / SAMPLE_KEYS - 1;
 }

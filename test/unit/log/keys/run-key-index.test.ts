@@ -102,14 +102,28 @@ test('a lookup of many known keys has few reads in progress, so that writes of t
 test('sequential ids cause no more false positives than random ones, and an id before the first is not found', async () => {
   const idOf = (number: number) => new Uint8Array(new Uint32Array([0, 0, 0, number]).buffer);
   const keys = KEYS.slice(0, 10_000).map(({ record }) => ({ id: idOf(record.offset).with(0, 1), record }));
-  const index = await RunKeyIndex.open(runOptions(new MemoryDisk()));
-  await putAll(index, keys, keys.length);
+  const disk = new MemoryDisk();
+  const first = await RunKeyIndex.open(runOptions(disk));
+  await putAll(first, keys, keys.length);
+  await first.close();
+  // After a restart, a run has only its filter.
+  const index = await RunKeyIndex.open(runOptions(disk));
+  await index.getMany(1, []);
   const passed = Array.from({ length: 20_000 }, (_, at) => idOf(at)).filter((id) => index.mayContain(1, id));
   assert.ok(passed.length > 0 && passed.length < 80, `${passed.length} false positives`);
   assert.deepEqual(
     await index.getMany(1, passed),
     passed.map(() => undefined),
   );
+  await index.close();
+});
+
+test('the fingerprints of a new run rule out the false positives of its filter, and none of its keys', async () => {
+  const index = await RunKeyIndex.open(runOptions(new MemoryDisk()));
+  const keys = KEYS.slice(0, 20_000);
+  await putAll(index, keys, keys.length);
+  assert.ok(keys.every(({ id }) => index.mayContain(1, id)));
+  assert.equal(KEYS.slice(keys.length).filter(({ id }) => index.mayContain(1, id)).length, 0);
   await index.close();
 });
 
