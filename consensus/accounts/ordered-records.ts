@@ -92,7 +92,7 @@ export class TagIndexer {
     }
   }
 
-  /** Stores the prefix of the tag at `position`. Returns false if an earlier tag of the transaction has the same one. */
+  /** Stores the prefix of the tag at `position`. Returns false if an earlier tag of the transaction has it too. */
   #addPrefix(position: number): boolean {
     const prefixes = this.#prefixes;
     const own = 3 * position;

@@ -46,12 +46,16 @@ export function hasRecentLeaderContact({ config, state }: StepContext): boolean 
  */
 export function handleLeaderLost({ config, state }: StepContext, leader: NodeId): void {
   if (state.electionElapsedTicks >= config.electionTicks) return;
-  const order = otherElectors(state.configurations.current, leader);
-  const at = order.indexOf(config.id);
-  const rank = at < 0 ? order.length : (at + (config.succession ?? 0)) % order.length;
+  const rank = successionRank(otherElectors(state.configurations.current, leader), config.id, config.succession);
   state.electionElapsedTicks = config.electionTicks;
   const delayTicks = (FIRST_CAMPAIGN_TICKS + rank * CAMPAIGN_STAGGER_TICKS) * roundTripFactor(config);
   state.electionTimeoutTicks = config.electionTicks + Math.min(delayTicks, config.electionTicks);
+}
+
+/** The position of `id`, from 0, in the order in which `electors` campaign after they lose their leader. */
+export function successionRank(electors: readonly NodeId[], id: NodeId, succession = 0): number {
+  const at = electors.indexOf(id);
+  return at < 0 ? electors.length : (at + succession) % electors.length;
 }
 
 /** Whether this node may campaign: it is a voter, has no known corruption, and has all entries that it acknowledged. */

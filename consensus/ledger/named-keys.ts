@@ -41,8 +41,8 @@ export class NamedKeys {
   #rows = new Uint8Array(CAPACITY_MIN * KEY_ROW_BYTES);
   #view = new DataView(this.#rows.buffer);
   /**
-   * A used slot has a row number plus one in its low bits, as many as address a slot. The others are the high bits of the
-   * id's hash, which avoid most row reads.
+   * A used slot has a row number plus one in its low bits, as many as address a slot. The others are the high bits of
+   * the id's hash, which avoid most row reads.
    */
   #slots = new Int32Array(CAPACITY_MIN * SLOTS_PER_ROW);
   #count = 0;

@@ -186,7 +186,9 @@ export class ClientRequests implements PartitionService {
 
   async readApplied(options: AppliedRange, release?: ReleaseBudget): Promise<readonly Entry[]> {
     const serving = this.#serving();
-    return 'code' in serving ? [] : serving.logReads.readApplied(options, release);
+    if ('code' in serving) return [];
+    serving.replica.outbox.recordClientRead();
+    return serving.logReads.readApplied(options, release);
   }
 
   onApplied(callback: () => void): () => void {
@@ -217,6 +219,7 @@ export class ClientRequests implements PartitionService {
   async #read<T>(read: (serving: Participation) => Promise<T>): Promise<T | Refusal> {
     const serving = this.#serving();
     if ('code' in serving) return serving;
+    serving.replica.outbox.recordClientRead();
     try {
       return await read(serving);
     } catch (error) {

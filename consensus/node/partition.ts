@@ -98,6 +98,7 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
 
   /** Called when the connection to `node` is lost. */
   unreachable(node: NodeId): void {
+    this.#running?.replica.sendDelayedEntries();
     this.#running?.replica.input({ kind: 'unreachable', node });
   }
 

@@ -50,6 +50,7 @@ export class Replica implements RunningReplica {
   readonly membership: ReplicaMembership;
   readonly points: SnapshotPoints;
   readonly completer: SnapshotCompleter;
+  readonly outbox: Outbox;
   readonly #context: PartitionContext;
   readonly #host: ReplicaHost;
   readonly #core: ReplicaCore;
@@ -60,7 +61,6 @@ export class Replica implements RunningReplica {
   readonly #taker: SnapshotTaker;
   readonly #replies = new ClientReplies();
   readonly #reads = new LinearizableReads(PENDING_READS_MAX);
-  readonly #outbox: Outbox;
   readonly #spaceGuard: SpaceGuard;
   readonly #fallback: SnapshotFallback;
   readonly #receivedAppends: ReceivedAppends;
@@ -120,7 +120,7 @@ export class Replica implements RunningReplica {
       read: (done) => this.read(done),
     });
     this.#known = new KnownCommitted(partition, start.committed, core.raft);
-    this.#outbox = new Outbox(context, core, reader, (offer) => completer.offerFor(offer, core.bases.core.index));
+    this.outbox = new Outbox(context, core, reader, (offer) => completer.offerFor(offer, core.bases.core.index));
     this.#receivedAppends = new ReceivedAppends(context, { core, reader, writer, membership, known: this.#known });
     this.#writer = writer;
     this.#applier = applier;
@@ -166,12 +166,20 @@ export class Replica implements RunningReplica {
   receive(from: NodeId, peerMessage: PeerMessage): void {
     this.#core.guard(() => {
       if ('entries' in peerMessage) this.#receivedAppends.receive(from, peerMessage);
-      else this.#core.step({ kind: 'receive', message: this.#known.checked(peerMessage) });
+      else {
+        this.outbox.recordResponse(peerMessage);
+        this.#core.step({ kind: 'receive', message: this.#known.checked(peerMessage) });
+      }
     });
   }
 
   input(input: PlainInput): void {
     this.#core.input(input);
+  }
+
+  /** See `Outbox.resetQuorum`. */
+  sendDelayedEntries(): void {
+    this.#core.guard(() => this.outbox.resetQuorum());
   }
 
   installed({ index, term }: SnapshotInfo, membership: Membership): void {
@@ -221,7 +229,7 @@ export class Replica implements RunningReplica {
    */
   async close(): Promise<void> {
     this.#core.close();
-    this.#outbox.close();
+    this.outbox.close();
     this.#rejectPendingRequests('SHUTTING_DOWN');
     this.leadershipTransfer.close();
     this.#context.budget.forget(this.partition);
@@ -235,6 +243,8 @@ export class Replica implements RunningReplica {
 
   #processReady(ready: Ready, contents: EntryContents): void {
     assert(!ready.rejectedProposal, 'only a leader proposes');
+    // An event may change the leader or the configuration, or begin a leadership transfer.
+    if (ready.events.length > 0) this.outbox.resetQuorum();
     for (const event of ready.events) this.#handleEvent(event);
     if (ready.write !== undefined) {
       const { sequence, hardState, append } = ready.write;
@@ -247,8 +257,8 @@ export class Replica implements RunningReplica {
       this.#context.entrySteps?.appended(this.partition, entries);
       this.#writer.enqueue({ sequence, hardState, reset, entries });
     }
-    for (const message of ready.messages) this.#outbox.send(message);
-    this.#outbox.hold(ready.replies, ready.replySequence);
+    this.outbox.sendAll(ready.messages);
+    this.outbox.hold(ready.replies, ready.replySequence);
     if (this.#context.genesis.acknowledge === 'received' && isUrgentWrite(ready)) this.#writer.flush();
     if (ready.accepted !== undefined) this.#replies.acceptedEntries(ready.accepted.to);
     if (ready.commit !== undefined) {
@@ -269,7 +279,7 @@ export class Replica implements RunningReplica {
 
   #handleDurable(sequence: number): void {
     this.#cache.evict(this.#context.storage.lastIndex);
-    this.#outbox.durable(sequence);
+    this.outbox.durable(sequence);
     this.restorer.durable(sequence);
     this.#core.step({ kind: 'persisted', sequence });
   }
@@ -319,7 +329,7 @@ export class Replica implements RunningReplica {
   }
 
   #handleMembershipChanged(): void {
-    this.#outbox.keepOnly(participantsOf(this.membership.log.newest.membership));
+    this.outbox.keepOnly(participantsOf(this.membership.log.newest.membership));
     this.#host.handleMembershipChanged();
   }
 

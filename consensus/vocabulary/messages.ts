@@ -140,8 +140,14 @@ export interface ClockSample {
 
 /**
  * A message as the transport carries it. An append includes its entries and the chain digest of the preceding entry.
- * `isFull` is set if the sender's disk is full.
+ * `isFull` is set if the sender's disk is full. `canWait` on an acknowledgement allows the leader to coalesce appends.
  */
 export type PeerMessage =
-  | { readonly partition: number; readonly message: Exclude<Message, Append>; readonly clock?: ClockSample; readonly isFull?: true }
+  | {
+      readonly partition: number;
+      readonly message: Exclude<Message, Append>;
+      readonly clock?: ClockSample;
+      readonly isFull?: true;
+      readonly canWait?: true;
+    }
   | { readonly partition: number; readonly message: Append; readonly entries: readonly EntryBody[]; readonly digestBefore: Uint8Array };

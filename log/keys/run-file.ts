@@ -28,7 +28,7 @@ export interface RunLocation {
 export interface RunSummary {
   readonly fences: Uint8Array;
   readonly filter: Uint8Array;
-  /** The `FilterProbe.fingerprint` of each row. They are not stored, so only a run that this process wrote may have them. */
+  /** The `FilterProbe.fingerprint` of each row. They are not stored: only a run written since startup can have them. */
   readonly fingerprints?: Uint16Array | undefined;
 }
 

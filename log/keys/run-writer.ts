@@ -22,7 +22,7 @@ import { FilterBuilder } from './run-filter.ts';
 
 /** A large run is fsynced every 8 MiB, so that its dirty pages never delay an fsync of the log for long. */
 const STEPS_PER_SYNC = 32;
-/** Runs up to this size get fingerprints. They cause most false positives of a large index, but hold few of its keys. */
+/** Runs up to this size get fingerprints. They cause most false positives of a large index, but hold few keys. */
 const FINGERPRINT_KEYS_MAX = 2 ** 22;
 
 export interface WritePolicy {

@@ -25,7 +25,11 @@ type WireEntry = ledgerline.peer.v1.Entry.$Properties;
 
 /** Tags of the length-delimited fields written by hand: field number and wire type 2, as in peer.proto. */
 const TAG_FRAME_MESSAGE = (2 << 3) | 2;
+const TAG_MESSAGE_FROM = (2 << 3) | 2;
+const TAG_MESSAGE_TO = (3 << 3) | 2;
 const TAG_MESSAGE_APPEND = (9 << 3) | 2;
+const TAG_MESSAGE_ACCEPTED = (10 << 3) | 2;
+const TAG_APPEND_DIGEST = (4 << 3) | 2;
 const TAG_APPEND_ENTRY = (5 << 3) | 2;
 const TAG_ENTRY_PAYLOAD = (6 << 3) | 2;
 
@@ -43,21 +47,40 @@ interface Parts {
   bytes: number;
 }
 
-/** Appends the tag and length of a field of `bytes` bytes. */
-function pushDelimited(parts: Parts, tag: number, bytes: number): void {
-  parts.pieces.push(tag, bytes);
-  parts.bytes += varintBytes(tag) + varintBytes(bytes);
+/** Appends a tag, and the value or the length of its field. */
+function pushTagged(parts: Parts, tag: number, value: number): void {
+  parts.pieces.push(tag, value);
+  parts.bytes += varintBytes(tag) + varintBytes(value);
+}
+
+/** Appends an integer field, unless it has the default value. */
+function pushUint(parts: Parts, field: number, value: number, name: string): void {
+  if (checkUint(value, name) !== 0) pushTagged(parts, field << 3, value);
+}
+
+/** Node ids are ASCII, so each character is its own varint. */
+function pushNodeId(parts: Parts, tag: number, id: NodeId): void {
+  pushTagged(parts, tag, id.length);
+  for (let at = 0; at < id.length; at++) parts.pieces.push(id.charCodeAt(at));
+  parts.bytes += id.length;
+}
+
+/** Starts a nested message, and returns the position of its length. That holds the start until `endNested`. */
+function beginNested(parts: Parts, tag: number): number {
+  parts.bytes += varintBytes(tag);
+  return parts.pieces.push(tag, parts.bytes) - 1;
+}
+
+function endNested(parts: Parts, lengthAt: number): void {
+  const bytes = parts.bytes - (parts.pieces[lengthAt] as number);
+  parts.pieces[lengthAt] = bytes;
+  parts.bytes += varintBytes(bytes);
 }
 
 function pushBytes(parts: Parts, bytes: Uint8Array): void {
   if (bytes.length === 0) return;
   parts.pieces.push(bytes);
   parts.bytes += bytes.length;
-}
-
-function pushParts(parts: Parts, other: Parts): void {
-  for (const piece of other.pieces) parts.pieces.push(piece);
-  parts.bytes += other.bytes;
 }
 
 /** Larger chunks are passed by reference, because copying them would cost more than an extra chunk. */
@@ -71,11 +94,7 @@ export function encodeFrame(messages: readonly PeerMessage[]): Buffer {
 /** Like `encodeFrame`, but returns chunks. Large payloads are referenced, not copied. */
 export function encodeChunks(messages: readonly PeerMessage[]): Buffer[] {
   const frame: Parts = { pieces: [], bytes: 0 };
-  for (const message of messages) {
-    const parts = messageParts(message);
-    pushDelimited(frame, TAG_FRAME_MESSAGE, parts.bytes);
-    pushParts(frame, parts);
-  }
+  for (const message of messages) pushMessage(frame, message);
   let copied = frame.bytes;
   for (const piece of frame.pieces) if (isLarge(piece)) copied -= piece.length;
   const target = Buffer.allocUnsafe(copied);
@@ -101,74 +120,72 @@ function isLarge(piece: number | Uint8Array): piece is Uint8Array {
   return typeof piece !== 'number' && piece.length > COPIED_BYTES_MAX;
 }
 
-function messageParts(peerMessage: PeerMessage): Parts {
-  const { partition, message } = peerMessage;
-  const parts: Parts = { pieces: [], bytes: 0 };
-  const head: WireMessage = {
-    partition: checkUint(partition, 'partition'),
-    from: message.from,
-    to: message.to,
-    term: checkUint(message.term, 'term'),
-  };
-  if (!('entries' in peerMessage)) {
-    const piggybacked = { ...wireClockOf(peerMessage.clock), ...fullOf(peerMessage) };
-    pushBytes(parts, wire.Message.encode({ ...head, ...wireKindOf(peerMessage.message), ...piggybacked }).finish());
-    return parts;
+/** The two messages of a commit are encoded by hand, with the field numbers of peer.proto. */
+function pushMessage(parts: Parts, peerMessage: PeerMessage): void {
+  const lengthAt = beginNested(parts, TAG_FRAME_MESSAGE);
+  const { from, to, term } = peerMessage.message;
+  pushUint(parts, 1, peerMessage.partition, 'partition');
+  pushNodeId(parts, TAG_MESSAGE_FROM, from);
+  pushNodeId(parts, TAG_MESSAGE_TO, to);
+  pushUint(parts, 4, term, 'term');
+  if ('entries' in peerMessage) {
+    pushAppend(parts, peerMessage);
+  } else {
+    const { message, clock, isFull, canWait } = peerMessage;
+    if (message.kind === 'append-accepted') pushAccepted(parts, message.matchIndex);
+    else pushBytes(parts, wire.Message.encode(wireKindOf(message)).finish());
+    if (clock !== undefined) pushBytes(parts, wire.Message.encode({ clock: checkedClock(clock) }).finish());
+    if (isFull === true) pushUint(parts, 16, 1, 'isFull');
+    if (canWait === true) pushUint(parts, 17, 1, 'canWait');
   }
-  const append = appendParts(peerMessage);
-  pushBytes(parts, wire.Message.encode(head).finish());
-  pushDelimited(parts, TAG_MESSAGE_APPEND, append.bytes);
-  pushParts(parts, append);
-  return parts;
+  endNested(parts, lengthAt);
 }
 
-/** The field is omitted unless the disk is full, which matches what earlier versions send. */
-function fullOf({ isFull }: { readonly isFull?: boolean }): { readonly isFull?: true } {
-  return isFull === true ? { isFull } : {};
+function pushAccepted(parts: Parts, matchIndex: number): void {
+  const lengthAt = beginNested(parts, TAG_MESSAGE_ACCEPTED);
+  pushUint(parts, 1, matchIndex, 'matchIndex');
+  endNested(parts, lengthAt);
 }
 
-function wireClockOf(clock: ClockSample | undefined): Pick<WireMessage, 'clock'> {
-  if (clock === undefined) return {};
+function checkedClock(clock: ClockSample): ClockSample {
   for (const [name, value] of Object.entries(clock)) checkUint(value, name);
-  return { clock };
+  return clock;
 }
 
-function appendParts({ message, entries, digestBefore }: Extract<PeerMessage, { readonly entries: unknown }>): Parts {
-  const parts: Parts = { pieces: [], bytes: 0 };
-  const head = {
-    previousIndex: checkUint(message.previousIndex, 'previousIndex'),
-    previousTerm: checkUint(message.previousTerm, 'previousTerm'),
-    commit: checkUint(message.commit, 'commit'),
-    digestBefore,
-  };
-  pushBytes(parts, wire.Append.encode(head).finish());
-  for (const entry of entries) {
-    const entryHead = wire.Entry.encode(wireEntryHead(entry)).finish();
-    const size = entry.payload.length;
-    pushDelimited(parts, TAG_APPEND_ENTRY, entryHead.length + (size === 0 ? 0 : 1 + varintBytes(size) + size));
-    pushBytes(parts, entryHead);
-    if (size > 0) pushDelimited(parts, TAG_ENTRY_PAYLOAD, size);
-    pushBytes(parts, entry.payload);
+function pushAppend(parts: Parts, { message, entries, digestBefore }: Extract<PeerMessage, { readonly entries: unknown }>): void {
+  const lengthAt = beginNested(parts, TAG_MESSAGE_APPEND);
+  pushUint(parts, 1, message.previousIndex, 'previousIndex');
+  pushUint(parts, 2, message.previousTerm, 'previousTerm');
+  pushUint(parts, 3, message.commit, 'commit');
+  pushTagged(parts, TAG_APPEND_DIGEST, digestBefore.length);
+  pushBytes(parts, digestBefore);
+  for (const { term, type, timestamp, firstOffset, count, payload } of entries) {
+    const entryLengthAt = beginNested(parts, TAG_APPEND_ENTRY);
+    pushUint(parts, 1, term, 'term');
+    pushUint(parts, 2, ENTRY_TYPES.indexOf(type), 'type');
+    pushUint(parts, 3, timestamp, 'timestamp');
+    pushUint(parts, 4, firstOffset, 'firstOffset');
+    pushUint(parts, 5, count, 'count');
+    if (payload.length > 0) pushTagged(parts, TAG_ENTRY_PAYLOAD, payload.length);
+    pushBytes(parts, payload);
+    endNested(parts, entryLengthAt);
   }
-  return parts;
+  endNested(parts, lengthAt);
 }
 
 /** Converts an entry for the generated encoder. */
 export function wireEntryOf(entry: EntryBody): WireEntry {
-  return { ...wireEntryHead(entry), payload: entry.payload };
-}
-
-function wireEntryHead(entry: EntryBody): WireEntry {
   return {
     term: checkUint(entry.term, 'term'),
     type: ENTRY_TYPES.indexOf(entry.type),
     timestamp: checkUint(entry.timestamp, 'timestamp'),
     firstOffset: checkUint(entry.firstOffset, 'firstOffset'),
     count: checkUint(entry.count, 'count'),
+    payload: entry.payload,
   };
 }
 
-function wireKindOf(message: Exclude<Message, { readonly kind: 'append' }>): WireMessage {
+function wireKindOf(message: Exclude<Message, { readonly kind: 'append' | 'append-accepted' }>): WireMessage {
   const uint = checkUint;
   switch (message.kind) {
     case 'pre-vote-request':
@@ -185,8 +202,6 @@ function wireKindOf(message: Exclude<Message, { readonly kind: 'append' }>): Wir
       };
     case 'vote-reply':
       return { voteReply: { granted: message.granted } };
-    case 'append-accepted':
-      return { appendAccepted: { matchIndex: uint(message.matchIndex, 'matchIndex') } };
     case 'append-received':
       return { appendReceived: { matchIndex: uint(message.matchIndex, 'matchIndex') } };
     case 'append-rejected':
@@ -235,9 +250,15 @@ function readMessage(message: WireMessage): PeerMessage {
     to: readNodeId(message.to ?? '', 'to'),
     term: readInteger(message.term, 1, 'term'),
   };
-  if (message.append) return { partition, ...readAppend(message.append, addressed) };
-  const small = { partition, message: { ...addressed, ...readKind(message, addressed.term) }, ...fullOf(message) };
-  return message.clock ? { ...small, clock: readClock(message.clock) } : small;
+  if (message.append) return readAppend(partition, message.append, addressed);
+  const small: Writable<Exclude<PeerMessage, { readonly entries: unknown }>> = {
+    partition,
+    message: Object.assign(addressed, readKind(message, addressed.term)),
+  };
+  if (message.clock) small.clock = readClock(message.clock);
+  if (message.isFull) small.isFull = true;
+  if (message.canWait) small.canWait = true;
+  return small;
 }
 
 function readClock({ time, asks, answers, majority }: ledgerline.peer.v1.Clock.$Properties): ClockSample {
@@ -249,6 +270,7 @@ function readClock({ time, asks, answers, majority }: ledgerline.peer.v1.Clock.$
   };
 }
 
+type Writable<T> = { -readonly [Field in keyof T]: T[Field] };
 type Unaddressed<T> = T extends unknown ? Omit<T, 'from' | 'to' | 'term'> : never;
 type SmallMessage = Exclude<Message, { readonly kind: 'append' }>;
 
@@ -307,9 +329,10 @@ function readRejected(rejected: ledgerline.peer.v1.AppendRejected.$Properties): 
 }
 
 function readAppend(
+  partition: number,
   append: ledgerline.peer.v1.Append.$Properties,
   addressed: { readonly from: NodeId; readonly to: NodeId; readonly term: number },
-): Omit<Extract<PeerMessage, { readonly entries: unknown }>, 'partition'> {
+): PeerMessage {
   const previousIndex = readInteger(append.previousIndex, 0, 'previous_index');
   const previousTerm = readInteger(append.previousTerm, 0, 'previous_term');
   const commit = readInteger(append.commit, 0, 'commit');
@@ -319,9 +342,12 @@ function readAppend(
   const entries = readEntries(append.entries ?? [], { previousTerm, term: addressed.term });
   if (!Number.isSafeInteger(previousIndex + entries.length)) throw new ProtocolError('entries past index 2^53 - 1');
   return {
+    partition,
     message: {
       kind: 'append',
-      ...addressed,
+      from: addressed.from,
+      to: addressed.to,
+      term: addressed.term,
       previousIndex,
       previousTerm,
       terms: entries.map((entry) => entry.term),

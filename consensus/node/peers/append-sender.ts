@@ -2,7 +2,7 @@
 // has since been overwritten, the append is dropped, and replication recovers as from any lost message. If an append is
 // too large or partly unreadable, only a prefix is sent, and the core learns that from the follower's response. An
 // empty append that only advances the commit index is delayed briefly, because the next entries usually carry that
-// index too, which saves a round trip.
+// index too, which saves a round trip. Appends that no commit waits for are delayed too, and sent as one.
 import { DamagedEntriesError } from '../../ports/errors.ts';
 import {
   CATCH_UP_BYTES_MAX,
@@ -16,6 +16,11 @@ import type { Entry, LogPosition, NodeId } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
 import type { EntryReader } from '../log/entry-reader.ts';
 import type { LogBases } from '../log/log-bases.ts';
+
+/** Coalesced entries are sent with the first append that comes this long after the last entries were sent. */
+const COALESCE_MS = 20;
+/** From this size on, the fixed cost of a message and an fsync is small, so entries are sent immediately. */
+export const COALESCE_BYTES = 64 * 1024;
 
 /** The entry that precedes an append. Its index and term identify it even if the log changes. */
 type EntryRef = LogPosition & { readonly digest: Uint8Array };
@@ -36,11 +41,15 @@ export class AppendSender {
   #recentEnds: readonly EntryRef[] = [];
   /** The last index of the previous append. */
   #lastIndex: number | undefined;
-  /** When the previous append was sent, in monotonic milliseconds. */
+  /** When entries were last pushed, and when they were last sent, in monotonic milliseconds. */
+  #pushedAt = 0;
   #sentAt = 0;
-  /** The newest delayed append that only advances the commit index. */
-  #commitNotice: Append | undefined;
-  readonly #flushNotice = (): void => this.flushCommitNotice();
+  /** The latency of the last commit. */
+  #commitMs = 0;
+  /** All delayed appends, merged into one. */
+  #delayed: (Append & { terms: number[]; sizes: number[]; commit: number }) | undefined;
+  #delayedBytes = 0;
+  readonly #flushDelayed = (): void => this.flush();
 
   constructor(context: PartitionContext, options: { readonly to: NodeId; readonly reader: EntryReader; readonly bases: LogBases }) {
     this.#context = context;
@@ -49,40 +58,70 @@ export class AppendSender {
     this.#bases = options.bases;
   }
 
-  push(append: Append): void {
-    if (append.terms.length === 0 && append.previousIndex === this.#lastIndex) {
-      if (this.#commitNotice === undefined)
-        this.#context.scheduler.defer(this.#flushNotice, { ms: this.#noticeDelayMs(), slackMs: COMMIT_NOTICE_MS_MIN });
-      this.#commitNotice = append;
+  get hasDelayedEntries(): boolean {
+    return this.#delayedBytes > 0;
+  }
+
+  /** `canWait`: the leader is committing without this follower. */
+  push(append: Append, { canWait } = { canWait: false }): void {
+    const { previousIndex, terms, sizes, commit } = append;
+    const now = this.#context.timers.monotonic();
+    const bytes = sizes.reduce((sum, size) => sum + size, 0);
+    const isContinuation = previousIndex === this.#lastIndex && append.term === (this.#delayed ?? append).term;
+    this.#lastIndex = previousIndex + terms.length;
+    if (terms.length > 0) this.#pushedAt = now;
+    else this.#commitMs = now - this.#pushedAt;
+
+    // A follower that is sent committed entries is catching up.
+    const mayCoalesce = canWait && commit <= previousIndex && bytes < COALESCE_BYTES;
+    if (isContinuation && (terms.length === 0 || mayCoalesce)) {
+      this.#delay(append, bytes);
+      if (terms.length > 0 && (now - this.#sentAt >= COALESCE_MS || this.#delayedBytes >= COALESCE_BYTES)) this.flush();
       return;
     }
-    this.discardCommitNotice();
-    this.#lastIndex = append.previousIndex + append.terms.length;
-    this.#sentAt = this.#context.timers.monotonic();
+    if (this.hasDelayedEntries) this.flush();
+    else this.discard();
+    this.#sentAt = now;
     this.#send(append);
   }
 
-  /** Sends the delayed commit notification now, if there is one. */
-  flushCommitNotice(): void {
-    const notice = this.#commitNotice;
-    this.discardCommitNotice();
-    if (notice !== undefined) this.#send(notice);
+  /** Sends the delayed append now, if there is one. */
+  flush(): void {
+    const delayed = this.#delayed;
+    if (this.hasDelayedEntries) this.#sentAt = this.#context.timers.monotonic();
+    this.discard();
+    if (delayed !== undefined) this.#send(delayed);
+  }
+
+  /** Drops the delayed append, if there is one. */
+  discard(): void {
+    if (this.#delayed === undefined) return;
+    this.#context.scheduler.cancel(this.#flushDelayed);
+    this.#delayed = undefined;
+    this.#delayedBytes = 0;
+  }
+
+  /** The timer of delayed entries restarts while commits keep up, so it fires only in an idle or stalled partition. */
+  #delay(append: Append, bytes: number): void {
+    const before = this.#delayed?.commit;
+    this.#delayed ??= { ...append, terms: [], sizes: [] };
+    this.#delayed.terms.push(...append.terms);
+    this.#delayed.sizes.push(...append.sizes);
+    this.#delayed.commit = append.commit;
+    this.#delayedBytes += bytes;
+    if (before === undefined || (this.hasDelayedEntries && (append.commit > before || before >= append.previousIndex)))
+      this.#restartTimer(bytes > 0 ? 2 : 1);
   }
 
   /**
-   * The delay for a commit notification: about the latency of that commit. It is therefore short in a fast cluster, and
-   * long enough for the next entries to arrive in a slow one.
+   * The delay follows the commit latency. It is therefore short in a fast cluster, and long enough for the next entries
+   * to arrive in a slow one.
    */
-  #noticeDelayMs(): number {
-    const tookMs = this.#context.timers.monotonic() - this.#sentAt;
-    return Math.max(COMMIT_NOTICE_MS_MIN, Math.min(tookMs, COMMIT_NOTICE_MS_MAX));
-  }
-
-  /** Discards the delayed commit notification, because another message supersedes it. */
-  discardCommitNotice(): void {
-    if (this.#commitNotice === undefined) return;
-    this.#context.scheduler.cancel(this.#flushNotice);
-    this.#commitNotice = undefined;
+  #restartTimer(latencies: number): void {
+    const { scheduler } = this.#context;
+    const ms = Math.min(latencies * Math.max(COMMIT_NOTICE_MS_MIN, this.#commitMs), COMMIT_NOTICE_MS_MAX);
+    scheduler.cancel(this.#flushDelayed);
+    scheduler.defer(this.#flushDelayed, { ms, slackMs: COMMIT_NOTICE_MS_MIN });
   }
 
   #send(append: Append): void {

@@ -1,11 +1,15 @@
 // The outgoing messages of one partition. Most are sent immediately, and appends go through one `AppendSender` per
 // follower. Votes, vote requests and acknowledgements are held until all writes issued before them are durable.
-import type { InstallSnapshot, Message } from '../../vocabulary/messages.ts';
+import type { AppendAccepted, InstallSnapshot, Message, PeerMessage } from '../../vocabulary/messages.ts';
 import type { NodeId } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
 import type { ReplicaCore } from '../core/replica-core.ts';
 import type { EntryReader } from '../log/entry-reader.ts';
 import { AppendSender } from './append-sender.ts';
+import { FastestQuorum } from './fastest-quorum.ts';
+
+/** For this long after a client has read from a follower, the follower does not allow its appends to be delayed. */
+const RECENT_READ_MS = 10_000;
 
 /** Replaces the core's snapshot offer with one that can be fetched. Returns `undefined` if there is none yet. */
 type OfferFor = (offer: InstallSnapshot) => InstallSnapshot | undefined;
@@ -20,6 +24,11 @@ export class Outbox {
   #held: { readonly sequence: number; readonly messages: readonly Message[] }[] = [];
   /** Everything up to this sequence is durable. */
   #durableSequence = 0;
+  #quorum: FastestQuorum | undefined;
+  /** When a client last read from this replica, in monotonic milliseconds. */
+  #readAt = Number.NEGATIVE_INFINITY;
+  /** The last acknowledgement, if it was sent with `canWait`. */
+  #sentCanWait: AppendAccepted | undefined;
 
   constructor(context: PartitionContext, core: ReplicaCore, reader: EntryReader, offerFor: OfferFor) {
     this.#offerFor = offerFor;
@@ -28,14 +37,54 @@ export class Outbox {
     this.#reader = reader;
   }
 
+  /** Starts with the successor. Its appends are never delayed, so it should be in the fastest quorum if it can. */
+  sendAll(messages: readonly Message[]): void {
+    const first = this.#quorum?.successor;
+    for (const message of messages) if (message.to === first) this.send(message);
+    for (const message of messages) if (message.to !== first) this.send(message);
+  }
+
   send(message: Message): void {
-    const { partition, transport } = this.#context;
+    const { partition, transport, timers } = this.#context;
     if (message.kind === 'append') {
-      this.#senderTo(message.to).push(message);
+      this.#senderTo(message.to).push(message, { canWait: this.#quorum?.canWait(message.to) === true });
+      return;
+    }
+    if (message.kind === 'append-accepted' && timers.monotonic() - this.#readAt >= RECENT_READ_MS) {
+      this.#sentCanWait = message;
+      transport.send(message.to, { partition, message, canWait: true });
       return;
     }
     const sent = message.kind === 'install-snapshot' ? this.#offerFor(message) : message;
     if (sent !== undefined) transport.send(sent.to, { partition, message: sent });
+  }
+
+  /** The first read repeats the last acknowledgement without `canWait`, so that the leader sends what it delayed. */
+  recordClientRead(): void {
+    this.#readAt = this.#context.timers.monotonic();
+    const acknowledgement = this.#sentCanWait;
+    this.#sentCanWait = undefined;
+    if (acknowledgement !== undefined && acknowledgement.term === this.#core.raft.status().term) this.send(acknowledgement);
+  }
+
+  /** Updates which followers can wait, from a message that this node received. */
+  recordResponse({ message, canWait }: Exclude<PeerMessage, { readonly entries: unknown }>): void {
+    // With `acknowledge: received`, acknowledged entries are only in memory, so every copy matters.
+    if (this.#core.leadership !== 'ready' || this.#context.genesis.acknowledge === 'received') return;
+    if (message.kind === 'append-rejected') this.resetQuorum();
+    if (message.kind !== 'append-accepted') return;
+    const { term, configuration } = this.#core.raft.status();
+    if (message.term !== term) return;
+    this.#quorum ??= new FastestQuorum(this.#context, configuration);
+    this.#quorum.record(message.from, { matchIndex: message.matchIndex, canWait: canWait === true });
+    const sender = this.#senders.get(message.from);
+    if (sender?.hasDelayedEntries === true && !this.#quorum.canWait(message.from)) sender.flush();
+  }
+
+  /** Sends all delayed entries, and delays no more until new acknowledgements show which followers are the fastest. */
+  resetQuorum(): void {
+    this.#quorum = undefined;
+    for (const sender of this.#senders.values()) if (sender.hasDelayedEntries) sender.flush();
   }
 
   /** Sends the messages once `sequence` is durable, or immediately if it already is. */
@@ -60,14 +109,14 @@ export class Outbox {
   keepOnly(participants: readonly NodeId[]): void {
     for (const [node, sender] of this.#senders) {
       if (participants.includes(node)) continue;
-      sender.flushCommitNotice();
+      sender.flush();
       this.#senders.delete(node);
     }
   }
 
-  /** Discards delayed commit notifications. The next leader will send the commit index. */
+  /** Discards delayed appends. The next leader will send what the followers lack. */
   close(): void {
-    for (const sender of this.#senders.values()) sender.discardCommitNotice();
+    for (const sender of this.#senders.values()) sender.discard();
   }
 
   #senderTo(node: NodeId): AppendSender {

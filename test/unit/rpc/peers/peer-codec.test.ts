@@ -133,10 +133,10 @@ const peerMessage: fc.Arbitrary<PeerMessage> = fc.oneof(
       fc.integer({ min: 1, max: PARTITIONS_MAX }),
       smallMessage,
       fc.option(fc.record({ time: uint, asks: uint, answers: uint, majority: uint })),
-      fc.boolean(),
+      fc.record({ isFull: fc.constant(true), canWait: fc.constant(true) }, { requiredKeys: [] }),
     )
-    .map(([partition, message, clock, isFull]) => {
-      const small = { partition, message: { from: FROM, to: TO, ...message }, ...(isFull ? { isFull } : {}) };
+    .map(([partition, message, clock, flags]) => {
+      const small = { partition, message: { from: FROM, to: TO, ...message }, ...flags };
       return (clock === null ? small : { ...small, clock }) as PeerMessage;
     }),
   append,

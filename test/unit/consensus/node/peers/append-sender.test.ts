@@ -5,7 +5,7 @@ import { CachePool } from '../../../../../consensus/node/background/cache-pool.t
 import { EntryCache } from '../../../../../consensus/node/log/entry-cache.ts';
 import { EntryReader } from '../../../../../consensus/node/log/entry-reader.ts';
 import type { LogBases } from '../../../../../consensus/node/log/log-bases.ts';
-import { AppendSender } from '../../../../../consensus/node/peers/append-sender.ts';
+import { AppendSender, COALESCE_BYTES } from '../../../../../consensus/node/peers/append-sender.ts';
 import {
   CATCH_UP_BYTES_MAX,
   CATCH_UP_ENTRIES_MAX,
@@ -267,13 +267,32 @@ test('a deferred commit index is sent immediately on request, and dropped once a
   const sending = new Sending([10, 10, 10]);
   await sending.push(1, 3);
   await sending.push(4, 3, { commit: 2 });
-  sending.sender.flushCommitNotice();
-  sending.sender.flushCommitNotice();
+  sending.sender.flush();
+  sending.sender.flush();
   await sending.push(4, 3, { commit: 3 });
-  sending.sender.discardCommitNotice();
+  sending.sender.discard();
   await sending.time.pass(3 * COMMIT_NOTICE_MS_MIN);
   deepStrictEqual(
     sending.sent.map(({ message }) => message.commit),
     [0, 2],
   );
 });
+
+for (const [name, next, expected] of [
+  ['fills the size limit', appendOf(4, 4, { sizes: [COALESCE_BYTES - 1] }), [1, 3]],
+  ['is large', appendOf(4, 4, { sizes: [COALESCE_BYTES] }), [1, 2, 1]],
+  ['has committed entries', appendOf(4, 4, { commit: 4 }), [1, 2, 1]],
+  ['has another term', appendOf(4, 4, { term: 4 }), [1, 2, 1]],
+  ['does not continue them', appendOf(1, 4), [1, 2, 4]],
+] as const) {
+  test(`coalesced appends are sent when the next one ${name}`, async () => {
+    const sending = new Sending([10, 10, 10, 10]);
+    for (const append of [appendOf(1, 1), appendOf(2, 2), appendOf(3, 3), next]) sending.sender.push(append, { canWait: true });
+    await settled();
+    deepStrictEqual(
+      sending.sent.map(({ entries }) => entries.length),
+      expected,
+    );
+    checkSent(sending);
+  });
+}
