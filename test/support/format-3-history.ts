@@ -1,8 +1,8 @@
 // Writes a history with every kind of data of cluster format 3, and checks that a cluster has retained all of it.
 import assert from 'node:assert/strict';
-import type { Ledgerline } from '@ledgerline/client';
+import { Ledgerline } from '@ledgerline/client';
 import { listOf } from './account-history.ts';
-import { until } from './processes.ts';
+import { READY_MS, until } from './processes.ts';
 
 export const [BANK, ALICE, SHOP] = ['dated:bank', 'dated:alice', 'dated:shop'] as const;
 const [CARD, NETWORK] = ['card:wallet', 'card:network'] as const;
@@ -13,8 +13,21 @@ const CLOSED_BEFORE = on('02-01');
 const GRANT = { name: 'cards', keyPrefix: 'card:', debit: ['card:*'], credit: [NETWORK], read: [CARD], manage: [], force: [] };
 const TOO_LATE = { key: 'dated:too-late', from: ALICE, to: SHOP, amount: 1n, effectiveAt: on('01-31'), tags: { order: '4' } };
 
-/** Commits tags, value dates, holds, a forced leg, grants, a closed period and a decline, around a snapshot. */
-export async function writeFormat3History(ledger: Ledgerline): Promise<void> {
+const [PAYER, PAYEE, FEES] = ['row:payer', 'row:payee', 'row:fees'] as const;
+const LEG = { from: PAYER, to: PAYEE, amount: 5n };
+/** With and without a caller, these set and clear every flag of a transfer row. */
+const TRANSFERS = [
+  LEG,
+  { legs: [LEG, { from: PAYEE, to: FEES, amount: 1n }] },
+  { ...LEG, type: 'sale.v1', data: 'goods', effectiveAt: on('03-01'), tags: { sale: '1' } },
+];
+const transfersOf = (name: string) => TRANSFERS.map((transfer, at) => ({ key: `row:${name}:${at}`, ...transfer }));
+
+/**
+ * Commits tags, value dates, holds, a forced leg, grants, a closed period, a decline and transfer rows, around a
+ * snapshot. `url` is that of the ledger.
+ */
+export async function writeFormat3History(ledger: Ledgerline, url: string): Promise<void> {
   const accounts = ledger.accounts();
   await accounts.open([
     { id: BANK, asset: 'EUR/2', min: null },
@@ -37,12 +50,32 @@ export async function writeFormat3History(ledger: Ledgerline): Promise<void> {
   for (const name of ['cards', 'retired']) await accounts.grant({ ...GRANT, key: `grant:${name}`, name });
   await accounts.closePeriod({ key: 'dated:close', before: CLOSED_BEFORE });
   await assert.rejects(accounts.transfer(TOO_LATE), { reason: 'PERIOD_CLOSED', duplicate: false });
+  await accounts.open([PAYER, PAYEE, FEES].map((id) => ({ id, asset: 'EUR/2', min: null })));
+  await accounts.transferMany(transfersOf('anonymous'));
   const index = await ledger.snapshots().take();
   const isTaken = async () => (await ledger.snapshots().list()).every(({ snapshots }) => snapshots?.some((one) => one.index === index));
   await until('the snapshot is complete', isTaken);
   await accounts.revoke({ key: 'revoke:retired', name: 'retired' });
   await accounts.grant({ ...GRANT, key: 'grant:later', name: 'later' });
   await accounts.transfer({ key: 'dated:late', from: ALICE, to: SHOP, amount: 7n, effectiveAt: on('02-05'), tags: { order: '1' } });
+  await using proxy = await Ledgerline.connect(url, { deadlineMs: READY_MS, onBehalfOf: { name: 'till', role: 'admin' } });
+  // The decline adds a general row to the batch.
+  await proxy.accounts().transferMany([...transfersOf('till'), { ...TOO_LATE, key: 'row:declined' }]);
+}
+
+async function checkTransferRows(ledger: Ledgerline): Promise<void> {
+  const accounts = ledger.accounts();
+  for (const caller of [undefined, 'till']) {
+    for (const transfer of transfersOf(caller ?? 'anonymous')) {
+      const { duplicate, offset } = await accounts.transfer(transfer);
+      const logged = await ledger.get(offset);
+      assert.deepEqual([duplicate, logged?.legs, logged?.caller], [true, 'legs' in transfer ? transfer.legs : [LEG], caller]);
+      await assert.rejects(accounts.transfer({ key: transfer.key, ...LEG, amount: 6n }), { code: 'KEY_REUSED' });
+    }
+  }
+  const balances = (await accounts.get([PAYER, PAYEE, FEES])).map((account) => account?.balance);
+  assert.deepEqual(balances, [-30n, 28n, 2n]);
+  assert.equal((await listOf(accounts.transactions({ tags: { sale: '1' } }))).length, 2);
 }
 
 /** Also captures the hold, so call it only once for a cluster. */
@@ -66,6 +99,7 @@ export async function checkFormat3History(ledger: Ledgerline): Promise<void> {
   assert.deepEqual([open?.amount, open?.captured, open?.expiresAt], [65n, 10n, FAR_EXPIRY.getTime()]);
   assert.deepEqual([cleared?.state, cleared?.captured], ['released', 60n]);
   await assert.rejects(accounts.capture({ key: 'card:second-clearing', ...CLEARING }), { reason: 'HOLD_CAPTURED' });
+  await checkTransferRows(ledger);
   await accounts.capture({ key: 'dated:capture', hold: 'dated:hold' });
   assert.deepEqual(await amountsOf('2'), [200n], 'the capture inherits the tags of its hold');
 }

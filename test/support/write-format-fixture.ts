@@ -15,7 +15,7 @@ try {
   const cluster = await startCluster(cleanups, { nodes: 1 });
   await using ledger = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS });
   assert.equal(await ledger.clusterFormat(), 3);
-  await writeFormat3History(ledger);
+  await writeFormat3History(ledger, cluster.url);
   const backup = `${cluster.dataDirectory('n1')}-backup`;
   await commandsOf(cluster).json('backup', 'save', backup);
   await cluster.stop();

@@ -154,10 +154,17 @@ export function runFinalize(args: ClientFlags, context: Context): Promise<ExitCo
   });
 }
 
+const TOOLS_NOTICE =
+  'upgrade these tools to 0.3.0 or later before you use them: the commands backup, restore, log and receipt, ' +
+  'and programs that create or verify receipt files; other clients keep working';
+
 function finalizedText({ format, changed, pending }: UpgradeFinalized): string {
   const result = changed
     ? `upgrade finalized: the cluster has format ${format} and supports accounts; it can no longer be rolled back`
     : `nothing to do: the cluster already has format ${format} and supports accounts`;
-  if (pending.length === 0) return result;
-  return `${result}\nnot confirmed by ${pending.join(', ')}: a member adopts the format when it reconnects with this version`;
+  const lines = [result];
+  if (pending.length > 0)
+    lines.push(`not confirmed by ${pending.join(', ')}: a member adopts the format when it reconnects with this version`);
+  if (format >= 3) lines.push(TOOLS_NOTICE);
+  return lines.join('\n');
 }

@@ -140,6 +140,11 @@ async function checkEarlierHolds(ledger: Ledgerline): Promise<void> {
 
 async function checkEarlierTransfers(ledger: Ledgerline): Promise<void> {
   const accounts = ledger.accounts(EARLIER);
+  // These keys have general rows, while the same requests would now get transfer rows.
+  for (const key of ['upgraded', 'rolled-back', 'mixed']) {
+    assert.equal((await accounts.transfer({ key, ...DEPOSIT })).duplicate, true);
+    await assert.rejects(accounts.transfer({ key, ...DEPOSIT, amount: 6n }), { code: 'KEY_REUSED' });
+  }
   await accounts.transfer(BACKDATED);
   const lines = await listOf(accounts.statement('alice', { by: 'effectiveAt' }));
   assert.deepEqual(
@@ -202,11 +207,12 @@ test('finalize needs every member, survives failover, and locks out a release', 
     assert.deepEqual(await commands.json('upgrade', 'finalize'), { format: 3, changed: true, pending: [] });
     assert.deepEqual(await ledger.finalizeUpgrade(), { format: 3, changed: false, pending: [] });
     assert.deepEqual([await ledger.committedOffset(), (await ledger.status()).isUpgradePending], [0, undefined]);
+    assert.match((await commands.run('upgrade', 'finalize')).out, /^upgrade these tools to 0\.3\.0 .*restore.*receipt/m);
     const audits = () => Promise.all(cluster.ids().map((id) => readFile(join(scratch, `${id}.audit`), 'utf8')));
     await until('it is audited', async () => /"event":"finalize-upgrade".*"outcome":"done"/.test((await audits()).join()));
   });
 
-  await context.test('reports by value date cover the transfers from before format 3', () => checkEarlierTransfers(ledger));
+  await context.test('retries and reports by value date cover the transfers from before format 3', () => checkEarlierTransfers(ledger));
 
   await context.test('holds from before format 3 are read, adjusted and cleared', () => checkEarlierHolds(ledger));
 

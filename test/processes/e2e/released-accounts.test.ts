@@ -1,5 +1,5 @@
 // The released clients and commands keep working in a partition with account transactions, and none of them sees a
-// decline as a payment.
+// decline as a payment. Those that parse raw entries fail on transfer rows.
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -14,7 +14,7 @@ import { checkHistory, listOf, writeHistory } from '../../support/account-histor
 import { ALICE, BANK, checkFormat3History, SHOP, writeFormat3History } from '../../support/format-3-history.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandInProcess, READY_MS, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
-import { RELEASES, type Released, releasedVersion } from '../../support/released.ts';
+import { ALL_RELEASES, type Released, releasedVersion } from '../../support/released.ts';
 import { runProgram } from '../../support/released-programs.ts';
 
 const DECLINED = { named: 'late:declined' };
@@ -51,7 +51,7 @@ before(async () => {
   });
   await assert.rejects(declined, { code: 'DECLINED' });
   await writeCardHistory();
-  await writeFormat3History(ledger);
+  await writeFormat3History(ledger, cluster.url);
 });
 after(() => cleanups.run());
 
@@ -98,8 +98,9 @@ async function restored(context: TestContext, restore: (config: string) => Promi
   return Ledgerline.connect(next.url, { deadlineMs: READY_MS });
 }
 
-for (const commit of RELEASES) {
-  const isSecond = commit !== '5da6cc2';
+for (const commit of ALL_RELEASES) {
+  const isFirst = commit === '5da6cc2';
+  const hasAccounts = commit === '568f56a';
 
   describe(`the release ${commit}`, { skip: needs('the release history') }, () => {
     let released: Released;
@@ -125,6 +126,7 @@ for (const commit of RELEASES) {
 
     test('sees a transfer as committed, and a decline as a void', async () => {
       assert.deepEqual(await old.resolve({ named: 'order-1' }), { kind: 'committed', offset: shared.offset - 1 });
+      if (hasAccounts) return assert.equal((await old.resolve(DECLINED)).kind, 'void');
       assert.deepEqual(await old.lookup({ named: 'order-2' }), { kind: 'committed', offset: shared.offset + 1, isVoid: true });
       for (const key of [DECLINED, { named: 'order-2' }]) assert.deepEqual(await old.resolve(key), { kind: 'void' });
       const decline = await old.get(shared.offset + 1);
@@ -146,15 +148,20 @@ for (const commit of RELEASES) {
       for (const name of ['early', 'late']) await checkHistory(copy, name);
       await until('the node has format 3', async () => (await copy.clusterFormat()) === 3);
       await checkFormat3History(copy);
-      if (!isSecond) return;
-      await using cut = await restored(context, (config) => run('restore', backup, '--config', config, '--to', String(shared.offset)));
-      // The released command writes a data directory of format 1. The node raises it when it applies the log.
+      if (isFirst) return;
+      await using cut = await restored(context, async (config) => {
+        const restoreTo = (offset: number) => run('restore', backup, '--config', config, '--to', String(offset));
+        // It cannot truncate a batch with transfer rows. The next restore shows that it has left no data behind.
+        for (const offset of [shared.offset - 1, shared.offset]) await assert.rejects(restoreTo(offset), { code: 1, stderr: /FAILED/ });
+        await restoreTo(shared.offset + 2);
+      });
+      // The released command writes a data directory of an earlier format. The node raises it when it applies the log.
       await until('the node has format 3', async () => (await cut.clusterFormat()) === 3);
-      assert.equal((await cut.accounts().get(ORDER.to))?.balance, 1n);
+      assert.equal((await cut.accounts().get(ORDER.to))?.balance, 3n);
       await checkHistory(cut, 'late');
     });
 
-    if (!isSecond) return;
+    if (isFirst) return;
 
     test('filters a tail, and follows the log with a view and a consumer, without the declines', async () => {
       const paid = [shared.offset - 1, shared.offset + 2];
@@ -176,6 +183,25 @@ for (const commit of RELEASES) {
       assert.deepEqual(handled, paid);
     });
 
+    test('handles a receipt unless its first entry has transfer rows, and then fails', async () => {
+      const client = (await import(pathToFileURL(join(released.directory, 'client.js')).href)) as { verifyReceipt: typeof verifyReceipt };
+      const placeOf = async (offset: number): Promise<string> => (await old.get(offset))?.place ?? assert.fail();
+      const [opening, upTo] = [await placeOf(shared.offset - 2), await placeOf(shared.offset)];
+      const spanning = await old.receipt(opening, { upTo });
+      assert.equal(spanning, await ledger.receipt(opening, { upTo }));
+      assert.equal(client.verifyReceipt(spanning, upTo).offset, shared.offset - 2);
+      for (let offset = shared.offset - 1; offset <= shared.offset + 2; offset++) {
+        const place = await placeOf(offset);
+        await assert.rejects(old.receipt(place), { code: 'PROTOCOL' });
+        const receipt = await ledger.receipt(place);
+        assert.throws(() => client.verifyReceipt(receipt, place), { code: 'INVALID', message: /its first entry does not hold offset/ });
+        const [proven, logged] = [verifyReceipt(receipt, place), (await ledger.get(offset)) ?? assert.fail()];
+        assert.deepEqual([common(proven), proven.legs], [common(logged), logged.legs]);
+      }
+    });
+
+    if (hasAccounts) return;
+
     test('runs a decision, but not under the key of a decline', async () => {
       const order = (key: string) =>
         old.transact({ type: 'order.v2', key, request: 'goods' }, (decision) => {
@@ -187,20 +213,6 @@ for (const commit of RELEASES) {
         await assert.rejects(order(key), { code: /^(KEY_REUSED|VOID)$/ });
         assert.equal((await old.state().get(`orders/${key}`)).value, undefined);
       }
-    });
-
-    test('creates and verifies receipts of an entry with transfers', async () => {
-      const client = (await import(pathToFileURL(join(released.directory, 'client.js')).href)) as { verifyReceipt: typeof verifyReceipt };
-      const place = shared.place ?? '';
-      const receipt = await old.receipt(place);
-      assert.equal(receipt, await ledger.receipt(place));
-      assert.equal(text(client.verifyReceipt(receipt, place).data), 'ordinary');
-      const declinePlace = (await old.get(shared.offset + 1))?.place ?? '';
-      assert.equal(client.verifyReceipt(await old.receipt(declinePlace), declinePlace).isVoid, true);
-      const transferPlace = (await old.get(shared.offset + 2))?.place ?? '';
-      assert.deepEqual(verifyReceipt(await old.receipt(transferPlace), transferPlace).legs, [
-        { from: ORDER.from, to: ORDER.to, amount: 2n },
-      ]);
     });
   });
 }
@@ -222,6 +234,25 @@ describe('the release 568f56a, in a partition with data of cluster format 3', { 
     const declined = { reason: 'LIMIT_EXCEEDED', leg: 0, account: undefined };
     assert.deepEqual(await old.resolve({ named: 'dated:too-late' }), { kind: 'void', declined });
     assert.deepEqual(await old.resolve({ named: 'card:failed' }), { kind: 'void', declined: { ...declined, account: 'card:shop' } });
+  });
+
+  test('retries the transfers of this client, and this client retries its transfers', async () => {
+    await using old = await (await releasedVersion('568f56a')).Ledgerline.connect(cluster.url, { deadlineMs: READY_MS });
+    const leg = { from: 'retry:bank', to: 'retry:shop', amount: 5n };
+    await old.accounts().open([leg.from, leg.to].map((id) => ({ id, asset: 'EUR/2', min: null })));
+    for (const [name, first, second] of [
+      ['old', old, ledger],
+      ['new', ledger, old],
+    ] as const) {
+      for (const [at, transfer] of [leg, { ...leg, data: 'goods' }, { legs: [leg, leg] }].entries()) {
+        const key = `retry:${name}:${at}`;
+        const { offset, legs, balances } = await first.accounts().transfer({ key, ...transfer });
+        const retry = await second.accounts().transfer({ key, ...transfer });
+        assert.deepEqual([retry.duplicate, retry.offset, retry.legs, retry.balances], [true, offset, legs, balances]);
+        await assert.rejects(second.accounts().transfer({ key, ...leg, amount: 6n }), { code: 'KEY_REUSED' });
+      }
+    }
+    assert.equal((await old.accounts().get(leg.to))?.balance, 40n);
   });
 
   test('saves a complete backup, which its own node never serves, and from which this version adopts format 3', async (context) => {

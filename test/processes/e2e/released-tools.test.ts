@@ -1,5 +1,5 @@
-// The offline tools of both releases, on a data directory and on backups of format 2 that have accounts, many keys and
-// a compacted log. cluster-format.test.ts covers how a cluster gets that format.
+// The offline tools of the releases, on a data directory and on backups of format 3 that have transfer rows, many keys
+// and a compacted log. cluster-format.test.ts covers how a cluster gets that format.
 import assert from 'node:assert/strict';
 import { cp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -8,12 +8,12 @@ import { Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { commandInProcess, commandsOf, READY_MS, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
-import { RELEASES, releasedVersion } from '../../support/released.ts';
+import { ALL_RELEASES, releasedVersion } from '../../support/released.ts';
 import { digestsIn, runProgram } from '../../support/released-programs.ts';
 
 const skip = needs('the release history');
-const releases = skip ? [] : await Promise.all(RELEASES.map((commit) => releasedVersion(commit)));
-const [FIRST = '', SECOND = ''] = releases.map(({ main }) => main);
+const releases = skip ? [] : await Promise.all(ALL_RELEASES.map((commit) => releasedVersion(commit)));
+const [FIRST = '', SECOND = '', THIRD = ''] = releases.map(({ main }) => main);
 const DAMAGE = /corrupt|damage/i;
 const BANK = { id: 'bank', asset: 'EUR/2', min: null };
 const ALICE = { id: 'alice', asset: 'EUR/2' };
@@ -28,7 +28,7 @@ async function expectRun(main: string, args: readonly string[], code: number, wo
   assert.deepEqual([result.code, words.test(result.text), DAMAGE.test(result.text)], [code, true, false], `${args}: ${result.text}`);
 }
 
-test('released tools neither report damage in a compacted ledger of format 2, nor change it', { skip }, async (context) => {
+test('released tools neither report damage in a compacted ledger of format 3, nor change it', { skip }, async (context) => {
   const cluster = await startCluster(context, { nodes: 1, storage: { retention: 'snapshot', snapshotInterval: '64KiB' } });
   const scratch = await temporaryDirectory(context);
   const [data, backup, config] = [join(scratch, 'data'), join(scratch, 'backup'), join(scratch, 'node.yaml')];
@@ -55,10 +55,11 @@ test('released tools neither report damage in a compacted ledger of format 2, no
         expectRun(main, ['log', 'verify', data], 0, /^sound$/m),
         expectRun(main, ['log', 'ls', data], 0, /\.segment/),
         expectRun(main, ['log', 'stats', data], 0, /transactions/i),
-        expectRun(main, ['log', 'dump', data, '--payload'], 0, /batch/),
+        expectRun(main, ['log', 'dump', data, '--payload'], 0, /it is (no|not a) batch/),
       ]);
       await expectRun(main, ['serve', '--config', config], 1, /VERSION/);
     }
+    await Promise.all(['stats', 'dump'].map((command) => expectRun(THIRD, ['log', command, data], 1, /VERSION/)));
     await expectRun(SECOND, ['backup', 'save', join(scratch, 'none'), '--from-data', data], 1, /VERSION/);
     const { text } = await runProgram(SECOND, 'doctor', '--config', config);
     assert.deepEqual([/the files of 1 partitions are there/.test(text), DAMAGE.test(text)], [true, false], text);
@@ -82,15 +83,15 @@ test('released tools neither report damage in a compacted ledger of format 2, no
   });
 
   await context.test('a backup that a release saves has every account and every key', async (inner) => {
-    for (const [main, ...flags] of [[FIRST], [SECOND, '--snapshot']] as const) {
+    for (const [main, ...flags] of [[FIRST], [SECOND, '--snapshot'], [THIRD, '--snapshot']] as const) {
       const path = join(await temporaryDirectory(inner), 'backup');
-      await expectRun(main, ['backup', 'save', path, '--url', cluster.url, ...flags], 0, /begins with (a|its) snapshot/);
+      await expectRun(main, ['backup', 'save', path, '--url', cluster.url, ...flags], 0, /(begins|starts) with (a|its) snapshot/);
       const next = await DevCluster.prepare({ directory: await temporaryDirectory(context), nodes: 1, partitions: 1, basePort: 0 });
       inner.after(() => next.stop('SIGKILL'));
       assert.equal((await commandInProcess(['restore', path, '--config', next.configFile('n1')])).code, 0);
       next.startNode('n1');
       await using restored = await connect(next);
-      await until('the node has format 2', async () => (await restored.clusterFormat()) === 2, READY_MS);
+      await until('the node has format 3', async () => (await restored.clusterFormat()) === 3, READY_MS);
       assert.equal((await restored.accounts().get('alice'))?.balance, BigInt(keys));
       for (const key of ['k0', `k${keys >> 1}`, `k${keys - 1}`]) assert.equal((await restored.lookup({ named: key })).kind, 'committed');
     }
