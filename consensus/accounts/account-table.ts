@@ -235,7 +235,7 @@ export class AccountTable implements IndexedAccounts, OrderedAccounts, ViewedTab
     if (row === 0) this.#pages.push(new Page());
     const page = this.#pageOf(account);
     const { words } = page;
-    for (let word = 0; word < ID_END; word++) words[row * ROW_WORDS + word] = added.words[word] as number;
+    words.set(added.words, row * ROW_WORDS);
     words[row * ROW_WORDS + HASH] = this.#index.hashOfBytes(added.idBytes, added.idStart, added.idEnd);
     page.appendId(row, added);
     const code = this.#intern(added.settings);

@@ -5,7 +5,7 @@ import { assert } from '../vocabulary/assert.ts';
 
 const SHARD_BITS = 8;
 const FIRST_SLOTS = 8;
-const NO_SLOTS = new Uint32Array(1);
+const NO_SLOTS = new Int32Array(1);
 
 /** The index stores only numbers. It reads ids and hashes from the table. */
 export interface IndexedAccounts {
@@ -18,11 +18,16 @@ export interface IndexedAccounts {
 export class IdIndex {
   readonly #accounts: IndexedAccounts;
   readonly #seed: number;
-  /** A slot holds an account's number plus 1, or 0 if it is empty. */
-  readonly #shards: Uint32Array[] = new Array(2 ** SHARD_BITS).fill(NO_SLOTS);
-  readonly #counts = new Uint32Array(2 ** SHARD_BITS);
+  /**
+   * A slot is 0 if it is empty. Otherwise its low bits (`numberMask`) hold an account's number plus 1, and the others
+   * hold bits of its hash, so that a probe rarely has to read the row of another account.
+   */
+  readonly #shards: Int32Array[] = new Array(2 ** SHARD_BITS).fill(NO_SLOTS);
+  readonly #counts = new Int32Array(2 ** SHARD_BITS);
   /** The index contains the accounts whose numbers are below this count. */
   #count = 0;
+  /** Receives the result of a prefetch, which the compiler would otherwise remove. */
+  readonly #prefetched = new Int32Array(1);
 
   /** The seed differs between nodes, so that a client cannot choose ids that collide. */
   constructor(accounts: IndexedAccounts, seed: number) {
@@ -41,11 +46,11 @@ export class IdIndex {
     let hash = this.#seed | 0;
     for (let at = 0; at < id.length; at++) hash = mix(hash, id.charCodeAt(at));
     hash = finish(hash);
-    const slots = this.#shards[hash >>> (32 - SHARD_BITS)] as Uint32Array;
+    const slots = this.#shards[hash >>> (32 - SHARD_BITS)] as Int32Array;
     const mask = slots.length - 1;
     for (let at = hash & mask; slots[at] !== 0; at = (at + 1) & mask) {
-      const account = (slots[at] as number) - 1;
-      if (this.#accounts.hashOf(account) === hash && this.#accounts.hasId(account, id)) return account;
+      const account = candidateAt(slots, at, hash);
+      if (account >= 0 && this.#accounts.hasId(account, id)) return account;
     }
     return undefined;
   }
@@ -53,11 +58,11 @@ export class IdIndex {
   /** Like `find`, for the id in this range of `bytes`. */
   findBytes(bytes: Uint8Array, start: number, end: number): number | undefined {
     const hash = this.hashOfBytes(bytes, start, end);
-    const slots = this.#shards[hash >>> (32 - SHARD_BITS)] as Uint32Array;
+    const slots = this.#shards[hash >>> (32 - SHARD_BITS)] as Int32Array;
     const mask = slots.length - 1;
     for (let at = hash & mask; slots[at] !== 0; at = (at + 1) & mask) {
-      const account = (slots[at] as number) - 1;
-      if (this.#accounts.hashOf(account) === hash && this.#accounts.hasIdBytes(account, bytes, start, end)) return account;
+      const account = candidateAt(slots, at, hash);
+      if (account >= 0 && this.#accounts.hasIdBytes(account, bytes, start, end)) return account;
     }
     return undefined;
   }
@@ -66,60 +71,72 @@ export class IdIndex {
   reserve(count: number): void {
     let slots = FIRST_SLOTS;
     while (isOverfull(count / this.#shards.length, slots)) slots *= 2;
-    if (slots > FIRST_SLOTS) for (const shard of this.#shards.keys()) this.#shards[shard] = new Uint32Array(slots);
+    if (slots > FIRST_SLOTS) for (const shard of this.#shards.keys()) this.#shards[shard] = new Int32Array(slots);
   }
 
-  /**
-   * Adds the table's accounts below `count` that the index lacks. Throws if two have the same id. Nearly every access
-   * is a cache miss, so the work is split into short loops in which the misses overlap.
-   */
+  /** Adds the table's accounts below `count` that the index lacks. Throws if two have the same id. */
   extend(count: number): void {
-    const accounts = this.#accounts;
-    const first = this.#count;
-    const hashes: number[] = [];
-    for (; this.#count < count; this.#count++) hashes.push(accounts.hashOf(this.#count));
-    for (const hash of hashes) this.#makeRoom(hash >>> (32 - SHARD_BITS));
-    const occupants = hashes.map((hash) => {
-      const slots = this.#shards[hash >>> (32 - SHARD_BITS)] as Uint32Array;
-      return slots[hash & (slots.length - 1)] as number;
-    });
-    // Pairs of a new account and one that its probe has passed.
-    const collisions: number[] = [];
-    for (let account = first; account < count; account++) {
-      const hash = hashes[account - first] as number;
-      const slots = this.#shards[hash >>> (32 - SHARD_BITS)] as Uint32Array;
-      const mask = slots.length - 1;
-      let at = hash & mask;
-      for (let slot = occupants[account - first] || slots[at]; slot !== 0; slot = slots[at]) {
-        collisions.push(account, (slot as number) - 1);
-        at = (at + 1) & mask;
-      }
-      slots[at] = account + 1;
-    }
-    for (let at = 0; at < collisions.length; at += 2) {
-      const account = collisions[at] as number;
-      const other = collisions[at + 1] as number;
-      if (accounts.hashOf(other) === hashes[account - first])
-        assert(!accounts.hasId(other, accounts.idOf(account)), 'an account is opened once');
-    }
+    const hashes = new Int32Array(count - this.#count);
+    for (let at = 0; at < hashes.length; at++) hashes[at] = this.#accounts.hashOf(this.#count + at);
+    this.#prefetch(hashes);
+    for (let at = 0; at < hashes.length; at++) this.#add(this.#count++, hashes[at] as number);
   }
 
-  /** Counts one more account in the shard, and doubles the shard if necessary. */
-  #makeRoom(shard: number): void {
+  /** Nearly every slot is a cache miss. In this short loop the misses overlap. */
+  #prefetch(hashes: Int32Array): void {
+    let bits = 0;
+    for (let at = 0; at < hashes.length; at++) {
+      const hash = hashes[at] as number;
+      const slots = this.#shards[hash >>> (32 - SHARD_BITS)] as Int32Array;
+      bits ^= slots[hash & (slots.length - 1)] as number;
+    }
+    this.#prefetched[0] = bits;
+  }
+
+  #add(account: number, hash: number): void {
+    const shard = hash >>> (32 - SHARD_BITS);
     const count = (this.#counts[shard] as number) + 1;
     this.#counts[shard] = count;
-    const slots = this.#shards[shard] as Uint32Array;
-    if (!isOverfull(count, slots.length)) return;
-    const larger = new Uint32Array(Math.max(FIRST_SLOTS, 2 * slots.length));
-    const mask = larger.length - 1;
-    for (const slot of slots) {
-      if (slot === 0) continue;
-      let at = this.#accounts.hashOf(slot - 1) & mask;
-      while (larger[at] !== 0) at = (at + 1) & mask;
-      larger[at] = slot;
+    let slots = this.#shards[shard] as Int32Array;
+    // The number fails to fit only if the shard has far fewer accounts than the average one.
+    while (isOverfull(count, slots.length) || account >= numberMask(slots)) {
+      slots = this.#doubled(slots);
+      this.#shards[shard] = slots;
     }
-    this.#shards[shard] = larger;
+    this.#insert(slots, account, hash);
   }
+
+  #doubled(slots: Int32Array): Int32Array {
+    const larger = new Int32Array(Math.max(FIRST_SLOTS, 2 * slots.length));
+    for (const slot of slots) {
+      const account = (slot & numberMask(slots)) - 1;
+      if (account >= 0) this.#insert(larger, account, this.#accounts.hashOf(account));
+    }
+    return larger;
+  }
+
+  #insert(slots: Int32Array, account: number, hash: number): void {
+    const accounts = this.#accounts;
+    const mask = slots.length - 1;
+    let at = hash & mask;
+    for (; slots[at] !== 0; at = (at + 1) & mask) {
+      const other = candidateAt(slots, at, hash);
+      assert(other < 0 || !accounts.hasId(other, accounts.idOf(account)), 'an account is opened once');
+    }
+    slots[at] = ((hash << SHARD_BITS) & ~numberMask(slots)) | (account + 1);
+  }
+}
+
+/** It leaves room for exactly those bits of a hash that select neither the shard nor the slot. */
+function numberMask(slots: Int32Array): number {
+  return ((slots.length << SHARD_BITS) - 1) | 0;
+}
+
+/** The account in a used slot, or -1 if it cannot have this hash. */
+function candidateAt(slots: Int32Array, at: number, hash: number): number {
+  const slot = slots[at] as number;
+  const mask = numberMask(slots);
+  return ((slot ^ (hash << SHARD_BITS)) & ~mask) === 0 ? (slot & mask) - 1 : -1;
 }
 
 function isOverfull(count: number, slots: number): boolean {

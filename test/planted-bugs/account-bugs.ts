@@ -279,6 +279,13 @@ export const ACCOUNT_BUGS = {
     replace: '',
     simulator: ['state', 'accounts', 'node-failed'],
   },
+  'account-number-overflows-slot': {
+    story: 'An account is not found, because its number overwrote the hash bits of its slot.',
+    file: 'consensus/accounts/id-index.js',
+    find: ' || account >= numberMask(slots)',
+    replace: '',
+    unit: 'unit/consensus/accounts/tables: the hash index finds an account with a high number in a nearly empty shard',
+  },
   'scan-uses-incomplete-index': {
     story: 'A report omits accounts that were opened while the ordered index was being built.',
     file: 'consensus/node/accounts/scan-steps.js',

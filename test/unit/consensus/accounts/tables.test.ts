@@ -6,6 +6,7 @@ import { AccountBook } from '../../../../consensus/accounts/account-book.ts';
 import { PAGE_ROWS } from '../../../../consensus/accounts/account-row.ts';
 import { declineOfParts, declinePartCount, declineParts } from '../../../../consensus/accounts/derived-records.ts';
 import { type Hold, HoldTable } from '../../../../consensus/accounts/holds.ts';
+import { IdIndex } from '../../../../consensus/accounts/id-index.ts';
 import { decodeSettings, settingsOf } from '../../../../consensus/accounts/settings.ts';
 import { AccountsReader, copyAccounts, encodeAccounts } from '../../../../consensus/accounts/snapshot-records.ts';
 import { AMOUNT_MAX } from '../../../../consensus/vocabulary/accounts.ts';
@@ -62,6 +63,26 @@ test('accounts with ids of every length are found across pages, and absent ids a
     assert.equal(table.idOf(number), idOf(number));
     assert.equal(table.find(`${idOf(number)}x`), undefined);
   }
+});
+
+test('the hash index finds an account with a high number in a nearly empty shard', () => {
+  const ids: string[] = [];
+  const hashOf = (id: string): number => index.hashOfBytes(Buffer.from(id), 0, id.length);
+  const idAt = (account: number): string => ids[account] as string;
+  const hasId = (account: number, id: string): boolean => idAt(account) === id;
+  const index: IdIndex = new IdIndex({ idOf: idAt, hashOf: (account) => hashOf(idAt(account)), hasId, hasIdBytes: () => false }, 7);
+  // Half of the shards stay empty until the numbers no longer fit in the slots of a small shard.
+  for (let next = 0; ids.length < 9000; next++) if (hashOf(`${next}`) < 0 || ids.length >= 2047) ids.push(`${next}`);
+  for (const [account, id] of ids.entries()) {
+    index.extend(account + 1);
+    assert.equal(index.find(id), account);
+  }
+  for (const [account, id] of ids.entries()) assert.equal(index.find(id), account);
+});
+
+test('a snapshot that has an id twice is not loaded', () => {
+  const records = [...encodeAccounts(copyAccounts(bookOf(3)))];
+  assert.throws(() => restored([...records, ...records.slice(1)]), /opened once/);
 });
 
 test('counters carry across every word, and throw beyond 128 bits', () => {
