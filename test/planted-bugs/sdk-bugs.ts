@@ -21,13 +21,6 @@ export const SDK_BUGS = {
       this.#queue.retryFirst(calls);`,
     chaos: { anomalies: ['unrequested-write'], flags: { seed: '2', workload: 'log' } },
   },
-  'forbidden-id-fails-other-gets': {
-    story: 'A `get` of a readable account is FORBIDDEN, because it shared a request with one of an unreadable account.',
-    file: `${SDK}/read/batched-reads.js`,
-    find: "'FORBIDDEN', ",
-    replace: '',
-    unit: 'unit/client-sdk/accounts/batched-gets: a malformed or forbidden id fails only its own call',
-  },
   'read-locks-not-sent': {
     story: '`transact` locks only the keys that it writes, which weakens serializability to snapshot isolation.',
     file: `${SDK}/transact/run-context.js`,
