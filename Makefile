@@ -188,9 +188,9 @@ bench-log: build
 
 # Measures restart time, snapshots under load, memory and log growth of running nodes against their targets:
 # make bench-storage ONLY=memory GIB=20, or ONLY=growth TRANSACTIONS=10000000
-# ONLY is a list of restart, restart-all, snapshot, memory, growth, accounts.
+# ONLY is a list of restart, restart-all, snapshot, memory, growth, accounts. ACCOUNTS=1000000 shortens the last.
 bench-storage: build
-	@$(NODE) build/test/bench/storage.js --gib $(GIB) $(if $(TRANSACTIONS),--transactions $(TRANSACTIONS)) $(if $(ONLY),--only $(ONLY))
+	@$(NODE) build/test/bench/storage.js --gib $(GIB) $(if $(ACCOUNTS),--accounts $(ACCOUNTS)) $(if $(TRANSACTIONS),--transactions $(TRANSACTIONS)) $(if $(ONLY),--only $(ONLY))
 
 # Checks that unit tests cover every branch of frame parsing and log recovery. Part of make verify.
 coverage: build

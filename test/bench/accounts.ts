@@ -6,14 +6,17 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../cmd/testkit/dev-cluster.ts';
+import { SNAPSHOT_GRACE_MS } from '../../consensus/vocabulary/limits.ts';
 import { WRITING_SUFFIX } from '../../log/snapshots/snapshot-format.ts';
 import { callWhile, connect, everyNodeCaughtUp, type Result, whole } from './measure.ts';
 
 const CALLS_IN_FLIGHT = 4;
 const ITEMS_PER_CALL = 1000;
-/** Their log entries fill more than one segment. */
 const TRANSFERS = 500_000;
+/** The log entries of this many transfers fill more than one segment. */
+const SEGMENT_TRANSFERS = 1_000_000;
 const MEMORY_MIB_MAX = 2048;
+const RESTART_SECONDS_MAX = 10;
 const POLL_MS = 200;
 const WAIT_MS_MAX = 600_000;
 
@@ -49,10 +52,12 @@ class Scenario {
     const ledger = this.#ledger;
     await ledger.accounts().open({ id: 'bank', asset: 'EUR/2', min: null });
     await this.#phase(`opening ${whole(this.#count)} accounts`, () => this.#openAll());
-    await this.#phase('transfers', () => this.#transferBatch());
+    await this.#phase('transfers', () => this.#transferBatch(TRANSFERS));
     await this.#phase('finishing periodic snapshots', () => this.#noSnapshotInProgress());
+    const transfersBefore = this.#transfers;
     await this.#phase('a snapshot under load', () => this.#snapshotUnderLoad());
     await this.#phase('totals()', async () => assert.equal((await ledger.accounts().totals()).assets['EUR/2']?.balance, 0n));
+    await this.#phase('tree()', async () => assert.equal((await ledger.accounts().tree()).children.at(-1)?.accounts, this.#count));
 
     const follower = (await this.#status()).nodes.find(({ role }) => role === 'follower')?.id ?? '';
     const start = (): Promise<void> => {
@@ -60,7 +65,8 @@ class Scenario {
       return everyNodeCaughtUp(ledger);
     };
     await this.#cluster.kill(follower);
-    await this.#phase('restart of a follower', start);
+    const replayed = whole(this.#transfers - transfersBefore);
+    await this.#phase(`restart of a follower, replaying ${replayed} transfers`, start, RESTART_SECONDS_MAX);
 
     const last = (await this.#status()).nodes.find(({ id }) => id === follower)?.last ?? 0;
     await this.#cluster.kill(follower);
@@ -70,7 +76,7 @@ class Scenario {
   }
 
   /** Also prints the result immediately, because a run takes minutes. */
-  async #phase(what: string, work: () => Promise<void>): Promise<void> {
+  async #phase(what: string, work: () => Promise<void>, secondsMax?: number): Promise<void> {
     const { term } = await this.#status();
     const transfers = this.#transfers;
     // This resets the peak resident memory of a process.
@@ -81,9 +87,11 @@ class Scenario {
     const peakMiB = Math.max(...(await Promise.all(this.#running().map(({ pid }) => peakMemoryMiB(pid)))));
     const elections = (await this.#status()).term - term;
     const rate = this.#transfers === transfers ? '' : `, ${whole((this.#transfers - transfers) / seconds)} transfers/s`;
-    const measured = `${seconds.toFixed(1)} s, ${whole(peakMiB)} MiB, ${elections} elections${rate}`;
+    const measured = `${seconds.toFixed(2)} s, ${whole(peakMiB)} MiB, ${elections} elections${rate}`;
     console.log(`accounts: ${what}: ${measured}`);
-    this.#results.push({ what, measured, goal: '2 GiB, no election', isMet: peakMiB <= MEMORY_MIB_MAX && elections === 0 });
+    const goal = `${secondsMax === undefined ? '' : `${secondsMax} s, `}2 GiB, no election`;
+    const isInTime = secondsMax === undefined || seconds <= secondsMax;
+    this.#results.push({ what, measured, goal, isMet: isInTime && peakMiB <= MEMORY_MIB_MAX && elections === 0 });
   }
 
   #openAll(): Promise<void> {
@@ -105,8 +113,8 @@ class Scenario {
     return callWhile({ outstanding: CALLS_IN_FLIGHT, condition, call });
   }
 
-  #transferBatch(): Promise<void> {
-    const end = this.#transfers + TRANSFERS;
+  #transferBatch(count: number): Promise<void> {
+    const end = this.#transfers + count;
     return this.#transferWhile(() => this.#transfers < end);
   }
 
@@ -123,7 +131,8 @@ class Scenario {
   async #compactBeyond(index: number): Promise<void> {
     const isDropped = async (): Promise<boolean> =>
       (await this.#status()).nodes.every(({ storage }) => storage === undefined || storage.firstIndex > index);
-    await this.#transferBatch();
+    // The leader keeps its log for a follower that has only just stopped responding.
+    await Promise.all([this.#transferBatch(SEGMENT_TRANSFERS), delay(SNAPSHOT_GRACE_MS)]);
     for (let snapshots = 0; !(await isDropped()); snapshots++) {
       assert.ok(snapshots < 4, `the log still has entry ${index}`);
       await this.#noSnapshotInProgress();
