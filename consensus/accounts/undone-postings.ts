@@ -16,6 +16,8 @@ export interface PastBounds {
   readonly effectiveBefore: number;
 }
 
+const PENDING_LEGS_MAX = 128;
+
 export class UndonePostings {
   /** The next offset to add. No earlier posting that is excluded is missing from the sums. */
   nextOffset: number;
@@ -24,6 +26,9 @@ export class UndonePostings {
   #sums = new Float64Array(0);
   readonly #large = new Map<number, bigint>();
   #isEmpty = true;
+  /** Pairs of a counter and an amount that are not in the sums yet. Empty between calls of `add`. */
+  readonly #pending = new Float64Array(4 * PENDING_LEGS_MAX);
+  #pendingLength = 0;
 
   /** No posting before `firstOffset` may be excluded. */
   constructor(bounds: PastBounds, firstOffset: number) {
@@ -57,14 +62,12 @@ export class UndonePostings {
       this.#sums = larger;
     }
     const rows = batchRows(payload, count);
-    // Pairs of a counter and an amount.
-    const legs: number[] = [];
     for (const end = Math.min(firstOffset + count, lastOffset + 1); this.nextOffset < end; this.nextOffset++) {
       const row = rows[this.nextOffset - firstOffset] as BatchRow;
-      if (row instanceof TransferRow) this.#listTransfer(row.decode(), timestamp, legs);
-      else if (row.hasEffects) this.#listExcluded(payload, row.effectsAt, timestamp, legs);
+      if (row instanceof TransferRow) this.#listTransfer(row.decode(), timestamp);
+      else if (row.hasEffects) this.#listExcluded(payload, row.effectsAt, timestamp);
     }
-    this.#addAmounts(legs);
+    this.#addPending();
   }
 
   /** The counters of an account without the excluded postings. */
@@ -78,17 +81,17 @@ export class UndonePostings {
     return !(this.nextOffset <= asOf && effectiveAt < effectiveBefore);
   }
 
-  #listTransfer(transfer: PostedTransfer, timestamp: number, legs: number[]): void {
+  #listTransfer(transfer: PostedTransfer, timestamp: number): void {
     if (!this.#isExcluded(transfer.effectiveAt ?? timestamp)) return;
     this.#isEmpty = false;
     for (let position = 0; position < transfer.legCount; position++) {
       const { from, to, amount } = transfer.leg(position);
-      legs.push(2 * transfer.account(from).number, amount, 2 * transfer.account(to).number + 1, amount);
+      this.#push(2 * transfer.account(from).number, 2 * transfer.account(to).number + 1, amount);
     }
   }
 
-  /** Adds the legs of a general row to `legs` if they are excluded. Its value date precedes them. */
-  #listExcluded(bytes: Uint8Array, effectsAt: number, timestamp: number, legs: number[]): void {
+  /** Adds the legs of a general row to `#pending` if they are excluded. Its value date precedes them. */
+  #listExcluded(bytes: Uint8Array, effectsAt: number, timestamp: number): void {
     let effectiveAt = timestamp;
     const end = effectsAt + EFFECTS_HEADER_BYTES + uint32At(bytes, effectsAt);
     for (let at = effectsAt + EFFECTS_HEADER_BYTES; at < end; ) {
@@ -105,32 +108,45 @@ export class UndonePostings {
       }
       if (!this.#isExcluded(effectiveAt)) return;
       this.#isEmpty = false;
-      this.#listLeg(bytes, at, legs);
+      this.#listLeg(bytes, at);
       at += LEG_BYTES;
     }
   }
 
-  /** An amount that is too large for `legs` is added at once. */
-  #listLeg(bytes: Uint8Array, at: number, legs: number[]): void {
+  /** An amount that is too large for `#pending` is added at once. */
+  #listLeg(bytes: Uint8Array, at: number): void {
     const debits = 2 * uint32At(bytes, at + LEG_AT.from);
     const credits = 2 * uint32At(bytes, at + LEG_AT.to) + 1;
     const amountAt = at + LEG_AT.amount;
     const amount = uint32At(bytes, amountAt) + uint32At(bytes, amountAt + 4) * 2 ** 32;
     const isShort = uint32At(bytes, amountAt + 8) + uint32At(bytes, amountAt + 12) === 0;
-    if (isShort && amount <= Number.MAX_SAFE_INTEGER) legs.push(debits, amount, credits, amount);
+    if (isShort && amount <= Number.MAX_SAFE_INTEGER) this.#push(debits, credits, amount);
     else for (const counter of [debits, credits]) this.#addExactly(counter, new ByteReader(bytes, amountAt).u128());
   }
 
+  #push(debits: number, credits: number, amount: number): void {
+    const pending = this.#pending;
+    const at = this.#pendingLength;
+    pending[at] = debits;
+    pending[at + 1] = amount;
+    pending[at + 2] = credits;
+    pending[at + 3] = amount;
+    this.#pendingLength = at + 4;
+    if (this.#pendingLength === pending.length) this.#addPending();
+  }
+
   /** Nearly every sum is a cache miss. In this short loop the misses overlap. */
-  #addAmounts(legs: readonly number[]): void {
+  #addPending(): void {
+    const pending = this.#pending;
     const sums = this.#sums;
-    for (let at = 0; at < legs.length; at += 2) {
-      const counter = legs[at] as number;
-      const amount = legs[at + 1] as number;
+    for (let at = 0; at < this.#pendingLength; at += 2) {
+      const counter = pending[at] as number;
+      const amount = pending[at + 1] as number;
       const sum = (sums[counter] as number) + amount;
       if (sum <= Number.MAX_SAFE_INTEGER) sums[counter] = sum;
       else this.#addExactly(counter, BigInt(amount));
     }
+    this.#pendingLength = 0;
   }
 
   /** A sum that overflows moves to `#large`, so that small amounts fit in its `number` again. */
@@ -142,6 +158,7 @@ export class UndonePostings {
   }
 
   #sumAt(counter: number): bigint {
-    return BigInt(this.#sums[counter] ?? 0) + (this.#large.get(counter) ?? 0n);
+    const sum = BigInt(this.#sums[counter] ?? 0);
+    return this.#large.size === 0 ? sum : sum + (this.#large.get(counter) ?? 0n);
   }
 }
