@@ -4,7 +4,7 @@ import { ACCOUNT_READ_ITERATION_MS } from '../../vocabulary/limits.ts';
 import type { PartitionContext } from '../background/context.ts';
 
 /** Estimates of the work that cannot be timed, because it is spread over I/O callbacks, other threads and gRPC. */
-const COSTS_MS = { call: 0.8, message: 0.05, scannedItem: 0.01, loggedItem: 0.1, logByte: 0.7e-6 };
+const COSTS_MS = { call: 1, message: 0.05, scannedItem: 0.01, loggedItem: 0.15, logByte: 0.7e-6 };
 
 type PacerContext = Pick<PartitionContext, 'timers' | 'closableTimers' | 'readThrottle'>;
 

@@ -2,8 +2,8 @@
 // charged after it has run, and later reads wait until that time is earned. A node without writes delays no read.
 import type { Timers } from '../../ports/timers.ts';
 
-/** A read also costs its client and the garbage collector, so writers lose somewhat more than this. */
-export const READ_SHARE = 0.15;
+/** Writers keep at least 70% of their rate. A smaller share would make every report beside them take longer. */
+export const READ_SHARE = 0.25;
 /** Unused time is saved for this long, so that an occasional read does not wait. */
 export const READ_CREDIT_MS = 200;
 /** The longest delay, which is well within a client's timeout. Very many readers can therefore exceed the share. */
