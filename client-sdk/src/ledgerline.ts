@@ -81,8 +81,8 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   readonly #keyResolver: KeyResolver;
   readonly #keyCalls: KeyCalls;
   readonly #clock: DecisionClock;
-  /** By partition. */
   readonly #accountReaders: AccountReaders = new Map();
+  /** By partition. */
   readonly #transactCalls = new Map<number, TransactCalls>();
   readonly #submits: Submits;
   /** Aborted at the start of `close`, before a graceful shutdown waits for the calls in flight. */
