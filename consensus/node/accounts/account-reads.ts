@@ -172,6 +172,9 @@ export class AccountReads {
       get memoryBytes() {
         return steps.memoryBytes;
       },
+      get isCatchingUp() {
+        return steps.isCatchingUp;
+      },
       next: () => steps.next().catch((error: unknown) => this.#refusalOf(error, 'past')),
       close: () => steps.close(),
     };

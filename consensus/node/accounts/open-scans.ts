@@ -13,6 +13,8 @@ const TOO_MANY = overloaded(`the node is already serving ${ACCOUNT_SCANS_MAX} lo
 const TOO_LARGE = overloaded('too many accounts changed during a long read: read faster, or when there is less load');
 
 export interface Steps extends Pick<ScanSteps, 'close' | 'memoryBytes'> {
+  /** The next step reads what was written during the scan. If it were throttled, the writers could outrun it. */
+  readonly isCatchingUp?: boolean;
   /** A refusal ends the scan. */
   next(): ScanPart | Promise<ScanPart | Refusal>;
 }
@@ -44,7 +46,7 @@ export class OpenScans {
     return {
       kind: 'scan',
       next: async () => {
-        await this.#pacer.throttle();
+        if (!steps.isCatchingUp) await this.#pacer.throttle();
         return this.#pacer.run(() => this.#step(scan, checkRefusal()));
       },
       close: () => this.#end(scan, SHUTTING_DOWN),

@@ -48,6 +48,11 @@ export class PastSteps {
     return (this.#undone?.memoryBytes ?? 0) + (this.#steps?.memoryBytes ?? this.#view?.memoryBytes ?? 0);
   }
 
+  /** The view is open, and the sums are being extended to its offset. */
+  get isCatchingUp(): boolean {
+    return this.#view !== undefined && this.#steps === undefined;
+  }
+
   /** Rejects with `HistoryError` or `ArchiveUnavailableError`. The result is meaningless once the scan is closed. */
   async next(): Promise<ScanPart> {
     if (this.#steps !== undefined) return { ...this.#steps.next(), final: this.#final };

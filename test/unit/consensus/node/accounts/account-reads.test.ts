@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type AccountStatementOptions, type Accounts, Ledgerline } from '@ledgerline/client';
+import { READ_DELAY_MS_MAX } from '../../../../../consensus/node/background/read-throttle.ts';
 import type { AccountScan, AccountScanQuery } from '../../../../../consensus/ports/account-reads.ts';
 import type { EntryRange } from '../../../../../consensus/ports/partition-storage.ts';
 import type { StorageOptions } from '../../../../../consensus/ports/storage-options.ts';
@@ -57,6 +58,24 @@ test('a read does not see a transfer that the leader has admitted but not commit
   cluster.drops = () => false;
   await run(transfer);
   assert.equal((await run(accounts.get('b')))?.credits, 5n);
+});
+
+test('a throttled past report does not wait to read the log that was written while it ran', async (t) => {
+  const { cluster, leader, run, pay } = await worldOf(t);
+  const open = async (query: AccountScanQuery) => (await cluster.partition(leader).scanAccounts(query, 1_000)) as AccountScan;
+  const totals = { kind: 'totals', prefix: '' } as const;
+  const report = await run(open({ kind: 'past', asOf: undefined, effectiveBefore: 1, report: totals }));
+  const isStepDelayed = async (): Promise<boolean> => {
+    await pay('b');
+    // Other readers use up the share of time.
+    for (const other of await run(Promise.all(Array.from({ length: 100 }, () => open(totals))))) other.close();
+    const startedAt = cluster.time.now;
+    assert.equal((await run(report.next())).kind, 'part');
+    return cluster.time.now - startedAt > READ_DELAY_MS_MAX / 2;
+  };
+  for (const step of ['find the first offset', 'read the earlier log', 'open the view']) assert.ok(await isStepDelayed(), step);
+  for (const step of ['read the new log', 'start the scan']) assert.ok(!(await isStepDelayed()), step);
+  assert.ok(await isStepDelayed(), 'sum the accounts');
 });
 
 test('statements and past balances are the same after a restart between snapshots', async (t) => {
