@@ -1,9 +1,9 @@
-// The size of a run's filter, which is part of the format, and the false positives that the documentation states.
+// The size and the bits of a run's filter, which are part of the format, and its documented false positive rate.
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { ID_BYTES } from '../../../../consensus/vocabulary/batch.ts';
-import { KEY_ROW_BYTES } from '../../../../consensus/vocabulary/key-rows.ts';
+import { KEY_FLAGS_AT, KEY_ROW_BYTES } from '../../../../consensus/vocabulary/key-rows.ts';
 import { FilterBuilder, FilterProbe, filterBytesFor } from '../../../../log/keys/run-filter.ts';
 
 const LARGE_RUN_KEYS = 2 ** 24;
@@ -34,4 +34,18 @@ test('false positives are about 0.2 % with 14 bits, and 1 % with 10', () => {
   const [small, large] = [falsePositives(14), falsePositives(10)];
   assert.ok(small > 0.001 && small < 0.003, `${small}`);
   assert.ok(large > 0.005 && large < 0.0125, `${large}`);
+});
+
+test('a filter has the same bits as in version 0.2.0, and matches each of its keys', () => {
+  const [keys, seed] = [1000, 0x8765_4321];
+  const rows = createHash('shake128', { outputLength: keys * KEY_ROW_BYTES }).digest();
+  for (let key = 0; key < keys; key++) rows[key * KEY_ROW_BYTES + KEY_FLAGS_AT] = 0;
+  const filter = new Uint8Array(filterBytesFor(keys));
+  new FilterBuilder(filter, seed).add(rows);
+  assert.equal(createHash('sha256').update(filter).digest('hex'), '83c09cb8978fd863d95e70c3455fe61ee65c94425d6e4acfa46f2a55411f7659');
+  const probe = new FilterProbe(seed);
+  for (let key = 0; key < keys; key++) {
+    probe.select(rows, key * KEY_ROW_BYTES);
+    assert.ok(probe.pretest([{ filter }]) && probe.mayBeIn(filter));
+  }
 });
