@@ -20,7 +20,7 @@ export function supplierOf(number: number): string {
   return `wallets:supplier-${number}`;
 }
 
-/** Of a hundred transfers, one pays the merchant and one a supplier. One in eleven has a value date, anywhere in 2024. */
+/** Of a hundred transfers, one pays the merchant and one a supplier. One in eleven has a value date in 2024. */
 export function paymentOf(number: number, accounts: number) {
   const hash = hashOf(number);
   const from = hash % accounts;

@@ -1,5 +1,5 @@
-// The short reads that books.ts times, alone and beside writers. Each sample reads another part of the ledger, and checks
-// its result.
+// The short reads that books.ts times, alone and beside writers. Each sample reads another part of the ledger, and
+// checks its result.
 import assert from 'node:assert/strict';
 import type { Accounts } from '@ledgerline/client';
 import { SUPPLIER_INTERVAL, SUPPLIERS, supplierOf } from './books-ledger.ts';
