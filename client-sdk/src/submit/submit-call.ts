@@ -92,7 +92,7 @@ export interface TransactionHolder {
 
 /** The location of an encoded transaction, including its tag and length. */
 export interface BufferLocation {
-  /** `undefined` if the buffer belongs to this call alone. */
+  /** `undefined` if the transaction is not in a message. */
   readonly holder: TransactionHolder | undefined;
   readonly buffer: Buffer;
   readonly start: number;
@@ -208,7 +208,7 @@ export class SubmitCall implements Timed, Abortable {
   }
 
   get hasOperations(): boolean {
-    return this.sequence !== undefined || (this.#operations !== undefined && this.#operations.length > 0);
+    return this.sequence !== undefined || this.#operations !== undefined;
   }
 
   get accountOperations(): readonly WireAccountOperation[] | undefined {

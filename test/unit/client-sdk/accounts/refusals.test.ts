@@ -166,6 +166,41 @@ describe('account writes', () => {
     });
   }
 
+  test('concurrent lists keep their order and their own results while retries reuse buffers', async () => {
+    const node = cluster.node('n1');
+    const committed: string[] = [];
+    const retried = new Set<string>();
+    let refusedMessage = 0;
+    node.submitScript = ({ bytes }) => {
+      const key = String(keyOf(bytes));
+      if (key.endsWith('100') && !retried.has(key)) {
+        retried.add(key);
+        refusedMessage = node.submitMessages.length;
+      }
+      if (refusedMessage === node.submitMessages.length) return retried.size % 2 === 0 ? LOST : refused('OVERLOADED');
+      return { kind: 'committed', offset: committed.push(key), duplicate: false };
+    };
+    const send = async (prefix: string, length: number) => {
+      const list = listOf(length).map((item) => ({ ...item, key: prefix + item.key }));
+      const results = await ledger.accounts().transferMany(list, { receipts: false });
+      const keys = list.map(({ key }) => key);
+      const acknowledged = results.map((one) => one.ok && committed[one.offset - 1]);
+      assert.deepEqual([acknowledged, committed.filter((key) => key.startsWith(prefix))], [keys, keys]);
+    };
+    await Promise.all([send('a', 2_500), send('b', 1_024).then(() => send('c', 1_024))]);
+    assert.equal(retried.size, 5);
+  });
+
+  test('a list without receipts reports which features need an upgrade', async () => {
+    cluster.node('n1').submitScript = () => refused('NOT_FINALIZED');
+    for (const fields of [{}, { force: true }, { tags: { a: 'é' } }, { effectiveAt: -1 }]) {
+      const item = { key: 'k', ...PAY, ...fields };
+      const { message } = await failureOf(ledger.accounts().transfer(item));
+      const [result] = await ledger.accounts().transferMany([item], { receipts: false });
+      assert.equal(result?.ok === false && result.error.message, message);
+    }
+  });
+
   test('transferMany sends nothing after an item whose retry could still commit', async () => {
     const node = cluster.node('n1');
     const abort = new AbortController();
