@@ -37,6 +37,7 @@ import { checkCommitBefore, checkPartition, checkType } from '../input/transacti
 import { checkFields, openOperations, singleOperation, transferOperations } from '../submit/account-input.ts';
 import { OrderedSubmit } from '../submit/submit-in-order.ts';
 import type { Submits } from '../submit/submits.ts';
+import { TRANSFER_TYPE } from '../submit/transfer-writer.ts';
 import { AccountReader } from './account-reader.ts';
 
 /** The fields that every write takes in addition to those of its operation. Only postings take `effectiveAt`. */
@@ -69,7 +70,7 @@ const NO_DATA = new Uint8Array(0);
 const OPEN = { name: 'open', type: 'ledgerline.account.open' };
 const TRANSFER: Write<AccountTransfer> = {
   name: 'transfer',
-  type: 'ledgerline.account.transfer',
+  type: TRANSFER_TYPE,
   operations: (input) => transferOperations(input, POSTING_FIELDS),
 };
 const HOLD: Write<AccountHoldInput> = {
@@ -151,6 +152,13 @@ export class LedgerAccounts implements AccountReads {
   }
 
   transfer(input: AccountTransfer & WriteFields, options?: CallOptions): Promise<AccountReceipt> {
+    try {
+      const checked = options === undefined ? NO_OPTIONS : checkCallOptions(checkFields(options, 'the options', OPTION_FIELDS));
+      const receipt = this.#submits.maybeSubmitTransfer(input, this.partition, checked);
+      if (receipt !== undefined) return receipt as Promise<AccountReceipt>;
+    } catch {
+      // Nothing was queued. The general path reports the error.
+    }
     return this.#write(TRANSFER, input, options);
   }
 
@@ -203,6 +211,7 @@ export class LedgerAccounts implements AccountReads {
   /** `options` are already validated. */
   #addItem(ordered: OrderedSubmit, position: number, input: TransferList[number], options: CallOptions): void {
     try {
+      if (ordered.maybeAddTransfer(position, input, options)) return;
       const prepared = this.#submits.prepareOwn(this.#keyedTransaction(TRANSFER, input));
       const own = callOptions(input, options);
       ordered.add(position, prepared, own === options ? own : checkCallOptions(own));

@@ -232,7 +232,7 @@ export function lockName(name: string | Uint8Array): Uint8Array {
   return bytes;
 }
 
-function dataOf(data: string | Uint8Array | undefined): Uint8Array | MeasuredText {
+export function dataOf(data: string | Uint8Array | undefined): Uint8Array | MeasuredText {
   if (typeof data !== 'string') return borrowedBytes(data, 'data');
   const length = Buffer.byteLength(data);
   // A string with one byte per character is ASCII, and needs no check for lone surrogates.

@@ -48,8 +48,6 @@ export interface OperationContext {
 const FIELD_NAMES = byOperation(({ fields }) => Object.keys(fields));
 const CHECKED_FIELDS = byOperation((_, kind) => withTypesFirst(OPERATION_FIELDS[kind], ['enum', 'duration']));
 const TRANSFER_FIELDS = [...FIELD_NAMES.leg, 'legs'];
-/** Precomputed, because only an error message needs them. */
-const LEG_LABELS = Array.from({ length: 8 }, (_, at) => legLabel(at));
 /** Bounds the cost of parsing. The largest amount has 39 digits; the rest allows for leading zeros. */
 const DIGITS_MAX = 128;
 
@@ -81,23 +79,17 @@ export function transferOperations(input: AccountTransfer, others = NO_OTHER_FIE
 }
 
 function legOperations(input: AccountTransfer, legs: readonly AccountLegInput[]): WireAccountOperation[] {
-  const { from, to, amount, upTo } = input as Partial<AccountLegInput>;
-  if (from !== undefined || to !== undefined || amount !== undefined || upTo !== undefined || !isPlainLeg(input)) {
-    const name = FIELD_NAMES.leg.find((one) => one !== 'force' && Reflect.get(input, one) !== undefined);
-    if (name !== undefined) throw invalid(`transfer: \`${name}\` cannot be combined with \`legs\`: put it in a leg`);
-  }
+  for (const name of FIELD_NAMES.leg)
+    if (name !== 'force' && Reflect.get(input, name) !== undefined)
+      throw invalid(`transfer: \`${name}\` cannot be combined with \`legs\`: put it in a leg`);
   if (checkList(legs, 'transfer: `legs`').length === 0) throw invalid('transfer: `legs` is empty');
   const force = checkFlag(input.force, 'transfer', 'force');
   return legs.map((leg, at) => {
-    const what = LEG_LABELS[at] ?? legLabel(at);
+    const what = `transfer: legs[${at}]`;
     const operation = legOperation(checkFields(leg, what, FIELD_NAMES.leg), what);
     if (force && leg.upTo) throw invalid(`${what}: \`force\` cannot be combined with \`upTo\``);
     return force && operation.kind === 'leg' ? { ...operation, force } : operation;
   });
-}
-
-function legLabel(at: number): string {
-  return `transfer: legs[${at}]`;
 }
 
 /** Plain legs have a hand-written fast path, because nearly every operation is one. */

@@ -55,15 +55,28 @@ export class EncodedBatch {
     this.#buffers = buffers;
   }
 
+  get buffer(): Buffer {
+    return this.#buffer;
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
   get isFull(): boolean {
     return this.length === this.#ends.length || this.#bytes >= BYTES_MAX;
   }
 
-  add(input: CheckedInput, { position, key, settings, operations }: BatchItem): void {
-    const at = this.length;
+  add(input: CheckedInput, item: BatchItem): void {
     const end = this.#bytes + bytesField(input.body);
     if (end > this.#buffer.length) this.#grow(end);
     writeTransaction(this.#buffer, this.#bytes, input);
+    this.addWritten(end, item);
+  }
+
+  /** Adds an item that was written to `buffer`, from `bytes` to `end`. */
+  addWritten(end: number, { position, key, settings, operations }: BatchItem): void {
+    const at = this.length;
     const previous = at === 0 ? settings : (this.#settings[at - 1] as ItemSettings);
     this.#settings[at] = isSame(previous, settings) ? previous : settings;
     this.#positions[at] = position;
@@ -91,7 +104,6 @@ export class EncodedBatch {
     } as BatchItem;
   }
 
-  /** `keyAt` is only used for generated keys, which a list does not have. */
   location(at: number): BufferLocation {
     const start = at === 0 ? 0 : (this.#ends[at - 1] as number);
     return { holder: undefined, buffer: this.#buffer, start, end: this.#ends[at] as number, keyAt: start };

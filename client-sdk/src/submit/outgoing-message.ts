@@ -3,6 +3,7 @@
 
 import type { BufferPool } from '../../protocol/buffer-pool.ts';
 import type { WireTraceContext } from '../../protocol/messages.ts';
+import { copyRange } from '../../protocol/slab.ts';
 import { encodeTraces, SUBMIT_HEAD_BYTES, writeSubmitHead } from '../../protocol/stream-codec.ts';
 import { writeTransaction } from '../../protocol/transaction.ts';
 import { bytesField } from '../../protocol/wire.ts';
@@ -50,11 +51,11 @@ export class OutgoingMessage implements SubmitMessage, TransactionHolder {
 
   /** Copies a call from another message. */
   copy(call: SubmitCall): void {
-    const { bytes, keyAt } = call;
+    const { location, length, keyAt } = call;
     const start = this.#end;
-    const end = start + bytes.length;
+    const end = start + length;
     this.#ensureCapacity(end);
-    this.#buffer.set(bytes, start);
+    copyRange(location.buffer, location.start, location.end, this.#buffer, start);
     this.#add(call, { start, end, keyAt: start + keyAt });
   }
 

@@ -97,7 +97,7 @@ export interface BufferLocation {
   readonly buffer: Buffer;
   readonly start: number;
   readonly end: number;
-  /** The position of the idempotency key in `buffer`. */
+  /** The position of the idempotency key in `buffer`. It is used only if the key is generated. */
   readonly keyAt: number;
 }
 

@@ -82,6 +82,18 @@ export class OrderedSubmit {
     });
   }
 
+  /** Like `add`, for the caller's own object. Returns false if the item needs `add`, which also allocates the space. */
+  maybeAddTransfer(position: number, input: unknown, options: CallOptions): boolean {
+    const batch = this.#batch;
+    if (batch === undefined || batch.isFull) return false;
+    const written = this.#submits.maybeWriteTransfer(input, { buffer: batch.buffer, start: batch.bytes, receipts: this.#list.receipts });
+    if (written === undefined) return false;
+    const { end, key, type, operations, annotations } = written;
+    const settings = { type, commitBefore: undefined, options, retry: NO_PAYLOAD, requirement: annotations === undefined ? 0 : 1 };
+    batch.addWritten(end, { position, key, settings, operations });
+    return true;
+  }
+
   addInvalid(position: number, key: Key, cause: unknown): void {
     const error = this.#unsent(cause, key);
     this.#invalid.push({ position, key: isKeyHandle(key) ? undefined : copyBytes(key), error });

@@ -18,6 +18,7 @@ import { type RetryCalls, submitIfKeyTaken } from './retries.ts';
 import { type RetryCheck, SubmitCall } from './submit-call.ts';
 import { SubmitSpan } from './submit-span.ts';
 import { Submitter } from './submitter.ts';
+import { TRANSFER_BYTES_MAX, type TransferTarget, TransferWriter, type WrittenTransfer } from './transfer-writer.ts';
 
 export const NO_PAYLOAD: RetryCheck = { original: undefined };
 /** These errors mean that the leader has checked the key, so they resolve all calls under it. */
@@ -53,10 +54,14 @@ export class Submits {
   readonly #keys = new KeyGenerator();
   readonly #types = new KnownTypes();
   readonly #submitters = new Map<number, Submitter>();
+  readonly #transfers: TransferWriter;
+  /** `undefined` while it is in use: a getter of the input, or the tracer, may submit another transfer. */
+  #scratch: Buffer | undefined = Buffer.allocUnsafe(TRANSFER_BYTES_MAX);
 
   constructor(context: ClientContext, parts: SubmitsParts) {
     this.#context = context;
     this.#parts = parts;
+    this.#transfers = new TransferWriter(context, this.#types);
     this.calls = {
       submit: (input, options, retry) => new Promise((resolve, reject) => this.#send(input, options, { resolve, reject }, retry)),
       payloads: context.payloads,
@@ -85,6 +90,47 @@ export class Submits {
         reject(this.unsent(error, prepared.input));
       }
     });
+  }
+
+  /** See `TransferWriter.maybeWrite`. Throws CLOSED. */
+  maybeWriteTransfer(input: unknown, target: TransferTarget): WrittenTransfer | undefined {
+    const written = this.#transfers.maybeWrite(input, target);
+    if (written !== undefined) this.#parts.checkAcceptsWrites();
+    return written;
+  }
+
+  /** Submits a transfer, unless it needs the general path. `options` are already validated. Throws CLOSED. */
+  maybeSubmitTransfer(input: unknown, partition: number, options: CallOptions): Promise<SubmitReceipt> | undefined {
+    const buffer = this.#scratch;
+    if (buffer === undefined) return undefined;
+    this.#scratch = undefined;
+    try {
+      const written = this.maybeWriteTransfer(input, { buffer, start: 0, receipts: true });
+      if (written === undefined) return undefined;
+      const { tracer, defaultDeadlineMs } = this.#context;
+      const owner = this.submitter(partition);
+      return new Promise((resolve, reject) => {
+        const call = new SubmitCall({
+          owner,
+          partition,
+          givenKey: { named: written.key, partition },
+          isInDoubt: false,
+          seen: undefined,
+          deadlineMs: options.deadlineMs ?? defaultDeadlineMs,
+          signal: options.signal,
+          span: tracer === undefined ? undefined : new SubmitSpan(tracer, { partition, type: written.type }),
+          retry: NO_PAYLOAD,
+          accountOperations: written.operations,
+          annotations: written.annotations,
+          resolve,
+          reject,
+        });
+        call.setLocation({ holder: undefined, buffer, start: 0, end: written.end, keyAt: 0 });
+        owner.submitEncoded(call, undefined);
+      });
+    } finally {
+      this.#scratch = buffer;
+    }
   }
 
   /** Throws INVALID or CLOSED. */

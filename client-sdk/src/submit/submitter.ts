@@ -122,12 +122,13 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
     else call.fail(call.error(...error));
   }
 
-  /** Queues a call of a sequence, whose transaction is already encoded. */
+  /** Queues a call whose transaction is already encoded. */
   submitEncoded(call: SubmitCall, commitBefore: number | undefined): void {
     const error = this.#admit(call, commitBefore);
     if (error !== undefined) call.fail(call.error(...error));
     else {
-      this.#queue.add(call);
+      if (call.sequence === undefined) this.#queue.messageFor(call.length).copy(call);
+      else this.#queue.add(call);
       this.#open(call);
     }
   }
