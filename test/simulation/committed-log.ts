@@ -7,7 +7,6 @@ import { TransferRow } from '../../consensus/vocabulary/transfer-row.ts';
 import type { ClusterLimits, Entry } from '../../consensus/vocabulary/types.ts';
 import { shortDigest } from '../../rpc/protocol/digests.ts';
 import { parseEnvelope } from '../../rpc/protocol/envelope.ts';
-import { GENEROUS_LIMITS } from '../support/submissions.ts';
 import type { AccountChecker, LoggedOutcome } from './account-checker.ts';
 import type { TimeChecker } from './clocks.ts';
 import type { CommittedMemberships } from './configurations.ts';
@@ -192,7 +191,10 @@ function requestDigestOf(row: BatchRow): Uint8Array {
   const accountOperations = ('legs' in outcome ? outcome.legs : []).map(
     ({ from, to, amount }) => ({ kind: 'leg', from: textOf(Buffer.from(from)), to: textOf(Buffer.from(to)), amount, upTo: false }) as const,
   );
-  return parseEnvelope(encodeTransaction({ ...parseTransaction(row.transaction), accountOperations }), GENEROUS_LIMITS).content;
+  return parseEnvelope(encodeTransaction({ ...parseTransaction(row.transaction), accountOperations }), {
+    transactionBytesMax: 4096,
+    locksMax: 0,
+  }).content;
 }
 
 function evictOldest(table: Map<string, number>): number {

@@ -193,7 +193,7 @@ describe('account writes', () => {
 
   test('a list without receipts reports which features need an upgrade', async () => {
     cluster.node('n1').submitScript = () => refused('NOT_FINALIZED');
-    for (const fields of [{}, { force: true }, { tags: { a: 'é' } }, { effectiveAt: -1 }]) {
+    for (const fields of [{}, { force: true }, { tags: { a: 'é' } }, { effectiveAt: new Date(-1) }]) {
       const item = { key: 'k', ...PAY, ...fields };
       const { message } = await failureOf(ledger.accounts().transfer(item));
       const [result] = await ledger.accounts().transferMany([item], { receipts: false });
