@@ -136,12 +136,13 @@ export class NodeKeyIndex implements KeyIndex, VersionedKeyIndex {
   }
 
   stats(): KeyIndexStats {
-    const files = [...this.#runs.partitions.values()].flatMap(({ runs }) => runs.map(({ file }) => file));
+    const runs = [...this.#runs.partitions.values()].flatMap((partition) => partition.runs);
+    const files = runs.map(({ file }) => file);
     return {
       keys: sum(files.map(({ keys }) => keys)),
       runs: files.length,
       diskBytes: sum(files.map(({ summaryAt, summaryBytes }) => summaryAt + summaryBytes)),
-      memoryBytes: sum(files.map(({ summaryBytes }) => summaryBytes)),
+      memoryBytes: sum(runs.map(({ memoryBytes }) => memoryBytes)),
       levelKeys: sum([...this.#level.keyCounts().values()]),
     };
   }

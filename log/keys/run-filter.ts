@@ -89,6 +89,8 @@ export class FilterProbe {
 
 /** Adds rows to a filter. It omits ordered records, because lookups by id ignore them. */
 export class FilterBuilder {
+  /** The number of rows that are in the filter. */
+  keys = 0;
   readonly #filter: Uint8Array;
   readonly #seed: number;
   /** The block and the second hash of each key in the current group. */
@@ -127,6 +129,7 @@ export class FilterBuilder {
 
   /** Proceeds lane by lane, so that the cache misses of different keys overlap. */
   #setBits(keys: number): void {
+    this.keys += keys;
     const [filter, starts, hashes] = [this.#filter, this.#starts, this.#hashes];
     for (let lane = 0; lane < LANES; lane++) {
       const salt = LANE_SALTS[lane] as number;

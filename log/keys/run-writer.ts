@@ -24,6 +24,8 @@ import { FilterBuilder } from './run-filter.ts';
 const STEPS_PER_SYNC = 32;
 /** Runs up to this size get fingerprints. They cause most false positives of a large index, but hold few keys. */
 const FINGERPRINT_KEYS_MAX = 2 ** 22;
+/** If a smaller share of the rows is in the filter, it has few false positives even without fingerprints. */
+const FINGERPRINT_SHARE_MIN = 2 / 3;
 
 export interface WritePolicy {
   /** Runs each call that needs disk space, and decides whether to retry it if the disk is full. */
@@ -142,20 +144,24 @@ class SummaryBuilder {
   readonly file: RunFile;
   /** The stored form of `summary`. */
   readonly bytes: Uint8Array;
-  readonly summary: RunSummary;
+  readonly #summary: RunSummary;
   readonly #filter: FilterBuilder;
   #count = 0;
 
   constructor(file: RunFile) {
     this.file = file;
     this.bytes = new Uint8Array(file.summaryBytes);
-    this.summary = { ...file.split(this.bytes), fingerprints: file.keys <= FINGERPRINT_KEYS_MAX ? new Uint16Array(file.keys) : undefined };
-    this.#filter = new FilterBuilder(this.summary.filter, file.location.seed);
+    this.#summary = { ...file.split(this.bytes), fingerprints: file.keys <= FINGERPRINT_KEYS_MAX ? new Uint16Array(file.keys) : undefined };
+    this.#filter = new FilterBuilder(this.#summary.filter, file.location.seed);
+  }
+
+  get summary(): RunSummary {
+    return this.#filter.keys < FINGERPRINT_SHARE_MIN * this.#count ? this.file.split(this.bytes) : this.#summary;
   }
 
   /** Adds the next rows of the run. */
   add(rows: KeyRows): void {
-    const { fences, fingerprints } = this.summary;
+    const { fences, fingerprints } = this.#summary;
     const first = this.#count;
     this.#count += keyCountOf(rows);
     this.#filter.add(rows, fingerprints?.subarray(first));

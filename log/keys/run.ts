@@ -46,6 +46,10 @@ export class Run {
     return this.#isObsolete;
   }
 
+  get memoryBytes(): number {
+    return this.file.summaryBytes + (this.#summary?.fingerprints?.byteLength ?? 0);
+  }
+
   async loadSummary(): Promise<void> {
     const bytes = new Uint8Array(this.file.summaryBytes);
     let at = 0;

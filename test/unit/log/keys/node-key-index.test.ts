@@ -69,7 +69,7 @@ test('a new cluster writes runs from its first key on', async () => {
   const { index, migrated } = await open('new');
   await index.raiseFormat(2);
   await index.put(1, packKeys(KEYS), 1500);
-  assert.deepEqual([index.stats(), migrated], [{ keys: 1500, runs: 1, diskBytes: 68_480, memoryBytes: 2944, levelKeys: 0 }, []]);
+  assert.deepEqual([index.stats(), migrated], [{ keys: 1500, runs: 1, diskBytes: 68_480, memoryBytes: 2944 + 2 * 1500, levelKeys: 0 }, []]);
   assert.equal(index.batching.keysMax, 131_072);
   await index.close();
 });

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Disk } from '../../../../consensus/ports/disk.ts';
 import { defined } from '../../../../consensus/vocabulary/assert.ts';
+import { KEY_FLAG_ORDERED, KEY_FLAGS_AT, KEY_ROW_BYTES } from '../../../../consensus/vocabulary/key-rows.ts';
 import { RunKeyIndex } from '../../../../log/keys/run-key-index.ts';
 import { chunksOf, keysOf, type NamedKey, packKeys } from '../../../support/key-rows.ts';
 import { hashedKeys, RUNS_PATH, RunTimers, runOptions, sortedById, yieldUntil } from '../../../support/key-runs.ts';
@@ -124,6 +125,16 @@ test('the fingerprints of a new run rule out the false positives of its filter, 
   await putAll(index, keys, keys.length);
   assert.ok(keys.every(({ id }) => index.mayContain(1, id)));
   assert.equal(KEYS.slice(keys.length).filter(({ id }) => index.mayContain(1, id)).length, 0);
+  await index.close();
+});
+
+test('a new run with one tag for each key takes less than 2 bytes of memory for each record', async () => {
+  const index = await RunKeyIndex.open(runOptions(new MemoryDisk()));
+  const rows = packKeys(KEYS);
+  for (let at = 0; at < rows.length; at += 2 * KEY_ROW_BYTES) rows[at + KEY_FLAGS_AT] = KEY_FLAG_ORDERED;
+  await index.put(1, rows, KEYS.length);
+  assert.ok(defined(index.partitions.get(1)?.runs[0], 'a run').memoryBytes < 2 * KEYS.length);
+  assert.ok(KEYS.every(({ id }, at) => at % 2 === 0 || index.mayContain(1, id)));
   await index.close();
 });
 
