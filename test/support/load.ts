@@ -104,7 +104,8 @@ export class Load {
   /** Waits for `count` further acknowledgements. */
   async more(count: number): Promise<void> {
     const target = this.acknowledged.length + count;
-    await until(`${target} are acknowledged`, () => this.acknowledged.length >= target, 60_000);
+    await until(`${target} are acknowledged`, () => this.#failure !== undefined || this.acknowledged.length >= target, 60_000);
+    assert.ifError(this.#failure);
   }
 
   /** Stops the writers. Every id is then acknowledged, void, or was refused without any effect. */

@@ -63,7 +63,9 @@ export class Recorder {
   /** Resolves a key permanently. */
   resolve(client: Client, { key, partition = 1, isGenerated }: HistoryKey, options: CallOptions): Promise<ResolveCall> {
     return this.call(client, { op: 'resolve', key, ...(partition === 1 ? {} : { partition }) }, async () => {
-      const answer = await client.ledger.resolve(isGenerated ? { generated: Buffer.from(key, 'hex') } : key, { ...options, partition });
+      // The upgrade test also uses the client of the first release, which does not accept a bare string.
+      const handle: KeyInput = isGenerated ? { generated: Buffer.from(key, 'hex') } : { named: key };
+      const answer = await client.ledger.resolve(handle, { ...options, partition });
       return answer.kind === 'committed' ? { result: 'committed', offset: answer.offset } : { result: 'void' };
     });
   }
