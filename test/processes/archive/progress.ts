@@ -10,6 +10,8 @@ export const MiB = 1024 * 1024;
 const DATA_BYTES = 32 * 1024;
 const STEP_PAYMENTS = 8;
 const STEP_SMALL_PAYMENTS = 1500;
+/** A payment then takes about four times as much log as its key takes in a snapshot. */
+export const SMALL_DATA_BYTES = 75;
 const TRICKLE_PAYMENTS = 40;
 const TRICKLE_MS = 200;
 /** The smallest limit that leaves a segment of slack: two are retained, one is being written, and each has 1 MiB. */
@@ -106,8 +108,8 @@ export async function payPaced(
   { partition = 1, size }: { readonly partition?: number; readonly size: 'small' | 'large' },
 ): Promise<void> {
   if ((await untilCaughtUp(ledger)) > PACED_LIMIT_BYTES - MiB) return trickle(ledger, payments, partition);
-  const [length, options] = size === 'small' ? [STEP_SMALL_PAYMENTS, { partition }] : [STEP_PAYMENTS, { partition, dataBytes: DATA_BYTES }];
-  await Promise.all(Array.from({ length }, () => payments.pay(ledger, options)));
+  const [length, dataBytes] = size === 'small' ? [STEP_SMALL_PAYMENTS, SMALL_DATA_BYTES] : [STEP_PAYMENTS, DATA_BYTES];
+  await Promise.all(Array.from({ length }, () => payments.pay(ledger, { partition, dataBytes })));
 }
 
 /** Adds a few KiB, and takes at least 200 ms. */

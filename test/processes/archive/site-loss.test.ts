@@ -17,7 +17,7 @@ import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, SETTLE_MS, temporaryDirectory } from '../../support/processes.ts';
 import { diskUseOf, sizesText, sizeText, staleSnapshots, withinLimit } from './disk-use.ts';
 import { type Payment, Payments, SECRET, transfer } from './payments.ts';
-import { indexOf, MiB, PACED_LIMIT_BYTES, payPaced, untilArchived } from './progress.ts';
+import { indexOf, MiB, PACED_LIMIT_BYTES, payPaced, SMALL_DATA_BYTES, untilArchived } from './progress.ts';
 import { Site } from './site.ts';
 
 const LONG_SECONDS = Number(process.env.LEDGERLINE_ARCHIVE_SECONDS ?? 0);
@@ -31,7 +31,7 @@ const LIMITS_WRITTEN = 5;
 const KEYS_MIN = Math.ceil(((IS_LONG ? 2 : 1.5) * LIMIT_BYTES) / KEY_ROW_BYTES);
 /** Partition 1 has many small payments. Partition 2 has few large ones, so it keeps taking complete snapshots. */
 const UNPACED = [
-  { partition: 1, payers: 1024, dataBytes: SECRET.length, paymentsMin: KEYS_MIN },
+  { partition: 1, payers: 1024, dataBytes: SMALL_DATA_BYTES, paymentsMin: KEYS_MIN },
   { partition: 2, payers: 2, dataBytes: 32 * 1024, paymentsMin: (2 * LIMIT_BYTES) / (32 * 1024) },
 ];
 const LOSS_MS_MAX = 10_000;

@@ -189,9 +189,9 @@ describe('account operations', () => {
       fc.property(admissibleTransaction, operations, (logged, list) => {
         const submitted = withOperations(logged, list);
         const before = hex(submitted);
-        const { accounts, content, ...rest } = parseEnvelope(submitted, LIMITS);
+        const { accounts, content, bytes, ...rest } = parseEnvelope(submitted, LIMITS);
         const { content: plainContent, ...plain } = parseEnvelope(logged, LIMITS);
-        assert.deepEqual(shown(rest), shown(plain));
+        assert.deepEqual(shown({ ...rest, bytes }), shown(plain));
         assert.deepEqual(shown(accounts), shown({ operations: list.map(parsedOf), keyBytes: codec.parseTransaction(logged).key.bytes }));
         assert.equal(hex(content) === hex(plainContent), rest.key.kind === 'generated');
         assert.equal(hex(submitted), before);
