@@ -342,13 +342,13 @@ test('released programs refuse data of a later format by version, and never repo
     assert.equal(balances?.alice, 6n);
   }
 
-  await context.test('after a released restore of accounts, a released node stops and this version adopts format 2', async (inner) => {
+  await context.test('after a released restore of transfers, a released node stops and this version adopts format 3', async (inner) => {
     await using adopted = await restored(inner, byRelease, async (file) => {
       assert.equal((await runProgram(second, 'restore', byRelease, '--config', file)).code, 0);
       const { code, text } = await runProgram(second, 'serve', '--config', file);
       assert.deepEqual([code, /the rows of a batch end where it says/.test(text)], [1, true], text);
     });
-    await until('the node has format 2', async () => (await adopted.clusterFormat()) === 2, READY_MS);
+    await until('the node has format 3', async () => (await adopted.clusterFormat()) === 3, READY_MS);
     const { balances } = await adopted.accounts().transfer({ key: 'again', from: 'bank', to: 'alice', amount: 1n });
     assert.equal(balances?.alice, 6n);
   });
