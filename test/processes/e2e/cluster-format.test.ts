@@ -299,7 +299,9 @@ test('released programs refuse data of a later format by version, and never repo
   await cp(backup, before, { recursive: true });
   await ledger.finalizeUpgrade();
   await ledger.accounts().open(ACCOUNTS);
-  await ledger.accounts().transfer({ key: 'k', from: 'bank', to: 'alice', amount: 5n });
+  // With so many legs it gets a general row, so the log has only data of format 2.
+  const legs = Array.from({ length: 100 }, (_, at) => ({ from: 'bank', to: 'alice', amount: at === 0 ? 5n : 0n }));
+  await ledger.accounts().transfer({ key: 'k', legs });
   await commands.json('backup', 'save', backup, '--snapshot');
   assert.equal((await runProgram(second, 'backup', 'save', byRelease, '--url', cluster.url)).code, 0);
 
@@ -342,13 +344,13 @@ test('released programs refuse data of a later format by version, and never repo
     assert.equal(balances?.alice, 6n);
   }
 
-  await context.test('after a released restore of transfers, a released node stops and this version adopts format 3', async (inner) => {
+  await context.test('after a released restore of accounts, a released node stops and this version adopts format 2', async (inner) => {
     await using adopted = await restored(inner, byRelease, async (file) => {
       assert.equal((await runProgram(second, 'restore', byRelease, '--config', file)).code, 0);
       const { code, text } = await runProgram(second, 'serve', '--config', file);
       assert.deepEqual([code, /the rows of a batch end where it says/.test(text)], [1, true], text);
     });
-    await until('the node has format 3', async () => (await adopted.clusterFormat()) === 3, READY_MS);
+    await until('the node has format 2', async () => (await adopted.clusterFormat()) === 2, READY_MS);
     const { balances } = await adopted.accounts().transfer({ key: 'again', from: 'bank', to: 'alice', amount: 1n });
     assert.equal(balances?.alice, 6n);
   });
