@@ -38,12 +38,15 @@ export class ModelCluster {
   /** The configuration in each membership entry, by index and term. */
   readonly #changes = new Map<string, Configuration>();
   readonly #sent = new Map<string, Sending[]>();
+  /** The parts of all appends that could leave at once. */
+  readonly #appendParts = new Set<string>();
   /** For every entry that any log has held, by index and term: the term of the preceding entry. */
   readonly #before = new Map<string, number>();
 
   noteSent(message: Message, { by, waitsFor }: Omit<Sending, 'terms'>): void {
     const key = keyOf(message);
     const terms = termsOf(message);
+    if (waitsFor <= by.persistedSequence) for (const part of partsOf(message)) this.#appendParts.add(part);
     const others = this.#sent.get(key);
     if (others === undefined) this.#sent.set(key, [{ by, waitsFor, terms }]);
     // A duplicate from the same instance can be delivered as soon as the first copy can.
@@ -53,12 +56,14 @@ export class ModelCluster {
 
   /**
    * Whether this message was sent, and whether the write that it waits for is durable. A message may arrive late,
-   * repeatedly, or never. An append may be truncated to a non-empty prefix of its entries.
+   * repeatedly, or never. An append may be truncated to a non-empty prefix of its entries, and the driver may coalesce
+   * the appends of one term to one follower.
    */
   sendingOf(message: Message): 'never-sent' | 'held' | 'left' {
     const terms = termsOf(message);
     const sendings = (this.#sent.get(keyOf(message)) ?? []).filter((sending) => isBeginning(terms, sending.terms));
-    if (sendings.length === 0) return 'never-sent';
+    if (sendings.length === 0)
+      return terms.length > 0 && partsOf(message).every((part) => this.#appendParts.has(part)) ? 'left' : 'never-sent';
     return sendings.some(({ by, waitsFor }) => waitsFor <= by.persistedSequence) ? 'left' : 'held';
   }
 
@@ -93,6 +98,15 @@ export class ModelCluster {
 
 function termsOf(message: Message): readonly number[] {
   return message.kind === 'append' ? message.terms : [];
+}
+
+/** Keys for the start, the commit index and each entry of an append. Each also has all its other fields. */
+function partsOf(message: Message): string[] {
+  if (message.kind !== 'append') return [];
+  const { previousIndex, previousTerm, commit, terms } = message;
+  const rest = keyOf({ ...message, previousIndex: 0, previousTerm: 0, commit: 0 });
+  const entries = terms.map((term, at) => `entry ${previousIndex + 1 + at}^${term}`);
+  return [`after ${previousIndex}^${previousTerm}`, `commit ${commit}`, ...entries].map((part) => rest + part);
 }
 
 /** Whether `terms` is a prefix of `whole`. An empty list matches only an empty list. */

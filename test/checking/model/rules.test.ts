@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { TraceEvent } from '../../../consensus/core/trace.ts';
 import type { Configuration } from '../../../consensus/vocabulary/configuration.ts';
+import { ModelCluster } from './cluster.ts';
 import { replayTraces } from './files.ts';
 import { Hand, history, M, message, N1, N2, N3, persisted, receive, send, TICK } from './hand.ts';
 import { BrokenRule, RULES, type Rule } from './rules.ts';
@@ -321,4 +322,25 @@ test('a message that is missing from its sender’s trace is reported once no tr
   const { steps } = history('told');
   const without = [N1, N2, N3].map((node) => steps.filter((step) => step[0]?.node === node && (node !== N2 || (step[0]?.step ?? 0) < 2)));
   assert.throws(() => replayTraces(without), /message-was-sent: n2 never sent .*vote-reply/);
+});
+
+test('a coalesced append has only entries and a commit index that the leader sent to that follower', () => {
+  const cluster = new ModelCluster();
+  const by = { persistedSequence: 0 } as Parameters<ModelCluster['noteSent']>[1]['by'];
+  const first = {
+    kind: 'append',
+    from: N1,
+    to: N2,
+    term: 2,
+    previousIndex: 4,
+    previousTerm: 1,
+    terms: [2],
+    sizes: [1],
+    commit: 4,
+  } as const;
+  for (const sent of [first, { ...first, previousIndex: 5, previousTerm: 2, commit: 5 }]) cluster.noteSent(sent, { by, waitsFor: 0 });
+  const merged = { ...first, terms: [2, 2], commit: 5 };
+  assert.equal(cluster.sendingOf(merged), 'left');
+  for (const change of [{ terms: [2, 2, 2] }, { terms: [1, 2] }, { commit: 6 }, { previousTerm: 2 }, { term: 3 }, { to: N3 }])
+    assert.equal(cluster.sendingOf({ ...merged, ...change }), 'never-sent');
 });
