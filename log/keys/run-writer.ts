@@ -140,6 +140,11 @@ class RunWriter {
   }
 }
 
+/** Allocates the fingerprints of a run, unless it is too large for them. */
+export function maybeFingerprints(keys: number): Uint16Array | undefined {
+  return keys <= FINGERPRINT_KEYS_MAX ? new Uint16Array(keys) : undefined;
+}
+
 class SummaryBuilder {
   readonly file: RunFile;
   /** The stored form of `summary`. */
@@ -151,7 +156,7 @@ class SummaryBuilder {
   constructor(file: RunFile) {
     this.file = file;
     this.bytes = new Uint8Array(file.summaryBytes);
-    this.#summary = { ...file.split(this.bytes), fingerprints: file.keys <= FINGERPRINT_KEYS_MAX ? new Uint16Array(file.keys) : undefined };
+    this.#summary = { ...file.split(this.bytes), fingerprints: maybeFingerprints(file.keys) };
     this.#filter = new FilterBuilder(this.#summary.filter, file.location.seed);
   }
 

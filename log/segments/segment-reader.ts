@@ -173,6 +173,7 @@ export async function readBatchAt(segment: LiveSegment, file: DiskFile, offset: 
     const next = walk.peekHeader();
     return entryOf(step.header, step.payload, next?.index === index ? next.previousDigest : undefined);
   }
+  /* c8 ignore next: the loop never falls through */
 }
 
 /**

@@ -6,6 +6,7 @@ import type { Disk } from '../../../../consensus/ports/disk.ts';
 import { defined } from '../../../../consensus/vocabulary/assert.ts';
 import { KEY_FLAG_ORDERED, KEY_FLAGS_AT, KEY_ROW_BYTES } from '../../../../consensus/vocabulary/key-rows.ts';
 import { RunKeyIndex } from '../../../../log/keys/run-key-index.ts';
+import { maybeFingerprints } from '../../../../log/keys/run-writer.ts';
 import { chunksOf, keysOf, type NamedKey, packKeys } from '../../../support/key-rows.ts';
 import { hashedKeys, RUNS_PATH, RunTimers, runOptions, sortedById, yieldUntil } from '../../../support/key-runs.ts';
 import { rejectsWith } from '../../../support/log-fixture.ts';
@@ -136,6 +137,10 @@ test('a new run with one tag for each key takes less than 2 bytes of memory for 
   assert.ok(defined(index.partitions.get(1)?.runs[0], 'a run').memoryBytes < 2 * KEYS.length);
   assert.ok(KEYS.every(({ id }, at) => at % 2 === 0 || index.mayContain(1, id)));
   await index.close();
+});
+
+test('a run of more than 2^22 keys gets no fingerprints', () => {
+  assert.deepEqual([maybeFingerprints(2 ** 22)?.length, maybeFingerprints(2 ** 22 + 1)], [2 ** 22, undefined]);
 });
 
 test('four runs of a tier are merged into one, tier by tier, and their files are deleted', async () => {

@@ -12,6 +12,8 @@ import { openDataDirectory } from '../../../../log/data-directory.ts';
 import { encodeFrameHeader, FRAME_HEADER_BYTES } from '../../../../log/format/frame.ts';
 import { parseSegmentName, segmentSeed } from '../../../../log/format/segment-header.ts';
 import { encodeWrite } from '../../../../log/format/write-unit.ts';
+import { SegmentIndex } from '../../../../log/segments/segment-index.ts';
+import { readBatchAt } from '../../../../log/segments/segment-reader.ts';
 import {
   assertSameEntries,
   entriesAfter,
@@ -170,6 +172,12 @@ describe('a read', () => {
     assertSameEntries([(await log.batchAtOffset(third.firstOffset)) ?? assert.fail()], [third]);
     rot(scene, 2, 'header');
     assert.equal(await log.batchAtOffset(third.firstOffset), undefined);
+  });
+
+  test('of the batch at an offset finds nothing in a segment without locations', async () => {
+    const index = new SegmentIndex({ lastIndex: 0, lastTerm: 0, nextOffset: 1, lastDigest: new Uint8Array(32) });
+    const file = await new MemoryDisk().open('/segment', { create: true });
+    assert.equal(await readBatchAt({ index } as Parameters<typeof readBatchAt>[0], file, 1), undefined);
   });
 
   test('of a large entry by its offset reads the disk once', async () => {
