@@ -203,6 +203,8 @@ async function fillGeneration(options: SaveOptions, { data, previous, goals }: G
     const time = before?.isEndTime === undefined ? {} : { isEndTime: true as const };
     const isComplete = endTimes.length === 0;
     const clusterFormat = highestFormat(previous?.clusterFormat ?? 1, (await source.format?.()) ?? 1);
+    // Earlier `log` commands would skip transfer rows silently, and they read only this directory's own marker.
+    if (clusterFormat >= 3) await directory.raiseFormat(clusterFormat);
     const savedAt = before?.savedAt ?? Math.min(...endTimes);
     const archive = (await source.archiveBefore?.(partitions)) ?? before?.archive;
     const manifest = {

@@ -255,6 +255,17 @@ describe('the release 568f56a, in a partition with data of cluster format 3', { 
     assert.equal((await old.accounts().get(leg.to))?.balance, 40n);
   });
 
+  test('refuses to count the entries of a backup that this version has saved', async (context) => {
+    const backup = join(await temporaryDirectory(context), 'backup');
+    await succeeds('backup', 'save', backup, '--url', cluster.url);
+    const data = join(backup, 'data-0001');
+    const { code, text } = await runProgram((await releasedVersion('568f56a')).main, 'log', 'stats', data);
+    assert.notEqual(code, 0, text);
+    assert.match(text, /VERSION/);
+    assert.match(await succeeds('log', 'stats', data), /accounts/);
+    assert.match(await succeeds('backup', 'verify', data), /^sound: /m);
+  });
+
   test('saves a complete backup, which its own node never serves, and from which this version adopts format 3', async (context) => {
     const { main } = await releasedVersion('568f56a');
     const backup = join(await temporaryDirectory(context), 'backup');
