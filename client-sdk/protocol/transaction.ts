@@ -58,6 +58,8 @@ export const RESERVED_TYPE_PREFIX = 'ledgerline.';
 export const VOID_TYPE = 'ledgerline.void';
 /** The type of a transaction that holds only an answer, so that readers do not mistake a refusal for a payment. */
 export const ANSWER_TYPE = 'transact.answer';
+/** The default type of a transfer. */
+export const TRANSFER_TYPE = 'ledgerline.account.transfer';
 /** The reserved types that a client may give to a transaction with account operations. */
 export const ACCOUNT_WRITE_TYPES: ReadonlySet<string> = new Set(
   ['open', 'update', 'transfer', 'hold', 'capture', 'release', 'reverse', 'close-period', 'adjust', 'grant', 'revoke'].map(

@@ -8,6 +8,7 @@ import {
   bytesField,
   latin1,
   type ScannedTransaction,
+  TRANSFER_TYPE,
   tag,
   WIRE_BYTES,
   WIRE_VARINT,
@@ -23,7 +24,6 @@ const AMOUNT_TAG = tag(3, WIRE_BYTES);
 const UP_TO_TAG = tag(4, WIRE_VARINT);
 /** A `number` holds this many decimal digits exactly. */
 const SAFE_DIGITS = 15;
-const DEFAULT_TYPE = 'ledgerline.account.transfer';
 
 /** The server's `PackedLeg` has the same shape. */
 export interface PackedLeg {
@@ -58,13 +58,13 @@ export class PackedAccounts {
   /** All positions are in `bytes`. */
   constructor(bytes: Uint8Array, fields: ScannedTransaction, legs: readonly PackedLeg[], annotations: WireAnnotations | undefined) {
     const { loggedFrom, loggedTo } = fields;
-    const hasDefaultType = fields.type === DEFAULT_TYPE;
+    const hasDefaultType = fields.type === TRANSFER_TYPE;
     const hasContent = fields.header !== 0 || fields.dataFrom < fields.dataTo || fields.deltas.length > 0 || annotations !== undefined;
     this.packed = {
       bytes,
       legs,
       hasDefaultType,
-      fieldsAt: loggedFrom + (hasDefaultType ? bytesField(DEFAULT_TYPE.length) : 0),
+      fieldsAt: loggedFrom + (hasDefaultType ? bytesField(TRANSFER_TYPE.length) : 0),
       fieldsEnd: loggedTo,
       loggedBytes: bytesField(loggedTo - loggedFrom),
       isPlain: hasDefaultType && !hasContent && legs.length === 1 && legs[0]?.upTo === false,

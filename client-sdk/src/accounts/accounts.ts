@@ -3,6 +3,7 @@
 
 import type { OperationKind } from '../../protocol/account-operations.ts';
 import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
+import { TRANSFER_TYPE } from '../../protocol/transaction.ts';
 import type { CallOptions, RetryInput, TransactionInput } from '../api/api.ts';
 import type { AnnotationOptions } from '../api/api-account-annotations.ts';
 import type {
@@ -37,7 +38,6 @@ import { checkCommitBefore, checkPartition, checkType } from '../input/transacti
 import { checkFields, openOperations, singleOperation, transferOperations } from '../submit/account-input.ts';
 import { OrderedSubmit } from '../submit/submit-in-order.ts';
 import type { Submits } from '../submit/submits.ts';
-import { TRANSFER_TYPE } from '../submit/transfer-writer.ts';
 import { AccountReader } from './account-reader.ts';
 
 /** The fields that every write takes in addition to those of its operation. Only postings take `effectiveAt`. */

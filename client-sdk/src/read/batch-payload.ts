@@ -2,6 +2,7 @@
 // effects" and "Transfer rows" in log/FORMAT.md. It shares no code with the node, and trusts no length.
 import { EFFECTIVE_AT_TAG, unzigzag } from '../../protocol/account-tags.ts';
 import { splitTransactions } from '../../protocol/stream-codec.ts';
+import { TRANSFER_TYPE } from '../../protocol/transaction.ts';
 import { asBuffer, tag, varintBytes, WIRE_BYTES, WIRE_VARINT, WireError, WireReader, writeVarint } from '../../protocol/wire.ts';
 
 const HEADER_BYTES = 4;
@@ -78,7 +79,7 @@ function readTransferRow(row: WireReader): LoggedTransaction {
   const date = has('date') ? tagged(EFFECTIVE_AT_TAG, row.varint()) : NO_BYTES;
   const tags = has('tags') ? row.view() : NO_BYTES;
   if (has('caller')) outcome.push(field(5, row.view()), field(6, row.view()));
-  const type = has('defaultType') ? field(1, Buffer.from('ledgerline.account.transfer')) : NO_BYTES;
+  const type = has('defaultType') ? field(1, Buffer.from(TRANSFER_TYPE)) : NO_BYTES;
   return { transaction: field(15, type, take(row, row.end - row.at)), outcome: Buffer.concat([...outcome, date, tags]) };
 }
 

@@ -7,13 +7,12 @@ import { encodeAnnotations, type WireAnnotations } from '../../protocol/account-
 import { KEY_BYTES_MAX } from '../../protocol/codec-parts.ts';
 import type { WireLeg } from '../../protocol/messages-accounts.ts';
 import { TRANSACTION_TAG } from '../../protocol/stream-codec.ts';
-import { DATA_TAG, NAMED_KEY_TAG, TYPE_TAG } from '../../protocol/transaction.ts';
+import { DATA_TAG, NAMED_KEY_TAG, TRANSFER_TYPE, TYPE_TAG } from '../../protocol/transaction.ts';
 import { bytesField, type MeasuredText, tag, WIRE_BYTES, writeContent, writeLatin1, writeVarint } from '../../protocol/wire.ts';
 import type { ClientContext } from '../cluster/call-scope.ts';
 import { checkAnnotations } from '../input/annotations.ts';
 import { dataOf, type KnownTypes } from '../input/transaction-input.ts';
 
-export const TRANSFER_TYPE = 'ledgerline.account.transfer';
 /** The largest transaction that is written here. Its length has at most two bytes. */
 export const TRANSFER_BYTES_MAX = 8 * 1024;
 
