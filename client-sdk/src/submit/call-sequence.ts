@@ -1,11 +1,9 @@
 // Calls that must commit in order. They are sent in one message, which a leader admits in order and without gaps
 // (docs/protocol.md). Those that need a retry are resent together, once none is in flight.
 
-import type { BufferPool } from '../../protocol/buffer-pool.ts';
 import type { ErrorCode } from '../api/api.ts';
 import { isOutOfScope, type LedgerlineError } from '../api/errors.ts';
-import { OutgoingMessage } from './outgoing-message.ts';
-import type { OrderedCalls, SubmitCall } from './submit-call.ts';
+import type { MessageBuilder, OrderedCalls, SubmitCall } from './submit-call.ts';
 
 /** The same request would fail again with these codes, so later calls gain nothing by waiting for it. */
 const FINAL_CODES: readonly ErrorCode[] = ['DECLINED', 'KEY_REUSED', 'VOID', 'INVALID', 'TOO_LARGE', 'TOO_LATE'];
@@ -22,21 +20,20 @@ export function stoppedText(cause: LedgerlineError): string {
 
 export class CallSequence implements OrderedCalls {
   readonly #calls: SubmitCall[] = [];
-  #bytes = 0;
-  readonly #buffers: BufferPool;
+  bytes = 0;
   /** True until the first send, while every call is waiting. Afterwards, `#waiting` lists the waiting calls. */
-  #isNew = true;
+  isNew = true;
   readonly #waiting = new Set<SubmitCall>();
   readonly #failures = new Map<SubmitCall, LedgerlineError>();
 
-  constructor(buffers: BufferPool) {
-    this.#buffers = buffers;
+  get count(): number {
+    return this.#calls.length;
   }
 
   /** New calls must be added synchronously, and their transactions must be adjacent in one buffer. */
   addWaiting(call: SubmitCall): boolean {
-    if (this.#isNew) {
-      this.#bytes += call.length;
+    if (this.isNew) {
+      this.bytes += call.length;
       return this.#calls.push(call) === 1;
     }
     this.#waiting.add(call);
@@ -48,7 +45,7 @@ export class CallSequence implements OrderedCalls {
   }
 
   get hasWaiting(): boolean {
-    for (const call of this.#isNew ? this.#calls : this.#waiting) if (!call.isDone) return true;
+    for (const call of this.isNew ? this.#calls : this.#waiting) if (!call.isDone) return true;
     return false;
   }
 
@@ -56,14 +53,12 @@ export class CallSequence implements OrderedCalls {
     return this.#calls.some((call) => call.isInFlight);
   }
 
-  /** Returns the waiting calls in order, as a message. Those that follow a failed call are failed instead. */
-  takeMessage(): OutgoingMessage | undefined {
-    const isNew = this.#isNew;
-    this.#isNew = false;
-    const message = new OutgoingMessage(this.#bytes, this.#buffers);
+  moveTo(message: MessageBuilder): void {
+    const { isNew } = this;
+    this.isNew = false;
     if (isNew && !this.#calls.some((call) => call.isDone)) {
-      message.copyAdjacent(this.#calls, this.#bytes);
-      return message;
+      message.copyAdjacent(this.#calls, this.bytes);
+      return;
     }
     let failure: LedgerlineError | undefined;
     for (const call of this.#calls) {
@@ -72,6 +67,5 @@ export class CallSequence implements OrderedCalls {
       if (failure === undefined) message.copy(call);
       else call.cancel(call.error(failure.code, stoppedText(failure), failure, failure.hint));
     }
-    return message.calls.length === 0 ? undefined : message;
   }
 }

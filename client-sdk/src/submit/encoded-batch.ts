@@ -7,8 +7,11 @@ import { writeTransaction } from '../../protocol/transaction.ts';
 import { bytesField } from '../../protocol/wire.ts';
 import type { CallOptions, KeyInput } from '../api/api.ts';
 import type { CheckedInput } from '../input/transaction-input.ts';
-import { BYTES_MAX, TRANSACTIONS_MAX } from './outgoing-message.ts';
+import { BYTES_MAX } from './outgoing-message.ts';
 import type { BufferLocation, RetryCheck } from './submit-call.ts';
+
+/** The most transactions that a node accepts in one message. */
+const ITEMS_MAX = 4_096;
 
 /** The fields that rarely differ within a list. Consecutive items with equal settings share one object. */
 export interface ItemSettings {
@@ -46,7 +49,7 @@ export class EncodedBatch {
 
   /** `count` is the number of items that the list has left. */
   constructor(count: number, buffers: BufferPool) {
-    const capacity = Math.min(count, TRANSACTIONS_MAX);
+    const capacity = Math.min(count, ITEMS_MAX);
     this.#positions = new Array(capacity);
     this.#keys = new Array(capacity);
     this.#settings = new Array(capacity);

@@ -76,12 +76,24 @@ export interface SubmitMessage {
 
 /** Calls with account operations that must commit in order. Implemented by `CallSequence`. */
 export interface OrderedCalls {
+  /** The number of calls, and the size of their transactions. */
+  readonly count: number;
+  readonly bytes: number;
+  /** None of the calls has been sent. */
+  readonly isNew: boolean;
   readonly hasWaiting: boolean;
   readonly isInFlight: boolean;
   /** Marks the call as needing an attempt. Returns false if the sequence is certainly queued already. */
   addWaiting(call: SubmitCall): boolean;
   noteFailure(call: SubmitCall, error: LedgerlineError): void;
-  takeMessage(): SubmitMessage | undefined;
+  /** Adds the waiting calls in order. Those that follow a failed call are failed instead. */
+  moveTo(message: MessageBuilder): void;
+}
+
+/** Implemented by `OutgoingMessage`. */
+export interface MessageBuilder {
+  copy(call: SubmitCall): void;
+  copyAdjacent(calls: readonly SubmitCall[], bytes: number): void;
 }
 
 /** The owner of a buffer that contains encoded transactions. */

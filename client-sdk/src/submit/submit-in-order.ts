@@ -10,9 +10,16 @@ import { copyBytes, copyInput } from '../input/copy-input.ts';
 import { isKeyHandle, type SubmittedKey, submittedKey } from '../input/keys.ts';
 import { CallSequence, stoppedText, stopsSequence } from './call-sequence.ts';
 import { type BatchItem, EncodedBatch } from './encoded-batch.ts';
+import { TRANSACTIONS_MAX } from './outgoing-message.ts';
 import { SubmitCall } from './submit-call.ts';
 import { SubmitSpan } from './submit-span.ts';
 import { NO_PAYLOAD, type PreparedInput, type Submits } from './submits.ts';
+
+/**
+ * The leader is idle while a list waits for the results of a message, so larger messages are faster. They are used only
+ * at this rate or above, because a message must complete within the deadline even under a rate limit.
+ */
+const FAST_ITEMS_PER_MS = 5;
 
 export type OrderedResult = { readonly ok: true; readonly receipt: SubmitReceipt } | AccountTransferStatus;
 
@@ -41,6 +48,8 @@ export class OrderedSubmit {
   readonly #invalid: { readonly position: number; readonly key: Key; readonly error: LedgerlineError }[] = [];
   readonly #results: OrderedResult[];
   #startedAt = 0;
+  /** The previous message reached `FAST_ITEMS_PER_MS`. */
+  #isFast = false;
   /** The first failure that stops the list, and its position. */
   #failure: { readonly error: LedgerlineError; readonly position: number } | undefined;
   /** The highest requirement of an item that has committed. */
@@ -121,11 +130,13 @@ export class OrderedSubmit {
   async #submitBatch(batch: EncodedBatch): Promise<void> {
     for (let next = 0; next < batch.length; ) {
       const first = next;
+      const sentAt = performance.now();
       next = this.#startMessage(batch, first);
       if (this.#open > 0)
         await new Promise<void>((resolve) => {
           this.#onSettled = resolve;
         });
+      this.#isFast = next - first >= FAST_ITEMS_PER_MS * (performance.now() - sentAt);
       for (let at = first; at < next; at++) {
         const { position, settings } = batch.item(at);
         if (settings.requirement > this.#metRequirement && this.#results[position]?.ok) this.#metRequirement = settings.requirement;
@@ -136,12 +147,13 @@ export class OrderedSubmit {
 
   /** Starts the items from `first` that may share a message, and returns the index after them. */
   #startMessage(batch: EncodedBatch, first: number): number {
-    const { buffers, tracer, defaultDeadlineMs } = this.#context;
+    const { tracer, defaultDeadlineMs } = this.#context;
     const { partition } = this.#list;
-    const sequence = new CallSequence(buffers);
+    const sequence = new CallSequence();
     const elapsedMs = performance.now() - this.#startedAt;
     let requirement = 0;
-    for (let at = first; at < batch.length; at++) {
+    const end = this.#isFast ? batch.length : Math.min(batch.length, first + TRANSACTIONS_MAX);
+    for (let at = first; at < end; at++) {
       const { position, key, settings, operations } = batch.item(at);
       if (settings.requirement < requirement && requirement > this.#metRequirement) return at;
       // The outcome of an unsent item depends on the results of earlier items with the same key.
@@ -177,7 +189,7 @@ export class OrderedSubmit {
         return at + 1;
       }
     }
-    return batch.length;
+    return end;
   }
 
   async #submitAlone(item: LoneItem): Promise<void> {

@@ -1,7 +1,7 @@
 // The send queue of one partition. It yields messages: retries first, then new calls, each in order.
 import type { BufferPool } from '../../protocol/buffer-pool.ts';
 import { Fifo } from './fifo.ts';
-import { OutgoingMessage } from './outgoing-message.ts';
+import { BYTES_MAX, OutgoingMessage, TRANSACTIONS_MAX } from './outgoing-message.ts';
 import type { OrderedCalls, SubmitCall, SubmitMessage } from './submit-call.ts';
 
 /** The capacity of a new message as a multiple of the previous one's size. Growing a buffer copies all its content. */
@@ -24,8 +24,15 @@ export class SubmitQueue {
 
   /** The number of queued calls if they are all new and do not fill a message, and otherwise 0. */
   get partialCount(): number {
-    const hasOthers = this.#full.size + this.#retries.size + this.#sequences.size > 0;
-    return hasOthers || this.#newest === undefined || this.#newest.isFull ? 0 : this.#newest.calls.length;
+    if (this.#full.size + this.#retries.size > 0) return 0;
+    let count = this.#newest?.calls.length ?? 0;
+    let bytes = this.#newest?.bytes ?? 0;
+    for (const sequence of this.#sequences) {
+      if (!sequence.isNew || count >= TRANSACTIONS_MAX) return 0;
+      count += sequence.count;
+      bytes += sequence.bytes;
+    }
+    return count < TRANSACTIONS_MAX && bytes < BYTES_MAX ? count : 0;
   }
 
   /** Returns the message to which a new transaction of this size is appended. */
@@ -54,7 +61,7 @@ export class SubmitQueue {
 
   /** Returns the next message to send. It omits completed calls, whose callers may rely on nothing being written. */
   next(): SubmitMessage | undefined {
-    const retries = this.#nextRetries() ?? (this.#sequences.size === 0 ? undefined : this.#nextSequence());
+    const retries = this.#nextRetries() ?? (this.#sequences.size === 0 ? undefined : this.#nextSequences());
     if (retries !== undefined) return retries;
     for (let message = this.#shift(); message !== undefined; message = this.#shift()) {
       const remaining = this.#withoutCompleted(message);
@@ -73,14 +80,18 @@ export class SubmitQueue {
     return message.calls.length === 0 ? undefined : message;
   }
 
-  #nextSequence(): SubmitMessage | undefined {
+  /** Sequences share a message if they fit into it completely. */
+  #nextSequences(): OutgoingMessage | undefined {
+    let message: OutgoingMessage | undefined;
     for (const sequence of this.#sequences) {
       if (sequence.isInFlight) continue;
+      message ??= new OutgoingMessage(sequence.bytes, this.#buffers);
+      const count = message.calls.length;
+      if (count > 0 && (count + sequence.count > TRANSACTIONS_MAX || message.bytes + sequence.bytes > BYTES_MAX)) break;
       this.#sequences.delete(sequence);
-      const message = sequence.takeMessage();
-      if (message !== undefined) return message;
+      sequence.moveTo(message);
     }
-    return undefined;
+    return message?.calls.length === 0 ? undefined : message;
   }
 
   #shift(): OutgoingMessage | undefined {

@@ -191,6 +191,39 @@ describe('account writes', () => {
     assert.equal(retried.size, 5);
   });
 
+  test('short lists share a message if they fit completely, and each keeps its order after a refusal', async () => {
+    const node = cluster.node('n1');
+    const committed: string[] = [];
+    node.submitScript = ({ bytes }) => {
+      if (node.submits > 700 && node.submits <= 1_024) return refused('OVERLOADED');
+      return { kind: 'committed', offset: committed.push(String(keyOf(bytes))), duplicate: false };
+    };
+    const send = async (length: number, prefix: number) => {
+      const list = listOf(length).map((item) => ({ ...item, key: `${prefix}/${item.key}` }));
+      const results = await ledger.accounts().transferMany(list, { receipts: false });
+      const keys = list.map(({ key }) => key);
+      const acknowledged = results.map((one) => one.ok && committed[one.offset - 1]);
+      assert.deepEqual([acknowledged, committed.filter((key) => key.startsWith(`${prefix}/`))], [keys, keys]);
+    };
+    await Promise.all([500, 500, 24, 1].map(send));
+    assert.deepEqual(node.submitMessages, [1_024, 1, 324]);
+  });
+
+  for (const [messageMs, messages] of [
+    [204, [1_024, 3_072, 4_096, 8]],
+    [205, [...Array(8).fill(1_024), 8]],
+  ] as const) {
+    test(`a list of 8,200 takes ${messages.length} messages if each is answered in ${messageMs} ms`, async (t) => {
+      const node = cluster.node('n1');
+      const start = performance.now();
+      t.mock.method(performance, 'now', () => start + messageMs * node.submitMessages.length);
+      node.submitScript = ({ bytes }) => ({ kind: 'committed', offset: Number(keyOf(bytes)) + 1, duplicate: false });
+      const results = await ledger.accounts().transferMany(listOf(8_200), { receipts: false });
+      assert.ok(results.every((one, at) => one.ok && one.offset === at + 1));
+      assert.deepEqual(node.submitMessages, messages);
+    });
+  }
+
   test('a list without receipts reports which features need an upgrade', async () => {
     cluster.node('n1').submitScript = () => refused('NOT_FINALIZED');
     for (const fields of [{}, { force: true }, { tags: { a: 'é' } }, { effectiveAt: new Date(-1) }]) {
