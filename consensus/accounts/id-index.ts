@@ -2,6 +2,7 @@
 // grow separately, so that no insertion rehashes more than a small part of it.
 import type { ByteString } from '../vocabulary/accounts.ts';
 import { assert } from '../vocabulary/assert.ts';
+import { uint16At } from '../vocabulary/bytes.ts';
 
 const SHARD_BITS = 8;
 const FIRST_SLOTS = 8;
@@ -38,13 +39,14 @@ export class IdIndex {
   /** Returns the same hash that `find` computes for the string form of the id. */
   hashOfBytes(bytes: Uint8Array, start: number, end: number): number {
     let hash = this.#seed | 0;
-    for (let at = start; at < end; at++) hash = mix(hash, bytes[at] as number);
-    return finish(hash);
+    let at = start;
+    for (; at + 1 < end; at += 2) hash = mix(hash, uint16At(bytes, at));
+    return finish(at < end ? mix(hash, bytes[at] as number) : hash);
   }
 
   find(id: ByteString): number | undefined {
     let hash = this.#seed | 0;
-    for (let at = 0; at < id.length; at++) hash = mix(hash, id.charCodeAt(at));
+    for (let at = 0; at < id.length; at += 2) hash = mix(hash, id.charCodeAt(at) | (at + 1 < id.length ? id.charCodeAt(at + 1) << 8 : 0));
     hash = finish(hash);
     const slots = this.#shards[hash >>> (32 - SHARD_BITS)] as Int32Array;
     const mask = slots.length - 1;
@@ -143,8 +145,9 @@ function isOverfull(count: number, slots: number): boolean {
   return 3 * count > 2 * slots;
 }
 
-function mix(hash: number, byte: number): number {
-  const product = Math.imul(hash ^ byte, 0x5bd1e995);
+/** Takes two bytes. With four, a client could construct ids that collide under every seed. */
+function mix(hash: number, pair: number): number {
+  const product = Math.imul(hash ^ pair, 0x5bd1e995);
   return product ^ (product >>> 15);
 }
 
