@@ -109,9 +109,10 @@ chaos: build
 
 # `ledgerline chaos run` with TLS, all workloads and all faults that need no root: make chaos-run DURATION=1h SEED=1
 # GATEWAY=1 sends the bank workload through HTTP gateways, and injects faults into them too.
+# ARCHIVE=1 adds an archive with its faults, and ends with a restore.
 chaos-run: build
 	@rm -rf build/chaos-run
-	@$(NODE) build/bin/ledgerline.js chaos run --duration $(or $(DURATION),1h) --seed $(SEED) --tls --workload bank,list-append,log $(if $(GATEWAY),--gateway) --out build/chaos-run
+	@$(NODE) build/bin/ledgerline.js chaos run --duration $(or $(DURATION),1h) --seed $(SEED) --tls --workload bank,list-append,log $(if $(GATEWAY),--gateway) $(if $(ARCHIVE),--archive) --out build/chaos-run
 
 # Checks that a chaos run detects each of its planted bugs within two minutes: make chaos-bank BUG=hold-captured-twice
 chaos-bank: build

@@ -30,6 +30,7 @@ export const REQUIREMENTS: Readonly<Record<Need, string>> = {
   volumes: 'a local cluster and root, on Linux',
   service: '--service',
   gateway: '--gateway',
+  archive: '--archive',
 };
 
 export function planRun(settings: ChaosSettings, controls: Controls): Run {
@@ -38,8 +39,9 @@ export function planRun(settings: ChaosSettings, controls: Controls): Run {
   const faults = selectFaults(settings, offered);
   const schedule = settings.schedule ?? planSchedule({ faults, seed, durationMs, isEachRequired: settings.faults !== undefined });
   const shape = { seed, durationMs, rate, workloads, nodes, partitions, isTls, maxUnavailableMs, prefix, external, application };
-  const gateway = settings.hasGateway === true ? { hasGateway: true } : {};
-  return { format: 1, version: VERSION, ...shape, ...gateway, schedule: [...schedule], command: settings.command ?? commandOf(settings) };
+  const { hasGateway, hasArchive } = settings;
+  const extras = { ...(hasGateway && { hasGateway }), ...(hasArchive && { hasArchive }) };
+  return { format: 1, version: VERSION, ...shape, ...extras, schedule: [...schedule], command: settings.command ?? commandOf(settings) };
 }
 
 /** Throws a usage error if a named fault does not exist, or cannot run with these controls. */
@@ -47,6 +49,7 @@ export function selectFaults(settings: ChaosSettings, controls: readonly Need[])
   const offered = [...controls];
   if (settings.application?.service !== undefined) offered.push('service');
   if (settings.hasGateway === true) offered.push('gateway');
+  if (settings.hasArchive === true) offered.push('archive');
   const missingOf = ({ needs }: Fault): Need | undefined => needs.find((need) => !offered.includes(need));
   const names = namedFaults(settings);
   if (names === undefined) return FAULTS.filter((fault) => isDefault(fault) && missingOf(fault) === undefined);
@@ -90,6 +93,7 @@ function commandOf(settings: ChaosSettings): string {
     check: application?.check,
   };
   const words = Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, String(value)]));
+  if (settings.hasArchive === true) words.push('--archive');
   if (settings.hasGateway === true) words.push('--gateway');
   if (external === undefined && settings.isTls) words.push('--tls');
   return shellLine(['ledgerline', 'chaos', 'run', ...words]);

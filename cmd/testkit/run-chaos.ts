@@ -46,7 +46,7 @@ export const runChaos: typeof api.runChaos = async (options = {}) => {
 };
 
 function flagsOf(settings: Omit<api.ChaosOptions, 'cwd' | 'env' | 'signal'>): string[] {
-  const { durationMs, maxUnavailableMs, faults, workloads, tls, gateway, load, check, ...others } = settings;
+  const { durationMs, maxUnavailableMs, faults, workloads, tls, gateway, archive, load, check, ...others } = settings;
   const { seed, rate, nodes, partitions, out, service, instances, url, commands, confirm, ...unknown } = others;
   const [misspelled] = Object.keys(unknown);
   if (misspelled !== undefined) throw new LedgerlineError('INVALID', `runChaos has no option '${misspelled}'`);
@@ -66,7 +66,8 @@ function flagsOf(settings: Omit<api.ChaosOptions, 'cwd' | 'env' | 'signal'>): st
   };
   // A list is converted to a comma-separated string.
   const words = Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, `${value}`]));
-  return [...words, ...(gateway === true ? ['--gateway'] : []), ...(tls === true ? ['--tls'] : [])];
+  const switches = Object.entries({ archive, gateway, tls }).flatMap(([name, value]) => (value === true ? [`--${name}`] : []));
+  return [...words, ...switches];
 }
 
 function checkNotAborted(signal: AbortSignal | undefined): void {

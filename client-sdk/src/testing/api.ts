@@ -135,6 +135,8 @@ export interface ChaosOptions {
   readonly tls?: boolean | Omit<TlsOptions, 'plain'> | undefined;
   /** Sends the `bank` workload through two HTTP gateways, and injects faults into them too. Default: false. */
   readonly gateway?: boolean | undefined;
+  /** Retains little log, archives the rest, and injects faults into the archive. Default: false. */
+  readonly archive?: boolean | undefined;
   /** A new or empty directory for the history and the report. Default: `chaos-SEED` in `cwd`. */
   readonly out?: string | undefined;
   /** The shell command that runs one instance of your service. */

@@ -24,6 +24,8 @@ export const runSchema = z.object({
   isTls: z.boolean(),
   /** The `bank` workload goes through HTTP gateways. */
   hasGateway: z.boolean().optional(),
+  /** The nodes retain little log, and archive the rest. */
+  hasArchive: z.boolean().optional(),
   maxUnavailableMs: z.number(),
   /** All accounts and keys of the run start with this. It is empty on a cluster that the run created. */
   prefix: z.string(),

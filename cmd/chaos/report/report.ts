@@ -70,6 +70,7 @@ function headerOf(run: Run, result: RunResult, { start, timeline, p50Ms, p99Ms }
     `${run.nodes} ${run.external === undefined ? 'local nodes' : `nodes of cluster ${run.external.cluster}`}${run.isTls ? ' with TLS' : ''}`,
     `${run.workloads.join(', ')} at ${run.rate} operations a second`,
     run.hasGateway === true && 'bank through HTTP gateways',
+    run.hasArchive === true && 'with an archive',
     run.application?.service !== undefined && `${run.application.instances} × ${run.application.service}`,
     `seed ${run.seed}`,
   ];

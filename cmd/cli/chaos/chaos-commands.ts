@@ -27,6 +27,7 @@ const RUN_FLAGS = {
   partitions: text('Number of partitions of the local cluster (default 1)'),
   tls: { type: 'boolean', describe: 'Run the local cluster with mutual TLS' },
   gateway: { type: 'boolean', describe: 'Send the bank workload through two HTTP gateways, and inject faults into them too' },
+  archive: { type: 'boolean', describe: 'Retain little log, archive the rest, inject faults into the archive, and restore from it' },
   service: text('Shell command that runs one instance of your service'),
   instances: text('Number of instances of the service (default 2)'),
   load: text('Shell command that sends requests to your service'),

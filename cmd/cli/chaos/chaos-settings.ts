@@ -42,6 +42,7 @@ export function parseRunFlags(flags: RunFlags): ChaosSettings {
     partitions: parseInteger(flags.partitions ?? '1', { name: '--partitions', min: 1, max: PARTITIONS_MAX }),
     isTls: flags.tls === true,
     ...(hasGateway && { hasGateway }),
+    ...(flags.archive === true && { hasArchive: true }),
     maxUnavailableMs: parseDuration(flags.maxUnavailable, '--max-unavailable'),
     prefix: '',
     application: (service ?? load ?? check) === undefined ? undefined : { directory: process.cwd(), service, instances, load, check },
@@ -59,7 +60,7 @@ function checkCombination(flags: RunFlags): void {
     if (external !== undefined) throw usageError(`--${external} needs --url`, 'give the URL of the staging cluster');
     return;
   }
-  const local = given('nodes', 'partitions', 'tls', 'gateway');
+  const local = given('nodes', 'partitions', 'tls', 'gateway', 'archive');
   if (local !== undefined) throw usageError(`--${local} applies only to a local cluster`, `omit --${local} or --url`);
 }
 

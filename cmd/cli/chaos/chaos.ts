@@ -50,7 +50,7 @@ export function checkCommand(flags: ClientFlags & { readonly directory: string }
 export function faultsCommand(flags: ClientFlags, context: Context): ExitCode {
   const faults = FAULTS.map((fault) => {
     const needs = fault.needs
-      .filter((need) => need === 'volumes' || need === 'service' || need === 'gateway')
+      .filter((need) => ['volumes', 'service', 'gateway', 'archive'].includes(need))
       .map((need) => REQUIREMENTS[need]);
     return { name: fault.name, summary: fault.summary, proof: fault.proof, default: isDefault(fault), needs };
   });
