@@ -311,6 +311,9 @@ function holdProblem(
     const problem = `is ${state}, but it was already ${before.state} at offset ${before.offset}`;
     return { ...mismatch(problem), anomaly: state === 'captured' ? 'double-capture' : 'hold-mismatch' };
   }
+  const remaining = state === 'open' ? BigInt(change.amount) : 0n;
+  if (request?.op === 'adjust' && remaining !== before.reserved + BigInt(request.by))
+    return mismatch(`goes from ${before.reserved} to ${remaining}, but was adjusted by ${request.by}`);
   if (state === 'open' && (type === 'ledgerline.account.adjust' || !isWithoutUpdates(transaction, request))) return undefined;
   const captured = before.reserved - BigInt(change.amount);
   if (state === 'released' || state === 'expired')

@@ -20,6 +20,9 @@ export function matchesRequest(call: WriteCall, { transaction, line, reversalOf 
       return holds.length === 0 && areSameLegs(legs, call.legs);
     case 'hold':
       return legs.length === 0 && hold?.state === 'open' && areSameLegs([hold], [call]);
+    case 'adjust':
+      // The account replay checks the new amount.
+      return legs.length === 0 && (hold?.state === 'open' || hold?.state === 'released');
     case 'capture': {
       if (hold === undefined || (hold.state !== 'captured' && hold.state !== 'open')) return false;
       // A capture without an amount must take the whole hold. The account replay checks the captured amount.
@@ -35,6 +38,24 @@ export function matchesRequest(call: WriteCall, { transaction, line, reversalOf 
     case 'list-append':
       return hasAppends(transaction, appendsOf(call));
   }
+}
+
+/** Whether the transaction has the tags, the value date and the forced legs that the call states. */
+export function hasAnnotations({ tags = {}, effectiveAt, force }: WriteCall, transaction: Transaction): boolean {
+  const { legs = [], forcedLegs = [] } = transaction;
+  return (
+    Object.entries(tags).every(([name, value]) => transaction.tags?.[name] === value) &&
+    (effectiveAt === undefined || effectiveAt === (transaction.effectiveAt ?? transaction.timestamp)) &&
+    (force === undefined || forcedLegs.length === (force ? legs.length : 0))
+  );
+}
+
+/** For a call that is known to state all of its annotations: the transaction has no others, except inherited tags. */
+export function hasExactAnnotations(call: WriteCall, transaction: Transaction, inherited: Transaction['tags']): boolean {
+  const { tags, effectiveAt = transaction.timestamp, force = false } = call;
+  return (
+    hasAnnotations({ ...call, effectiveAt, force }, transaction) && isDeepStrictEqual(transaction.tags ?? {}, { ...inherited, ...tags })
+  );
 }
 
 /** Whether the effects in the call's receipt, if it recorded any, are those of the transaction. */

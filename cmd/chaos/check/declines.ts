@@ -16,7 +16,7 @@ interface Decline {
 
 /** Call it before the next transaction is replayed. */
 export function checkDecline(call: WriteCall, transaction: Transaction, state: { scope: Scope; accounts: Accounts; keys: Keys }): void {
-  const { scope, accounts, keys } = state;
+  const { scope, accounts } = state;
   const { offset, declined } = transaction;
   if (declined === undefined || call.op === 'submit' || call.op === 'list-append') return;
   scope.findings.examined('declines');
@@ -27,15 +27,24 @@ export function checkDecline(call: WriteCall, transaction: Transaction, state: {
     positions: [scope.log.at(since), scope.log.at(offset)],
   });
   const decline = { call, transaction, refuted };
-  const legs =
-    call.op === 'transfer' ? call.legs : call.op === 'hold' ? [call] : call.op === 'reverse' ? keys.reversalOf(call.of) : undefined;
+  const legs = legsOf(call, state);
   if (legs !== undefined) checkLegs(decline, legs, state);
   if (call.op === 'reverse') checkReversal(decline, call.of, state);
   if ('hold' in call) checkHold(decline, call.hold, { scope, accounts });
 }
 
+/** The amounts that the call would have moved or reserved, if they are known. */
+function legsOf(call: WriteCall, { accounts, keys }: { accounts: Accounts; keys: Keys }): readonly Leg[] | undefined {
+  if (call.op === 'transfer') return call.legs;
+  if (call.op === 'hold') return [call];
+  if (call.op === 'reverse') return keys.reversalOf(call.of);
+  if (call.op !== 'adjust') return undefined;
+  const hold = accounts.hold(call.hold);
+  return hold && [{ from: hold.from, to: hold.to, amount: call.by }];
+}
+
 function checkLegs(
-  { transaction, refuted }: Decline,
+  { call, transaction, refuted }: Decline,
   legs: readonly Leg[],
   { scope, accounts }: { scope: Scope; accounts: Accounts },
 ): void {
@@ -63,6 +72,8 @@ function checkLegs(
   const change = legs.slice(0, position + 1).reduce((sum, one) => sum + signed(one), 0n);
   const { available, promised } = exposureOf(account);
   accounts.judgeLimits(id, ({ min, max }) => {
+    // The grant of a service may not allow it to exceed a maximum.
+    if (call.force === true && (account === from || scope.log.isBuiltIn(call.key))) return refuted('it was forced');
     const exceedsLimit = account === from ? min !== null && available + change < min : max !== null && promised + change > max;
     if (exceedsLimit && BigInt(leg.amount) > 0n) return undefined;
     return refuted(
@@ -87,7 +98,7 @@ function checkReversal({ transaction, refuted }: Decline, of: string, { scope, k
 function checkHold({ call, transaction, refuted }: Decline, id: string, { scope, accounts }: { scope: Scope; accounts: Accounts }): void {
   const hold = accounts.hold(id);
   const isDue = hold?.state === 'open' && hold.expiresAt !== undefined && transaction.timestamp >= hold.expiresAt;
-  const amount = call.op === 'capture' && call.amount !== undefined ? BigInt(call.amount) : 0n;
+  const amount = call.op === 'capture' ? BigInt(call.amount ?? 0) : call.op === 'adjust' ? -BigInt(call.by) : 0n;
   const isTrue = new Map([
     ['HOLD_EXISTS', hold !== undefined],
     ['UNKNOWN_HOLD', hold === undefined],

@@ -1,7 +1,7 @@
 // Compares the calls that used each idempotency key with the transaction logged under that key. No acknowledged write
 // may be lost, no write may be duplicated, and no failed write may be present.
 import { type Call, isWrite, LOG_WORKLOAD_TYPE, type WriteCall } from '../record/calls.ts';
-import { matchesReceipt, matchesRequest } from './content.ts';
+import { hasAnnotations, hasExactAnnotations, matchesReceipt, matchesRequest } from './content.ts';
 import { counted, type Finding, type LogPosition } from './findings.ts';
 import type { Leg, Transaction } from './log-lines.ts';
 import type { Scope } from './replayed-log.ts';
@@ -33,8 +33,12 @@ export class Keys {
   readonly #scope: Scope;
   readonly #order: SerialOrder;
   readonly #records = new Map<string, KeyRecord>();
-  /** For each key that a call reverses: the legs of that reversal, and the first call that succeeded. */
-  readonly #reversals = new Map<string, { legs?: readonly Leg[]; call?: WriteCall; offset?: number }>();
+  /** For each key that a call reverses: the legs and inherited tags of that reversal, and the first call that succeeded. */
+  readonly #reversals = new Map<string, { legs?: readonly Leg[]; tags?: Transaction['tags']; call?: WriteCall; offset?: number }>();
+  /** The tags with which each hold was placed. */
+  readonly #holdTags = new Map<string, Transaction['tags']>();
+  /** The item of each batch that was replayed last. */
+  readonly #batches = new Map<string, { readonly call: WriteCall; readonly position: number; readonly offset: number }>();
 
   constructor(scope: Scope, order: SerialOrder) {
     this.#scope = scope;
@@ -87,6 +91,7 @@ export class Keys {
     const areAllWritersKnown = receipts.some(({ duplicate }) => duplicate !== true) || (history.isComplete && log.isBuiltIn(key));
     if (writers.length === 0) this.#checkUnrequested(key, record, transaction);
     else if (areAllWritersKnown) this.#order.requested(offset, writers);
+    for (const call of receipts) this.#checkBatchOrder(call, offset);
     if (record.kind === 'decline') {
       this.#checkReason(receipts, transaction);
       return receipts[0] ?? (areAllWritersKnown && writers.length === 1 ? writers[0] : undefined);
@@ -94,13 +99,35 @@ export class Keys {
     record.request = this.#checkContent(receipts.length > 0 ? receipts : writers, transaction, line);
     this.#checkEffects(receipts, transaction);
     this.#trackReversal(key, record.request, transaction);
+    for (const { id } of transaction.holds ?? []) if (!this.#holdTags.has(id)) this.#holdTags.set(id, transaction.tags);
     return record.request;
+  }
+
+  #checkBatchOrder(call: WriteCall, offset: number): void {
+    // Another call may have written a duplicate.
+    if (call.batch === undefined || call.duplicate === true) return;
+    const { findings, log } = this.#scope;
+    const { id, position } = call.batch;
+    const previous = this.#batches.get(id);
+    this.#batches.set(id, { call, position, offset });
+    if (previous === undefined || previous.position <= position) return;
+    const message = `${call.key} precedes ${previous.call.key} in their batch, but follows it in the log.`;
+    const positions = [log.at(previous.offset), log.at(offset)];
+    findings.report({ anomaly: 'real-time-order', message, calls: [call, previous.call], positions });
+  }
+
+  /** A service need not record its annotations, but the `bank` workload records all of them. */
+  #matchesAnnotations(call: WriteCall, transaction: Transaction): boolean {
+    const { log } = this.#scope;
+    if (call.op === 'submit' || !log.isBuiltIn(call.key) || !log.hasStart) return hasAnnotations(call, transaction);
+    if (call.op === 'reverse') return hasExactAnnotations(call, transaction, this.#reversals.get(call.of)?.tags);
+    return hasExactAnnotations(call, transaction, 'hold' in call ? this.#holdTags.get(call.hold) : undefined);
   }
 
   /** Every acknowledged call must match. If all outcomes are unknown, at least one call must match. */
   #checkContent(calls: readonly WriteCall[], transaction: Transaction, line: string): WriteCall | undefined {
     const committed = { transaction, line, reversalOf: this.reversalOf };
-    const matching = calls.filter((call) => matchesRequest(call, committed));
+    const matching = calls.filter((call) => matchesRequest(call, committed) && this.#matchesAnnotations(call, transaction));
     const other = calls.find((call) => !matching.includes(call) && (call.outcome === 'ok' || matching.length === 0));
     if (other === undefined) return matching[0];
     const finding: Finding = {
@@ -145,9 +172,12 @@ export class Keys {
     }
   }
 
-  #trackReversal(key: string, request: WriteCall | undefined, { offset, legs = [] }: Transaction): void {
+  #trackReversal(key: string, request: WriteCall | undefined, { offset, legs = [], tags }: Transaction): void {
     const own = this.#reversals.get(key);
-    if (own !== undefined) own.legs = legs.map(({ from, to, amount }) => ({ from: to, to: from, amount })).reverse();
+    if (own !== undefined) {
+      own.legs = legs.map(({ from, to, amount }) => ({ from: to, to: from, amount })).reverse();
+      own.tags = tags;
+    }
     if (request?.op !== 'reverse') return;
     const first = this.#reversals.get(request.of) ?? {};
     if (first.offset === undefined) {

@@ -14,6 +14,8 @@ const transactionSchema = z.compile(
     key: z.union([z.string(), z.object({ generated: z.string() }), z.object({ base64: z.string() })]),
     legs: z.array(leg).optional(),
     forcedLegs: z.array(z.int()).optional(),
+    tags: z.record(z.string(), z.string()).optional(),
+    effectiveAt: z.number().optional(),
     // Not `z.record`, which is slower and drops an account named `__proto__`.
     balances: z
       .custom<Record<string, string>>(

@@ -46,6 +46,14 @@ const write = call.extend({
   effects: effectsSchema.optional(),
   /** The reason for a decline. */
   reason: z.string().optional(),
+  /** The tags of the request, without those that it inherits. */
+  tags: z.record(z.string(), z.string()).optional(),
+  /** The value date, in milliseconds since 1970. */
+  effectiveAt: z.int().optional(),
+  /** Whether all legs are forced postings. */
+  force: z.boolean().optional(),
+  /** Set for an item of `transferMany`: a unique name of that call, and the item's position in its list. */
+  batch: z.object({ id: z.string(), position: z.int() }).optional(),
 });
 
 /** An append to, or a read of, the list under a state key. The list is stored as a JSON array of integers. */
@@ -59,6 +67,7 @@ export const callSchema = z.discriminatedUnion('op', [
   }),
   write.extend({ op: z.literal('transfer'), legs: z.array(leg).min(1) }),
   write.extend({ op: z.literal('hold'), hold: z.string(), ...leg.shape }),
+  write.extend({ op: z.literal('adjust'), hold: z.string(), by: signedAmount }),
   write.extend({ op: z.literal('capture'), hold: z.string(), amount: amount.optional() }),
   write.extend({ op: z.literal('release'), hold: z.string() }),
   write.extend({ op: z.literal('reverse'), of: z.string() }),

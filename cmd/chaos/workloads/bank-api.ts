@@ -1,10 +1,10 @@
 // The calls of the `bank` workload, and their implementation with the SDK. bank-http.ts implements them with HTTP.
 import type { Accounts, CallOptions, SubmitReceipt } from '@ledgerline/client';
 import type { Call } from '../record/calls.ts';
-import { type Client, type Recorder, receiptFields, type WriteRequest } from './recorder.ts';
+import { type Client, type Recorder, receiptFields, type TransferCall, type TransferRequest, type WriteRequest } from './recorder.ts';
 import { sdkTransport, type Transport } from './workload.ts';
 
-export type AccountRequest = Extract<WriteRequest, { op: 'transfer' | 'hold' | 'capture' | 'release' | 'reverse' }>;
+export type AccountRequest = Extract<WriteRequest, { op: 'transfer' | 'hold' | 'adjust' | 'capture' | 'release' | 'reverse' }>;
 export type AccountOpenings = Extract<Call, { op: 'open' }>['accounts'];
 
 export interface AccountWrite {
@@ -14,6 +14,7 @@ export interface AccountWrite {
 /** Every method records its calls. */
 export interface BankApi extends Transport<AccountWrite> {
   open(client: Client, accounts: AccountOpenings, options: CallOptions): Promise<Call>;
+  sendBatch(client: Client, requests: readonly TransferRequest[], options: CallOptions): Promise<TransferCall[]>;
   /** Reads balances at one offset. They include that of the first account. */
   read(client: Client, ids: readonly string[], options: CallOptions): Promise<unknown>;
 }
@@ -22,6 +23,11 @@ export function sdkBankApi(recorder: Recorder): BankApi {
   return {
     send: (client, { request }, options) =>
       recorder.call(client, request, async () => receiptFields(await sendRequest(client.ledger.accounts(), request, options))),
+    sendBatch: (client, requests, options) =>
+      recorder.batch(client, requests, async () => {
+        const results = await client.ledger.accounts().transferMany(requests.map(batchItemOf), options);
+        return results.map((result) => (result.ok ? receiptFields(result.receipt) : result.error));
+      }),
     resolve: sdkTransport(recorder).resolve,
     open: (client, accounts, options) =>
       recorder.call(client, { op: 'open', accounts }, async () => {
@@ -37,18 +43,29 @@ export function sdkBankApi(recorder: Recorder): BankApi {
   };
 }
 
+/** The optional fields of a request, as the SDK takes them. Their JSON form is that of the HTTP API. */
+export function annotationsOf({ tags, effectiveAt, force }: AccountRequest) {
+  return { ...(tags && { tags }), ...(effectiveAt !== undefined && { effectiveAt: new Date(effectiveAt) }), ...(force && { force }) };
+}
+
+export function batchItemOf(request: TransferRequest) {
+  return { key: request.key, legs: request.legs, ...annotationsOf(request) };
+}
+
 function sendRequest(accounts: Accounts, request: AccountRequest, options: CallOptions): Promise<SubmitReceipt> {
-  const { key } = request;
+  const common = { key: request.key, ...annotationsOf(request) };
   switch (request.op) {
     case 'transfer':
-      return accounts.transfer({ key, legs: request.legs }, options);
+      return accounts.transfer({ ...common, legs: request.legs }, options);
     case 'hold':
-      return accounts.hold({ key, id: request.hold, from: request.from, to: request.to, amount: request.amount }, options);
+      return accounts.hold({ ...common, id: request.hold, from: request.from, to: request.to, amount: request.amount }, options);
+    case 'adjust':
+      return accounts.adjust({ ...common, hold: request.hold, by: request.by }, options);
     case 'capture':
-      return accounts.capture({ key, hold: request.hold, amount: request.amount }, options);
+      return accounts.capture({ ...common, hold: request.hold, amount: request.amount }, options);
     case 'release':
-      return accounts.release({ key, hold: request.hold }, options);
+      return accounts.release({ ...common, hold: request.hold }, options);
     case 'reverse':
-      return accounts.reverse({ key, of: request.of }, options);
+      return accounts.reverse({ ...common, of: request.of }, options);
   }
 }

@@ -4,9 +4,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { CallOptions } from '@ledgerline/client';
 import { z } from 'zod';
 import { type Call, effectsSchema } from '../record/calls.ts';
-import type { AccountOpenings, AccountRequest, AccountWrite, BankApi } from './bank-api.ts';
-import type { GatewayClient, GatewayRequest } from './gateway-client.ts';
-import type { CallRequest, Client, ResolveCall } from './recorder.ts';
+import { type AccountOpenings, type AccountRequest, type AccountWrite, annotationsOf, type BankApi, batchItemOf } from './bank-api.ts';
+import { type GatewayClient, type GatewayRequest, problemResult } from './gateway-client.ts';
+import type { CallRequest, Client, ResolveCall, TransferCall, TransferRequest } from './recorder.ts';
 import { type WorkloadContext, WRITE_MS } from './workload.ts';
 
 const offset = z.int().positive();
@@ -20,6 +20,12 @@ const RECEIPT = z.union([
   })),
   // The receipt of a retry may lack the effects.
   z.object({ offset, duplicate: z.literal(true), legs: z.never().optional() }),
+]);
+const BATCH_ITEM = z.union([
+  z.object({ ok: z.literal(true), receipt: RECEIPT }).transform(({ receipt }) => ({ status: 200, ...receipt })),
+  z
+    .object({ ok: z.literal(false), error: z.looseObject({ status: z.int() }) })
+    .transform(({ error }) => problemResult(error.status, JSON.stringify(error))),
 ]);
 const RESOLUTION = z.union([
   z.object({ kind: z.literal('committed'), offset }).transform(({ offset }) => ({ result: 'committed', offset })),
@@ -55,8 +61,19 @@ export class HttpBankApi implements BankApi {
   }
 
   send(client: Client, { request: line }: AccountWrite, options: CallOptions): Promise<Call> {
-    const request = { method: 'POST', headers: { 'idempotency-key': line.key }, ...routeOf(line) } as const;
+    const { path, body } = routeOf(line);
+    const request = { method: 'POST', path, headers: { 'idempotency-key': line.key }, body: { ...body, ...annotationsOf(line) } } as const;
     return this.#call(client, { line, request, schema: RECEIPT }, options);
+  }
+
+  /** Makes one attempt. The workload follows up on each transfer separately. */
+  sendBatch(client: Client, lines: readonly TransferRequest[], { signal, deadlineMs = WRITE_MS }: CallOptions): Promise<TransferCall[]> {
+    const request = { method: 'POST', path: '/v1/transfer-batches', body: { transfers: lines.map(batchItemOf) } } as const;
+    const schema = z.object({ results: z.array(BATCH_ITEM).length(lines.length) });
+    return this.#context.recorder.batch(client, lines, async () => {
+      const { result } = await this.#gateway.attempt(request, schema, signal ?? AbortSignal.timeout(deadlineMs));
+      return 'results' in result ? result.results : lines.map(() => result);
+    });
   }
 
   resolve(client: Client, key: string, options: CallOptions): Promise<ResolveCall> {
@@ -108,6 +125,8 @@ function routeOf(request: AccountRequest): { readonly path: string; readonly bod
       return { path: '/v1/transfers', body: request.legs.length === 1 ? { ...request.legs[0] } : { legs: request.legs } };
     case 'hold':
       return { path: '/v1/holds', body: { id: request.hold, from: request.from, to: request.to, amount: request.amount } };
+    case 'adjust':
+      return { path: '/v1/adjustments', body: { hold: request.hold, by: request.by } };
     case 'capture':
       return { path: '/v1/captures', body: { hold: request.hold, amount: request.amount } };
     case 'release':

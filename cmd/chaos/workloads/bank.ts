@@ -1,11 +1,12 @@
-// The `bank` workload: transfers with a hot fee account, holds, reversals and reads of balances. The clients keep no
-// balances, so the cluster alone enforces the limits.
+// The `bank` workload: transfers with a hot fee account, batches, holds, reversals and reads of balances. The clients
+// keep no balances, so the cluster alone enforces the limits.
 import type { Random } from '../../shared/random.ts';
 import { type AccountOpenings, type AccountRequest, type AccountWrite, type BankApi, sdkBankApi } from './bank-api.ts';
 import { HttpBankApi } from './bank-http.ts';
 import { followEvents } from './event-stream.ts';
 import { GatewayClient } from './gateway-client.ts';
-import { READ_MS, type Workload, type WorkloadContext, Writer } from './workload.ts';
+import type { TransferRequest } from './recorder.ts';
+import { READ_MS, type Workload, type WorkloadContext, Writer, type WriteStatus, writeOptions } from './workload.ts';
 
 export const BANK_ASSET = 'EUR/2';
 /** The opening balance of every customer. */
@@ -22,6 +23,11 @@ const SETUP_MS = 30_000;
 const OPEN_HOLDS_MAX = 8;
 /** The number of recent transfers from which reversals choose. It is small, so that some are reversed twice. */
 const REVERSIBLE_MAX = 16;
+/** The number of older transfers that are kept for reversal. Their legs may have to be read from the archive. */
+const AGED_MAX = 128;
+const BATCH_TRANSFERS_MAX = 6;
+/** A value date is between an hour, which exceeds any clock skew, and 30 days in the past. */
+const BACKDATING_SECONDS = [3_600, 30 * 86_400] as const;
 /** The number of customers in one read. */
 const READ_CUSTOMERS_MAX = 10;
 /**
@@ -36,7 +42,8 @@ type Leg = { readonly from: string; readonly to: string; readonly amount: string
 export async function startBank(context: WorkloadContext): Promise<Workload> {
   const gateway = context.gateway && new GatewayClient(context.gateway);
   const http = gateway && new HttpBankApi(gateway, context);
-  const bank = new Bank(context, http ?? sdkBankApi(context.recorder));
+  const format = await context.reader.ledger.clusterFormat({ deadlineMs: SETUP_MS });
+  const bank = new Bank(context, http ?? sdkBankApi(context.recorder), { hasBookkeeping: format >= 3 });
   await bank.open();
   const inFlightMax = IN_FLIGHT_MAX[gateway === undefined ? 'sdk' : 'http'];
   return {
@@ -48,6 +55,11 @@ export async function startBank(context: WorkloadContext): Promise<Workload> {
   };
 }
 
+/** An ordinary amount, or sometimes one that is likely to exceed a limit. */
+function randomCents(random: Random): number {
+  return random.integer(1, random.chance(0.2) ? OPENING_CENTS : PAYMENT_CENTS_MAX);
+}
+
 class Bank {
   readonly #context: WorkloadContext;
   readonly #api: BankApi;
@@ -56,11 +68,15 @@ class Bank {
   readonly #source: string;
   readonly #fees: string;
   readonly #customers: readonly string[];
-  /** Holds that are or may be open, oldest first. */
-  readonly #holds: { readonly hold: string; readonly cents: number }[] = [];
+  /** Holds that are or may be open, oldest first. `cents` is the least that each reserves while it is open. */
+  readonly #holds: { readonly hold: string; cents: number }[] = [];
   readonly #reversible: string[] = [];
+  readonly #aged: string[] = [];
+  /** Whether the cluster format has tags, value dates, adjustments and forced postings. */
+  readonly #hasBookkeeping: boolean;
 
-  constructor(context: WorkloadContext, api: BankApi) {
+  constructor(context: WorkloadContext, api: BankApi, { hasBookkeeping }: { readonly hasBookkeeping: boolean }) {
+    this.#hasBookkeeping = hasBookkeeping;
     this.#context = context;
     this.#api = api;
     this.#writer = new Writer(context, api);
@@ -102,6 +118,8 @@ class Bank {
     const fee = { from: payment.from, to: this.#fees, amount: String(FEE_CENTS) };
     // The last leg is often declined, and must then undo the others.
     if (percent < 52) return this.#transfer([payment, fee, this.#payment(random, random.integer(1, 2 * OPENING_CENTS))], random);
+    if (percent < 55) return this.#transferBatch(random);
+    if (percent < 60 && this.#hasBookkeeping) return this.#adjustHold(random);
     return this.#transfer([payment, fee], random);
   }
 
@@ -121,26 +139,67 @@ class Bank {
     return { from: this.#customers[payer] ?? '', to: this.#customers[payee] ?? '', amount: String(cents) };
   }
 
+  /** Most requests stay plain, because the log stores plain transfers in another form. */
+  #annotated<Request extends AccountRequest>(request: Request, random: Random): Request {
+    if (!this.#hasBookkeeping) return request;
+    const { op, key } = request;
+    const canForce = op === 'transfer' || op === 'reverse';
+    const isDated = (canForce || op === 'capture') && random.chance(0.2);
+    return {
+      ...request,
+      // A later operation on a hold or a transfer inherits the first tag, and may override the second.
+      ...(random.chance(0.3) && { tags: { [`bank-${op}`]: key, 'bank-branch': String(random.integer(1, 5)) } }),
+      ...(isDated && { effectiveAt: Date.now() - 1000 * random.integer(...BACKDATING_SECONDS) }),
+      ...(canForce && random.chance(0.03) && { force: true }),
+    };
+  }
+
+  #perform(request: AccountRequest, random: Random): Promise<WriteStatus> {
+    return this.#writer.perform({ request: this.#annotated(request, random) }, random);
+  }
+
   async #transfer(legs: Leg[], random: Random): Promise<void> {
     const key = this.#writer.newKey();
-    if ((await this.#writer.perform({ request: { op: 'transfer', key, legs } }, random)) !== 'committed') return;
-    if (this.#reversible.push(key) > REVERSIBLE_MAX) this.#reversible.shift();
+    if ((await this.#perform({ op: 'transfer', key, legs }, random)) !== 'committed') return;
+    if (this.#aged.length < AGED_MAX && random.chance(0.1)) this.#aged.push(key);
+    else if (this.#reversible.push(key) > REVERSIBLE_MAX) this.#reversible.shift();
+  }
+
+  /** Some of the transfers are declined, which must not affect the others. */
+  async #transferBatch(random: Random): Promise<void> {
+    const requests = Array.from({ length: random.integer(2, BATCH_TRANSFERS_MAX) }, (): TransferRequest => {
+      const legs = [this.#payment(random, randomCents(random))];
+      return this.#annotated({ op: 'transfer', key: this.#writer.newKey(), legs }, random);
+    });
+    const calls = await this.#api.sendBatch(random.pick(this.#context.clients), requests, writeOptions(random));
+    for (const [at, request] of requests.entries()) {
+      const outcome = calls[at]?.outcome ?? 'unknown';
+      await this.#writer.settle({ request }, outcome === 'ok' ? 'committed' : outcome, random);
+    }
   }
 
   /** Sometimes two reversals of one transfer race, of which at most one may succeed. */
   async #reverse(random: Random): Promise<void> {
     if (this.#reversible.length === 0) return;
-    const of = random.pick(this.#reversible);
-    const reverse = (name: string) =>
-      this.#writer.perform({ request: { op: 'reverse', key: this.#writer.newKey(), of } }, random.fork(name));
+    const of = (random.chance(0.15) ? this.#aged.shift() : undefined) ?? random.pick(this.#reversible);
+    const reverse = (name: string) => this.#perform({ op: 'reverse', key: this.#writer.newKey(), of }, random.fork(name));
     await Promise.all((random.chance(0.3) ? ['first', 'second'] : ['first']).map(reverse));
   }
 
   async #placeHold(random: Random): Promise<void> {
     const key = this.#writer.newKey();
-    const cents = random.integer(1, random.chance(0.2) ? OPENING_CENTS : PAYMENT_CENTS_MAX);
-    const status = await this.#writer.perform({ request: { op: 'hold', key, hold: key, ...this.#payment(random, cents) } }, random);
+    const cents = randomCents(random);
+    const status = await this.#perform({ op: 'hold', key, hold: key, ...this.#payment(random, cents) }, random);
     if (status === 'committed' || status === 'unknown') this.#holds.push({ hold: key, cents });
+  }
+
+  /** Increases a hold, or reduces it by a part, by all or by more than it has. This may race with its end. */
+  async #adjustHold(random: Random): Promise<void> {
+    if (this.#holds.length === 0) return;
+    const held = random.pick(this.#holds);
+    const by = random.chance(0.5) ? randomCents(random) : -random.pick([random.integer(1, held.cents), held.cents, held.cents + 1]);
+    if (by < 0) held.cents = Math.max(1, held.cents + by);
+    await this.#perform({ op: 'adjust', key: this.#writer.newKey(), hold: held.hold, by: String(by) }, random);
   }
 
   /** Captures or releases the oldest hold. Sometimes two such calls race, of which at most one may succeed. */
@@ -154,7 +213,7 @@ class Bank {
       return random.chance(0.5) ? { op: 'capture', key, hold } : { op: 'capture', key, hold, amount: String(random.integer(1, cents)) };
     };
     const requests = random.chance(0.3) ? [end(), end()] : [end()];
-    const statuses = await Promise.all(requests.map((request) => this.#writer.perform({ request }, random)));
+    const statuses = await Promise.all(requests.map((request) => this.#perform(request, random)));
     if (!statuses.includes('committed') && !statuses.includes('declined')) this.#holds.push(oldest);
   }
 }

@@ -1,5 +1,6 @@
 // Turns calls into lines of the history. This is the only place that maps the errors of the SDK to outcomes.
 import { type CallOptions, type KeyInput, type Ledgerline, LedgerlineError, type SubmitReceipt } from '@ledgerline/client';
+import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { type Call, now, type WriteCall } from '../record/calls.ts';
 
 /** A connection, and its name in the history. */
@@ -12,6 +13,8 @@ type Fields<Line> = Line extends unknown ? Omit<Line, 'id' | 'client' | 'start' 
 /** The part of a line that is known before the call. */
 export type CallRequest = Fields<Call>;
 export type WriteRequest = Fields<WriteCall>;
+export type TransferRequest = Extract<WriteRequest, { op: 'transfer' }>;
+export type TransferCall = Extract<Call, { op: 'transfer' }>;
 export type ResolveCall = Extract<Call, { op: 'resolve' }>;
 
 /** An idempotency key as recorded in the history. */
@@ -58,6 +61,21 @@ export class Recorder {
       throw error;
     }
     return finish(result);
+  }
+
+  /** Records one line for each transfer of a batch. `send` returns the fields or the error of each, in order. */
+  batch(client: Client, requests: readonly TransferRequest[], send: () => Promise<readonly object[]>): Promise<TransferCall[]> {
+    const id = `${this.#idPrefix}${++this.#count}`;
+    // The request is deferred until every line has its start time.
+    const results = Promise.resolve().then(send);
+    const resultAt = async (position: number): Promise<object> => {
+      const result = defined((await results)[position], 'a result for each transfer');
+      if (LedgerlineError.is(result)) throw result;
+      return result;
+    };
+    return Promise.all(
+      requests.map((request, position) => this.call(client, { ...request, batch: { id, position } }, () => resultAt(position))),
+    );
   }
 
   /** Resolves a key permanently. */

@@ -87,8 +87,12 @@ export class Writer<Sent extends Pick<Write, 'request'> = Write> {
   async perform(write: Sent, random: Random): Promise<WriteStatus> {
     const senders = random.shuffle(this.#context.clients).slice(0, random.chance(0.08) ? 3 : 1);
     const statuses = await Promise.all(senders.map((client) => this.#send(write, client, writeOptions(random))));
-    let status: WriteStatus = (['committed', 'declined', 'unknown'] as const).find((one) => statuses.includes(one)) ?? 'refused';
-    if (status === 'unknown' && !this.#context.signal.aborted) status = await this.#followUp(write, random);
+    return this.settle(write, (['committed', 'declined', 'unknown'] as const).find((one) => statuses.includes(one)) ?? 'refused', random);
+  }
+
+  /** Continues as `perform` does, for a write that has already been sent with the result `first`. */
+  async settle(write: Sent, first: WriteStatus, random: Random): Promise<WriteStatus> {
+    const status = first === 'unknown' && !this.#context.signal.aborted ? await this.#followUp(write, random) : first;
     if (status !== 'refused' && status !== 'unknown') this.#remember(write, random);
     return status;
   }

@@ -1,4 +1,4 @@
-// Adds the changes of a hold that the bank workload never makes to a run: adjustments, excess and late clearings.
+// Adds changes of a hold to a run, which its history records as `submit`: adjustments, excess and late clearings.
 import type { CallOf, ValidRun } from './valid-run.ts';
 
 type HoldChange = { type: string; state: 'open' | 'captured' | 'released'; amount?: number; posts?: number; isForced?: boolean };

@@ -1,6 +1,7 @@
 // The built-in workloads against the in-memory ledger: they produce every kind of call, and stay within their prefix.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Ledgerline } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
 import { type Call, callSchema, isWrite } from '../../../../../cmd/chaos/record/calls.ts';
 import type { RunEvent } from '../../../../../cmd/chaos/record/run-record.ts';
@@ -8,8 +9,8 @@ import { startWorkloads, WORKLOAD_NAMES } from '../../../../../cmd/chaos/workloa
 import { keyJson } from '../../../../../rpc/formats/transaction-json.ts';
 import { until } from '../../../../support/until.ts';
 
-const OPERATIONS = 'open transfer hold capture release reverse submit list-append read-lists read-balances tail'.split(' ');
-const EXPECTED = [...OPERATIONS.map((op) => `${op} ok`), 'transfer declined', 'duplicate'];
+const OPERATIONS = 'open transfer hold adjust capture release reverse submit list-append read-lists read-balances tail'.split(' ');
+const EXPECTED = [...OPERATIONS.map((op) => `${op} ok`), 'transfer declined', 'duplicate', 'tags', 'effectiveAt', 'force', 'batch'];
 
 test('the workloads perform every operation, and touch only keys and accounts under the prefix', async () => {
   await using testing = await memoryLedger();
@@ -26,6 +27,7 @@ test('the workloads perform every operation, and touch only keys and accounts un
     prefix: 'run/',
     record(call) {
       calls.push(call);
+      if (call.outcome === 'ok') for (const field of Object.keys(call)) missing.delete(field);
       missing.delete(isWrite(call) && call.duplicate ? 'duplicate' : `${call.op} ${call.outcome}`);
     },
     recordEvent: (event) => events.push(event),
@@ -43,6 +45,20 @@ test('the workloads perform every operation, and touch only keys and accounts un
     names.push(...(created.length > 0 ? created : [String(keyJson(key))]), ...locks.map(({ name }) => Buffer.from(name).toString()));
   assert.deepEqual(
     names.filter((name) => !/^run\/(bank|list-append|log)\//.test(name)),
+    [],
+  );
+});
+
+test('the bank workload uses nothing of format 3 on a cluster with format 2', async (context) => {
+  await using testing = await memoryLedger();
+  context.mock.method(Ledgerline.prototype, 'clusterFormat', async () => 2);
+  const target = { url: testing.url, connectOptions: {}, nodes: () => [] };
+  const calls: Call[] = [];
+  const record = (call: Call) => calls.push(call);
+  const workloads = await startWorkloads({ names: ['bank'], target, rate: 2_000, seed: 1, prefix: '', record, recordEvent: () => {} });
+  await until(() => calls.length > 300).finally(workloads.stop);
+  assert.deepEqual(
+    calls.filter((call) => call.op === 'adjust' || 'tags' in call || 'effectiveAt' in call || 'force' in call),
     [],
   );
 });
