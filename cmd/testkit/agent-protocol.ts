@@ -8,6 +8,8 @@ export interface AgentSettings {
   readonly skewMs: number;
   /** If set, every outgoing TCP connection starts with `preambleOf(source)`. */
   readonly source?: string | undefined;
+  /** Delays each `stat` of this directory, which a file store makes in every request. */
+  readonly slowStore?: { readonly path: string; readonly delayMs: number } | undefined;
 }
 
 export const PREAMBLE_PREFIX = 'LEDGERLINE-SOURCE ';

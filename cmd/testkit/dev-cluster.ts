@@ -28,7 +28,7 @@ const PEER_PORT_OFFSET = 100;
 /** The grace period for a shutdown before the node is killed. */
 export const CLOSE_MS = 5_000;
 /** Resolved through the import map, so that it also works from inside the bundle. */
-const MAIN = fileURLToPath(import.meta.resolve('#bin/ledgerline.js'));
+export const MAIN = fileURLToPath(import.meta.resolve('#bin/ledgerline.js'));
 
 export interface DevNode extends DevAddresses {
   /** The pid of the most recent process, which may have exited. */
@@ -113,6 +113,7 @@ export class DevCluster {
   readonly #pids = new Map<string, number>();
   readonly #proxied = new Map<string, DevAddresses>();
   readonly #skewsMs = new Map<string, number>();
+  #slowStore: AgentSettings['slowStore'];
 
   private constructor(options: DevClusterOptions, layout: Layout) {
     this.#options = options;
@@ -145,7 +146,7 @@ export class DevCluster {
 
   /** The client connection URL. */
   get url(): string {
-    return `ledgerline://${this.#nodes.map((node) => this.#advertised(node).client).join(',')}`;
+    return `ledgerline://${[...new Set(this.#nodes.map((node) => this.#advertised(node).client))].join(',')}`;
   }
 
   /** The operator's TLS options for `connect`. Empty without TLS. */
@@ -219,7 +220,17 @@ export class DevCluster {
   setClockSkew(id: string, skewMs: number): void {
     assert(this.#options.hasClockControl === true, 'the cluster has clock control');
     this.#skewsMs.set(id, skewMs);
-    // The send fails only if the process has exited. The restarted process reads the skew from the environment.
+    this.#updateAgent(id);
+  }
+
+  /** Slows a `file://` archive for all nodes, also after a restart. It needs `proxy` or `hasClockControl`. */
+  setSlowStore(slowStore: AgentSettings['slowStore']): void {
+    this.#slowStore = slowStore;
+    for (const id of this.ids()) this.#updateAgent(id);
+  }
+
+  #updateAgent(id: string): void {
+    // The send fails only if the process has exited. The restarted process reads the settings from the environment.
     this.#running.get(id)?.process.send(this.#agentSettings(id), () => undefined);
   }
 
@@ -277,7 +288,7 @@ export class DevCluster {
   }
 
   #agentSettings(id: string): AgentSettings {
-    return { skewMs: this.#skewsMs.get(id) ?? 0, source: this.#proxied.has(id) ? id : undefined };
+    return { skewMs: this.#skewsMs.get(id) ?? 0, source: this.#proxied.has(id) ? id : undefined, slowStore: this.#slowStore };
   }
 
   async #writeConfigurations(): Promise<void> {
@@ -340,7 +351,7 @@ function startWatchdog(pid: number): ChildProcess {
 
 /** Removes the variables that would override a node's configuration, or make it connect to anything but the proxy. */
 function withoutOverrides(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  const overrides = /^(LEDGERLINE_(NODE|LISTEN|STORAGE|AUDIT|METRICS|TRACING)_|LEDGERLINE_LOG_FILE$|OTEL_|(grpc|https?)_proxy$)/;
+  const overrides = /^(LEDGERLINE_(NODE|LISTEN|STORAGE|ARCHIVE|AUDIT|METRICS|TRACING)_|LEDGERLINE_LOG_FILE$|OTEL_|(grpc|https?)_proxy$)/;
   return Object.fromEntries(Object.entries(env).filter(([name]) => !overrides.test(name)));
 }
 

@@ -1,7 +1,11 @@
-// The agent that `node --import` loads into a node under test, before the node's own code. It skews the wall clock, and
-// identifies the node on its outgoing connections, because a proxy on loopback cannot tell from the address or through
-// TLS which node dialed. This is an entry point of the bundle, and production nodes never load it.
+// The agent that `node --import` loads into a node under test, before the node's own code. It skews the wall clock,
+// slows the archive's store, and identifies the node on its outgoing connections, because a proxy on loopback cannot
+// tell from the address or through TLS which node dialed. This is an entry point of the bundle, and production nodes
+// never load it.
+import { promises } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import { AGENT_VARIABLE, type AgentSettings, preambleOf } from './agent-protocol.ts';
 
@@ -15,6 +19,16 @@ function skewWallClock(skewMs: () => number): void {
   });
 }
 
+function delayStore(slowStore: () => AgentSettings['slowStore']): void {
+  const { stat } = promises;
+  promises.stat = async (...values: unknown[]) => {
+    const slow = slowStore();
+    if (slow !== undefined && values[0] === slow.path) await sleep(slow.delayMs);
+    return Reflect.apply(stat, promises, values);
+  };
+  syncBuiltinESMExports();
+}
+
 function identifyConnections(source: string): void {
   const { connect } = Socket.prototype;
   Socket.prototype.connect = function (this: Socket, ...values: unknown[]): Socket {
@@ -26,6 +40,7 @@ function identifyConnections(source: string): void {
 
 let settings = JSON.parse(defined(process.env[AGENT_VARIABLE], AGENT_VARIABLE)) as AgentSettings;
 skewWallClock(() => settings.skewMs);
+delayStore(() => settings.slowStore);
 if (settings.source !== undefined) identifyConnections(settings.source);
 process.on('message', (update: AgentSettings) => {
   settings = update;

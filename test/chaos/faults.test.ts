@@ -79,9 +79,24 @@ test('bit-rot corrupts entries that the node then reports as damaged', async () 
   await until('the repair is logged', async () => (await readFile(logFile, 'utf8')).includes('repaired damaged entries'));
 });
 
+test('bit-rot also corrupts a sealed segment', async () => {
+  for (let count = 0; count < 12; count++) await ledger.submit({ type: 'padding', data: new Uint8Array(100_000) });
+  const { tookEffect, evidence } = await inject('bit-rot');
+  assert.ok(tookEffect, evidence);
+  assert.match(evidence, /in a sealed segment/);
+});
+
+test('lost-key-index makes the node rebuild its index, and lead with it', async () => {
+  const { tookEffect, evidence } = await inject('lost-key-index');
+  assert.ok(tookEffect, evidence);
+});
+
 test('lost-disk replaces the node, and the monitor follows the new membership', async () => {
+  const addresses = () => target.url.replace('ledgerline://', '').split(',').sort();
+  const original = addresses();
   const { tookEffect, victims } = await inject('lost-disk');
   assert.ok(tookEffect);
+  assert.deepEqual(addresses(), original);
   const members = ['n1', 'n2', 'n3', 'n4'].filter((node) => !victims.includes(node));
   assert.deepEqual((await ledger.members({ deadlineMs: READY_MS })).intended.voters, members);
   assert.deepEqual(
@@ -99,7 +114,7 @@ test('full-disk makes the node report a full disk', { skip: needs('ext4 on a loo
 test('a fault whose control does nothing reports that it had no effect', async () => {
   const nothing = async (): Promise<void> => {};
   const controls = { processes: { kill: nothing, stop: nothing, start: nothing }, pauses: { pause: nothing, resume: nothing } };
-  for (const name of ['kill-leader', 'kill-minority', 'kill-all', 'pause', 'rolling-restart', 'bit-rot', 'lost-disk']) {
+  for (const name of ['kill-leader', 'kill-minority', 'kill-all', 'pause', 'rolling-restart', 'bit-rot', 'lost-disk', 'lost-key-index']) {
     const { tookEffect, evidence } = await inject(name, { holdMs: LONG_HOLD_MS, controls });
     assert.equal(tookEffect, false, name);
     assert.match(evidence, /still responded/, name);
@@ -108,15 +123,15 @@ test('a fault whose control does nothing reports that it had no effect', async (
 
 test('the monitor names the node that keeps the cluster from recovering', async () => {
   await load.stop();
-  await target.controls.processes?.kill('n1');
+  await target.controls.processes?.kill('n4');
   const impatient = new Monitor(target, () => {}, { recoveryMs: 0 });
   cleanups.after(async () => impatient.close());
-  await assert.rejects(impatient.recovered(signal), { name: 'RecoveryError', message: /n1 does not respond/ });
+  await assert.rejects(impatient.recovered(signal), { name: 'RecoveryError', message: /n4 does not respond/ });
 });
 
 test('closing the target unmounts the volumes and keeps their data', { skip: needs('ext4 on a loop device') }, async () => {
   await target.close();
   assert.ok(!(await readFile('/proc/mounts', 'utf8')).includes(directory));
-  assert.ok(existsSync(join(directory, 'n1', 'data', 'partition-0001')));
-  assert.ok(!(await readdir(join(directory, 'n1'))).some((name) => name.startsWith('data.')));
+  assert.ok(existsSync(join(directory, 'n4', 'data', 'partition-0001')));
+  assert.ok(!(await readdir(join(directory, 'n4'))).some((name) => name.startsWith('data.')));
 });

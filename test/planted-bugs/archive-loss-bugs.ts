@@ -25,6 +25,7 @@ export const ARCHIVE_LOSS_BUGS = {
     find: 'await this.#repair(number, end)',
     replace: 'end',
     simulator: ['retention'],
+    chaos: { anomalies: ['recovery'], flags: { archive: true, faults: 'archive-corrupt-chunk', duration: '20s' } },
   },
   'absent-archive-looks-healthy': {
     story: 'A node does not report that it cannot open its archive.',

@@ -14,6 +14,7 @@ export interface Change {
 
 export type ChaosFlags = Readonly<Partial<Record<'seed' | 'duration' | 'rate' | 'faults' | 'workload' | 'max-unavailable', string>>> & {
   readonly gateway?: true;
+  readonly archive?: true;
 };
 
 export interface Bug extends Change {
@@ -42,8 +43,8 @@ export interface Bug extends Change {
   readonly siteLoss?: { readonly test: string; readonly message: string };
   /** `ledgerline chaos run` fails with one of these anomalies. */
   readonly chaos?: {
-    /** `recovery` is only for a bug that keeps a running node from catching up. */
-    readonly anomalies: readonly (Anomaly | 'recovery')[];
+    /** `recovery` is only for a bug that keeps a running node from catching up, or from repairing damage. */
+    readonly anomalies: readonly (Anomaly | 'recovery' | 'restore')[];
     /** The flags that differ from `USUAL_FLAGS` in chaos-run.ts. */
     readonly flags?: ChaosFlags;
     /** Disables the assertions, which would stop the nodes before a client could see the bug. */

@@ -30,5 +30,6 @@ export const SITE_LOSS_BUGS = {
     find: "namedKeys(sections.take('named-keys')), offset);",
     replace: '(async function* () {})(), offset);',
     siteLoss: { test: 'is restored', message: 'is a duplicate' },
+    chaos: { anomalies: ['restore'], flags: { archive: true, faults: 'archive-lost-chunk' } },
   },
 } as const satisfies Readonly<Record<string, Bug>>;

@@ -7,6 +7,9 @@ import type { Evidence } from './evidence.ts';
 import { counted, type Findings } from './findings.ts';
 import { logName, offsetOf, parseLogLine } from './log-lines.ts';
 
+/** The id of the cluster in a transaction's cursor. It is not compared, because a restored node has a new one. */
+const CURSOR_CLUSTER = /^(\{[^{]*?"place":\s*"p\d+)-[0-9a-f]+/;
+
 /** The most reliable log of a partition. */
 export interface ReferenceLog {
   readonly replica: Replica;
@@ -67,7 +70,7 @@ class LogCursor {
     try {
       const next = this.#lines.next();
       if (next.done === true) return;
-      this.line = next.value;
+      this.line = next.value.replace(CURSOR_CLUSTER, '$1');
       this.offset = offsetOf(this.line) ?? Infinity;
       if (this.offset !== this.last + 1) this.maybeAbandon();
     } catch (error) {

@@ -1,4 +1,6 @@
 // All faults, in the order in which `ledgerline chaos faults` lists them.
+import { CHUNK_FAULTS } from './archive-chunk-faults.ts';
+import { STORE_FAULTS } from './archive-store-faults.ts';
 import { CLOCK_SKEW } from './clock-fault.ts';
 import { DISK_FAULTS } from './disk-faults.ts';
 import type { Fault } from './fault.ts';
@@ -11,6 +13,8 @@ export const FAULTS: readonly Fault[] = [
   ...NETWORK_FAULTS,
   ...DISK_FAULTS,
   CLOCK_SKEW,
+  ...STORE_FAULTS,
+  ...CHUNK_FAULTS,
   ...SERVICE_FAULTS,
   ...GATEWAY_FAULTS,
 ];

@@ -1,16 +1,19 @@
 // Faults that corrupt, destroy and fill the disk of one node of a local cluster.
+import { existsSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type ErrorCode, LedgerlineError, type MembersChange } from '@ledgerline/client';
+import { KEY_INDEX_DIRECTORY } from '../../../log/level/directories.ts';
 import { now } from '../record/calls.ts';
+import { sampleKeys } from '../workloads/key-sample.ts';
 import { type Fault, type FaultContext, RecoveryError } from './fault.ts';
-import { chooseVictim, control, holdFor, listed, noEffect, observe, PROBE_MS, PROOF_MS, responding } from './node-steps.ts';
-import { entriesVerifiedAtStartup, flip, type StoredEntry } from './segment-damage.ts';
+import { chooseVictim, control, firstIndexes, holdFor, listed, noEffect, observe, PROBE_MS, PROOF_MS, responding } from './node-steps.ts';
+import { entriesVerifiedAtStartup, flip } from './segment-damage.ts';
 
 /** The maximum number of entries that bit-rot corrupts. */
 const CORRUPT_ENTRIES_MAX = 3;
-/** A node that has just begun a segment has nothing to corrupt in it, so it is restarted and killed again. */
-const CORRUPTION_ATTEMPTS_MAX = 4;
+/** A new segment has nothing to corrupt, and compaction can delete the corruption. The node is then killed again. */
+const CORRUPTION_ATTEMPTS_MAX = 8;
 /** Before each attempt, bit-rot waits at most this long for the load to add this many entries. */
 const FRESH_ENTRIES = { count: 5, limitMs: 3_000 };
 /** An operator retries a replacement after these errors. Most mean that the new node is still starting. */
@@ -34,16 +37,32 @@ async function appliedUnderLoad(context: FaultContext, node: string): Promise<nu
   return applied();
 }
 
-/** Flips a bit in a few of the entries, and returns their indexes. */
-async function corrupt({ random }: FaultContext, entries: readonly StoredEntry[]): Promise<number[]> {
+/** Flips bits in committed entries that the peers still have: one of a sealed segment, or a few of the newest. */
+async function corrupt(context: FaultContext, node: string, committed: number): Promise<{ indexes: number[]; where: string }> {
+  const { random } = context;
+  const directory = control(context, 'disks').dataDirectory(node);
+  const range = { from: Math.max(...firstIndexes(context)), to: committed };
+  const sealed = random.chance(0.5) ? await entriesVerifiedAtStartup(directory, { segments: 'sealed', ...range }) : [];
+  // The scrubber could find a second entry long after the first, when the next fault has begun.
+  const entries = sealed.length > 0 ? [random.pick(sealed)] : await entriesVerifiedAtStartup(directory, { segments: 'newest', ...range });
   const chosen = random.shuffle(entries).slice(0, random.integer(1, CORRUPT_ENTRIES_MAX));
   for (const { file, position, bytes } of chosen) await flip(file, [position + random.integer(0, bytes - 1)]);
-  return chosen.map(({ index }) => index).sort((left, right) => left - right);
+  const indexes = chosen.map(({ index }) => index).sort((left, right) => left - right);
+  return { indexes, where: sealed.length > 0 ? 'a sealed segment' : 'its newest segment' };
+}
+
+/** Waits until the node has repaired its log, or has compacted the corrupt entries instead. */
+function awaitRepair(context: FaultContext, node: string, indexes: readonly number[]): Promise<'repaired' | 'compacted' | undefined> {
+  return observe(context, PROOF_MS, async () => {
+    const { repairedRanges = 0, firstIndex = 0 } = (await context.monitor.probe(node, PROBE_MS)).storage ?? {};
+    if (repairedRanges > 0) return 'repaired';
+    return indexes.every((index) => index < firstIndex) ? 'compacted' : undefined;
+  });
 }
 
 const BIT_ROT: Fault = {
   name: 'bit-rot',
-  summary: 'Kills a node, flips bits in committed entries of its log, and restarts it.',
+  summary: 'Kills a node, flips bits in old or recent committed entries of its log, and restarts it.',
   proof: 'The node reports that it has repaired corrupt entries from its peers.',
   needs: ['processes', 'disks'],
   holdMs: [200, 3_000],
@@ -58,17 +77,18 @@ const BIT_ROT: Fault = {
       await processes.kill(victim);
       const since = now();
       if ((await responding(context, [victim])).length > 0) return noEffect(`${victim} still responded after the kill`);
-      const indexes = await corrupt(context, await entriesVerifiedAtStartup(control(context, 'disks').dataDirectory(victim), committed));
+      const { indexes, where } = await corrupt(context, victim, committed);
       await holdFor(context, { ms: context.holdMs, since });
       await processes.start(victim);
       await monitor.recovered(signal);
       if (indexes.length === 0) continue;
-      const corrupted = `${indexes.length === 1 ? 'entry' : 'entries'} ${listed(indexes.map(String))}`;
-      const repaired = await observe(context, PROOF_MS, async () => (await monitor.probe(victim, PROBE_MS)).storage?.repairedRanges);
-      if ((repaired ?? 0) === 0) return noEffect(`${victim} reported no repair of the corrupt ${corrupted}`);
+      const corrupted = `${indexes.length === 1 ? 'entry' : 'entries'} ${listed(indexes.map(String))} in ${where}`;
+      const result = await awaitRepair(context, victim, indexes);
+      if (result === 'compacted') continue;
+      if (result === undefined) return noEffect(`${victim} reported no repair of the corrupt ${corrupted}`);
       return { tookEffect: true, evidence: `${victim} detected the corrupt ${corrupted}, and repaired its log from its peers` };
     }
-    return noEffect(`the newest segment of ${victim} had no committed entry to corrupt`);
+    return noEffect(`${victim} had no committed entry to corrupt, or compacted it before a repair`);
   },
 };
 
@@ -102,10 +122,9 @@ const LOST_DISK: Fault = {
   holdMs: [200, 3_000],
   overheadMs: 3_000,
   async inject(context) {
-    const { target, monitor, signal } = context;
+    const { monitor, signal } = context;
     const disks = control(context, 'disks');
-    // The first node is never replaced, so a service that restarts with the original URL still finds the cluster.
-    const { victim, title } = await chooseVictim(context, target.nodes().slice(1));
+    const { victim, title } = await chooseVictim(context);
     context.begin({ victims: [victim], description: `deleted the data of ${title}, and replaced the node` });
     await control(context, 'processes').kill(victim);
     const since = now();
@@ -115,7 +134,7 @@ const LOST_DISK: Fault = {
     const finishing = { ...context, signal: new AbortController().signal };
     const directory = disks.dataDirectory(victim);
     for (const name of await readdir(directory)) await rm(join(directory, name), { recursive: true });
-    const { id, peer, client } = await disks.startReplacement();
+    const { id, peer, client } = await disks.startReplacement(victim);
     try {
       await changeMembers(finishing, { kind: 'replace', id: victim, by: { id, peerAddress: peer, clientAddress: client } });
     } finally {
@@ -127,6 +146,38 @@ const LOST_DISK: Fault = {
       tookEffect: true,
       evidence: `${victim} was removed, and the new voter ${id} caught up from an empty disk to index ${applied}`,
     };
+  },
+};
+
+const LOST_KEY_INDEX: Fault = {
+  name: 'lost-key-index',
+  summary: 'Kills a node, deletes its index of idempotency keys, restarts it, and makes it the leader.',
+  proof: 'The node rebuilds the index, and as the leader finds a sample of the earlier keys.',
+  needs: ['processes', 'disks'],
+  holdMs: [200, 3_000],
+  overheadMs: 2_500,
+  async inject(context) {
+    const { ledger, monitor, signal } = context;
+    const processes = control(context, 'processes');
+    const { victim, title } = await chooseVictim(context);
+    context.begin({ victims: [victim], description: `deleted the key index of ${title}` });
+    await processes.kill(victim);
+    const since = now();
+    if ((await responding(context, [victim])).length > 0) return noEffect(`${victim} still responded after the kill`);
+    const directory = join(control(context, 'disks').dataDirectory(victim), KEY_INDEX_DIRECTORY);
+    await rm(directory, { recursive: true });
+    await holdFor(context, { ms: context.holdMs, since });
+    await processes.start(victim);
+    await monitor.recovered(signal);
+    // Only the leader's index detects a retry.
+    const leads = await observe(context, REPLACEMENT_MS, async () => {
+      await ledger.transferLeadership({ partition: 1, to: victim, signal }).catch(() => undefined);
+      return (await monitor.probe(victim, PROBE_MS)).role === 'leader' || undefined;
+    });
+    if (!leads || !existsSync(directory)) return noEffect(`${victim} did not become the leader with a new key index`);
+    const { found, forgotten } = await sampleKeys(ledger, { partition: 1, signal });
+    if (forgotten.length > 0) throw new RecoveryError(`${victim} has forgotten the keys of the offsets ${forgotten.join(', ')}`);
+    return { tookEffect: true, evidence: `${victim} rebuilt its key index, became the leader, and found all ${found} sampled keys` };
   },
 };
 
@@ -154,4 +205,4 @@ const FULL_DISK: Fault = {
   },
 };
 
-export const DISK_FAULTS: readonly Fault[] = [BIT_ROT, LOST_DISK, FULL_DISK];
+export const DISK_FAULTS: readonly Fault[] = [BIT_ROT, LOST_DISK, LOST_KEY_INDEX, FULL_DISK];

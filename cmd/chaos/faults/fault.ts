@@ -1,5 +1,5 @@
 // The interface that every fault implements, and the context in which it runs.
-import type { Ledgerline } from '@ledgerline/client';
+import type { Ledgerline, StorageStatus } from '@ledgerline/client';
 import type { Random } from '../../shared/random.ts';
 import type { Call } from '../record/calls.ts';
 import type { Service } from '../service/service.ts';
@@ -53,7 +53,7 @@ export interface NodeView {
   readonly term: number;
   readonly applied: number;
   /** Absent if the node is unreachable. `repairedRanges` counts from the start of its process. */
-  readonly storage?: { readonly isFull: boolean; readonly damagedRanges: number; readonly repairedRanges: number };
+  readonly storage?: Pick<StorageStatus, 'isFull' | 'damagedRanges' | 'repairedRanges' | 'firstIndex' | 'archive'>;
 }
 
 /** The methods that wait reject with RecoveryError if the cluster takes too long. */

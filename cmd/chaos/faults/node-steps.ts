@@ -21,13 +21,15 @@ export function noEffect(evidence: string): FaultOutcome {
 }
 
 /** Chooses the leader or a follower with equal probability. `title` is, for example, "the leader n2". */
-export async function chooseVictim(
-  { monitor, random, signal, target }: FaultContext,
-  candidates = target.nodes(),
-): Promise<{ readonly victim: string; readonly title: string }> {
+export async function chooseVictim({
+  monitor,
+  random,
+  signal,
+  target,
+}: FaultContext): Promise<{ readonly victim: string; readonly title: string }> {
   const leader = await monitor.leader(signal);
-  const followers = candidates.filter((node) => node !== leader);
-  const isLeader = (random.chance(0.5) && candidates.includes(leader)) || followers.length === 0;
+  const followers = target.nodes().filter((node) => node !== leader);
+  const isLeader = random.chance(0.5) || followers.length === 0;
   const victim = isLeader ? leader : random.pick(followers);
   return { victim, title: `the ${isLeader ? 'leader' : 'follower'} ${victim}` };
 }
@@ -55,6 +57,11 @@ export async function observe<T>(
 export async function responding({ monitor, holdMs }: FaultContext, nodes: readonly string[]): Promise<string[]> {
   const views = await Promise.all(nodes.map((node) => monitor.probe(node, Math.max(PROBE_MS, holdMs))));
   return views.filter(({ role }) => role !== 'unreachable').map(({ id }) => id);
+}
+
+/** The first index in the log of each node, or 0 for a node that does not respond. */
+export function firstIndexes({ monitor }: FaultContext): number[] {
+  return monitor.nodes().map(({ storage }) => storage?.firstIndex ?? 0);
 }
 
 /** Runs a command on the nodes concurrently. Waits for all even if one fails, so that none finishes after healing. */

@@ -6,6 +6,7 @@ import { endpointOf } from '../../../consensus/vocabulary/node-id.ts';
 import { type DevAddresses, DevCluster, type NodeExit } from '../../testkit/dev-cluster.ts';
 import { now } from '../record/calls.ts';
 import type { RecordEvent } from '../record/run-record.ts';
+import { LocalArchive } from './local-archive.ts';
 import { PROXY_HOST } from './proxy.ts';
 import { ProxyThread } from './proxy-thread.ts';
 import { type ControlName, type Controls, type LinkRule, linksBetween, type Target } from './target.ts';
@@ -13,6 +14,8 @@ import { canMountVolumes, Volumes } from './volumes.ts';
 
 /** Uses the minimum snapshot interval. The whole log is retained, because the checker reads it. */
 const STORAGE = { retention: 'everything', snapshotInterval: '64KiB' };
+/** Segments then have their minimum size of 1 MiB, and a node compacts its log when it exceeds 2 MiB. */
+const ARCHIVING_STORAGE = { ...STORAGE, retention: { bytes: '4MiB' } };
 /** The number of log lines in the report of an unexpected exit. */
 const EXIT_LOG_LINES = 10;
 
@@ -22,6 +25,8 @@ export interface LocalTargetOptions {
   readonly nodes: number;
   readonly partitions: number;
   readonly isTls: boolean;
+  /** The nodes retain little log, and archive the rest. */
+  readonly hasArchive?: boolean | undefined;
   /** Gives each node a file system of its own. */
   readonly withVolumes: boolean;
   readonly record: RecordEvent;
@@ -58,6 +63,9 @@ class LocalTarget implements Target {
   /** The operations in progress, for which `heal` and `close` wait. */
   readonly #pending = new Set<Promise<unknown>>();
   readonly #volumes: Volumes | undefined;
+  #archive: LocalArchive | undefined;
+  /** The node that each replacement replaces. */
+  readonly #replaced = new Map<string, string | undefined>();
   #nextNode: number;
   #closed: Promise<void> | undefined;
 
@@ -74,7 +82,7 @@ class LocalTarget implements Target {
     disks: {
       dataDirectory: (node) => this.#cluster.dataDirectory(node),
       logFile: (node) => this.#cluster.logFile(node),
-      startReplacement: () => this.#track(this.#startReplacement()),
+      startReplacement: (replaced) => this.#track(this.#startReplacement(replaced)),
       forget: (node) => this.#cluster.forget(node),
     },
   };
@@ -88,14 +96,18 @@ class LocalTarget implements Target {
   }
 
   async start(): Promise<void> {
-    const { directory, nodes, partitions, isTls, program } = this.#options;
+    const { directory, nodes, partitions, isTls, program, hasArchive } = this.#options;
+    if (hasArchive === true) {
+      this.#archive = new LocalArchive({ ...this.#options, setSlowStore: (slow) => this.#prepared?.setSlowStore(slow) });
+      this.controls.archive = this.#archive;
+    }
     this.#prepared = await DevCluster.prepare({
       directory: resolve(directory),
       nodes,
       partitions,
       isTls,
       basePort: 0,
-      storage: STORAGE,
+      ...(this.#archive === undefined ? { storage: STORAGE } : { storage: ARCHIVING_STORAGE, archive: this.#archive.section }),
       proxy: (listen) => this.#startProxy(listen),
       hasClockControl: true,
       // After Ctrl-C, the run still needs the nodes to collect its evidence.
@@ -138,6 +150,7 @@ class LocalTarget implements Target {
     await Promise.allSettled(this.#pending);
     this.#isolated.clear();
     this.#proxy.removeRules();
+    this.#archive?.setState('healthy');
     await this.#volumes?.freeAll();
     for (const node of this.nodes()) {
       this.#cluster.setClockSkew(node, 0);
@@ -155,6 +168,7 @@ class LocalTarget implements Target {
     await Promise.allSettled(this.#pending);
     // A graceful shutdown would only add leadership transfers to the logs, and the data is durable without it.
     await this.#prepared?.stop('SIGKILL');
+    await this.#archive?.close();
     await this.#proxy.close();
     await Promise.allSettled(this.#pending);
     await this.#volumes?.close();
@@ -172,7 +186,7 @@ class LocalTarget implements Target {
 
   async #startProxy({ id, client, peer }: DevAddresses): Promise<DevAddresses> {
     this.#direct.set(id, client);
-    const ports = this.#proxy.listen(id, { client: endpointOf(client).port, peer: endpointOf(peer).port });
+    const ports = this.#proxy.listen(id, { client: endpointOf(client).port, peer: endpointOf(peer).port }, this.#replaced.get(id));
     // An isolated node must not reach the new one either.
     for (const node of [...this.#isolated.keys()]) this.#isolate(node);
     return { id, client: `${PROXY_HOST}:${ports.client}`, peer: `${PROXY_HOST}:${ports.peer}` };
@@ -182,9 +196,10 @@ class LocalTarget implements Target {
     if (this.#closed === undefined && this.nodes().includes(node) && !this.#cluster.isRunning(node)) this.#cluster.startNode(node);
   }
 
-  async #startReplacement(): Promise<DevAddresses> {
+  async #startReplacement(replaced: string | undefined): Promise<DevAddresses> {
     if (this.#closed !== undefined) throw new Error('the cluster is closed');
     const node = `n${this.#nextNode++}`;
+    this.#replaced.set(node, replaced);
     await this.#volumes?.mount(node);
     return this.#cluster.startJoining(node);
   }

@@ -26,9 +26,12 @@ export class ProxyThread implements Network {
     });
   }
 
-  /** Opens a client port and a peer port that forward to these ports of the node, and returns their numbers. */
-  listen(node: string, ports: Readonly<Record<'client' | 'peer', number>>): Record<'client' | 'peer', number> {
-    return this.#call('listen', node, ports);
+  /**
+   * Opens a client port and a peer port that forward to these ports of the node, and returns their numbers. The node
+   * takes over the client port of `replaced`, if that is given.
+   */
+  listen(node: string, ports: Readonly<Record<'client' | 'peer', number>>, replaced?: string): Record<'client' | 'peer', number> {
+    return this.#call('listen', node, ports, replaced);
   }
 
   apply(links: readonly Link[], effect: LinkEffect): LinkRule {

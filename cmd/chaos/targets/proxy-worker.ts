@@ -2,7 +2,7 @@
 import { type MessagePort, workerData } from 'node:worker_threads';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
-import { FaultProxy } from './proxy.ts';
+import { FaultProxy, type Route } from './proxy.ts';
 import { identifyByPreamble } from './proxy-preamble.ts';
 import { CLIENTS, type Link, type LinkEffect, type LinkRule } from './target.ts';
 
@@ -17,10 +17,16 @@ export type ProxyMethods = ReturnType<typeof methodsOf>;
 function methodsOf(proxy: FaultProxy) {
   const nodes = new Set<string>();
   const rules = new Map<number, LinkRule>();
+  const clientPorts = new Map<string, { readonly client: number; readonly route: Route }>();
   return {
-    async listen(to: string, ports: Readonly<Record<'client' | 'peer', number>>) {
+    async listen(to: string, ports: Readonly<Record<'client' | 'peer', number>>, replaced?: string) {
       nodes.add(to);
-      const client = await proxy.listen({ to, port: ports.client, identify: (_, accept) => accept(CLIENTS) });
+      const inherited = replaced === undefined ? undefined : clientPorts.get(replaced);
+      const own: Route = { to, port: ports.client, identify: (_, accept) => accept(CLIENTS) };
+      // The proxy reads the route again for each connection.
+      const route = Object.assign(inherited?.route ?? {}, own);
+      const client = inherited?.client ?? (await proxy.listen(route));
+      clientPorts.set(to, { client, route });
       return { client, peer: await proxy.listen({ to, port: ports.peer, identify: identifyByPreamble(() => [...nodes]) }) };
     },
     apply: (id: number, links: readonly Link[], effect: LinkEffect) => void rules.set(id, proxy.apply(links, effect)),

@@ -1,6 +1,7 @@
 // The interface of the cluster under test, for faults and workloads. A target offers only the controls that it
 // supports, which determines the faults that can run on it.
 import type { ConnectOptions } from '@ledgerline/client';
+import type { RecordEvent } from '../record/run-record.ts';
 
 export interface Target {
   /** The URL for clients. On a local cluster, all of its addresses belong to the proxy. */
@@ -38,13 +39,31 @@ export interface Controls {
     dataDirectory(node: string): string;
     /** The file to which the node's process logs. */
     logFile(node: string): string;
-    /** Starts a new, empty node that waits to join the cluster. It is listed by `nodes()` at once. */
-    startReplacement(): Promise<{ readonly id: string; readonly peer: string; readonly client: string }>;
+    /**
+     * Starts a new, empty node that waits to join the cluster. It is listed by `nodes()` at once. It takes over the
+     * client address of the stopped node `replaced`, so that `url` stays valid even if all nodes are replaced.
+     */
+    startReplacement(replaced?: string): Promise<{ readonly id: string; readonly peer: string; readonly client: string }>;
     /** Stops listing a node that was killed and removed from the cluster. */
     forget(node: string): void;
   };
   /** Present if every node has a file system of its own, which needs root. */
   readonly volumes?: { fill(node: string): Promise<void>; free(node: string): Promise<void> };
+  readonly archive?: ArchiveControl;
+}
+
+export type StoreState = 'healthy' | 'down' | 'slow' | 'unmounted';
+
+export interface ArchiveControl {
+  /** The directory with the objects, whatever the state of the store. */
+  readonly volume: string;
+  /** The directory that the nodes see instead while the store is `unmounted`. */
+  readonly mountPoint: string;
+  /** Records the final checks of the archive. */
+  readonly record: RecordEvent;
+  setState(state: StoreState): void;
+  /** Runs `ledgerline restore` for a new cluster of one node, and starts it. The node stops when the target closes. */
+  restore(signal: AbortSignal): Promise<{ readonly id: string; readonly url: string }>;
 }
 
 export type ControlName = keyof Controls;

@@ -12,6 +12,7 @@ import { readHistory } from '../record/read-run.ts';
 import type { RunFiles } from '../record/run-files.ts';
 import type { Replica } from '../record/run-record.ts';
 import type { Target } from '../targets/target.ts';
+import { ArchiveEvidence, type ReplicaSource } from './archive-evidence.ts';
 import { type HistoryKey, Recorder } from './recorder.ts';
 
 /** The timeout of a call, and the idle timeout when reading a log. */
@@ -73,7 +74,7 @@ async function keysInDoubt(files: RunFiles): Promise<HistoryKey[]> {
 }
 
 export interface CollectOptions {
-  readonly target: Pick<Target, 'nodes' | 'directUrl' | 'connectOptions'>;
+  readonly target: Pick<Target, 'nodes' | 'directUrl' | 'connectOptions'> & Partial<Pick<Target, 'controls'>>;
   readonly ledger: Ledgerline;
   readonly files: RunFiles;
   readonly prefix: string;
@@ -82,44 +83,65 @@ export interface CollectOptions {
   readonly signal: AbortSignal;
 }
 
-/** Writes the log of every node and partition, and `replicas.json`. A node that cannot be read gets an `error`. */
+/**
+ * Writes the log of every node and partition, and `replicas.json`. A node that cannot be read gets an `error`. With an
+ * archive, this includes a node that is restored from it.
+ */
 export async function collectReplicas(options: CollectOptions): Promise<void> {
   const { target, ledger, files, signal } = options;
-  const replicas: Replica[] = [];
-  // One node that is down must not cost a timeout for every partition.
-  const failures = new Map<string, string>();
-  for (let partition = 1; partition <= ledger.partitions; partition++) {
-    const from = options.from.get(partition) ?? 1;
-    const end = ledger.committedOffset({ partition, deadlineMs: PROGRESS_MS, signal });
-    // Each node reports a failure as its own `error`.
-    end.catch(() => undefined);
-    const collect = async (node: string): Promise<Replica> => {
-      const replica: Replica = { node, partition, from, to: from - 1, digest: '', accounts: {} };
-      const path = files.log(node, partition);
-      await mkdir(dirname(path), { recursive: true });
-      await writeFile(path, '');
-      try {
-        if (failures.has(node)) return { ...replica, error: failures.get(node) };
-        await copyLog(replica, await end, options);
-        replica.accounts = await readAccounts(replica, options);
-        return replica;
-      } catch (error) {
-        failures.set(node, messageOf(error));
-        return { ...replica, error: messageOf(error) };
-      }
-    };
-    replicas.push(...(await Promise.all(target.nodes().map(collect))));
+  const { controls = {} } = target;
+  const archive = controls.archive && new ArchiveEvidence(controls.archive, { ledger, controls, signal });
+  const ends = Array.from({ length: ledger.partitions }, (_, at) => {
+    const call = { partition: at + 1, deadlineMs: PROGRESS_MS, signal };
+    return archive?.markEnd(call) ?? ledger.committedOffset(call);
+  });
+  // Each node reports a failure as its own `error`.
+  await Promise.allSettled(ends);
+  const sources = target.nodes().map((id) => ({ name: id, id, ledger, url: target.directUrl(id), connectOptions: target.connectOptions }));
+  const replicas = (await Promise.all(sources.map((source) => collectNode(source, ends, options)))).flat();
+  try {
+    if (archive === undefined) await addDigests(replicas, options);
+    else await archive.check(replicas, async (source) => void replicas.push(...(await collectNode(source, ends, options))));
+  } finally {
+    await writeFile(files.replicas, `${JSON.stringify(replicas, undefined, 2)}\n`);
   }
-  await addDigests(replicas, options);
-  await writeFile(files.replicas, `${JSON.stringify(replicas, undefined, 2)}\n`);
+}
+
+/** `ends` has the last offset to read in each partition. */
+async function collectNode(source: ReplicaSource, ends: readonly Promise<number>[], options: CollectOptions): Promise<Replica[]> {
+  const replicas: Replica[] = [];
+  for (const [at, end] of ends.entries()) {
+    const partition = at + 1;
+    const from = options.from.get(partition) ?? 1;
+    // A node that is down must not cost a timeout for every partition.
+    const replica: Replica = { node: source.name, partition, from, to: from - 1, digest: '', accounts: {}, error: replicas.at(-1)?.error };
+    replicas.push(replica);
+    const path = options.files.log(source.name, partition);
+    await mkdir(dirname(path), { recursive: true });
+    await writeFile(path, '');
+    if (replica.error !== undefined) continue;
+    try {
+      await copyLog(replica, await end, source, options);
+      replica.accounts = await readAccounts(replica, source, options);
+      if (options.target.controls?.archive !== undefined) replica.digest = await readLastDigest(replica, source, options);
+    } catch (error) {
+      replica.error = messageOf(error);
+    }
+  }
+  return replicas;
 }
 
 /** Advances `replica.to` as it writes. If the node has compacted the start of the range, it also advances `from`. */
-async function copyLog(replica: Replica, end: number, { ledger, files, prefix, signal }: CollectOptions): Promise<void> {
+async function copyLog(
+  replica: Replica,
+  end: number,
+  { id, ledger }: ReplicaSource,
+  { files, prefix, signal }: CollectOptions,
+): Promise<void> {
   const { node, partition } = replica;
   while (replica.to < end) {
     const file = await open(files.log(node, partition), 'w');
-    const tail = ledger.tail({ partition, node, from: replica.from, to: end, signal });
+    const tail = ledger.tail({ partition, node: id, from: replica.from, to: end, signal });
     const timer = setTimeout(() => tail.close(), PROGRESS_MS);
     try {
       for await (const { transactions, offset } of tail.pages()) {
@@ -157,9 +179,13 @@ function belongsToRun({ key, balances = {}, created = [], deltas }: CommittedTra
 }
 
 /** Account reads cannot be pinned to a node, so this uses a client that reaches no other. */
-async function readAccounts({ node, partition, to }: Replica, { target, prefix, signal }: CollectOptions): Promise<Replica['accounts']> {
+async function readAccounts(
+  { partition, to }: Replica,
+  source: ReplicaSource,
+  { prefix, signal }: CollectOptions,
+): Promise<Replica['accounts']> {
   const call = { deadlineMs: PROGRESS_MS, signal };
-  await using ledger = await Ledgerline.connect(target.directUrl(node), { ...target.connectOptions, ...call, onlyGivenAddresses: true });
+  await using ledger = await Ledgerline.connect(source.url, { ...source.connectOptions, ...call, onlyGivenAddresses: true });
   const accounts = ledger.accounts({ partition });
   const found = new Map<string, Replica['accounts'][string]>();
   const newer: string[] = [];
@@ -175,6 +201,15 @@ async function readAccounts({ node, partition, to }: Replica, { target, prefix, 
     else account.balance = String(balance);
   }
   return Object.fromEntries(found);
+}
+
+/** The chain digest at the last copied transaction. The later entries of a restored node are its own. */
+async function readLastDigest({ partition, to }: Replica, { id, ledger }: ReplicaSource, { signal }: CollectOptions): Promise<string> {
+  const call = { partition, node: id, deadlineMs: PROGRESS_MS, signal };
+  const index = (await ledger.get(to, call))?.index;
+  for await (const [entry] of ledger.entries({ ...call, from: index, to: index }))
+    if (entry !== undefined && entry.index === index) return Buffer.from(entry.digest).toString('hex');
+  return '';
 }
 
 /** All digests come from one `status()`, so they are at the same index, which covers the copied logs. */

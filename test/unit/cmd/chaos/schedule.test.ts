@@ -6,7 +6,7 @@ import { FAULTS } from '../../../../cmd/chaos/faults/catalog.ts';
 import { planSchedule } from '../../../../cmd/chaos/faults/schedule.ts';
 import type { Step } from '../../../../cmd/chaos/record/run-record.ts';
 
-const DEFAULTS = FAULTS.filter(({ needs }) => !needs.some((need) => ['volumes', 'service', 'gateway'].includes(need)));
+const DEFAULTS = FAULTS.filter(({ needs }) => !needs.some((need) => ['volumes', 'service', 'gateway', 'archive'].includes(need)));
 /** The faults that leave every node in service. */
 const MILD = [
   'delay',
