@@ -6,6 +6,7 @@ import type { Disk } from '../../consensus/ports/disk.ts';
 import { TEMPORARY_SUFFIX } from '../disk/small-file.ts';
 import { LogError, unless } from '../format/errors.ts';
 import { isSystemFile } from '../format/system-files.ts';
+import { BACKUP_OF_FILE } from '../identity/backup-markers-file.ts';
 import { type BackupManifest, MANIFEST_FILE, readManifest } from './manifest.ts';
 import type { BackupSource } from './reading.ts';
 
@@ -60,7 +61,9 @@ function dataNames(names: readonly string[]): string[] {
  * Returns `undefined` if there is no manifest. Throws `CORRUPT`, `VERSION`.
  */
 export async function findBackup(disk: Disk, path: string): Promise<BackupSource | undefined> {
-  const manifest = await readManifest(disk, path);
+  // In a generation, `manifest.json` only records the cluster format, and a restore does not need it.
+  const isGeneration = (await unless('ENOENT', disk.list(path)))?.includes(BACKUP_OF_FILE);
+  const manifest = isGeneration ? undefined : await readManifest(disk, path);
   if (manifest !== undefined) return { disk, path, manifest };
   const slash = path.lastIndexOf('/');
   const [parent, data] = [path.slice(0, slash), path.slice(slash + 1)];

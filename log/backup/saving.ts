@@ -61,7 +61,7 @@ export interface ClusterSource extends SnapshotSource {
   entries(partition: number, from: number): AsyncIterable<readonly Entry[]>;
   /** The lowest first index of the nodes' local logs, 1 by default. Earlier entries may be served from an archive. */
   localFirstIndex?(partition: number): Promise<number>;
-  /** The cluster format, 1 by default. Queried after the entries are read, in case an upgrade was finalized. */
+  /** The cluster format, 1 by default. Queried before and after the entries, in case an upgrade is finalized. */
   format?(): Promise<ClusterFormat>;
   fetch(partition: number, wanted: { readonly node: string; readonly index: number; readonly position: number }): AsyncIterable<Uint8Array>;
   /** Only for a source that never grows: the partition's exact end, and how much of it is known to be committed. */
@@ -186,6 +186,7 @@ async function fillGeneration(options: SaveOptions, { data, previous, goals }: G
   try {
     const purpose = { kind: 'backup', cluster: source.cluster } as const;
     directory = await openDataDirectory({ ...options, path: dataPath, nodeId: BACKUP_NODE, purpose });
+    await recordFormat(directory, source, previous);
     const partitions: BackedUpPartition[] = [];
     const endTimes: number[] = [];
     for (let partition = 1; partition <= source.partitions; partition++) {
@@ -202,9 +203,7 @@ async function fillGeneration(options: SaveOptions, { data, previous, goals }: G
     const { cluster, limits } = source;
     const time = before?.isEndTime === undefined ? {} : { isEndTime: true as const };
     const isComplete = endTimes.length === 0;
-    const clusterFormat = highestFormat(previous?.clusterFormat ?? 1, (await source.format?.()) ?? 1);
-    // Earlier `log` commands would skip transfer rows silently, and they read only this directory's own marker.
-    if (clusterFormat >= 3) await directory.raiseFormat(clusterFormat);
+    const clusterFormat = await recordFormat(directory, source, previous);
     const savedAt = before?.savedAt ?? Math.min(...endTimes);
     const archive = (await source.archiveBefore?.(partitions)) ?? before?.archive;
     const manifest = {
@@ -222,6 +221,13 @@ async function fillGeneration(options: SaveOptions, { data, previous, goals }: G
     await directory?.close();
     await release();
   }
+}
+
+/** Earlier `log` commands would skip transfer rows silently, and they read only the directory's own marker. */
+async function recordFormat(directory: DataDirectory, source: ClusterSource, previous: BackupManifest | undefined): Promise<ClusterFormat> {
+  const format = highestFormat(previous?.clusterFormat ?? 1, (await source.format?.()) ?? 1);
+  if (format >= 3) await directory.raiseFormat(format);
+  return format;
 }
 
 /** The time of the last entry. Everything that was committed before it is in this log. */

@@ -4,9 +4,10 @@ import { test } from 'node:test';
 import type { ClusterFormat } from '../../../../consensus/ports/cluster-format.ts';
 import { encodeBatch } from '../../../../consensus/vocabulary/batch.ts';
 import type { NodeId } from '../../../../consensus/vocabulary/types.ts';
+import { findBackup } from '../../../../log/backup/generations.ts';
 import { type BackupManifest, historyDigest, readManifest } from '../../../../log/backup/manifest.ts';
 import { openDataDirectory } from '../../../../log/data-directory.ts';
-import { readSmallFile } from '../../../../log/disk/small-file.ts';
+import { readSmallFile, writeSmallFile } from '../../../../log/disk/small-file.ts';
 import { chainDigest } from '../../../../log/format/chain-digest.ts';
 import { entryAfter, INCARNATION } from '../../../support/log-fixture.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
@@ -82,4 +83,16 @@ test('a backup of version 1 with accounts only in its snapshot is restored with 
   await cluster.snapshot({ compact: true, value: '\x03' });
   const manifest = await save(disk, cluster);
   assert.deepEqual([await versionIn(disk), await restoredFormat(disk, manifest)], [1, 2]);
+});
+
+test('a generation records format 3 before its entries, and is found even if that record is damaged', async (context) => {
+  const [disk, cluster] = [new MemoryDisk(), Object.assign(new FinalizedCluster(), { finalizeAfterReads: 0 })];
+  const directory = `${BACKUP}/data-0001`;
+  commitBatch(cluster);
+  context.mock.method(cluster, 'entries', () => assert.fail('interrupted'), { times: 1 });
+  await assert.rejects(save(disk, cluster), /interrupted/);
+  assert.ok((await disk.list(directory)).includes('manifest.json'));
+  const manifest = await save(disk, cluster);
+  await writeSmallFile(disk, { directory, name: 'manifest.json' }, Buffer.from('{'));
+  assert.deepEqual((await findBackup(disk, directory))?.manifest, manifest);
 });
