@@ -3,6 +3,7 @@
 
 import type { ErrorCode } from '../api/api.ts';
 import { isOutOfScope, type LedgerlineError } from '../api/errors.ts';
+import { TRANSACTIONS_MAX } from './outgoing-message.ts';
 import type { MessageBuilder, OrderedCalls, SubmitCall } from './submit-call.ts';
 
 /** The same request would fail again with these codes, so later calls gain nothing by waiting for it. */
@@ -61,11 +62,16 @@ export class CallSequence implements OrderedCalls {
       return;
     }
     let failure: LedgerlineError | undefined;
+    let copied = 0;
     for (const call of this.#calls) {
+      // A busy leader may never have room for a larger retry.
+      if (!isNew && copied === TRANSACTIONS_MAX) return;
       failure ??= this.#failures.get(call);
       if (!(isNew || this.#waiting.delete(call)) || call.isDone) continue;
-      if (failure === undefined) message.copy(call);
-      else call.cancel(call.error(failure.code, stoppedText(failure), failure, failure.hint));
+      if (failure === undefined) {
+        message.copy(call);
+        copied++;
+      } else call.cancel(call.error(failure.code, stoppedText(failure), failure, failure.hint));
     }
   }
 }

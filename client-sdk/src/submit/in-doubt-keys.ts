@@ -4,8 +4,8 @@
 import type { Outcome } from '../../protocol/types/common.ts';
 import type { KeyInput } from '../api/api.ts';
 
-/** Beyond this number, the oldest key is evicted. */
-const KEYS_MAX = 10_000;
+/** Beyond this number, the oldest key is evicted. It exceeds the number of calls that can be in flight. */
+const KEYS_MAX = 40_000;
 
 export class InDoubtKeys {
   /** For each key, the latest `commitBefore` of its calls. */

@@ -86,7 +86,7 @@ export interface OrderedCalls {
   /** Marks the call as needing an attempt. Returns false if the sequence is certainly queued already. */
   addWaiting(call: SubmitCall): boolean;
   noteFailure(call: SubmitCall, error: LedgerlineError): void;
-  /** Adds the waiting calls in order. Those that follow a failed call are failed instead. */
+  /** Adds waiting calls in order, possibly not all. Those that follow a failed call are failed instead. */
   moveTo(message: MessageBuilder): void;
 }
 

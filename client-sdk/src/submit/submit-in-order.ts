@@ -17,9 +17,10 @@ import { NO_PAYLOAD, type PreparedInput, type Submits } from './submits.ts';
 
 /**
  * The leader is idle while a list waits for the results of a message, so larger messages are faster. They are used only
- * at this rate or above, because a message must complete within the deadline even under a rate limit.
+ * at this rate or above, and with this default deadline, because a message must complete even under a rate limit.
  */
 const FAST_ITEMS_PER_MS = 5;
+const FAST_DEADLINE_MS_MIN = 5_000;
 
 export type OrderedResult = { readonly ok: true; readonly receipt: SubmitReceipt } | AccountTransferStatus;
 
@@ -48,7 +49,7 @@ export class OrderedSubmit {
   readonly #invalid: { readonly position: number; readonly key: Key; readonly error: LedgerlineError }[] = [];
   readonly #results: OrderedResult[];
   #startedAt = 0;
-  /** The previous message reached `FAST_ITEMS_PER_MS`. */
+  /** The last full message reached `FAST_ITEMS_PER_MS`. A short one may have fitted into the burst of a rate limit. */
   #isFast = false;
   /** The first failure that stops the list, and its position. */
   #failure: { readonly error: LedgerlineError; readonly position: number } | undefined;
@@ -136,7 +137,7 @@ export class OrderedSubmit {
         await new Promise<void>((resolve) => {
           this.#onSettled = resolve;
         });
-      this.#isFast = next - first >= FAST_ITEMS_PER_MS * (performance.now() - sentAt);
+      if (next - first >= TRANSACTIONS_MAX) this.#isFast = next - first >= FAST_ITEMS_PER_MS * (performance.now() - sentAt);
       for (let at = first; at < next; at++) {
         const { position, settings } = batch.item(at);
         if (settings.requirement > this.#metRequirement && this.#results[position]?.ok) this.#metRequirement = settings.requirement;
@@ -152,7 +153,7 @@ export class OrderedSubmit {
     const sequence = new CallSequence();
     const elapsedMs = performance.now() - this.#startedAt;
     let requirement = 0;
-    const end = this.#isFast ? batch.length : Math.min(batch.length, first + TRANSACTIONS_MAX);
+    const end = this.#isFast && defaultDeadlineMs >= FAST_DEADLINE_MS_MIN ? batch.length : Math.min(batch.length, first + TRANSACTIONS_MAX);
     for (let at = first; at < end; at++) {
       const { position, key, settings, operations } = batch.item(at);
       if (settings.requirement < requirement && requirement > this.#metRequirement) return at;

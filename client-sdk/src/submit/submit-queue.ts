@@ -88,8 +88,8 @@ export class SubmitQueue {
       message ??= new OutgoingMessage(sequence.bytes, this.#buffers);
       const count = message.calls.length;
       if (count > 0 && (count + sequence.count > TRANSACTIONS_MAX || message.bytes + sequence.bytes > BYTES_MAX)) break;
-      this.#sequences.delete(sequence);
       sequence.moveTo(message);
+      if (!sequence.hasWaiting) this.#sequences.delete(sequence);
     }
     return message?.calls.length === 0 ? undefined : message;
   }

@@ -5,6 +5,7 @@
 
 import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import type { KeyGenerator } from '../../protocol/generated-key.ts';
+import { FORCED_TIMEOUT } from '../../protocol/hello.ts';
 import type { CommittedRun, WireResult } from '../../protocol/messages.ts';
 import type { AccountEffects } from '../../protocol/types/account-effects.ts';
 import { bytesField } from '../../protocol/wire.ts';

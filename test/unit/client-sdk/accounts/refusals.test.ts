@@ -1,7 +1,7 @@
 // Account writes against scripted nodes: refusals that leave the key unused, expired keys, and the order of a list.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { AccountTransferResult, Ledgerline } from '@ledgerline/client';
+import { type AccountTransferResult, Ledgerline } from '@ledgerline/client';
 import type { WireRefusal } from '@ledgerline/client/internal';
 import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { LIMITS } from '../../../support/fake-log.ts';
@@ -223,6 +223,23 @@ describe('account writes', () => {
       assert.deepEqual(node.submitMessages, messages);
     });
   }
+
+  test('neither a short message nor a short deadline leads to a large message, and its retries are split', async (t) => {
+    const node = cluster.node('n1');
+    const start = performance.now();
+    t.mock.method(performance, 'now', () => start);
+    const committed: number[] = [];
+    node.submitScript = ({ bytes }) => {
+      if ((node.submitMessages.at(-1) ?? 0) > 1_024) return refused('OVERLOADED');
+      return { kind: 'committed', offset: committed.push(Number(keyOf(bytes))), duplicate: false };
+    };
+    const list = listOf(3_100).map((item, at) => (at === 0 ? { ...item, tags: { a: 'b' } } : item));
+    assert.ok((await ledger.accounts().transferMany(list)).every(({ ok }) => ok));
+    assert.deepEqual([node.submitMessages.splice(0), committed], [[1, 1_024, 2_075, 1_024, 1_024, 27], [...list.keys()]]);
+    await using impatient = await Ledgerline.connect(cluster.url, { defaultDeadlineMs: 4_999 });
+    await impatient.accounts().transferMany(list);
+    assert.deepEqual(node.submitMessages, [1, 1_024, 1_024, 1_024, 27]);
+  });
 
   test('a list without receipts reports which features need an upgrade', async () => {
     cluster.node('n1').submitScript = () => refused('NOT_FINALIZED');

@@ -9,7 +9,7 @@ import { eachWithCluster, failureOf } from '../../../support/sdk-world.ts';
 
 test('the newest in-doubt named keys are remembered in any representation until they are settled', () => {
   const keys = new InDoubtKeys();
-  for (let key = 0; key <= 10_000; key++) keys.note({ named: `k${key}` }, 'unknown');
+  for (let key = 0; key <= 40_000; key++) keys.note({ named: `k${key}` }, 'unknown');
   assert.deepEqual([keys.has({ named: 'k0' }), keys.has({ named: 'k1' })], [false, true]);
   assert.ok(keys.has({ named: Buffer.from('k1'), partition: 1 }));
   keys.note({ named: 'k1' }, 'committed');
