@@ -19,7 +19,7 @@ export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 comma := ,
 INSTALLED := node_modules/.installed
 
-.PHONY: build demo dev test test-slow test-all test-long sim shrink model bank crash crash-states exhaustive bit-sweep power-cuts chaos chaos-run chaos-bank views soak replacement upgrade-test strangers console-million archive-test bench bench-peers bench-transfers bench-archive bench-growth bench-log bench-storage coverage packages kubernetes-test proto pages verify lint fix clean
+.PHONY: build demo dev test test-slow test-all test-long sim shrink model bank crash crash-states exhaustive bit-sweep power-cuts chaos chaos-run chaos-bank chaos-service views soak replacement upgrade-test strangers console-million archive-test bench bench-peers bench-transfers bench-archive bench-growth bench-log bench-storage coverage packages kubernetes-test proto pages verify lint fix clean
 
 build: $(INSTALLED)
 	@$(NODE) deploy/build.mjs --all
@@ -55,7 +55,7 @@ test-all: build $(if $(ONLY),,lint)
 	@$(if $(ONLY),,c8 report)
 
 # Runs the long form of every suite in turn, for a scheduled job. It continues after a failure, and fails at the end.
-LONG_FORMS := sim model bank exhaustive crash-states bit-sweep power-cuts crash chaos chaos-run chaos-bank views soak replacement upgrade-test strangers console-million archive-test packages
+LONG_FORMS := sim model bank exhaustive crash-states bit-sweep power-cuts crash chaos chaos-run chaos-bank chaos-service views soak replacement upgrade-test strangers console-million archive-test packages
 test-long:
 	@$(MAKE) --no-print-directory --keep-going --jobs=1 $(LONG_FORMS)
 
@@ -117,6 +117,11 @@ chaos-run: build
 # Checks that a chaos run detects each of its planted bugs within two minutes: make chaos-bank BUG=hold-captured-twice
 chaos-bank: build
 	@$(NODE) build/test/planted-bugs/chaos-main.js $(if $(BUG),--only $(BUG))
+
+# Checks that the default chaos run passes a Python service, and catches each of its planted bugs, for five seeds:
+# make chaos-service BUG=new-key-on-retry SEED=1
+chaos-service: build
+	@$(NODE) build/test/planted-bugs/service-main.js --first $(SEED) $(if $(BUG),--only $(BUG))
 
 # Kills the instances of views, on PostgreSQL and in random histories: make views KILLS=100 SEEDS=500 SEED=1
 views: build

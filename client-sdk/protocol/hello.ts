@@ -67,3 +67,8 @@ export const MESSAGE_BYTES_MAX = 9 * 1024 * 1024;
 export const STATE_WAIT_MS_MAX = 10_000;
 /** The HTTP/2 flow-control window of both sides. The default of 64 KiB halves the throughput. */
 export const FLOW_CONTROL_WINDOW_BYTES = 8 * 1024 * 1024;
+/**
+ * The `detail` of a LEADERSHIP_LOST refusal that makes the SDK fail the call as if its deadline had passed. Only the
+ * proxy of a chaos run sends it.
+ */
+export const FORCED_TIMEOUT = 'a chaos run has forced a timeout';

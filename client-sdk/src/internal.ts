@@ -2,7 +2,7 @@
 // that they share. Applications must not use it, because it may change in any release.
 
 export * from '../protocol/index.ts';
-export { NodeConnection, TransportError } from './cluster/connection.ts';
+export { CHANNEL_OPTIONS, NodeConnection, TransportError } from './cluster/connection.ts';
 export { handshakeOptions } from './cluster/dial-credentials.ts';
 export { holdOneMessage } from './cluster/hold-one-message.ts';
 export { CERTIFICATE_IDS, readCertificateIds, readOnBehalfOf } from './cluster/on-behalf-of.ts';

@@ -39,8 +39,8 @@ export function planRun(settings: ChaosSettings, controls: Controls): Run {
   const faults = selectFaults(settings, offered);
   const schedule = settings.schedule ?? planSchedule({ faults, seed, durationMs, isEachRequired: settings.faults !== undefined });
   const shape = { seed, durationMs, rate, workloads, nodes, partitions, isTls, maxUnavailableMs, prefix, external, application };
-  const { hasGateway, hasArchive } = settings;
-  const extras = { ...(hasGateway && { hasGateway }), ...(hasArchive && { hasArchive }) };
+  const { hasGateway, hasArchive, uniqueTags } = settings;
+  const extras = { ...(hasGateway && { hasGateway }), ...(hasArchive && { hasArchive }), ...(uniqueTags && { uniqueTags }) };
   return { format: 1, version: VERSION, ...shape, ...extras, schedule: [...schedule], command: settings.command ?? commandOf(settings) };
 }
 
@@ -91,6 +91,7 @@ function commandOf(settings: ChaosSettings): string {
     instances: application?.service === undefined ? undefined : application.instances,
     load: application?.load,
     check: application?.check,
+    'unique-tag': settings.uniqueTags?.join(','),
   };
   const words = Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, String(value)]));
   if (settings.hasArchive === true) words.push('--archive');

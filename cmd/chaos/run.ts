@@ -80,7 +80,7 @@ interface RunContext {
   readonly ledger: Ledgerline;
 }
 
-type Instances = Pick<FaultContext, 'services' | 'gateways'>;
+type Instances = Pick<FaultContext, 'services' | 'traffic' | 'gateways'>;
 
 class ChaosRun {
   readonly #options: ChaosOptions;
@@ -150,11 +150,11 @@ class ChaosRun {
     let workloads: { stop(): Promise<void> } | undefined;
     try {
       await this.#stage('injecting faults', async () => {
-        await application.start();
         const gateway = await gateways?.start();
+        await application.start(target.controls.network && { url: target.url, isTls: run.isTls, gateway });
         const recorders = { record: this.#recordCall, recordEvent: this.#recordEvent };
         workloads = await startWorkloads({ names, target, rate, seed, prefix, gateway, ...this.#options.workloadSize, ...recorders });
-        const instances = { services: application.instances, gateways: gateways?.instances };
+        const instances = { services: application.instances, traffic: application.endpoints.traffic, gateways: gateways?.instances };
         await this.#injectFaults(context, instances, AbortSignal.any([this.#signal, failed.signal]));
       });
       await this.#stage('healing the cluster', () => Promise.all([this.#heal(context), gateways?.instances.heal()]));

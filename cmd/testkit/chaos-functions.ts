@@ -106,6 +106,8 @@ function contextOf(variables: Variables, signal: AbortSignal): ChaosContext {
     connectOptions: ca && certificate && key ? { tls: { ca, certificate, key, passphraseFile } } : {},
     serviceUrl: variables.CHAOS_SERVICE_URL ?? '',
     instanceUrls: variables.CHAOS_INSTANCE_URLS?.split(',') ?? [],
+    ...(variables.LEDGERLINE_HTTP && { gateway: { url: variables.LEDGERLINE_HTTP, token: variables.LEDGERLINE_TOKEN } }),
+    webhookUrl: variables.CHAOS_WEBHOOK_URL,
     prefix: variables.CHAOS_PREFIX ?? '',
     directory: variables.CHAOS_DIRECTORY ?? '',
     round: Number(variables.CHAOS_ROUND ?? 1),

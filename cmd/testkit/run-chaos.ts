@@ -46,7 +46,7 @@ export const runChaos: typeof api.runChaos = async (options = {}) => {
 };
 
 function flagsOf(settings: Omit<api.ChaosOptions, 'cwd' | 'env' | 'signal'>): string[] {
-  const { durationMs, maxUnavailableMs, faults, workloads, tls, gateway, archive, load, check, ...others } = settings;
+  const { durationMs, maxUnavailableMs, faults, workloads, uniqueTags, tls, gateway, archive, load, check, ...others } = settings;
   const { seed, rate, nodes, partitions, out, service, instances, url, commands, confirm, ...unknown } = others;
   const [misspelled] = Object.keys(unknown);
   if (misspelled !== undefined) throw new LedgerlineError('INVALID', `runChaos has no option '${misspelled}'`);
@@ -57,6 +57,7 @@ function flagsOf(settings: Omit<api.ChaosOptions, 'cwd' | 'env' | 'signal'>): st
     'max-unavailable': maxUnavailableMs === undefined ? undefined : `${maxUnavailableMs}ms`,
     faults: faults?.length === 0 ? 'none' : faults,
     workload: workloads,
+    'unique-tag': uniqueTags?.length === 0 ? undefined : uniqueTags,
     load: commandOf('load', load),
     check: commandOf('check', check),
     'tls-ca': files?.ca,

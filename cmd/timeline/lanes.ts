@@ -6,7 +6,16 @@ import type { Lane, Span, TimelineData } from './timeline-data.ts';
 const LANES_MAX = 10;
 /** The dimensions of fault labels. Labels that would overlap move to additional rows. */
 const LABEL = { rowPixels: 19, characterPixels: 6.4, rowsMax: 4 };
-const ROLE_NAMES = { leader: 'Leader', follower: 'Follower', candidate: 'Candidate', learner: 'Joining', unreachable: 'Not responding' };
+const ROLE_NAMES = {
+  leader: 'Leader',
+  follower: 'Follower',
+  candidate: 'Candidate',
+  learner: 'Joining',
+  unreachable: 'Not responding',
+  up: 'Up',
+  paused: 'Paused',
+  down: 'Down',
+};
 
 /** The visible part of the time axis. */
 export interface View extends Span {

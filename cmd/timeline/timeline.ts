@@ -5,7 +5,7 @@ import { drawLanes } from './lanes.ts';
 import { clockText, type Span, type TimelineData } from './timeline-data.ts';
 
 /** The space to the left and right of the time axis. The style sheet gives the lanes the same margins. */
-const MARGIN_PIXELS = { left: 64, right: 16 };
+const MARGIN_PIXELS = { left: 80, right: 16 };
 const CHART_PIXELS = 170;
 const TICK_LABEL_PIXELS = 56;
 

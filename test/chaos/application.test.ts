@@ -58,7 +58,7 @@ async function prepare(context: TestContext, { limits, environment, signal = new
     target: { clientEnvironment: { LEDGERLINE_URL: 'ledgerline://127.0.0.1:1', ...environment } },
     files: runFiles(directory),
     prefix: 'run/',
-    record: (event) => events.push(event),
+    record: (event) => void ((event.kind === 'check' || event.kind === 'error') && events.push(event)),
     limits: { ...LIMITS, firstListenMs: WAIT_MS, ...limits },
     signal,
   });
@@ -74,7 +74,14 @@ async function prepare(context: TestContext, { limits, environment, signal = new
         event.kind === 'check' ? `${event.name} ${event.passed}: ${event.detail}` : `error: ${'message' in event && event.message}`,
       ),
     inject(name: string) {
-      const parts = { services: application.instances, random: new Random(1), holdMs: 100, signal, begin: () => {} };
+      const parts = {
+        services: application.instances,
+        traffic: application.endpoints.traffic,
+        random: new Random(1),
+        holdMs: 100,
+        signal,
+        begin: () => {},
+      };
       return SERVICE_FAULTS.find((fault) => fault.name === name)?.inject(parts as Partial<FaultContext> as FaultContext);
     },
   };

@@ -29,7 +29,11 @@ async function run(examples: string, faults: string[], out: string) {
 }
 
 test('the card service keeps every cent while it and the leader are killed', async (context) => {
-  const { verdict, failed, detail } = await run(EXAMPLES, ['kill-leader', 'kill-service'], await temporaryDirectory(context));
+  const { verdict, failed, detail } = await run(
+    EXAMPLES,
+    ['kill-leader', 'kill-service', 'late-commit'],
+    await temporaryDirectory(context),
+  );
   assert.deepEqual([verdict, failed], ['PASS', []], detail);
   assert.match(detail, /^\d+ debits were each posted once/);
 });
@@ -43,6 +47,6 @@ test('the check fails if the card recipe makes a new key on each retry', async (
   // The key of an authorisation stays, because `cancel` resolves it: without it, the check would fail without a retry.
   writeFileSync(recipe, readFileSync(recipe, 'utf8').replace(/key: `(?!authorise)[^`]*`/g, 'key: crypto.randomUUID()'));
   const { verdict, failed, detail } = await run(examples, ['kill-service'], await temporaryDirectory(context));
-  assert.deepEqual([verdict, failed], ['FAIL', ['invariant']]);
+  assert.deepEqual([verdict, failed], ['FAIL', ['service-outcomes', 'invariant']]);
   assert.match(detail, /in the ledger, but -?\d+ in the network's record/);
 });

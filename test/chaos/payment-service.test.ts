@@ -57,7 +57,7 @@ describe('the payment service under faults', { concurrency: true }, () => {
     const result = await runChaos({
       seed: 15,
       durationMs: 15_000,
-      faults: ['kill-leader', 'kill-service'],
+      faults: ['kill-leader', 'kill-service', 'unknown-committed'],
       // The audit compares the totals of an asset that the bank workload also moves.
       workloads: ['log'],
       rate: 10,

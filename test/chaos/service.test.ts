@@ -1,4 +1,4 @@
-// Chaos runs with a user's service: the example payment service, the tutorial of docs/chaos.md, and `runChaos`.
+// Chaos runs with a user's service: the example payment service, the tutorial of docs/chaos-service.md, and `runChaos`.
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -10,7 +10,7 @@ import { shellLine } from '../../cmd/shared/shell.ts';
 import { SERVICE_DIRECTORY, serviceWithNewKeys } from '../support/payment-service.ts';
 import { isAlive, temporaryDirectory } from '../support/processes.ts';
 
-const PAGE = readFileSync('docs/chaos.md', 'utf8');
+const PAGE = readFileSync('docs/chaos-service.md', 'utf8');
 const NODE = shellLine([process.execPath]);
 const SHORT: ChaosOptions = { seed: 1, durationMs: 3_000, rate: 10, maxUnavailableMs: 120_000 };
 const COMMANDS = { service: `${NODE} service.js`, load: `${NODE} load.js`, check: `${NODE} check.js` };
@@ -19,7 +19,7 @@ const checkOf = ({ checks }: ChaosResult, name: string) => checks.find((check) =
 const failuresOf = ({ checks }: ChaosResult) => checks.filter(({ status }) => status === 'failed' || status === 'inconclusive');
 
 test('the example payment service passes with TLS', async (context) => {
-  const faults = ['kill-leader', 'kill-service', 'pause-service'];
+  const faults = ['kill-leader', 'kill-service', 'pause-service', 'interrupt-service', 'late-commit'];
   const result = await runChaos({
     ...SHORT,
     ...COMMANDS,
@@ -36,24 +36,24 @@ test('the example payment service passes with TLS', async (context) => {
 
 test('the example payment service fails if it makes a new key on each retry', async (context) => {
   const result = await runChaos({ ...SHORT, ...COMMANDS, faults: ['kill-service'], cwd: await serviceWithNewKeys(context) });
-  assert.deepEqual([result.verdict, failuresOf(result).map(({ name }) => name)], ['FAIL', ['invariant']]);
+  assert.deepEqual([result.verdict, failuresOf(result).map(({ name }) => name)], ['FAIL', ['service-outcomes', 'invariant']]);
   assert.match(checkOf(result, 'invariant')?.detail ?? '', /^order \d+ was paid \d+ times, at offsets \d+ and \d+/);
 });
 
-test("the tutorial's service with a new key on each retry fails its own check, and the check of its history", async (context) => {
+test("the tutorial's service with a new key on each retry fails its own check, its history and its unique tag", async (context) => {
   const cwd = await temporaryDirectory(context);
   symlinkSync(join(process.cwd(), 'node_modules'), join(cwd, 'node_modules'));
   writeFileSync(join(cwd, 'package.json'), '{"type":"module"}\n');
   const [, correct = '', planted = ''] = /change `(.*?)` to `(.*?)`/.exec(PAGE) ?? [];
   for (const [, name = '', code = ''] of PAGE.matchAll(/Save it as `(.*?)`:\n\n```js\n(.*?)```/gs))
     writeFileSync(join(cwd, name), code.replace(correct, planted));
-  const result = await runChaos({ ...SHORT, ...COMMANDS, faults: ['kill-service'], cwd });
+  const result = await runChaos({ ...SHORT, ...COMMANDS, faults: ['unknown-committed'], uniqueTags: ['order'], cwd });
   const anomalies = failuresOf(result).flatMap(({ name, violations }) =>
     name === 'invariant' ? [] : violations.map(({ anomaly }) => anomaly),
   );
   assert.deepEqual(
     [result.verdict, checkOf(result, 'invariant')?.status, [...new Set(anomalies)]],
-    ['FAIL', 'failed', ['duplicate-intent']],
+    ['FAIL', 'failed', ['duplicate-intent', 'duplicate-payment']],
   );
   assert.match(checkOf(result, 'invariant')?.detail ?? '', /^\d+ orders were confirmed/);
 });
@@ -82,8 +82,9 @@ test('runChaos rejects invalid options, also in CommonJS', async () => {
   await assert.rejects(runChaos({ signal: AbortSignal.abort() }), { code: 'ABORTED' });
 });
 
-test('docs/chaos.md lists every fault', () => {
-  const section = /^## Faults\n(.*?)^## /ms.exec(PAGE)?.[1] ?? '';
+test('the manual lists every fault', () => {
+  const pages = ['chaos', 'chaos-service', 'chaos-archive'].map((name) => readFileSync(`docs/${name}.md`, 'utf8'));
+  const section = pages.map((page) => /^## Faults\n(.*?)^## /ms.exec(page)?.[1]).join('');
   const listed = [...section.matchAll(/^\| `([\w-]+)`/gm)].map(([, name]) => name);
   assert.deepEqual(listed.sort(), FAULTS.map(({ name }) => name).sort());
 });

@@ -73,6 +73,7 @@ const LONG = [
   'processes/real-disk/injected-errors.test.ts',
   // The files `run` and `staging` are the most sensitive to load, so each starts beside a light one.
   'chaos/run.test.ts',
+  'chaos/python-service.test.ts',
   'chaos/service.test.ts',
   'chaos/gateway.test.ts',
   'chaos/payment-service.test.ts',

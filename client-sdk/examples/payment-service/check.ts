@@ -1,4 +1,4 @@
-// The `--check` of a chaos test (docs/chaos.md): every order that load.ts saw confirmed is paid exactly once in the
+// The `--check` of docs/chaos-service.md: every order that load.ts saw confirmed is paid exactly once in the
 // ledger, and no other order is paid.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-// The `--load` of a chaos test (docs/chaos.md): customers pay orders until SIGTERM, and retry as real clients do. Order
+// The `--load` of docs/chaos-service.md: customers pay orders until SIGTERM, and retry as real clients do. Order
 // N costs N cents, so that check.ts can find its payments without trusting the service's idempotency keys.
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';

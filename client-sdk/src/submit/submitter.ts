@@ -391,7 +391,8 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
       return;
     }
     if (result.outcome === 'unknown' && result.code !== 'KEY_EXPIRED') call.isInDoubt = true;
-    this.#onRefusal(stream, call, result);
+    if (result.code === 'LEADERSHIP_LOST' && result.detail === FORCED_TIMEOUT) this.#fail(call, call.error('DEADLINE', FORCED_TIMEOUT));
+    else this.#onRefusal(stream, call, result);
   }
 
   #onCommitted(call: SubmitCall, result: CallResult, outcome: Uint8Array | undefined): void {

@@ -133,7 +133,7 @@ export interface ChaosOptions {
   readonly partitions?: number | undefined;
   /** `true` runs the local cluster with mutual TLS. With `url`, give the paths of an operator's TLS files. */
   readonly tls?: boolean | Omit<TlsOptions, 'plain'> | undefined;
-  /** Sends the `bank` workload through two HTTP gateways, and injects faults into them too. Default: false. */
+  /** Starts two HTTP gateways for your service and `bank`, and injects faults into them too. Default: false. */
   readonly gateway?: boolean | undefined;
   /** Retains little log, archives the rest, and injects faults into the archive. Default: false. */
   readonly archive?: boolean | undefined;
@@ -154,6 +154,8 @@ export interface ChaosOptions {
    * `false`.
    */
   readonly check?: string | ((context: ChaosContext) => unknown) | undefined;
+  /** Names of tags, such as `order`. The verdict is FAIL if two payments have the same value for one of them. */
+  readonly uniqueTags?: readonly string[] | undefined;
   /** The URL of a staging cluster to test, instead of a local one. It needs `commands` and `confirm`. */
   readonly url?: string | undefined;
   /** The path of the file with the commands that stop, start and isolate the nodes of `url`. */
@@ -178,6 +180,10 @@ export interface ChaosContext {
   readonly serviceUrl: string;
   /** The URL of each instance, which bypasses the load balancer. */
   readonly instanceUrls: readonly string[];
+  /** With `gateway`: the URL of the gateways, and with `tls` also a bearer token. */
+  readonly gateway?: { readonly url: string; readonly token: string | undefined };
+  /** The URL of the webhook receiver. A GET returns the deliveries. */
+  readonly webhookUrl?: string | undefined;
   /** The prefix for your accounts and idempotency keys. It is empty on a local cluster. */
   readonly prefix: string;
   /** The directory of the run. */
@@ -192,7 +198,7 @@ export interface ChaosContext {
 
 /** The result of `runChaos()`, and the output of `ledgerline chaos run -o json`. */
 export interface ChaosResult {
-  /** INCONCLUSIVE means that no violation was found, but a fault had no effect or the run had an error. */
+  /** INCONCLUSIVE means that no violation was found, but the run had an error or did not test enough. */
   readonly verdict: 'PASS' | 'FAIL' | 'INCONCLUSIVE';
   /** The verdict in one or two sentences. */
   readonly summary: string;
@@ -204,6 +210,8 @@ export interface ChaosResult {
   readonly longestUnavailableMs: number;
   /** With `gateway`: the number of requests with each HTTP status. `0` counts those without a response. */
   readonly httpStatuses?: Readonly<Record<string, number>>;
+  /** With `service`: the numbers of its writes by outcome, of its webhooks, and of kills. See docs/chaos-service.md. */
+  readonly service?: Readonly<Record<string, number>>;
   /** The seed of the run. */
   readonly seed: number;
   /** The absolute path of the run's directory. */

@@ -11,6 +11,7 @@ import { ANOMALIES, type Anomaly, counted, Findings, type LogPosition, secondsTe
 import { offsetOf } from './log-lines.ts';
 import { checkPartitions } from './partitions.ts';
 import { checkEvents, liveChecks } from './run-events.ts';
+import { checkServiceOutcomes } from './service-outcomes.ts';
 
 /** Checks the run in a directory. Files that are missing or malformed make the result inconclusive. */
 export async function checkRun(directory: string): Promise<RunResult> {
@@ -35,11 +36,12 @@ export function checkEvidence(evidence: Evidence): RunResult {
   checkEvents(evidence, history, findings);
   const longestUnavailableMs = Math.round(checkAvailability(evidence, history, findings));
   const unresolved = checkPartitions(evidence, history, findings);
+  const service = checkServiceOutcomes(evidence.events, findings);
   const checks = [...findings.results(loadTransactions(findings.positions(), evidence)), ...liveChecks(evidence.events, history)];
   const counts = countsOf(evidence, history, unresolved);
   const has = (status: CheckResult['status']): boolean => checks.some((check) => check.status === status);
   const verdict: Verdict = has('failed') ? 'FAIL' : has('inconclusive') ? 'INCONCLUSIVE' : 'PASS';
-  const result = { checks, counts, longestUnavailableMs, ...httpStatusesOf(evidence) };
+  const result = { checks, counts, longestUnavailableMs, ...httpStatusesOf(evidence), ...service };
   return { verdict, summary: summaryOf({ verdict, ...result }), ...result };
 }
 

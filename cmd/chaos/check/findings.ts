@@ -6,6 +6,7 @@ import type { CheckResult, Violation } from '../record/result.ts';
 const CHECKS = {
   durability: ['No acknowledged write was lost or altered', 'receipt'],
   'exactly-once': ['No write took effect twice', 'idempotency key'],
+  'unique-tags': ['No value of a unique tag was paid twice', 'tagged payment'],
   'no-phantoms': ['No refused or unrequested write took effect', 'transaction'],
   declines: ['Every decline was justified', 'decline'],
   serializability: ['All reads and writes were strictly serializable', 'operation'],
@@ -15,11 +16,15 @@ const CHECKS = {
   replicas: ['All nodes have the same log', 'log record'],
   availability: ['The cluster kept accepting writes', 'acknowledged write'],
   faults: ['Every fault took effect', 'fault'],
+  'service-outcomes': ['The service had to handle unknown outcomes', 'service write'],
   outcomes: ['Every unknown outcome was resolved', 'unknown outcome'],
   evidence: ['The run finished and its records are complete', 'call'],
 } as const;
 
 export type CheckName = keyof typeof CHECKS;
+
+/** A result lists these only if the run has something for them to check. */
+const OPTIONAL_CHECKS: readonly string[] = ['unique-tags', 'service-outcomes'] satisfies CheckName[];
 
 /** For each anomaly class: the check that it fails, and its meaning for a reader who is not an engineer. */
 export const ANOMALIES = {
@@ -32,6 +37,7 @@ export const ANOMALIES = {
   'conflicting-receipts': ['exactly-once', 'retries of one write received different results'],
   'duplicate-intent': ['exactly-once', 'a business operation took effect twice, under different idempotency keys'],
   'double-reversal': ['exactly-once', 'a payment was reversed twice'],
+  'duplicate-payment': ['unique-tags', 'two payments have the same value of a unique tag'],
   'refused-write': ['no-phantoms', 'a write that was reported as failed took effect'],
   'declined-write': ['no-phantoms', 'a declined payment took effect'],
   'voided-write': ['no-phantoms', 'a cancelled write took effect'],
@@ -122,7 +128,7 @@ export class Findings {
   }
 
   results(transactionsAt: (position: LogPosition) => readonly unknown[]): CheckResult[] {
-    return (Object.keys(CHECKS) as CheckName[]).map((name) => {
+    const results = (Object.keys(CHECKS) as CheckName[]).map((name) => {
       const tally = this.#tallies[name];
       const violations = tally.examples.map(({ anomaly, message, calls = [], positions = [] }): Violation => {
         const distinct = new Map(positions.map((position) => [`${position.node} ${position.partition} ${position.offset}`, position]));
@@ -135,6 +141,7 @@ export class Findings {
       });
       return { name, title: CHECKS[name][0], ...statusOf(name, tally), violationCount: tally.violationCount, violations };
     });
+    return results.filter(({ name, status }) => status !== 'skipped' || !OPTIONAL_CHECKS.includes(name));
   }
 }
 

@@ -28,6 +28,7 @@ const transactionSchema = z.compile(
     holds: z
       .array(leg.extend({ id: z.string(), state: z.enum(['open', 'captured', 'released', 'expired']), expiresAt: z.number().optional() }))
       .optional(),
+    reverses: z.array(z.unknown()).optional(),
     created: z.array(z.string()).optional(),
     declined: z.object({ reason: z.string(), leg: z.int(), account: z.string().optional() }).optional(),
     deltas: z.array(z.object({ put: z.string().optional(), value: z.string().optional(), delete: z.string().optional() })).optional(),

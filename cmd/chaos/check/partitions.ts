@@ -12,6 +12,7 @@ import { ReplayedLog, type Scope } from './replayed-log.ts';
 import { compareReplicas, type ReferenceLog } from './replicas.ts';
 import { SerialOrder } from './serial-order.ts';
 import { checkTails } from './tails.ts';
+import { UniqueTags } from './unique-tags.ts';
 
 /** Returns the number of writes whose outcome is still unknown. */
 export function checkPartitions(evidence: Evidence, history: History, findings: Findings): number {
@@ -20,6 +21,7 @@ export function checkPartitions(evidence: Evidence, history: History, findings: 
   );
   for (const call of history.calls) addTo(byPartition, call.partition ?? 1, call);
   const intents: Intents = new Map();
+  const uniqueTags = new UniqueTags(evidence.run.uniqueTags ?? [], findings);
   let unresolved = 0;
   for (const [partition, calls] of byPartition) {
     const replicas = evidence.replicas.filter((replica) => replica.partition === partition);
@@ -37,6 +39,7 @@ export function checkPartitions(evidence: Evidence, history: History, findings: 
       if (request !== undefined) checkDecline(request, transaction, { scope, accounts, keys });
       accounts.replay(transaction, request);
       lists.replay(transaction, request);
+      uniqueTags.replay(transaction, { node: reference.replica.node, partition, offset: transaction.offset });
     });
     unresolved += keys.finish(intents);
     accounts.finish(replicas);
@@ -50,6 +53,7 @@ export function checkPartitions(evidence: Evidence, history: History, findings: 
     });
     checkTails(scope);
   }
+  uniqueTags.finish();
   return unresolved;
 }
 

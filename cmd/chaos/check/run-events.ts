@@ -24,7 +24,7 @@ export function checkEvents({ run, events, problems }: Evidence, history: Histor
     if (!tookEffect) findings.doubt('faults', `The fault ${name} of step ${step + 1} had no proven effect: ${evidence}`);
   }
   const missing = new Set(run.schedule.flatMap((step) => step.faults.map(({ name }) => name)));
-  for (const { name } of faults) missing.delete(name);
+  for (const event of events) if (event.kind === 'fault' || event.kind === 'inapplicable') missing.delete(event.name);
   if (missing.size > 0) findings.doubt('faults', `Scheduled faults were never injected: ${[...missing].join(', ')}`);
 }
 

@@ -4,6 +4,7 @@ import type { Random } from '../../shared/random.ts';
 import type { Call } from '../record/calls.ts';
 import type { Service } from '../service/service.ts';
 import type { ControlName, Target } from '../targets/target.ts';
+import type { Traffic } from '../traffic/traffic.ts';
 
 export interface Fault {
   /** Its name in `--faults`. */
@@ -18,9 +19,10 @@ export interface Fault {
   readonly overheadMs: number;
   /**
    * Injects the fault, keeps it in effect for `holdMs`, and heals it. It may last a bounded time longer if its effect
-   * is not yet proven. If it throws or is aborted, the run heals the target.
+   * is not yet proven. If it throws or is aborted, the run heals the target. Returns `undefined` if the fault does not
+   * apply to the user's service.
    */
-  inject(context: FaultContext): Promise<FaultOutcome>;
+  inject(context: FaultContext): Promise<FaultOutcome | undefined>;
 }
 
 export interface FaultContext {
@@ -29,6 +31,7 @@ export interface FaultContext {
   /** An operator's client, connected like any other. */
   readonly ledger: Ledgerline;
   readonly services: Service | undefined;
+  readonly traffic?: Traffic | undefined;
   readonly gateways?: Service | undefined;
   readonly random: Random;
   readonly holdMs: number;

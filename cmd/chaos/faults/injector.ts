@@ -10,7 +10,8 @@ import { type Fault, type FaultContext, type FaultOutcome, RecoveryError } from 
 /** A step this far behind schedule is skipped to bound the drift, unless one of its faults has not occurred yet. */
 const LATENESS_MS_MAX = 5_000;
 
-export interface InjectorOptions extends Pick<FaultContext, 'target' | 'monitor' | 'ledger' | 'services' | 'gateways' | 'signal'> {
+export interface InjectorOptions
+  extends Pick<FaultContext, 'target' | 'monitor' | 'ledger' | 'services' | 'traffic' | 'gateways' | 'signal'> {
   readonly record: RecordEvent;
   /** Subscribes to the finished calls of the built-in workloads. Returns a function that unsubscribes. */
   readonly subscribe: (listener: (call: Call) => void) => () => void;
@@ -111,6 +112,7 @@ async function inject({ name, seed, holdMs, step, setActive }: Injection, option
   const onCall: FaultContext['onCall'] = (listener) => void subscriptions.push(options.subscribe(listener));
   try {
     outcome = await fault.inject({ ...options, random: new Random(seed), holdMs, begin, end, onCall });
+    if (outcome === undefined) options.record({ kind: 'inapplicable', time: now(), name });
   } finally {
     for (const unsubscribe of subscriptions) unsubscribe();
     end();

@@ -2,6 +2,7 @@
 import { Random } from '../../shared/random.ts';
 import type { Step } from '../record/run-record.ts';
 import type { Fault } from './fault.ts';
+import { SERVICE_FAULTS } from './service-faults.ts';
 
 /** The load runs without faults for this long, which gives the report a baseline. */
 const WARM_UP_MS = 1_500;
@@ -27,7 +28,6 @@ type Occurrence = Step['faults'][number] & { readonly lengthMs: number };
 /** The faults of one step, in the order of their injection. */
 type Group = readonly Occurrence[];
 
-const SERVICE_FAULTS = ['kill-service', 'pause-service'];
 /** `kill-all-gateways` is missing, because it stops the load, which the proofs of other faults need. */
 const GATEWAY_FAULTS = ['kill-gateway', 'pause-gateway', 'restart-gateway'];
 const PARTITIONS = ['partition', 'partition-one-way', 'partition-partial', 'partition-flapping'];
@@ -46,7 +46,7 @@ const COMPANIONS: Readonly<Record<string, readonly string[]>> = {
 
 /**
  * The schedule consists of rounds, in each of which every fault occurs once. It omits the steps that do not fit into
- * `durationMs`, but has at least one step unless there are no faults.
+ * `durationMs`, but has at least one step unless there are no faults, and every fault of the user's service.
  */
 export function planSchedule({ faults, seed, durationMs, isEachRequired }: ScheduleOptions): Step[] {
   const random = new Random(seed).fork('schedule');
@@ -64,13 +64,17 @@ export function planSchedule({ faults, seed, durationMs, isEachRequired }: Sched
     const round = combine(occurrences, { random, chance, budgetMs: isFirst ? durationMs - atMs : Number.POSITIVE_INFINITY });
     const countBefore = steps.length;
     for (const group of round) {
-      const isRequired = steps.length === 0 || (isFirst && isEachRequired);
+      const isRequired = steps.length === 0 || (isFirst && (isEachRequired || group.some(({ name }) => isServiceFault(name))));
       if (!isRequired && atMs + lengthOf(group) > durationMs) continue;
       steps.push({ atMs, faults: group.map(({ name, seed, holdMs }) => ({ name, seed, holdMs })) });
       atMs += lengthOf(group);
     }
     if (steps.length === countBefore) return steps;
   }
+}
+
+function isServiceFault(name: string): boolean {
+  return SERVICE_FAULTS.some((fault) => fault.name === name);
 }
 
 function lengthOf(group: Group): number {
@@ -103,7 +107,7 @@ function combine(occurrences: readonly Occurrence[], options: { random: Random; 
  * or compete for one process.
  */
 function canAccompany(companion: string, other: string): boolean {
-  if (SERVICE_FAULTS.includes(companion)) return !SERVICE_FAULTS.includes(other);
+  if (isServiceFault(companion)) return !isServiceFault(other);
   // A lost response of a gateway would pass for the proof of `lost-acks`.
   if (GATEWAY_FAULTS.includes(companion)) return ![...GATEWAY_FAULTS, 'kill-all-gateways', 'lost-acks'].includes(other);
   return COMPANIONS[companion]?.includes(other) ?? false;

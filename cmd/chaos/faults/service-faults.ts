@@ -1,8 +1,12 @@
-// The faults that kill, pause and restart gateways and instances of the user's service while they handle requests.
+// The faults that kill, pause and restart gateways and instances of the user's service while they are busy, and that
+// of the webhook receiver.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Interception } from '../service/load-balancer.ts';
 import type { Service } from '../service/service.ts';
+import { SLOW_WEBHOOK_MS } from '../traffic/webhook-receiver.ts';
 import type { Fault, FaultContext, FaultOutcome } from './fault.ts';
+import { OUTCOME_FAULTS } from './outcome-faults.ts';
+import { hasMessages, nextMessage, trafficOf } from './traffic-steps.ts';
 
 /** How long to wait for traffic to any instance. It allows for load generator startup and a cluster failover. */
 const TRAFFIC_WAIT_MS = 15_000;
@@ -32,7 +36,7 @@ const killFault = (kind: Kind): Fault => ({
     const second = names[(names.indexOf(first) + 1) % names.length] ?? first;
     const victims = [...new Set([first, second])];
     context.begin({ victims, description: `killed ${first} and then ${second === first ? 'its restart' : second} with SIGKILL` });
-    const one = await killAndRestart(context, services, first);
+    const one = await killAndRestart(context, services, first, responder !== undefined);
     await intercept(context, services, { phase: 'request', instance: second, limitMs: INSTANCE_WAIT_MS });
     const other = await killAndRestart(context, services, second);
     const lost = responder === undefined ? '' : ', and a response was lost';
@@ -63,6 +67,71 @@ const pauseFault = (kind: Kind): Fault => ({
     }
   },
 });
+
+/** Before it is killed, an instance whose message was dropped has this long to acknowledge work that it has not done. */
+const DROPPED_MS = 200;
+const MOMENTS = [
+  { type: 'write', action: 'drop', text: 'before its write reached the cluster' },
+  { type: 'response', action: 'pass', text: 'just after a receipt' },
+  { type: 'event', action: 'pass', text: 'just after an event of the log' },
+  { type: 'webhook', action: 'drop', text: 'before its webhook was delivered' },
+] as const;
+
+const INTERRUPT_SERVICE: Fault = {
+  name: 'interrupt-service',
+  summary: 'Kills an instance of your service as it sends a write or a webhook, and just after it gets a receipt or an event.',
+  proof: 'The process exited because of SIGKILL at each of these moments that the service has.',
+  needs: ['service', 'network'],
+  holdMs: [200, 1_500],
+  overheadMs: 2_500,
+  async inject(context) {
+    const services = instancesOf(context, 'service');
+    const outcomes: FaultOutcome[] = [];
+    for (const { type, action, text } of MOMENTS) {
+      if (!(await hasMessages(context, type))) continue;
+      if (outcomes.length === 0) context.begin({ victims: services.names(), description: 'killed instances during their work' });
+      const message = await nextMessage(context, type, action);
+      if (message === undefined) {
+        // A service may read the log only when it starts.
+        outcomes.push({ tookEffect: type === 'event', evidence: `the service had no further ${type}` });
+        continue;
+      }
+      await sleep(action === 'drop' ? DROPPED_MS : context.random.integer(0, REQUEST_DELAY_MS_MAX));
+      // The sender of a webhook is unknown if it used the load's URL.
+      const names = message.instance === '' ? services.names() : [message.instance];
+      const { tookEffect } = allOf(await Promise.all(names.map((name) => killAndRestart(context, services, name, true))));
+      outcomes.push({ tookEffect, evidence: `${names.join(' and ')} ${tookEffect ? 'exited on SIGKILL' : 'had stopped running'} ${text}` });
+    }
+    return outcomes.length === 0 ? undefined : allOf(outcomes);
+  },
+};
+
+const WEBHOOK_ERRORS: Fault = {
+  name: 'webhook-errors',
+  summary: 'Makes the webhook receiver lose a response, then fail with 503, and then respond slowly.',
+  proof: 'A webhook of your service met each of these.',
+  needs: ['service'],
+  holdMs: [1_000, 10_000],
+  overheadMs: 1_000,
+  async inject(context) {
+    if (!(await hasMessages(context, 'webhook'))) return undefined;
+    const traffic = trafficOf(context);
+    context.begin({ victims: [], description: 'made the webhook receiver unreliable' });
+    for (const action of ['disconnect', 'fail', 'timeout'] as const) {
+      if ((await nextMessage(context, 'webhook', action)) === undefined)
+        return { tookEffect: false, evidence: 'the service stopped sending webhooks' };
+      if (action !== 'fail') continue;
+      traffic.rule = ({ type }) => (type === 'webhook' ? action : 'pass');
+      await sleep(context.holdMs, undefined, { signal: context.signal }).finally(() => {
+        traffic.rule = undefined;
+      });
+    }
+    return {
+      tookEffect: true,
+      evidence: `lost a response, failed for ${context.holdMs} ms, and delayed a response by ${SLOW_WEBHOOK_MS} ms`,
+    };
+  },
+};
 
 const KILL_ALL_GATEWAYS: Fault = {
   name: 'kill-all-gateways',
@@ -105,7 +174,7 @@ const RESTART_GATEWAY: Fault = {
   },
 };
 
-export const SERVICE_FAULTS: Fault[] = [killFault('service'), pauseFault('service')];
+export const SERVICE_FAULTS: Fault[] = [killFault('service'), pauseFault('service'), INTERRUPT_SERVICE, ...OUTCOME_FAULTS, WEBHOOK_ERRORS];
 export const GATEWAY_FAULTS: Fault[] = [killFault('gateway'), KILL_ALL_GATEWAYS, pauseFault('gateway'), RESTART_GATEWAY];
 
 function allOf(outcomes: readonly FaultOutcome[]): FaultOutcome {
@@ -124,9 +193,14 @@ async function intercept(
   return name;
 }
 
-async function killAndRestart(context: FaultContext, services: Service, name: string): Promise<FaultOutcome> {
+async function killAndRestart(context: FaultContext, services: Service, name: string, isBusy = false): Promise<FaultOutcome> {
   const inFlight = services.inFlight(name);
   const tookEffect = await services.instance(name).kill();
+  if (tookEffect && services === context.services) {
+    const { counts } = trafficOf(context);
+    counts.kills++;
+    if (isBusy || inFlight > 0) counts.interruptingKills++;
+  }
   await sleep(context.holdMs / 2, undefined, { signal: context.signal });
   await services.instance(name).ensureRunning();
   return {

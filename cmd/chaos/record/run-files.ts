@@ -10,6 +10,8 @@ export function runFiles(directory: string) {
     /** The directory of additional `*.ndjson` histories, which the user's service and load write. */
     histories: join(directory, 'histories'),
     events: join(directory, 'events.ndjson'),
+    /** The deliveries to the webhook receiver. */
+    webhooks: join(directory, 'webhooks.ndjson'),
     replicas: join(directory, 'replicas.json'),
     /**
      * The log that a node served, as `ledgerline tail -o ndjson` prints it. A transaction outside the run's prefix has

@@ -26,6 +26,7 @@ export const runSchema = z.object({
   hasGateway: z.boolean().optional(),
   /** The nodes retain little log, and archive the rest. */
   hasArchive: z.boolean().optional(),
+  uniqueTags: z.array(z.string()).optional(),
   maxUnavailableMs: z.number(),
   /** All accounts and keys of the run start with this. It is empty on a cluster that the run created. */
   prefix: z.string(),
@@ -45,6 +46,24 @@ export const runSchema = z.object({
   /** The shell command that repeats the run. */
   command: z.string(),
 });
+
+/** What a run counts for the user's service. Each attempt at a write counts separately. */
+export const SERVICE_COUNTS = {
+  acknowledged: 'Writes acknowledged',
+  rejected: 'Writes declined or rejected',
+  unknownCommitted: 'Unknown outcome, committed',
+  unknownUncommitted: 'Unknown outcome, not committed',
+  lateCommit: 'Unknown outcome, committed late',
+  lostResponse: 'Unknown outcome, connection lost',
+  unknownOther: 'Unknown outcome, from other faults',
+  interrupted: 'Writes abandoned, or left to the client library to retry',
+  webhooks: 'Webhooks acknowledged',
+  disruptedWebhooks: 'Webhooks delayed, failed or not answered',
+  kills: 'Kills',
+  interruptingKills: 'Kills that interrupted work',
+} as const;
+
+export type ServiceCount = keyof typeof SERVICE_COUNTS;
 
 /** A line of `events.ndjson`. All times are on the clock of the history. */
 export const eventSchema = z.discriminatedUnion('kind', [
@@ -72,6 +91,16 @@ export const eventSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('recovered'), time: z.number(), step: z.int() }),
   /** A step was left out because the run was far behind its schedule. Each of its faults had occurred before. */
   z.object({ kind: z.literal('skipped'), time: z.number(), step: z.int() }),
+  /** A fault was left out because the user's service has no traffic that it could affect, such as webhooks. */
+  z.object({ kind: z.literal('inapplicable'), time: z.number(), name: z.string() }),
+  /** The state of a gateway or of an instance of the user's service changed. */
+  z.object({ kind: z.literal('instance'), time: z.number(), name: z.string(), state: z.enum(['up', 'paused', 'down']) }),
+  /** What the user's service experienced until the load had stopped. */
+  z.object({
+    kind: z.literal('service'),
+    time: z.number(),
+    counts: z.record(z.enum(Object.keys(SERVICE_COUNTS) as ServiceCount[]), z.int()),
+  }),
   /** A node's role or term in partition 1 changed, as the node itself reports it. */
   z.object({
     kind: z.literal('node'),

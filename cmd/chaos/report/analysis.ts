@@ -55,7 +55,7 @@ export function analyze(events: readonly RunEvent[], calls: readonly Call[]): An
       const row = at - faults.findIndex((other) => other.step === step);
       return { name, description, victims, from: secondsOf(start), to: secondsOf(end), row };
     }),
-    lanes: lanesOf(events, secondsOf),
+    lanes: [...nodeLanes(events, secondsOf), ...instanceLanes(events, secondsOf)],
     series: seriesOf(writes, period),
   };
   const gaps = writeGaps(calls, events, GAP_MS_MIN);
@@ -79,11 +79,11 @@ function loadPeriod(events: readonly RunEvent[]): Period {
   return { start, end: Math.max(start + INTERVAL_MS_MIN, timeOf(load('stopped') ?? events.at(-1))) };
 }
 
-function lanesOf(events: readonly RunEvent[], secondsOf: (time: number) => number): Lane[] {
+function nodeLanes(events: readonly RunEvent[], secondsOf: (time: number) => number): Lane[] {
   const changes = events.filter((event) => event.kind === 'node');
   const end = secondsOf(Number.POSITIVE_INFINITY);
   const nodes = [...new Set(changes.map(({ node }) => node))].sort(byNumber);
-  const lanes = nodes.map((name): Lane => {
+  return nodes.map((name): Lane => {
     const own = changes.filter(({ node }) => node === name);
     const spans = own.map(({ role, term, time }, at) => ({
       role,
@@ -100,9 +100,23 @@ function lanesOf(events: readonly RunEvent[], secondsOf: (time: number) => numbe
       elections: wins.map(({ from, term }) => ({ at: from, term })),
     };
   });
-  const victims = new Set(events.flatMap((event) => (event.kind === 'fault' ? event.victims : [])));
-  const services = [...victims].filter((name) => /^(service|gateway)-/.test(name) && !nodes.includes(name)).sort(byNumber);
-  return [...lanes, ...services.map((name) => ({ name, roles: [{ role: 'running', from: 0, to: end }], elections: [] }))];
+}
+
+function instanceLanes(events: readonly RunEvent[], secondsOf: (time: number) => number): Lane[] {
+  const changes = events.filter((event) => event.kind === 'instance');
+  // The runs of version 0.2.0 name their instances only as victims.
+  const victims = events
+    .flatMap((event) => (event.kind === 'fault' ? event.victims : []))
+    .filter((name) => /^(service|gateway)-/.test(name));
+  return [...new Set([...changes.map(({ name }) => name), ...victims])].sort(byNumber).map((name) => {
+    const own = [{ state: 'up', time: 0 }, ...changes.filter((change) => change.name === name)];
+    const spans = own.map(({ state, time }, at) => ({
+      role: state,
+      from: secondsOf(time),
+      to: secondsOf(own[at + 1]?.time ?? Number.POSITIVE_INFINITY),
+    }));
+    return { name, roles: spans.filter(({ from, to }) => to > from), elections: [] };
+  });
 }
 
 function byNumber(left: string, right: string): number {

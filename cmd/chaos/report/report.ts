@@ -6,7 +6,7 @@ import { clockText } from '../../timeline/timeline-data.ts';
 import { readRun } from '../record/read-run.ts';
 import type { CheckResult, RunResult, Violation } from '../record/result.ts';
 import { runFiles } from '../record/run-files.ts';
-import type { Run } from '../record/run-record.ts';
+import { type Run, SERVICE_COUNTS } from '../record/run-record.ts';
 import { type Analysis, analyze, type FaultRecovery, GAP_MS_MIN } from './analysis.ts';
 
 const VERDICTS = {
@@ -48,6 +48,7 @@ export async function writeReport(directory: string, result: RunResult): Promise
 ${headerOf(run, result, analysis)}
 ${result.checks.filter(({ status }) => status === 'failed' || status === 'inconclusive').map(findingOf)}
 ${events.length > 0 && timelineSection()}
+${result.service && serviceSection(result.service)}
 ${checksOf(result.checks)}
 ${analysis.recoveries.length > 0 && faultsOf(analysis)}
 <section><h2>Repeat this run</h2>
@@ -110,6 +111,14 @@ function timelineSection(): Html {
 <div id="timeline"></div>
 <noscript><p>The timeline needs JavaScript.</p></noscript>
 <p class="muted">Drag across a chart to zoom in, and double-click to zoom out. Point at a bar for its details.</p></section>`;
+}
+
+function serviceSection(counts: NonNullable<RunResult['service']>): Html {
+  const rows = Object.entries(SERVICE_COUNTS).map(
+    ([name, title]) => html`<tr><td>${title}</td><td class="number">${count(counts[name] ?? 0)}</td></tr>`,
+  );
+  return html`<section><h2>What the service experienced</h2>
+<p class="muted">Each attempt counts separately. Writes are counted only on a local cluster.</p><table><tbody>${rows}</tbody></table></section>`;
 }
 
 function checksOf(checks: readonly CheckResult[]): Html {

@@ -24,11 +24,13 @@ const TIMEOUT = '2s';
 const STOP_MS = 30_000;
 /** The lowest rate limit, which leaves room for the set-up of the workload. */
 const RATE_MIN = 20;
+/** Added to the rate limit for the user's commands, which count as the same caller as the workload. */
+const APPLICATION_RATE = 1_000;
 /** Longer than any run. */
 const CERTIFICATE_DAYS = 365;
 
 export interface GatewaysOptions {
-  readonly run: Pick<Run, 'isTls' | 'rate' | 'workloads'>;
+  readonly run: Pick<Run, 'isTls' | 'rate' | 'workloads' | 'application'>;
   /** A local cluster. */
   readonly target: Pick<Target, 'url'>;
   readonly files: RunFiles;
@@ -77,7 +79,7 @@ export class Gateways {
   #flags(): string[] {
     const { run, target, files } = this.#options;
     // A gateway that receives all requests of `bank`, because the other one is down, rejects some of them with 429.
-    const rate = Math.max(RATE_MIN, Math.ceil(run.rate / run.workloads.length));
+    const rate = Math.max(RATE_MIN, Math.ceil(run.rate / run.workloads.length)) + (run.application === undefined ? 0 : APPLICATION_RATE);
     const { ca, certificate, key } = tlsFilesOf('gateway', files.cluster);
     const tls = { 'tls-ca': ca, 'tls-certificate': certificate, 'tls-key': key };
     const https = { 'https-certificate': certificate, 'https-key': key, tokens: this.#tokensFile() };

@@ -20,6 +20,7 @@ export interface InstanceOptions {
   readonly limits: Limits;
   /** `start` counts from 1. */
   spawn(start: number): ShellProcess;
+  onState(state: 'up' | 'paused' | 'down'): void;
   /** The instance exited by itself after it was ready. */
   onCrash(message: string): void;
   /** The instance could not be started again. */
@@ -90,13 +91,16 @@ export class Instance {
     const process = this.#process;
     process?.signal('SIGSTOP');
     for (const end = performance.now() + SUSPEND_MS; process?.isRunning === true && performance.now() < end; await sleep(POLL_MS)) {
-      if (await process.isSuspended()) return true;
+      if (!(await process.isSuspended())) continue;
+      this.#options.onState('paused');
+      return true;
     }
     return false;
   }
 
   resume(): void {
     this.#process?.signal('SIGCONT');
+    if (this.#process?.isRunning === true) this.#options.onState('up');
   }
 
   quoteOutput(): string {
@@ -141,7 +145,9 @@ export class Instance {
   }
 
   async #supervise(process: ShellProcess): Promise<void> {
+    this.#options.onState('up');
     const exit = await process.exited;
+    this.#options.onState('down');
     if (this.#isClosed || this.#killed === process) return;
     this.#options.onCrash(`${this.name} ${describeExit(exit)}. ${process.quoteOutput()}`);
     await sleep(BACKOFF_MS);

@@ -1,4 +1,4 @@
-// The time limits for the user's commands. docs/chaos.md lists them.
+// The time limits for the user's commands. docs/chaos-service.md lists them.
 
 export interface Limits {
   /**

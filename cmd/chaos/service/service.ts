@@ -22,6 +22,8 @@ export interface ServiceOptions {
 }
 
 export class Service {
+  /** When all instances had become ready, by `performance.now()`. */
+  launchedAt: number | undefined;
   readonly #options: ServiceOptions;
   #instances: readonly Instance[] = [];
   #balancer: LoadBalancer | undefined;
@@ -29,7 +31,6 @@ export class Service {
   #crashes = 0;
   /** The last `intercept` caught no request. If the load has never connected, later calls return without waiting. */
   #isIdle = false;
-  #isLaunched = false;
   #isClosed = false;
 
   constructor(options: ServiceOptions) {
@@ -50,14 +51,14 @@ export class Service {
       throw new Error(`The ${kind} did not start${advice}: ${problem}`);
     });
     await Promise.all([this.#balancer.listen(balancerPort), ...launches]);
-    this.#isLaunched = true;
+    this.launchedAt = performance.now();
     const urlOf = (port: number): string => `http://127.0.0.1:${port}`;
     return { CHAOS_SERVICE_URL: urlOf(balancerPort), CHAOS_INSTANCE_URLS: ports.map(urlOf).join(',') };
   }
 
   /** Such as `service-1` and `gateway-2`. */
   names(): readonly string[] {
-    return this.#instances.map(({ name }) => name);
+    return Array.from({ length: this.#options.count }, (_, at) => `${this.#options.kind}-${at + 1}`);
   }
 
   instance(name: string): Instance {
@@ -85,7 +86,7 @@ export class Service {
   }
 
   async heal(): Promise<void> {
-    if (!this.#isLaunched) return;
+    if (this.launchedAt === undefined) return;
     for (const instance of this.#instances) instance.resume();
     await Promise.all(this.#instances.map((instance) => instance.ensureRunning()));
   }
@@ -97,7 +98,7 @@ export class Service {
   }
 
   recordCrashes(): void {
-    if (!this.#isLaunched) return;
+    if (this.launchedAt === undefined) return;
     const { kind, count, record } = this.#options;
     const passed = this.#firstCrash === undefined;
     const detail = passed
@@ -113,7 +114,7 @@ export class Service {
   }
 
   #createInstance(number: number, port: number): Instance {
-    const { kind, limits, onFailure, spawn } = this.#options;
+    const { kind, limits, record, onFailure, spawn } = this.#options;
     const name = `${kind}-${number}`;
     return new Instance({
       name,
@@ -121,6 +122,7 @@ export class Service {
       port,
       limits,
       spawn: (start) => spawn(name, start, { PORT: `${port}`, CHAOS_INSTANCE: `${number}` }),
+      onState: (state) => record({ kind: 'instance', time: now(), name, state }),
       onCrash: (message) => {
         this.#crashes++;
         this.#firstCrash ??= message;

@@ -1,5 +1,5 @@
-// Runs the commands of `--service`, `--load` and `--check`, and records their results as events. docs/chaos.md
-// specifies their environment variables and their life cycle.
+// Runs the commands of `--service`, `--load` and `--check`, and records their results as events.
+// docs/chaos-service.md specifies their environment variables and their life cycle.
 import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -9,6 +9,7 @@ import { now } from '../record/calls.ts';
 import type { RunFiles } from '../record/run-files.ts';
 import type { RecordEvent, Run } from '../record/run-record.ts';
 import type { Target } from '../targets/target.ts';
+import { Endpoints, type LocalCluster } from './endpoints.ts';
 import { LIMITS, type Limits } from './limits.ts';
 import { Service } from './service.ts';
 import { describeExit, type Exit, isNotRunnable, ShellProcess, settlesWithin } from './shell-process.ts';
@@ -33,6 +34,7 @@ export interface ApplicationOptions {
 export class UserApplication {
   /** Absent without a service command. */
   readonly instances: Service | undefined;
+  readonly endpoints: Endpoints;
   readonly #options: ApplicationOptions;
   readonly #limits: Limits;
   #serviceVariables: Record<string, string> = {};
@@ -48,6 +50,7 @@ export class UserApplication {
   constructor(options: ApplicationOptions) {
     this.#options = options;
     this.#limits = options.limits ?? LIMITS;
+    this.endpoints = new Endpoints(options.files);
     const { service, instances = 0, load } = options.settings ?? {};
     if (service === undefined) return;
     this.instances = new Service({
@@ -62,12 +65,13 @@ export class UserApplication {
   }
 
   /** Starts the service, and then the load generator. Throws if the service does not start. */
-  async start(): Promise<void> {
+  async start(cluster?: LocalCluster): Promise<void> {
     const { settings, files, signal } = this.#options;
     if (settings === undefined) return;
     for (const directory of [files.histories, files.output]) mkdirSync(directory, { recursive: true });
     if (signal?.aborted === true) return;
     signal?.addEventListener('abort', () => void this.close(), { once: true });
+    await this.endpoints.open(this.instances?.names() ?? [], cluster);
     this.#serviceVariables = (await this.instances?.launch()) ?? {};
     this.#isCheckable = true;
     if (settings.load === undefined || this.#isClosed) return;
@@ -89,6 +93,7 @@ export class UserApplication {
     }
     await this.#loading;
     this.instances?.recordCrashes();
+    if (this.instances !== undefined) this.#options.record({ kind: 'service', time: now(), counts: this.endpoints.traffic.counts });
   }
 
   /** Runs the user's check, while the service and the cluster are healthy. Skips it if a command has failed. */
@@ -102,6 +107,7 @@ export class UserApplication {
     this.#isClosed = true;
     clearInterval(this.#reachabilityTimer);
     await Promise.all([this.#process?.kill(), this.instances?.close(), this.#loading]);
+    this.endpoints.close();
   }
 
   /** Repeats a load that exits with status 0, so that a one-shot script also overlaps every fault. */
@@ -151,6 +157,7 @@ export class UserApplication {
         // Inside a test, `node --test` would inherit this, skip every file and exit with 0.
         NODE_TEST_CONTEXT: undefined,
         ...target.clientEnvironment,
+        ...this.endpoints.variablesOf(name),
         CHAOS_DIRECTORY: resolve(files.directory),
         CHAOS_PREFIX: prefix,
         CHAOS_HISTORY: resolve(files.histories, `${name}.${start}.ndjson`),

@@ -43,6 +43,7 @@ export function parseRunFlags(flags: RunFlags): ChaosSettings {
     isTls: flags.tls === true,
     ...(hasGateway && { hasGateway }),
     ...(flags.archive === true && { hasArchive: true }),
+    ...(flags.uniqueTag !== undefined && { uniqueTags: parseTagNames(flags.uniqueTag) }),
     maxUnavailableMs: parseDuration(flags.maxUnavailable, '--max-unavailable'),
     prefix: '',
     application: (service ?? load ?? check) === undefined ? undefined : { directory: process.cwd(), service, instances, load, check },
@@ -62,6 +63,11 @@ function checkCombination(flags: RunFlags): void {
   }
   const local = given('nodes', 'partitions', 'tls', 'gateway', 'archive');
   if (local !== undefined) throw usageError(`--${local} applies only to a local cluster`, `omit --${local} or --url`);
+}
+
+function parseTagNames(text: string): string[] {
+  if (/[:=]/.test(text)) throw usageError(`--unique-tag '${text}' is not a list of tag names`, 'omit the value, as in --unique-tag order');
+  return parseList(text, '--unique-tag');
 }
 
 function parseList(text: string, flag: string): string[] {

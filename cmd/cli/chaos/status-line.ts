@@ -54,6 +54,7 @@ export class StatusLine implements RunObserver {
     if (event.kind === 'error') this.print(`error: ${event.message}`);
     if (event.kind === 'check' && !event.passed) this.print(`${event.name} failed: ${event.detail}`);
     if (event.kind === 'fault') this.print(`  ${event.name} ${event.tookEffect ? 'took effect' : 'had NO EFFECT'}: ${event.evidence}`);
+    if (event.kind === 'inapplicable') this.print(`  ${event.name} was skipped: the service has no traffic that it could affect`);
     if (event.kind !== 'node') return;
     if (event.role === 'removed') this.#marks.delete(event.node);
     else this.#marks.set(event.node, MARKS[event.role]);

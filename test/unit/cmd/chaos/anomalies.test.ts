@@ -62,7 +62,8 @@ function elementsOf(run: ValidRun, name: string): number[] {
   return run.lists.get(run.id(name)) ?? [];
 }
 
-const DOCTORS: Record<Anomaly, Record<string, Doctor>> = {
+/** service-checks.test.ts plants `duplicate-payment`, which needs a setting of the run. */
+const DOCTORS: Record<Exclude<Anomaly, 'duplicate-payment'>, Record<string, Doctor>> = {
   'lost-write': {
     'the log ends before it': (run) => witness([run.call({ op: 'submit', key: run.newKey(), offset: run.last + 1 })]),
     'another transaction has its offset': (run) => {

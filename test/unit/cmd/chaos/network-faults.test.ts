@@ -105,7 +105,7 @@ test('lost acknowledgements are proven only by a write that never got its first 
   const unknown = { ...first, outcome: 'unknown', offset: undefined } as const;
   const afterwards = { ...duplicate, start: Number.MAX_SAFE_INTEGER };
   const histories = [[duplicate], [unknown], [first], [first, duplicate], [afterwards]];
-  const proven: boolean[] = [];
+  const proven: unknown[] = [];
   for (const calls of histories) proven.push((await inject('lost-acks', { bytes: 1, calls })).tookEffect);
   assert.deepEqual(proven, [true, true, false, false, false]);
 });

@@ -7,18 +7,9 @@ import { planSchedule } from '../../../../cmd/chaos/faults/schedule.ts';
 import type { Step } from '../../../../cmd/chaos/record/run-record.ts';
 
 const DEFAULTS = FAULTS.filter(({ needs }) => !needs.some((need) => ['volumes', 'service', 'gateway', 'archive'].includes(need)));
+const OF_SERVICE = FAULTS.filter(({ needs }) => needs.includes('service')).map(({ name }) => name);
 /** The faults that leave every node in service. */
-const MILD = [
-  'delay',
-  'throttle',
-  'reset',
-  'clock-skew',
-  'kill-service',
-  'pause-service',
-  'kill-gateway',
-  'pause-gateway',
-  'restart-gateway',
-];
+const MILD = ['delay', 'throttle', 'reset', 'clock-skew', ...OF_SERVICE, 'kill-gateway', 'pause-gateway', 'restart-gateway'];
 
 // Some properties hold only with overwhelming probability, so the cases are the same in every run.
 fc.configureGlobal({ seed: 1 });
@@ -68,7 +59,7 @@ test('a step has at most one fault that takes nodes out of service, one service 
         const names = faults.map(({ name }) => name);
         assert.equal(new Set(names).size, names.length);
         assert.ok(names.filter((name) => !MILD.includes(name)).length <= 1, names.join());
-        assert.ok(names.filter((name) => name.endsWith('-service')).length <= 1, names.join());
+        assert.ok(names.filter((name) => OF_SERVICE.includes(name)).length <= 1, names.join());
         assert.ok(names.filter((name) => name.includes('-gateway')).length <= 1, names.join());
       }
     }),
@@ -86,7 +77,9 @@ test('required faults all occur, whatever the duration', () => {
 test('without required faults, only a single step can exceed the duration', () => {
   fc.assert(
     fc.property(settings, (options) => {
-      const schedule = planSchedule({ ...options, isEachRequired: false });
+      const faults = options.faults.filter(({ name }) => !OF_SERVICE.includes(name));
+      fc.pre(faults.length > 0);
+      const schedule = planSchedule({ ...options, faults, isEachRequired: false });
       assert.ok(schedule.length === 1 || endOf(schedule.at(-1) ?? assert.fail('no step')) <= options.durationMs);
     }),
   );
@@ -118,4 +111,15 @@ test('a long run holds faults longer, and combines more of them', () => {
 
 test('a run without faults has no steps', () => {
   assert.deepEqual(planSchedule({ faults: [], seed: 1, durationMs: 60_000, isEachRequired: true }), []);
+});
+
+test('even the shortest run has every fault of the service', () => {
+  for (let seed = 0; seed < 50; seed++) {
+    const steps = planSchedule({ faults: FAULTS, seed, durationMs: 1_000, isEachRequired: false });
+    const names = steps.flatMap(({ faults }) => faults.map(({ name }) => name));
+    assert.deepEqual(
+      OF_SERVICE.filter((name) => !names.includes(name)),
+      [],
+    );
+  }
 });

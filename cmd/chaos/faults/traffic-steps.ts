@@ -1,0 +1,56 @@
+// The steps that the faults in the traffic of the user's service share.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { defined } from '../../../consensus/vocabulary/assert.ts';
+import type { Action, Message, Traffic } from '../traffic/traffic.ts';
+import type { FaultContext } from './fault.ts';
+
+const POLL_MS = 20;
+/** How long a fault waits for a message. It allows for a failover, and for a timeout of the service. */
+export const MESSAGE_WAIT_MS = 30_000;
+/** The time that the service has for its first message, and after that for the first one of each other type. */
+const FIRST_MESSAGE_MS = 15_000;
+const OTHER_TYPES_MS = 5_000;
+
+export function trafficOf({ traffic }: FaultContext): Traffic {
+  return defined(traffic, 'the traffic of a service');
+}
+
+/** Returns whether the condition became true within the limit. */
+export async function waitFor({ signal }: FaultContext, condition: () => boolean | Promise<boolean>, limitMs: number): Promise<boolean> {
+  const end = performance.now() + limitMs;
+  while (!(await condition())) {
+    if (performance.now() >= end) return false;
+    await sleep(POLL_MS, undefined, { signal });
+  }
+  return true;
+}
+
+/** Whether the service has messages of this type at all. Early in a run, this waits for the first one. */
+export function hasMessages(context: FaultContext, type: Message['type']): Promise<boolean> {
+  const { firstTimes } = trafficOf(context);
+  const launchedAt = defined(context.services?.launchedAt, 'the start of the service');
+  const isTimeUp = (): boolean =>
+    performance.now() > Math.min(launchedAt + FIRST_MESSAGE_MS, (firstTimes.get('response') ?? Number.POSITIVE_INFINITY) + OTHER_TYPES_MS);
+  return waitFor(context, () => firstTimes.has(type) || isTimeUp(), FIRST_MESSAGE_MS).then(() => firstTimes.has(type));
+}
+
+/** Applies the action to the next message of this type, and returns that message at once, unless there is none. */
+export async function nextMessage(context: FaultContext, type: Message['type'], action: Action): Promise<Message | undefined> {
+  const traffic = trafficOf(context);
+  let found: Message | undefined;
+  const caught = new Promise<void>((resolve) => {
+    traffic.rule = (message) => {
+      // A retry may have been committed already, so losing it would prove nothing.
+      if (found !== undefined || message.type !== type || (message.type === 'write' && traffic.wasForwarded(message.write))) return 'pass';
+      found = message;
+      resolve();
+      return action;
+    };
+  });
+  try {
+    await Promise.race([caught, waitFor(context, () => found !== undefined, MESSAGE_WAIT_MS)]);
+    return found;
+  } finally {
+    traffic.rule = undefined;
+  }
+}

@@ -1,0 +1,44 @@
+"""Checks that the shop has the money of every confirmed order, and that every payment had a webhook."""
+import json
+import os
+import sys
+import time
+import urllib.parse
+import urllib.request
+from pathlib import Path
+
+from pay import call
+
+
+def read_payments():
+    query = {"account": "shop", "from": 1}
+    while True:
+        page = call("GET", "/v1/log?" + urllib.parse.urlencode(query))
+        yield from (transaction for transaction in page["items"] if transaction["legs"])
+        if page["next"] is None:
+            return
+        query["cursor"] = page["next"]
+
+
+def delivered_offsets():
+    with urllib.request.urlopen(os.environ["CHAOS_WEBHOOK_URL"]) as response:
+        return {json.loads(delivery["body"])["offset"] for delivery in json.load(response)}
+
+
+orders = set(Path(os.environ["CHAOS_DIRECTORY"], "orders.txt").read_text().split())
+payments = list(read_payments())
+unpaid = orders - {payment.get("tags", {}).get("order") for payment in payments}
+if unpaid:
+    sys.exit(f"confirmed orders were not paid: {sorted(unpaid)}")
+balance = int(call("GET", "/v1/accounts/shop")["balance"])
+if balance != 100 * len(orders):
+    sys.exit(f"{len(orders)} orders were confirmed, but the shop has the money of {balance // 100}")
+
+# Webhooks are sent in log order, so the service has caught up when the last one has arrived.
+deadline = time.monotonic() + 60
+while payments[-1]["offset"] not in delivered_offsets() and time.monotonic() < deadline:
+    time.sleep(0.2)
+missing = {payment["offset"] for payment in payments} - delivered_offsets()
+if missing:
+    sys.exit(f"payments had no webhook, at the offsets {sorted(missing)}")
+print(f"{len(orders)} orders were each paid once, and had a webhook")
