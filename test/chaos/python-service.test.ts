@@ -1,4 +1,4 @@
-// The Python service of docs/quickstarts/chaos passes, and each planted bug is caught by the fault that is meant for it.
+// The Python service of docs/quickstarts/chaos passes, and each planted bug is caught by the fault meant for it.
 // `make chaos-service` is the long form, with the default faults.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

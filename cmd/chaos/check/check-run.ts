@@ -86,11 +86,13 @@ function loadTransactions(positions: readonly LogPosition[], evidence: Evidence)
 
 const CAUSES_SHOWN_MAX = 3;
 
-function summaryOf({ verdict, checks, counts, longestUnavailableMs }: Omit<RunResult, 'summary'>): string {
+function summaryOf({ verdict, checks, counts, longestUnavailableMs, service }: Omit<RunResult, 'summary'>): string {
   const scope = `${counted(counts.acknowledged, 'acknowledged write')} and ${counted(counts.faults, 'injected fault')}`;
   if (verdict === 'PASS') {
     const pause = `The longest interruption of writes was ${secondsText(longestUnavailableMs)}`;
-    return `Every guarantee held across ${scope}: nothing was lost or applied twice. ${pause}.`;
+    const isUntested = service !== undefined && !checks.some(({ name }) => name === 'service-outcomes');
+    const caveat = isUntested ? ' The run saw no write of the service, and forced no unknown outcome on it.' : '';
+    return `Every guarantee held across ${scope}: nothing was lost or applied twice. ${pause}.${caveat}`;
   }
   if (verdict === 'INCONCLUSIVE') {
     const open = checks.filter(({ status }) => status === 'inconclusive');

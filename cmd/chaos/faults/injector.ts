@@ -31,6 +31,8 @@ export async function runSchedule(schedule: readonly Step[], options: InjectorOp
   const { target, monitor, record, signal } = options;
   const startedAt = now();
   const occurred = new Set<string>();
+  /** The service may have the traffic for these faults by the end of the schedule. */
+  const postponed = new Map<string, Step['faults'][number]>();
   let names: string[] = [];
   try {
     for (const [step, { atMs, faults }] of schedule.entries()) {
@@ -41,12 +43,19 @@ export async function runSchedule(schedule: readonly Step[], options: InjectorOp
         continue;
       }
       await sleep(Math.max(0, -latenessMs), undefined, { signal });
-      await runStep(step, faults, options);
+      await runStep(step, faults, { ...options, onInapplicable: (fault) => void postponed.set(fault.name, fault) });
       for (const name of names) occurred.add(name);
       await monitor.recovered(signal);
       await options.writesResumed?.();
       signal.throwIfAborted();
       record({ kind: 'recovered', time: now(), step });
+    }
+    for (const [at, fault] of [...postponed.values()].entries()) {
+      names = [fault.name];
+      await runStep(schedule.length + at, [fault], {
+        ...options,
+        onInapplicable: ({ name }) => record({ kind: 'inapplicable', time: now(), name }),
+      });
     }
   } catch (error) {
     if (!signal.aborted) recordFailure(error, names.join(' and '), record);
@@ -62,8 +71,12 @@ function recordFailure(error: unknown, activity: string, record: RecordEvent): v
   } else record({ kind: 'error', time: now(), message: `${activity} failed: ${message}` });
 }
 
+interface StepOptions extends InjectorOptions {
+  onInapplicable(fault: Step['faults'][number]): void;
+}
+
 /** Starts each fault once the previous one has begun. If one throws, the others are aborted and awaited. */
-async function runStep(step: number, faults: Step['faults'], options: InjectorOptions): Promise<void> {
+async function runStep(step: number, faults: Step['faults'], options: StepOptions): Promise<void> {
   const stopping = new AbortController();
   const { signal } = stopping;
   const abort = (): void => stopping.abort(options.signal.reason);
@@ -94,7 +107,7 @@ interface Injection extends Readonly<Step['faults'][number]> {
 }
 
 /** Records the fault even if it throws after it has begun, because the history shows its effects. */
-async function inject({ name, seed, holdMs, step, setActive }: Injection, options: InjectorOptions): Promise<void> {
+async function inject({ name, seed, holdMs, step, setActive }: Injection, options: StepOptions): Promise<void> {
   const fault = (options.faults ?? FAULTS).find((candidate) => candidate.name === name);
   if (fault === undefined) throw new Error('this version has no such fault; `ledgerline chaos faults` lists them');
   const subscriptions: (() => void)[] = [];
@@ -112,7 +125,7 @@ async function inject({ name, seed, holdMs, step, setActive }: Injection, option
   const onCall: FaultContext['onCall'] = (listener) => void subscriptions.push(options.subscribe(listener));
   try {
     outcome = await fault.inject({ ...options, random: new Random(seed), holdMs, begin, end, onCall });
-    if (outcome === undefined) options.record({ kind: 'inapplicable', time: now(), name });
+    if (outcome === undefined) options.onInapplicable({ name, seed, holdMs });
   } finally {
     for (const unsubscribe of subscriptions) unsubscribe();
     end();

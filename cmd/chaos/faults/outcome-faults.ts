@@ -1,16 +1,18 @@
 // The faults that force an unknown outcome on the user's service. Each selects one write of every kind, and fails its
 // retries too, because the service's error handling runs only when its client library gives up.
-import { setTimeout as sleep } from 'node:timers/promises';
 import { counted } from '../check/findings.ts';
 import type { ServiceCount } from '../record/run-record.ts';
 import type { Action, Message, Write } from '../traffic/traffic.ts';
 import type { Fault, FaultContext, FaultOutcome } from './fault.ts';
 import { hasMessages, MESSAGE_WAIT_MS, trafficOf, waitFor } from './traffic-steps.ts';
 
-/** Writes of other kinds are selected for this long after the first one. */
-const SELECTION_MS = 1_000;
-/** The service has given up on a write if it has not retried it for this long. */
+/** How long to wait for a write of another kind, such as the capture that follows a hold. */
+const NEXT_KIND_MS = 3_000;
+/** Bounds the duration of a fault. */
+const KINDS_MAX = 8;
+/** The service has given up on a write if it has not retried it for this long, nor for its next backoff. */
 const SILENCE_MS = 2_500;
+const BACKOFF_FACTOR_MAX = 3;
 /** A correct service and its load retry forever. Their write succeeds after `holdMs` and this many retries. */
 const RETRIES_MIN = 10;
 const RETRY_MS_MAX = 30_000;
@@ -42,8 +44,8 @@ const OUTCOMES: readonly ForcedOutcome[] = [
   },
   {
     name: 'late-commit',
-    summary: 'Lets a write of your service time out, and commits it after the service has given up.',
-    proof: 'The cluster decided the delayed write.',
+    summary: 'Lets a write of your service time out, and delivers it after the service has given up.',
+    proof: 'The cluster committed the delayed write, or rejected it for good.',
     count: 'lateCommit',
     withholds: 'write',
     action: 'timeout',
@@ -72,6 +74,8 @@ interface Victim {
   readonly write: Write;
   retries: number;
   lastAttemptAt: number;
+  /** The time between the last two attempts. */
+  backoffMs: number;
 }
 
 class Injection {
@@ -79,11 +83,14 @@ class Injection {
   readonly #context: FaultContext;
   /** By key, until their retries may succeed. */
   readonly #victims = new Map<string, Victim>();
-  #isSelecting = true;
+  /** Excludes kinds that first appear during the fault, because they may be the service's reaction to it. */
+  readonly #untestedKinds: Set<string>;
+  #hasBegun = false;
 
   constructor(outcome: ForcedOutcome, context: FaultContext) {
     this.#outcome = outcome;
     this.#context = context;
+    this.#untestedKinds = new Set([...trafficOf(context).kinds].slice(-KINDS_MAX));
   }
 
   async run(): Promise<FaultOutcome> {
@@ -97,10 +104,13 @@ class Injection {
     try {
       if (!(await waitFor(context, () => this.#victims.size > 0, MESSAGE_WAIT_MS)))
         return { tookEffect: false, evidence: 'the service made no new write; the load must send new orders until it is stopped' };
-      await sleep(SELECTION_MS, undefined, { signal: context.signal });
-      this.#isSelecting = false;
-      const victims = [...this.#victims.values()];
-      const tookEffect = (await Promise.all(victims.map((victim) => this.#release(victim)))).every(Boolean);
+      const victims: Victim[] = [];
+      let tookEffect = true;
+      do {
+        const selected = [...this.#victims.values()];
+        victims.push(...selected);
+        if ((await Promise.all(selected.map((victim) => this.#release(victim)))).includes(false)) tookEffect = false;
+      } while (await waitFor(context, () => this.#victims.size > 0, this.#untestedKinds.size > 0 ? NEXT_KIND_MS : 0));
       const failed = victims.map(({ write, retries }) => `${counted(retries + 1, 'attempt')} of ${write.kind} under the key ${write.key}`);
       return { tookEffect, evidence: `failed ${failed.join(', ')}${tookEffect ? '' : ', but could not deliver it afterwards'}` };
     } finally {
@@ -114,28 +124,31 @@ class Injection {
     const victim = this.#victims.get(write.key);
     if (victim !== undefined) {
       victim.retries++;
+      victim.backoffMs = victim.retries === 1 && action === 'timeout' ? 0 : performance.now() - victim.lastAttemptAt;
       victim.lastAttemptAt = performance.now();
       return action === 'timeout' ? 'fail' : action;
     }
-    if (!this.#isSelecting || type !== withholds) return 'pass';
+    if (type !== withholds) return 'pass';
     if (type === 'write' && trafficOf(this.#context).wasForwarded(write)) return 'pass';
-    if ([...this.#victims.values()].some((other) => other.write.kind === write.kind)) return 'pass';
-    if (this.#victims.size === 0) this.#context.begin({ victims: [instance], description: `withheld a ${withholds} of ${instance}` });
-    this.#victims.set(write.key, { write, retries: 0, lastAttemptAt: performance.now() });
+    if (!this.#untestedKinds.delete(write.kind) && this.#hasBegun) return 'pass';
+    if (!this.#hasBegun) this.#context.begin({ victims: [instance], description: `withheld a ${withholds} of ${instance}` });
+    this.#hasBegun = true;
+    this.#victims.set(write.key, { write, retries: 0, backoffMs: 0, lastAttemptAt: performance.now() });
     return action;
   }
 
-  /** Waits until the service has given up, or has retried long enough. Returns false if a late write was not decided. */
+  /** Waits until the service has given up or retried long enough. Returns false if a late write was not decided. */
   async #release(victim: Victim): Promise<boolean> {
     const context = this.#context;
     const { write } = victim;
-    let start = { time: performance.now() - SELECTION_MS, retries: 0 };
+    let start = { time: performance.now(), retries: 0 };
     if (write.isAwaited()) {
       await waitFor(context, () => !write.isAwaited(), MESSAGE_WAIT_MS);
       victim.lastAttemptAt = performance.now();
       start = { time: victim.lastAttemptAt, retries: victim.retries };
     }
-    const hasGivenUp = (): boolean => performance.now() - victim.lastAttemptAt >= SILENCE_MS;
+    const hasGivenUp = (): boolean =>
+      performance.now() - victim.lastAttemptAt >= Math.max(SILENCE_MS, BACKOFF_FACTOR_MAX * victim.backoffMs);
     const hasPersisted = (): boolean => victim.retries - start.retries >= RETRIES_MIN && performance.now() - start.time >= context.holdMs;
     await waitFor(context, () => hasGivenUp() || hasPersisted(), RETRY_MS_MAX);
     const isDecided = this.#outcome.action !== 'timeout' || (await waitFor(context, write.deliver, MESSAGE_WAIT_MS));

@@ -68,7 +68,7 @@ const pauseFault = (kind: Kind): Fault => ({
   },
 });
 
-/** Before it is killed, an instance whose message was dropped has this long to acknowledge work that it has not done. */
+/** Before it is killed, an instance whose message was dropped has this long to acknowledge unfinished work. */
 const DROPPED_MS = 200;
 const MOMENTS = [
   { type: 'write', action: 'drop', text: 'before its write reached the cluster' },
@@ -92,8 +92,8 @@ const INTERRUPT_SERVICE: Fault = {
       if (outcomes.length === 0) context.begin({ victims: services.names(), description: 'killed instances during their work' });
       const message = await nextMessage(context, type, action);
       if (message === undefined) {
-        // A service may read the log only when it starts.
-        outcomes.push({ tookEffect: type === 'event', evidence: `the service had no further ${type}` });
+        // A service may read the log only when it starts, and send webhooks only for rare events.
+        outcomes.push({ tookEffect: type === 'event' || type === 'webhook', evidence: `the service had no further ${type}` });
         continue;
       }
       await sleep(action === 'drop' ? DROPPED_MS : context.random.integer(0, REQUEST_DELAY_MS_MAX));
@@ -109,7 +109,7 @@ const INTERRUPT_SERVICE: Fault = {
 const WEBHOOK_ERRORS: Fault = {
   name: 'webhook-errors',
   summary: 'Makes the webhook receiver lose a response, then fail with 503, and then respond slowly.',
-  proof: 'A webhook of your service met each of these.',
+  proof: 'A webhook of your service met at least the first of these.',
   needs: ['service'],
   holdMs: [1_000, 10_000],
   overheadMs: 1_000,
@@ -119,7 +119,9 @@ const WEBHOOK_ERRORS: Fault = {
     context.begin({ victims: [], description: 'made the webhook receiver unreliable' });
     for (const action of ['disconnect', 'fail', 'timeout'] as const) {
       if ((await nextMessage(context, 'webhook', action)) === undefined)
-        return { tookEffect: false, evidence: 'the service stopped sending webhooks' };
+        return action === 'disconnect'
+          ? { tookEffect: false, evidence: 'the service sent no further webhook' }
+          : { tookEffect: true, evidence: 'lost a response, but further webhooks were too rare for the other errors' };
       if (action !== 'fail') continue;
       traffic.rule = ({ type }) => (type === 'webhook' ? action : 'pass');
       await sleep(context.holdMs, undefined, { signal: context.signal }).finally(() => {

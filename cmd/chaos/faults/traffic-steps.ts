@@ -42,6 +42,8 @@ export async function nextMessage(context: FaultContext, type: Message['type'], 
     traffic.rule = (message) => {
       // A retry may have been committed already, so losing it would prove nothing.
       if (found !== undefined || message.type !== type || (message.type === 'write' && traffic.wasForwarded(message.write))) return 'pass';
+      // Payments matter more than the cursors and leases that the service may also write.
+      if (traffic.usesAccounts && message.write?.hasOperations === false) return 'pass';
       found = message;
       resolve();
       return action;

@@ -53,6 +53,7 @@ class PendingWrites {
     const write = {
       key: namedKey ? asBuffer(namedKey).toString() : Buffer.from(generatedKey ?? []).toString('hex'),
       kind,
+      hasOperations: transaction.accountOperations.length > 0,
       isAwaited: () => false,
       deliver: () => deliver(v1.SubmitOneRequest.encode({ partition, transaction }).finish()),
     };

@@ -1,6 +1,5 @@
 // The proxy between one instance of the user's service and the gateways. It reports writes, their responses and reads
 // of the log, and carries out the action that it gets for each.
-import { hash } from 'node:crypto';
 import * as http from 'node:http';
 import * as https from 'node:https';
 import { buffer } from 'node:stream/consumers';
@@ -12,6 +11,8 @@ import { type Action, listenOnLoopback, type ProxyOptions, type Write } from './
 
 /** A caller without a shorter timeout of its own gets a 504 after this time. */
 const TIMEOUT_MS = 30_000;
+/** Identifies a batch, to which a retry may add items. */
+const FIRST_KEY = /"key"\s*:\s*"((?:[^"\\]|\\.)*)"/;
 
 /** Returns the URL that replaces `gatewayUrl` for the instance. */
 export async function startHttpProxy(gatewayUrl: string, options: ProxyOptions): Promise<string> {
@@ -54,9 +55,10 @@ class Exchange {
     const body = await buffer(this.#response.req);
     // A later segment of the path is an id.
     const kind = url.split(/[/?]/, 3).join('/');
-    const key = kind === '/v1/transfer-batches' ? hash('sha256', body) : headers['idempotency-key'];
+    const key = kind === '/v1/transfer-batches' ? FIRST_KEY.exec(body.toString())?.[1] : headers['idempotency-key'];
     if (method === 'GET' || kind === '/v1/accounts' || typeof key !== 'string') return this.#relay(body, kind === '/v1/log');
-    const write = { key, kind, isAwaited: () => !this.#closed.signal.aborted, deliver: () => this.#deliver(body) };
+    const hasOperations = kind !== '/v1/transactions' || body.includes('"operations"');
+    const write = { key, kind, hasOperations, isAwaited: () => !this.#closed.signal.aborted, deliver: () => this.#deliver(body) };
     const action = traffic.decide({ type: 'write', instance, write });
     if (action !== 'pass') return this.#withhold(action);
     try {
@@ -86,7 +88,7 @@ class Exchange {
     const isFirstReceipt = status === 200 && content.includes('"duplicate":false');
     const action = isFirstReceipt ? traffic.decide({ type: 'response', instance, write }) : 'pass';
     if (action !== 'pass') return this.#withhold(action);
-    if (status >= 500) traffic.counts.unknownOther++;
+    if (isUnknown(status, content)) traffic.counts.unknownOther++;
     else traffic.counts[status === 200 ? 'acknowledged' : 'rejected']++;
     this.#response.writeHead(status, reply.headers).end(content);
   }
@@ -107,10 +109,14 @@ class Exchange {
     try {
       const reply = await this.#send(body, AbortSignal.timeout(TIMEOUT_MS));
       const { statusCode: status = 0 } = reply;
-      // A batch has the status 200 even if the outcome of its items is unknown.
-      return !(await buffer(reply)).includes('"outcome":"unknown"') && status < 500 && status !== 429;
+      return !isUnknown(status, await buffer(reply)) && status !== 429;
     } catch {
       return false;
     }
   }
+}
+
+/** A batch has the status 200 even if the outcome of its items is unknown. */
+function isUnknown(status: number, content: Buffer): boolean {
+  return status >= 500 || content.includes('"outcome":"unknown"');
 }

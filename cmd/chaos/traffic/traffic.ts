@@ -10,6 +10,7 @@ export interface Write {
   readonly key: string;
   /** The route or the transaction type. */
   readonly kind: string;
+  readonly hasOperations: boolean;
   /** Whether the instance is still waiting for a response to a write that got the action `timeout`. */
   isAwaited(): boolean;
   /** Sends the write without the instance's knowledge. Returns false if it must be sent again. Never rejects. */
@@ -33,6 +34,9 @@ export class Traffic {
   readonly counts = Object.fromEntries(Object.keys(SERVICE_COUNTS).map((name) => [name, 0])) as Record<ServiceCount, number>;
   /** When the first message of each type appeared, by `performance.now()`. */
   readonly firstTimes = new Map<Message['type'], number>();
+  /** The kinds of the writes so far, and whether any had account operations. */
+  readonly kinds = new Set<string>();
+  usesAccounts = false;
   /** Set by the active fault. A step has at most one fault of the service. */
   rule: ((message: Message) => Action) | undefined;
   readonly #forwardedKeys = new Set<string>();
@@ -40,7 +44,10 @@ export class Traffic {
   decide(message: Message): Action {
     if (!this.firstTimes.has(message.type)) this.firstTimes.set(message.type, performance.now());
     const action = this.rule?.(message) ?? 'pass';
-    if (message.type === 'write' && action === 'pass') this.#forwardedKeys.add(message.write.key);
+    if (message.type !== 'write') return action;
+    this.kinds.add(message.write.kind);
+    this.usesAccounts ||= message.write.hasOperations;
+    if (action === 'pass') this.#forwardedKeys.add(message.write.key);
     return action;
   }
 

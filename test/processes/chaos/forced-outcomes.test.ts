@@ -10,7 +10,7 @@ import type { FaultContext } from '../../../cmd/chaos/faults/fault.ts';
 import { OUTCOME_FAULTS } from '../../../cmd/chaos/faults/outcome-faults.ts';
 import { startGrpcProxy } from '../../../cmd/chaos/traffic/grpc-proxy.ts';
 import { Traffic } from '../../../cmd/chaos/traffic/traffic.ts';
-import { Cleanups, startCluster } from '../../support/processes.ts';
+import { Cleanups, startCluster, until } from '../../support/processes.ts';
 
 const PAY = { from: 'cards', to: 'shop', amount: 1n };
 /** Far beyond the duration of the test, so that only the proxy can end a call. */
@@ -81,6 +81,18 @@ describe('the gRPC proxy', { concurrency: true }, () => {
       assert.deepEqual([(await outcome)?.tookEffect, await isCommitted(key)], [true, committed.finally]);
     });
   }
+
+  test('fails each step of a workflow in turn, but not the reaction to a failure', async () => {
+    const { accounts, inject } = await connect();
+    const pay = (key: string, type?: string) => accounts.transfer({ key, type, ...PAY });
+    await pay('fee-1', 'fee');
+    const { outcome } = await inject('unknown-uncommitted');
+    await assert.rejects(pay('payment-2'), { outcome: 'unknown' });
+    await pay('refund-2', 'refund');
+    await until('the payment succeeds', () => pay('payment-2').then(Boolean, () => false));
+    await assert.rejects(pay('fee-2', 'fee'), { outcome: 'unknown' });
+    assert.match((await outcome)?.evidence ?? '', /under the key payment-2, 1 attempt of fee under the key fee-2$/);
+  });
 
   test('lets no item of a list overtake one that it withholds', async () => {
     const { accounts, traffic, isCommitted } = await connect();

@@ -135,3 +135,10 @@ test('a schedule that names an unknown fault is an error', async () => {
     'healed',
   ]);
 });
+
+test('a fault that does not apply yet is tried again after the last step', async () => {
+  let attempts = 0;
+  const later = async (context: FaultContext) => (attempts++ === 0 ? undefined : brief(context));
+  const trace = await run([stepOf(['later', 'never'])], { later, never: async () => undefined });
+  assert.deepEqual(trace, ['step 0: recovered', 'step 1: later on n1: observed', 'inapplicable']);
+});

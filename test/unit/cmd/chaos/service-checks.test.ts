@@ -57,5 +57,6 @@ for (const [counts, expected] of [
     run.events.push({ kind: 'service', time: run.time, counts: all });
     const { verdict, summary, service } = checkEvidence(run.finish());
     assert.deepEqual([verdict, service, summary.includes('met no unknown outcome')], [expected, all, expected === 'INCONCLUSIVE']);
+    assert.equal(summary.includes('saw no write of the service'), all.acknowledged === 0);
   });
 }
