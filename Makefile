@@ -119,9 +119,9 @@ chaos-bank: build
 	@$(NODE) build/test/planted-bugs/chaos-main.js $(if $(BUG),--only $(BUG))
 
 # Checks that the default chaos run passes a Python service, and catches each of its planted bugs, for five seeds:
-# make chaos-service BUG=new-key-on-retry SEED=1
+# make chaos-service BUG=new-key-on-retry SEED=1. RATE=10 slows the built-in workload, for a busy machine.
 chaos-service: build
-	@$(NODE) build/test/planted-bugs/service-main.js --first $(SEED) $(if $(BUG),--only $(BUG))
+	@$(NODE) build/test/planted-bugs/service-main.js --first $(SEED) $(if $(RATE),--rate $(RATE)) $(if $(BUG),--only $(BUG))
 
 # Kills the instances of views, on PostgreSQL and in random histories: make views KILLS=100 SEEDS=500 SEED=1
 views: build

@@ -7,14 +7,14 @@ import { parseArgs } from 'node:util';
 import { isCaught, runPythonService, SERVICE_BUGS } from './service-bugs.ts';
 
 const SEEDS = 5;
-const { values } = parseArgs({ options: { only: { type: 'string' }, first: { type: 'string', default: '1' } } });
+const { values } = parseArgs({ options: { only: { type: 'string' }, rate: { type: 'string' }, first: { type: 'string', default: '1' } } });
 const bugs = [undefined, ...SERVICE_BUGS].filter((bug) => values.only?.split(',').includes(bug?.name ?? 'none') ?? true);
 if (bugs.length === 0) throw new Error(`BUG must be none, or one of ${SERVICE_BUGS.map(({ name }) => name).join(', ')}`);
 
 for (let seed = Number(values.first); seed < Number(values.first) + SEEDS; seed++) {
   for (const bug of bugs) {
     const directory = await mkdtemp(join(tmpdir(), 'ledgerline-service-'));
-    const result = await runPythonService(directory, bug, { seed });
+    const result = await runPythonService(directory, bug, { seed, rate: values.rate === undefined ? undefined : Number(values.rate) });
     const isExpected = bug === undefined ? result.verdict === 'PASS' : isCaught(bug, result);
     console.log(
       `${bug?.name ?? 'no bug'}, seed ${seed}: ${result.verdict}, ${isExpected ? 'as expected' : `UNEXPECTED: see ${result.report}`}`,
