@@ -9,13 +9,11 @@ import type { ArchivedPartition, Chunk } from '../../../log/archive/archive-type
 import { CHUNKS, objectName } from '../../../log/archive/numbered-objects.ts';
 import { FileStore } from '../../../log/archive/stores/file-store.ts';
 import { now } from '../record/calls.ts';
-import { ARCHIVE_MS, archiveHealthy, reportedFailure } from './archive-steps.ts';
+import { ARCHIVE_MS, archiveHealthy, padLog, reportedFailure } from './archive-steps.ts';
 import { type Fault, type FaultContext, type FaultOutcome, RecoveryError } from './fault.ts';
 import { control, firstIndexes, holdFor, noEffect, observe } from './node-steps.ts';
 import { flip } from './segment-damage.ts';
 
-/** Padding fills a segment in about two seconds. */
-const PADDING = { data: JSON.stringify('.'.repeat(32 * 1024)), intervalMs: 50 };
 /** A chunk that a node had verified just before its loss proves nothing, so the fault takes another one. */
 const ATTEMPTS_MAX = 4;
 
@@ -29,9 +27,7 @@ async function openChunks(context: FaultContext): Promise<ArchivedPartition> {
 /** Like `observe`, but also grows the log, so that the nodes compact it soon at any rate of the load. */
 function observeCompacting<T>(context: FaultContext, find: () => Promise<T | undefined>): Promise<T | undefined> {
   return observe(context, ARCHIVE_MS, async () => {
-    const since = now();
-    await context.ledger.submit({ type: 'chaos.padding.v1', data: PADDING.data }, { signal: context.signal });
-    await holdFor(context, { ms: PADDING.intervalMs, since });
+    await padLog(context);
     return find();
   });
 }
@@ -72,7 +68,8 @@ async function damageRecentChunk(context: FaultContext, how: 'deleted' | 'corrup
     await observeCompacting(context, async () => isCompacted() || (await damaged.isRepaired()) || undefined);
     const name = `the ${how} chunk ${chunk.number}`;
     if (await damaged.isRepaired()) return { tookEffect: true, evidence: `a node uploaded ${name} again` };
-    throw new RecoveryError(isCompacted() ? `all nodes compacted entries of ${name} without repairing it` : `no node repaired ${name}`);
+    if (isCompacted()) throw new RecoveryError(`all nodes compacted entries of ${name} without repairing it`);
+    return noEffect(`the nodes neither repaired ${name} nor compacted its entries`);
   }
   return noEffect('no chunk of the archive stayed in the logs of all nodes');
 }

@@ -1,9 +1,19 @@
-// The steps that all faults of the archive share: waiting for the nodes to report a failure, and their recovery.
+// The steps that faults share in a run with an archive: growing the log, and waiting for a failure or a recovery.
+import { now } from '../record/calls.ts';
 import { type FaultContext, RecoveryError } from './fault.ts';
-import { observe } from './node-steps.ts';
+import { holdFor, observe } from './node-steps.ts';
 
 /** The limit of each wait. It covers several audits, and the longest backoff of a node, on an overloaded machine. */
-export const ARCHIVE_MS = 120_000;
+export const ARCHIVE_MS = 240_000;
+/** Padding fills a segment in about two seconds. */
+const PADDING = { data: JSON.stringify('.'.repeat(48 * 1024)), intervalMs: 75 };
+
+/** Commits one large transaction, which brings the next compaction closer. */
+export async function padLog(context: FaultContext): Promise<void> {
+  const since = now();
+  await context.ledger.submit({ type: 'chaos.padding.v1', data: PADDING.data }, { signal: context.signal });
+  await holdFor(context, { ms: PADDING.intervalMs, since });
+}
 
 /** Waits until one of the nodes reports a failure of the archive, and describes that. */
 export function reportedFailure(context: FaultContext, nodes = context.target.nodes()): Promise<string | undefined> {

@@ -6,6 +6,7 @@ import { type ErrorCode, LedgerlineError, type MembersChange } from '@ledgerline
 import { KEY_INDEX_DIRECTORY } from '../../../log/level/directories.ts';
 import { now } from '../record/calls.ts';
 import { sampleKeys } from '../workloads/key-sample.ts';
+import { padLog } from './archive-steps.ts';
 import { type Fault, type FaultContext, RecoveryError } from './fault.ts';
 import { chooseVictim, control, firstIndexes, holdFor, listed, noEffect, observe, PROBE_MS, PROOF_MS, responding } from './node-steps.ts';
 import { entriesVerifiedAtStartup, flip } from './segment-damage.ts';
@@ -14,6 +15,8 @@ import { entriesVerifiedAtStartup, flip } from './segment-damage.ts';
 const CORRUPT_ENTRIES_MAX = 3;
 /** A new segment has nothing to corrupt, and compaction can delete the corruption. The node is then killed again. */
 const CORRUPTION_ATTEMPTS_MAX = 8;
+/** Covers the restart, the scrub and the repair, on an overloaded machine. */
+const REPAIR_MS = 120_000;
 /** Before each attempt, bit-rot waits at most this long for the load to add this many entries. */
 const FRESH_ENTRIES = { count: 5, limitMs: 3_000 };
 /** An operator retries a replacement after these errors. Most mean that the new node is still starting. */
@@ -27,7 +30,8 @@ const TRANSIENT: readonly ErrorCode[] = [
   'DEADLINE',
 ];
 const REPLACEMENT_RETRY_MS = 100;
-const REPLACEMENT_MS = 60_000;
+/** Late in a long run, a node needs a snapshot with hundreds of thousands of keys. */
+const REPLACEMENT_MS = 180_000;
 
 /** Waits for the node to apply a few more entries. Returns its applied index, up to which all entries are committed. */
 async function appliedUnderLoad(context: FaultContext, node: string): Promise<number> {
@@ -53,9 +57,11 @@ async function corrupt(context: FaultContext, node: string, committed: number): 
 
 /** Waits until the node has repaired its log, or has compacted the corrupt entries instead. */
 function awaitRepair(context: FaultContext, node: string, indexes: readonly number[]): Promise<'repaired' | 'compacted' | undefined> {
-  return observe(context, PROOF_MS, async () => {
-    const { repairedRanges = 0, firstIndex = 0 } = (await context.monitor.probe(node, PROBE_MS)).storage ?? {};
+  return observe(context, REPAIR_MS, async () => {
+    const { damage = [], repairedRanges = 0, firstIndex = 0 } = (await context.monitor.probe(node, PROBE_MS)).storage ?? {};
     if (repairedRanges > 0) return 'repaired';
+    // The peers have compacted the entries meanwhile, so the corruption remains until this node does too.
+    if (context.target.controls.archive !== undefined && damage.some(({ lost }) => lost !== undefined)) await padLog(context);
     return indexes.every((index) => index < firstIndex) ? 'compacted' : undefined;
   });
 }
@@ -80,11 +86,9 @@ const BIT_ROT: Fault = {
       const { indexes, where } = await corrupt(context, victim, committed);
       await holdFor(context, { ms: context.holdMs, since });
       await processes.start(victim);
-      await monitor.recovered(signal);
-      if (indexes.length === 0) continue;
+      const [result] = await Promise.all([awaitRepair(context, victim, indexes), monitor.recovered(signal)]);
+      if (indexes.length === 0 || result === 'compacted') continue;
       const corrupted = `${indexes.length === 1 ? 'entry' : 'entries'} ${listed(indexes.map(String))} in ${where}`;
-      const result = await awaitRepair(context, victim, indexes);
-      if (result === 'compacted') continue;
       if (result === undefined) return noEffect(`${victim} reported no repair of the corrupt ${corrupted}`);
       return { tookEffect: true, evidence: `${victim} detected the corrupt ${corrupted}, and repaired its log from its peers` };
     }

@@ -56,7 +56,7 @@ export interface NodeView {
   readonly term: number;
   readonly applied: number;
   /** Absent if the node is unreachable. `repairedRanges` counts from the start of its process. */
-  readonly storage?: Pick<StorageStatus, 'isFull' | 'damagedRanges' | 'repairedRanges' | 'firstIndex' | 'archive'>;
+  readonly storage?: Pick<StorageStatus, 'isFull' | 'damage' | 'damagedRanges' | 'repairedRanges' | 'firstIndex' | 'archive'>;
 }
 
 /** The methods that wait reject with RecoveryError if the cluster takes too long. */

@@ -16,8 +16,10 @@ const WAIT_MS = 40;
 const RESPONSE_MS = 1_000;
 /** Far more than a restart and a catch-up take, even on an overloaded machine. */
 const RECOVERY_MS = 60_000;
+/** With an archive, a node may first need a complete snapshot, whose size grows with the run. */
+const ARCHIVE_RECOVERY_MS = 180_000;
 
-type MonitoredTarget = Pick<Target, 'nodes' | 'directUrl' | 'connectOptions'>;
+type MonitoredTarget = Pick<Target, 'nodes' | 'directUrl' | 'connectOptions'> & Partial<Pick<Target, 'controls'>>;
 
 interface Watched {
   readonly id: string;
@@ -39,10 +41,10 @@ export class Monitor implements ClusterView {
   #isClosed = false;
 
   /** Starts polling. `recoveryMs` limits the waits of `leader` and `recovered`. */
-  constructor(target: MonitoredTarget, record: RecordEvent, { recoveryMs = RECOVERY_MS } = {}) {
+  constructor(target: MonitoredTarget, record: RecordEvent, { recoveryMs }: { readonly recoveryMs?: number } = {}) {
     this.#target = target;
     this.#record = record;
-    this.#recoveryMs = recoveryMs;
+    this.#recoveryMs = recoveryMs ?? (target.controls?.archive === undefined ? RECOVERY_MS : ARCHIVE_RECOVERY_MS);
     const { tls } = target.connectOptions;
     this.#tls = tls === undefined ? Promise.resolve(undefined) : TlsIdentity.open(tls);
     // `leader` and `recovered` report invalid TLS options.
