@@ -7,7 +7,7 @@ export const CLUSTER_BUGS = {
     file: 'consensus/node/clients/admission.js',
     find: 'core.propose(proposals);',
     replace: 'core.propose(proposals); replies.applied(ledger.lastOffset);',
-    chaos: { anomalies: ['lost-write'], flags: { seed: '197' } },
+    chaos: { anomalies: ['lost-write'], flags: { seed: '1044' } },
   },
   'keys-forgotten-after-restart': {
     story: 'A restarted node loads the key index with empty Bloom filters, so the retry of an earlier payment pays again.',
@@ -43,6 +43,6 @@ export const CLUSTER_BUGS = {
     find: 'const skip = countExisting(context, message);',
     replace: `const skip = countExisting(context, message);
       if (skip < message.terms.length && message.previousIndex + skip < log.lastIndex) return;`,
-    chaos: { anomalies: ['recovery'], flags: { seed: '197' } },
+    chaos: { anomalies: ['recovery'], flags: { seed: '1044' } },
   },
 } as const satisfies Readonly<Record<string, Bug>>;

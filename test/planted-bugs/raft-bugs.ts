@@ -325,7 +325,7 @@ export const RAFT_BUGS = {
     replace: 'if (read.round > confirmed + 1000000)',
     simulator: ['linearizability', 'node-failed'],
     model: { rules: ['read-confirmed'], seed: 1 },
-    chaos: { anomalies: ['stale-read'], flags: { seed: '23', workload: 'bank,list-append' } },
+    chaos: { anomalies: ['stale-read'], flags: { seed: '846', workload: 'bank,list-append' } },
   },
   'read-before-own-commit': {
     story: 'A new leader grants a read before it has committed in its own term, and misses entries that it does not know to be committed.',

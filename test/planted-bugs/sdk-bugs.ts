@@ -19,7 +19,7 @@ export const SDK_BUGS = {
     replace: `for (const call of calls)
         if (!call.isDone && call.isGenerated) call.rekey(this.#keys, cluster.appliedOffset(this.partition));
       this.#queue.retryFirst(calls);`,
-    chaos: { anomalies: ['unrequested-write'], flags: { seed: '2', workload: 'log' } },
+    chaos: { anomalies: ['unrequested-write'], flags: { seed: '346', workload: 'log' } },
   },
   'read-locks-not-sent': {
     story: '`transact` locks only the keys that it writes, which weakens serializability to snapshot isolation.',
@@ -34,7 +34,7 @@ export const SDK_BUGS = {
     find: 'let mark = this.#mark;',
     replace: `if (this.#wasOpen) { this.#next = Math.max(this.#next, this.#applied + 1); this.#mark = undefined; }
       let mark = this.#mark;`,
-    chaos: { anomalies: ['tail-gap'], flags: { seed: '27', workload: 'log' } },
+    chaos: { anomalies: ['tail-gap'], flags: { seed: '9', workload: 'log' } },
   },
   'tail-repeats-its-last-entry': {
     story: 'A tail that reconnects reads its last entry again to verify the history, and delivers that entry a second time.',
@@ -42,6 +42,6 @@ export const SDK_BUGS = {
     find: '=== mark.offset ? batches.slice(1) : batches;',
     replace: '=== mark.offset ? batches : batches;',
     also: [{ file: `${SDK}/read/log-pages.js`, find: 'if (offset <= this.#offset ||', replace: 'if (offset < this.#range.from ||' }],
-    chaos: { anomalies: ['tail-repeat'], flags: { seed: '27', workload: 'log' } },
+    chaos: { anomalies: ['tail-repeat'], flags: { seed: '9', workload: 'log' } },
   },
 } as const satisfies Readonly<Record<string, Bug>>;

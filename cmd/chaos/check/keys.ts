@@ -33,7 +33,7 @@ export class Keys {
   readonly #scope: Scope;
   readonly #order: SerialOrder;
   readonly #records = new Map<string, KeyRecord>();
-  /** For each key that a call reverses: the legs and inherited tags of that reversal, and the first call that succeeded. */
+  /** For each key that a call reverses: the legs and tags of that reversal, and the first call that succeeded. */
   readonly #reversals = new Map<string, { legs?: readonly Leg[]; tags?: Transaction['tags']; call?: WriteCall; offset?: number }>();
   /** The tags with which each hold was placed. */
   readonly #holdTags = new Map<string, Transaction['tags']>();

@@ -315,7 +315,10 @@ const DOCTORS: Record<Exclude<Anomaly, 'duplicate-payment'>, Record<string, Doct
     'an unforced leg after a forced one': (run) => {
       const open = fund(run);
       const legs = [run.leg('x', 'y', 101), run.leg('x', 'y', 1)];
-      return witness([open], run.write({ op: 'transfer', key: run.newKey(), legs }, { ...run.post(legs), forcedLegs: [0] }).offset);
+      return witness(
+        [open],
+        run.write({ op: 'transfer', key: `${run.prefix}order-1`, legs }, { ...run.post(legs), forcedLegs: [0] }).offset,
+      );
     },
     'an increase of a hold beyond the funds': (run) => {
       const open = fund(run);
@@ -485,20 +488,6 @@ for (const [title, add] of Object.entries(VALID)) {
     assert.equal(verdict, 'PASS', summary);
   });
 }
-
-it('the cursors of a restored node may have another cluster id, but no other digest', () => {
-  const verdictWith = (place: string) => {
-    const run = new ValidRun(1);
-    Object.assign(run.at(run.submit().offset), { place: 'p1-aa-1-5-6-cc' });
-    const records = run.finish();
-    records.logs.set(
-      'n3',
-      [...records.log('n3', 1)].map((line) => line.replace('p1-aa-1-5-6-cc', place)),
-    );
-    return checkEvidence(records).verdict;
-  };
-  assert.deepEqual(['p1-bb-1-5-6-cc', 'p1-bb-1-5-6-dd'].map(verdictWith), ['PASS', 'FAIL']);
-});
 
 it('the manual lists every anomaly class', () => {
   const page = readFileSync(new URL('../../../../../docs/chaos-history.md', import.meta.url), 'utf8');

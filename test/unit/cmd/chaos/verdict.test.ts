@@ -339,3 +339,17 @@ describe('the files of a run', () => {
     assert.deepEqual([...verdicts].sort(), ['FAIL', 'INCONCLUSIVE', 'PASS']);
   });
 });
+
+it('the cursors of a restored node may have another cluster id, but no other digest', () => {
+  const verdictWith = (place: string) => {
+    const run = new ValidRun(1);
+    Object.assign(run.at(run.submit().offset), { place: 'p1-aa-1-5-6-cc' });
+    const records = run.finish();
+    records.logs.set(
+      'n3',
+      [...records.log('n3', 1)].map((line) => line.replace('p1-aa-1-5-6-cc', place)),
+    );
+    return checkEvidence(records).verdict;
+  };
+  assert.deepEqual(['p1-bb-1-5-6-cc', 'p1-bb-1-5-6-dd'].map(verdictWith), ['PASS', 'FAIL']);
+});
