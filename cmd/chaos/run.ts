@@ -26,6 +26,8 @@ import { startWorkloads, type WorkloadOptions } from './workloads/workloads.ts';
 const CALL_MS = 60_000;
 /** The timeout for resolving outcomes and reading the logs is this value plus the duration of the run. */
 const EVIDENCE_MS = 120_000;
+/** Added for the restore of a run with an archive. */
+const RESTORE_MS = 300_000;
 /** Replaces `EVIDENCE_MS` after a failed recovery: the verdict is already FAIL, and some node will not respond. */
 const FAILED_EVIDENCE_MS = 5_000;
 
@@ -59,7 +61,8 @@ export async function runChaos(options: ChaosOptions): Promise<RunResult> {
   options.observer?.onPhase('checking the history');
   const result = await judgeRun(files.directory);
   // The data directories help to investigate a failure, but they are large.
-  if (result.verdict === 'PASS') for (const node of nodes) await rm(join(files.cluster, node, 'data'), { recursive: true, force: true });
+  const owners = result.verdict === 'PASS' ? [...nodes, 'archive', 'restored/n1'] : [];
+  for (const owner of owners) await rm(join(files.cluster, owner, 'data'), { recursive: true, force: true });
   return result;
 }
 
@@ -161,7 +164,8 @@ class ChaosRun {
       await this.#stage('stopping the load', () => Promise.all([application.stopLoad(), workloads?.stop()]));
       gateways?.instances.recordCrashes();
       this.#history.flush();
-      const signal = AbortSignal.timeout((this.#hasFailedRecovery ? FAILED_EVIDENCE_MS : EVIDENCE_MS) + run.durationMs);
+      const evidenceMs = EVIDENCE_MS + (run.hasArchive === true ? RESTORE_MS : 0);
+      const signal = AbortSignal.timeout((this.#hasFailedRecovery ? FAILED_EVIDENCE_MS : evidenceMs) + run.durationMs);
       if (run.application?.check !== undefined && !this.#signal.aborted) await this.#stage('running --check', () => application.check());
       // The service and the gateways stop first, because they could still write, and resolving a key voids it.
       await Promise.all([application.close(), gateways?.instances.close()]);

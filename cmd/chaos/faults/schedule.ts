@@ -1,8 +1,8 @@
 // Plans which faults occur when, as a pure function of the seed. injector.ts runs the plan.
 import { Random } from '../../shared/random.ts';
 import type { Step } from '../record/run-record.ts';
+import { FAULTS } from './catalog.ts';
 import type { Fault } from './fault.ts';
-import { SERVICE_FAULTS } from './service-faults.ts';
 
 /** The load runs without faults for this long, which gives the report a baseline. */
 const WARM_UP_MS = 1_500;
@@ -46,7 +46,7 @@ const COMPANIONS: Readonly<Record<string, readonly string[]>> = {
 
 /**
  * The schedule consists of rounds, in each of which every fault occurs once. It omits the steps that do not fit into
- * `durationMs`, but has at least one step unless there are no faults, and every fault of the user's service.
+ * `durationMs`, but has at least one step unless there are no faults, and every fault of a service or an archive.
  */
 export function planSchedule({ faults, seed, durationMs, isEachRequired }: ScheduleOptions): Step[] {
   const random = new Random(seed).fork('schedule');
@@ -64,7 +64,8 @@ export function planSchedule({ faults, seed, durationMs, isEachRequired }: Sched
     const round = combine(occurrences, { random, chance, budgetMs: isFirst ? durationMs - atMs : Number.POSITIVE_INFINITY });
     const countBefore = steps.length;
     for (const group of round) {
-      const isRequired = steps.length === 0 || (isFirst && (isEachRequired || group.some(({ name }) => isServiceFault(name))));
+      const isRequested = isEachRequired || group.some(({ name }) => isFaultOf('service', name) || isFaultOf('archive', name));
+      const isRequired = steps.length === 0 || (isFirst && isRequested);
       if (!isRequired && atMs + lengthOf(group) > durationMs) continue;
       steps.push({ atMs, faults: group.map(({ name, seed, holdMs }) => ({ name, seed, holdMs })) });
       atMs += lengthOf(group);
@@ -73,8 +74,8 @@ export function planSchedule({ faults, seed, durationMs, isEachRequired }: Sched
   }
 }
 
-function isServiceFault(name: string): boolean {
-  return SERVICE_FAULTS.some((fault) => fault.name === name);
+function isFaultOf(subject: 'service' | 'archive', name: string): boolean {
+  return FAULTS.some((fault) => fault.name === name && fault.needs.includes(subject));
 }
 
 function lengthOf(group: Group): number {
@@ -107,7 +108,7 @@ function combine(occurrences: readonly Occurrence[], options: { random: Random; 
  * or compete for one process.
  */
 function canAccompany(companion: string, other: string): boolean {
-  if (isServiceFault(companion)) return !isServiceFault(other);
+  if (isFaultOf('service', companion)) return !isFaultOf('service', other);
   // A lost response of a gateway would pass for the proof of `lost-acks`.
   if (GATEWAY_FAULTS.includes(companion)) return ![...GATEWAY_FAULTS, 'kill-all-gateways', 'lost-acks'].includes(other);
   return COMPANIONS[companion]?.includes(other) ?? false;

@@ -8,6 +8,7 @@ import type { Step } from '../../../../cmd/chaos/record/run-record.ts';
 
 const DEFAULTS = FAULTS.filter(({ needs }) => !needs.some((need) => ['volumes', 'service', 'gateway', 'archive'].includes(need)));
 const OF_SERVICE = FAULTS.filter(({ needs }) => needs.includes('service')).map(({ name }) => name);
+const REQUIRED = [...OF_SERVICE, ...FAULTS.map(({ name }) => name).filter((name) => name.startsWith('archive-'))];
 /** The faults that leave every node in service. */
 const MILD = ['delay', 'throttle', 'reset', 'clock-skew', ...OF_SERVICE, 'kill-gateway', 'pause-gateway', 'restart-gateway'];
 
@@ -77,7 +78,7 @@ test('required faults all occur, whatever the duration', () => {
 test('without required faults, only a single step can exceed the duration', () => {
   fc.assert(
     fc.property(settings, (options) => {
-      const faults = options.faults.filter(({ name }) => !OF_SERVICE.includes(name));
+      const faults = options.faults.filter(({ name }) => !REQUIRED.includes(name));
       fc.pre(faults.length > 0);
       const schedule = planSchedule({ ...options, faults, isEachRequired: false });
       assert.ok(schedule.length === 1 || endOf(schedule.at(-1) ?? assert.fail('no step')) <= options.durationMs);
@@ -113,12 +114,12 @@ test('a run without faults has no steps', () => {
   assert.deepEqual(planSchedule({ faults: [], seed: 1, durationMs: 60_000, isEachRequired: true }), []);
 });
 
-test('even the shortest run has every fault of the service', () => {
+test('even the shortest run has every fault of the service and of the archive', () => {
   for (let seed = 0; seed < 50; seed++) {
     const steps = planSchedule({ faults: FAULTS, seed, durationMs: 1_000, isEachRequired: false });
     const names = steps.flatMap(({ faults }) => faults.map(({ name }) => name));
     assert.deepEqual(
-      OF_SERVICE.filter((name) => !names.includes(name)),
+      REQUIRED.filter((name) => !names.includes(name)),
       [],
     );
   }
