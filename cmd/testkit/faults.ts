@@ -2,7 +2,7 @@
 // first. The node itself is unmodified.
 import { channel } from 'node:diagnostics_channel';
 import { OVERTAKING_CHANNEL } from '@ledgerline/client/internal';
-import type { NodeService, PartitionService, SubmitReply, SubmitStream } from '../../consensus/ports/service.ts';
+import type { CommittedReply, NodeService, PartitionService, SubmitReply, SubmitStream } from '../../consensus/ports/service.ts';
 import type { Committed, SubmitResult } from '../../consensus/vocabulary/types.ts';
 import type { Delays } from './delays.ts';
 
@@ -80,9 +80,10 @@ export class Faults {
     /** Keeps the transactions of one stream in order, whatever their delays. */
     let delayed = Promise.resolve();
     return {
-      submit: (submissions, reply) => {
+      submit: (submissions, reply, committed, requestId) => {
         const submit = (): void => {
-          if (!isClosed && !this.#isClosed) stream.submit(submissions, this.#droppingReply(reply));
+          if (!isClosed && !this.#isClosed)
+            stream.submit(submissions, this.#droppingReply(reply), committed && this.#droppingRuns(committed, reply), requestId);
         };
         if (!this.#delays.any && this.#concurrentWriters.length === 0) {
           submit();
@@ -101,6 +102,15 @@ export class Faults {
   #droppingReply(reply: SubmitReply): SubmitReply {
     return (position, result, isVoid) => {
       reply(position, result.kind === 'committed' && this.#shouldDrop(result) ? LOST : result, isVoid);
+    };
+  }
+
+  #droppingRuns(committed: CommittedReply, reply: SubmitReply): CommittedReply {
+    return (position, first, count, outcomes) => {
+      let dropped = 0;
+      while (dropped < count && this.#shouldDrop(first)) reply(position + dropped++, LOST, false);
+      if (dropped < count)
+        committed(position + dropped, { ...first, offset: first.offset + dropped }, count - dropped, outcomes?.slice(dropped));
     };
   }
 
