@@ -144,7 +144,8 @@ class Bank {
     if (!this.#hasBookkeeping) return request;
     const { op, key } = request;
     const canForce = op === 'transfer' || op === 'reverse';
-    const isDated = (canForce || op === 'capture') && random.chance(0.2);
+    // On a staging cluster, a closed period could decline a capture, which would leave its hold open.
+    const isDated = (canForce || (op === 'capture' && this.#context.runPrefix === '')) && random.chance(0.2);
     return {
       ...request,
       // A later operation on a hold or a transfer inherits the first tag, and may override the second.

@@ -8,13 +8,16 @@ export async function sampleKeys(ledger: Ledgerline, call: { readonly partition:
   const end = await ledger.committedOffset(call);
   const forgotten: number[] = [];
   let found = 0;
-  for (let offset = 1; offset <= end; offset += Math.ceil(end / SAMPLE_SIZE)) {
-    const key = (await ledger.get(offset, call))?.key;
-    // Generated keys expire.
-    if (key === undefined || 'generated' in key) continue;
-    const answer = await ledger.lookup(key, { ...call, linearizable: true });
-    if (answer.kind === 'committed' && answer.offset === offset) found++;
-    else forgotten.push(offset);
+  const step = Math.ceil(end / SAMPLE_SIZE);
+  for (let from = 1; from <= end; from += step) {
+    for await (const { key, offset } of ledger.tail({ ...call, from, to: Math.min(end, from + step - 1), data: false })) {
+      // Generated keys expire.
+      if (key === undefined || 'generated' in key) continue;
+      const answer = await ledger.lookup(key, { ...call, linearizable: true });
+      if (answer.kind === 'committed' && answer.offset === offset) found++;
+      else forgotten.push(offset);
+      break;
+    }
   }
   return { found, forgotten };
 }

@@ -34,7 +34,7 @@ async function connect() {
   await accounts.open(['cards', 'shop'].map((id) => ({ id, asset: 'EUR/2', min: null })));
   await accounts.transfer({ key: url, ...PAY });
   const inject = async (name: string) => {
-    const context = { traffic, services: { launchedAt: 0 }, holdMs: 0, signal: closed.signal, begin: () => {} };
+    const context = { traffic, services: { launchedAt: Number.NEGATIVE_INFINITY }, holdMs: 0, signal: closed.signal, begin: () => {} };
     const outcome = OUTCOME_FAULTS.find((fault) => fault.name === name)?.inject(context as unknown as FaultContext);
     await setImmediate();
     return { outcome };
