@@ -12,7 +12,7 @@ export interface Fault {
   /** One sentence each, for `ledgerline chaos faults`: what it does, and what proves that it took effect. */
   readonly summary: string;
   readonly proof: string;
-  readonly needs: readonly (ControlName | 'service' | 'gateway' | 'archive')[];
+  readonly needs: readonly (ControlName | 'service' | 'gateway')[];
   /** The range from which the schedule draws `holdMs`. A short run uses the lower end. */
   readonly holdMs: readonly [number, number];
   /** The typical time that it needs besides `holdMs`, including the recovery of the cluster. */

@@ -1,10 +1,9 @@
 // The steps that the faults in the traffic of the user's service share.
-import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import type { Action, Message, Traffic } from '../traffic/traffic.ts';
 import type { FaultContext } from './fault.ts';
+import { observe } from './node-steps.ts';
 
-const POLL_MS = 20;
 /** How long a fault waits for a message. It allows for a failover, and for a timeout of the service. */
 export const MESSAGE_WAIT_MS = 30_000;
 /** The time that the service has for its first message, and after that for its other types of messages and writes. */
@@ -18,13 +17,8 @@ export function trafficOf({ traffic }: FaultContext): Traffic {
 }
 
 /** Returns whether the condition became true within the limit. */
-export async function waitFor({ signal }: FaultContext, condition: () => boolean | Promise<boolean>, limitMs: number): Promise<boolean> {
-  const end = performance.now() + limitMs;
-  while (!(await condition())) {
-    if (performance.now() >= end) return false;
-    await sleep(POLL_MS, undefined, { signal });
-  }
-  return true;
+export async function waitFor(context: FaultContext, condition: () => boolean | Promise<boolean>, limitMs: number): Promise<boolean> {
+  return (await observe(context, limitMs, async () => (await condition()) || undefined)) ?? false;
 }
 
 /** Whether the service has messages of this type at all. Early in a run, this first lets it complete some work. */

@@ -3,9 +3,9 @@
 import { execFile } from 'node:child_process';
 import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { shellLine } from '../../shared/shell.ts';
+import { MAIN } from '../../testkit/dev-cluster.ts';
 import { tlsFilesOf } from '../../testkit/dev-tls.ts';
 import { now } from '../record/calls.ts';
 import type { RunFiles } from '../record/run-files.ts';
@@ -48,7 +48,7 @@ export class Gateways {
 
   constructor(options: GatewaysOptions) {
     this.#options = options;
-    this.#program = options.program ?? fileURLToPath(import.meta.resolve('#bin/ledgerline.js'));
+    this.#program = options.program ?? MAIN;
     const { files, record } = options;
     this.instances = new Service({
       kind: 'gateway',
